@@ -236,31 +236,3 @@ test("each challenge's lesson ends with a link to it", () =>
       assert.ok(debrief_html.includes(`href="/challenges/${slug}"`), slug);
     }
   }));
-
-test("in a workshop, attendees play on their own and Next plays a solution", () =>
-  browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
-    await page.goto("/room");
-    await page.getByTestId("open-room").click();
-    for (const name of ["Create or load a plan", "Add challenge", "Save stop"]) await button(page, name).click();
-    await sees(page, "challenge, 8 min");
-    await button(page, /^Close$/).click();
-    const url = page.url();
-    await page.getByTestId("next").click();
-    await sees(page, "0 moves · ");
-    await browser.visit(PHONE, async (phone) => {
-      await phone.goto(url);
-      await button(phone, A).click();
-      for (const n of ATTACK.keys()) {
-        await page.keyboard.press("PageDown");
-        await sees(page, new RegExp(`^${n + 1} moves? · `));
-      }
-      await page.reload();
-      await sees(page, "You broke it in 6 moves");
-      await sees(phone, "1 move · ");
-      const next = page.getByTestId("next");
-      await next.click();
-      await sees(page, "Check this fix");
-      await next.click();
-      await sees(page, /The model checker broke it|This fix holds/);
-    });
-  }));

@@ -5,34 +5,9 @@ import { test } from "node:test";
 
 import { until } from "../../worker/tests/support.mjs";
 import { LessonPage, assertAccessible, browserForTests, chunksLoaded } from "./pages.mjs";
+import { PHONE, PROJECTOR, button, createRoom, present, sees } from "./presenting.mjs";
 
 const browser = browserForTests();
-const PROJECTOR = { viewport: { width: 1280, height: 720 } };
-const PHONE = { viewport: { width: 390, height: 664 } };
-
-const button = (page, name) => page.getByRole("button", { name, exact: true });
-const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
-
-async function createRoom(page) {
-  await page.goto("/room");
-  await page.getByTestId("open-room").click();
-  await sees(page, "Choose a lesson");
-}
-
-/** Loads a plan file, and opens its first stop in Present mode. */
-async function present(page, plan) {
-  await createRoom(page);
-  await button(page, "Create or load a plan").click();
-  await page
-    .getByLabel("Load a file")
-    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
-  await button(page, "Save as a file").waitFor();
-  const listed = await page.getByTestId("stops").innerText();
-  await button(page, "Close").click();
-  await page.keyboard.press("p");
-  await page.keyboard.press("PageDown");
-  return listed;
-}
 
 /** How many pixels of each matching element are shown and hidden, and whether it fits on a page. */
 const measure = (page, selector) =>
@@ -193,7 +168,7 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       const { slides } = await (await request.get("/presenter-guide.json")).json();
       const tasks = [
         ...Object.entries(slides).map(([title, text]) => [title, text.split("\n").at(-1)]),
-        ["Production recipes", "Each recipe starts with the simplest correct solution"],
+        ["Lost replies (short version)", "a lost reply looks exactly like a lost request"],
         ["Freeze the money", "leave both Alice and Bob unable to find out"],
       ];
       for (const [title, task] of tasks) {

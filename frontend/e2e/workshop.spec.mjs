@@ -1,50 +1,15 @@
 // A presenter's own plan, presented with a clicker and with every slip that must lose nothing.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { until } from "../../worker/tests/support.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { PHONE, PROJECTOR, button, choose, createRoom, download, inView, sees, vote } from "./presenting.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
-const PROJECTOR = { viewport: { width: 1280, height: 720 } };
-const PHONE = { viewport: { width: 390, height: 664 } };
 const QUESTION = '=1+1, <b>"safe"</b>?';
 const SCRIPT = 'clients A\nlease invoices\nstep take "A <i>acquires</i>"\nA acquire invoices ttl=60s';
-
-const button = (page, name) => page.getByRole("button", { name, exact: true });
-const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
-
-/** Waits until no part of the element is scrolled out of view. */
-async function inView(locator) {
-  const ratio = (element) =>
-    new Promise((resolve) => new IntersectionObserver(([entry]) => resolve(entry.intersectionRatio)).observe(element));
-  await until(async () => (await locator.evaluate(ratio)) > 0.99, `${locator} to be in view`);
-}
-
-async function createRoom(page) {
-  await page.goto("/room");
-  await page.getByTestId("open-room").click();
-  await sees(page, "Choose a lesson");
-  return page.url();
-}
-
-async function choose(page, item) {
-  await page.getByTestId("room").click();
-  await button(page, item).click();
-}
-
-async function download(page, name) {
-  const [file] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
-  return readFileSync(await file.path(), "utf8");
-}
-
-async function vote(page, name) {
-  await page.getByRole("radio", { name }).check();
-  await page.getByTestId("predict").click();
-}
 
 async function fillQuestion(page, text) {
   const field = (name) => page.getByRole("textbox", { name, exact: true });
@@ -170,8 +135,9 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await sees(phone, "It stores $95");
       const notes = await download(phone, "Download notes");
       assert.match(notes, /&lt;b&gt;"safe"/);
-      assert.doesNotMatch(notes, /href="(\/|http:)/);
+      assert.doesNotMatch(notes, /href="(?!http)/);
     });
+    await page.keyboard.press("Escape");
     const rows = (await download(page, "Export results as CSV")).trim().split("\r\n");
     const [first, second, third, ...rest] = rows.slice(1).filter((row) => !row.endsWith(",0"));
     const asked = `1,"","","'=1+1, <b>""safe""</b>?"`;
@@ -238,7 +204,9 @@ test("a borrowed computer takes over with a notice, and Forget removes the key f
   browser.visit(PROJECTOR, async (page) => {
     await createRoom(page);
     await choose(page, "Show private QR code");
-    const link = await page.getByTestId("private-links").locator("code").innerText();
+    const [link, remoteLink] = await page.getByTestId("private-links").locator("code").allInnerTexts();
+    assert.equal(await page.locator(".private-links .qr + p").innerText(), link.replace("#", "/lead#"));
+    await page.getByRole("img", { name: `QR code of ${remoteLink}` }).waitFor();
     await button(page, "Close").click();
     await browser.visit(PROJECTOR, async (borrowed, context) => {
       await borrowed.goto(link);

@@ -1,6 +1,7 @@
 //! Workshop rooms: the connection, each role's behavior, and the widgets that lesson pages and room
 //! pages share. Nothing here imports a page.
 
+pub(crate) mod advance;
 mod attendee;
 pub(crate) mod attendee_bar;
 pub(crate) mod ballots;
@@ -12,6 +13,7 @@ pub(crate) mod endpoint;
 pub(crate) mod invitation;
 mod keep_alive;
 pub(crate) mod lesson_hooks;
+pub(crate) mod material;
 pub(crate) mod menu;
 mod mirror;
 pub(crate) mod notices;
@@ -20,10 +22,13 @@ pub(crate) mod plan_file;
 pub(crate) mod position;
 pub(crate) mod present_mode;
 mod presenter;
+pub(crate) mod projection;
 pub(crate) mod question;
 pub(crate) mod connection;
+mod slips;
 pub(crate) mod storage;
 mod sustained;
 pub(crate) mod volunteers;
 pub(crate) mod vote;
 pub(crate) mod widgets;
+mod wins;

@@ -154,7 +154,7 @@ impl Session {
         session.engine.update_value(|engine| {
             engine.lesson_slug.clone_from(&lesson.entry.slug);
             engine.answer_key = Some(divergence::answer_key(lesson));
-            engine.outline = lesson.then.as_ref().map(|then| Outline::new(&engine.script, then));
+            engine.outline = Outline::of(lesson, &engine.script);
             engine.digest = fnv1a_32(lesson.script.bytes());
         });
         session

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
+use crate::short::is_short;
+
 /// The slug of lesson 0, which is first in the full course.
 pub const FIRST_LESSON: &str = "what-is-a-durable-object";
 
@@ -51,6 +53,7 @@ impl Entry {
         match self.number {
             0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
             0 if !self.is_numbered() => format!("Extra lesson · about {} min", self.minutes),
+            number if is_short(&self.slug) => format!("Lesson {number} · short version"),
             number => {
                 let kind = if self.in_an_hour { "one-hour path" } else { "optional" };
                 format!("Lesson {number} · {kind} · about {} min", self.minutes)

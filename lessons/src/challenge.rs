@@ -68,6 +68,10 @@ pub struct Challenge {
     pub fix_prompt: String,
     /// Three or four fixes, in display order.
     pub fixes: Vec<Fix>,
+    /// The ID of the fix that holds, for grading a room's vote. A test compares it with the model
+    /// checker's verdicts.
+    #[serde(default)]
+    pub right_fix: String,
 }
 
 /// A plausible fix, which may be wrong.

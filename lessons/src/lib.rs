@@ -28,6 +28,8 @@ pub mod focus;
 pub mod scenarios;
 pub mod challenge;
 pub mod plan;
+pub mod short;
+pub mod estimate;
 pub mod article;
 pub mod experiment;
 pub mod case;

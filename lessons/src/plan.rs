@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::estimate::Estimate;
+
 /// A workshop's agenda.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -21,7 +23,7 @@ pub struct Plan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stop {
-    /// The slug of a lesson or a challenge. They share one namespace.
+    /// The slug of a lesson, a short version or a challenge. They share one namespace.
     #[serde(default)]
     pub lesson: Option<String>,
     /// The item's title. A lesson or a challenge needs none.
@@ -46,6 +48,10 @@ pub struct PresenterGuide {
     pub slides: BTreeMap<String, String>,
     /// How to present each lesson and challenge, by slug.
     pub notes: BTreeMap<String, String>,
+    /// What takes time in each lesson, short version, challenge and article, by slug. The build
+    /// computes it.
+    #[serde(default)]
+    pub estimates: BTreeMap<String, Estimate>,
 }
 
 /// A workshop's progress relative to its plan.

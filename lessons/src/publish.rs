@@ -10,6 +10,7 @@ mod cases;
 mod challenges;
 mod check;
 mod claims;
+mod estimates;
 mod experiments;
 mod fix;
 mod focus;
@@ -18,16 +19,19 @@ mod markdown;
 mod page;
 mod plans;
 mod labels;
+mod short;
 mod simulate;
 mod steps;
 
 use core::fmt;
+use std::collections::BTreeMap;
 
 use crate::article::Article;
 use crate::case::Case;
 use crate::catalogue::Entry;
 use crate::challenge::Challenge;
 use crate::claim::{Claim, Findings};
+use crate::estimate::Estimate;
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::plan::{Plan, PresenterGuide};
@@ -126,6 +130,7 @@ const CLAIMS: &str = include_str!("../claims.toml");
 const CASES: &str = include_str!("../cases.toml");
 const CAPTIONS: &str = include_str!("../captions.toml");
 const FOCUS: &str = include_str!("../focus.toml");
+const SHORT_VERSIONS: &str = include_str!("../short-versions.toml");
 const PLANS: &str = include_str!("../plans.toml");
 const PRESENTER_GUIDE: &str = include_str!("../presenter-guide.toml");
 
@@ -149,6 +154,8 @@ pub struct Course {
     pub lessons: Vec<Lesson>,
     /// What each lesson's diagram emphasizes, in the same order.
     pub focus: Vec<Focus>,
+    /// The lessons' short versions, each with its focus.
+    pub short_versions: Vec<(Lesson, Focus)>,
     /// The challenges, in order.
     pub challenges: Vec<Challenge>,
     /// The articles.
@@ -174,15 +181,21 @@ impl Course {
         let sources = SOURCES.iter().map(|source| Source { markdown: prose(source), ..*source });
         let lessons = compile(&sources.collect::<Vec<_>>())?;
         let challenges = challenges::load(&catalogue(&lessons))?;
-        let challenge_slugs = challenges.iter().map(|challenge| challenge.summary.slug.as_str());
-        let slugs: Vec<&str> =
-            SOURCES.iter().map(|source| source.slug).chain(challenge_slugs).collect();
+        let focus =
+            focus::read(FOCUS, CAPTIONS, &lessons).map_err(|problem| Problems(vec![problem]))?;
+        let mut short_versions = short::read(SHORT_VERSIONS, &lessons, &focus)
+            .map_err(|problem| Problems(vec![format!("short-versions.toml: {problem}")]))?;
         let articles = articles()?;
         let titles: Vec<&str> = articles.iter().map(|article| article.title.as_str()).collect();
-        let presenter_guide = plans::read_guide(PRESENTER_GUIDE, &slugs).map_err(Problems)?;
+        let shortened = short_versions.iter().map(|(lesson, focus)| (lesson, focus));
+        let presenter_guide =
+            presenter_guide(lessons.iter().zip(&focus).chain(shortened), &challenges, &articles)?;
+        for (Lesson { entry, .. }, _) in &mut short_versions {
+            entry.minutes = presenter_guide.estimates[&entry.slug].minutes();
+        }
         Ok(Self {
-            focus: focus::read(FOCUS, CAPTIONS, &lessons)
-                .map_err(|problem| Problems(vec![problem]))?,
+            focus,
+            short_versions,
             findings: Findings { claims: claims(&lessons)?, cases: cases()? },
             plans: plans::read(PLANS, &presenter_guide, &titles).map_err(Problems)?,
             glossary: glossary::entries(&lessons).map_err(Problems)?,
@@ -196,7 +209,8 @@ impl Course {
     /// The JSON files that the front end loads: each file's path and contents.
     pub fn json_files(&self) -> Result<Vec<(String, String)>, Problems> {
         let mut files = vec![("lessons/index.json".to_owned(), json(&catalogue(&self.lessons))?)];
-        for (lesson, focus) in self.lessons.iter().zip(&self.focus) {
+        let short_versions = self.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
+        for (lesson, focus) in self.lessons.iter().zip(&self.focus).chain(short_versions) {
             let file = json(&LessonFile { lesson, focus })?;
             files.push((format!("lessons/{}.json", lesson.entry.slug), file));
         }
@@ -216,6 +230,24 @@ impl Course {
         files.push(("presenter-guide.json".to_owned(), json(&self.presenter_guide)?));
         Ok(files)
     }
+}
+
+/// Reads the presenter's notes, and adds an estimate for everything that a plan can include.
+fn presenter_guide<'a>(
+    lessons: impl Iterator<Item = (&'a Lesson, &'a Focus)>,
+    challenges: &[Challenge],
+    articles: &[Article],
+) -> Result<PresenterGuide, Problems> {
+    let mut all = BTreeMap::new();
+    for (lesson, focus) in lessons {
+        let script = parse(&lesson.script).map_err(|error| Problems(vec![error.to_string()]))?;
+        all.insert(lesson.entry.slug.clone(), estimates::lesson(lesson, &script, focus));
+    }
+    all.extend(challenges.iter().map(|it| (it.summary.slug.clone(), Estimate::CHALLENGE)));
+    let slugs: Vec<&str> = all.keys().map(String::as_str).collect();
+    let guide = plans::read_guide(PRESENTER_GUIDE, &slugs).map_err(Problems)?;
+    all.extend(articles.iter().map(|article| (article.slug.clone(), estimates::article(article))));
+    Ok(PresenterGuide { estimates: all, ..guide })
 }
 
 /// The contents of `/lessons/SLUG.json`.

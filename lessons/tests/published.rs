@@ -1,6 +1,8 @@
 //! Checks that the published prose, questions, answers and links are consistent with the scripts.
 #![cfg(feature = "publish")]
 
+use lessons::estimate::Estimate;
+use lessons::short::full_slug;
 use lessons::{former_names, publish};
 
 fn source(slug: &str) -> publish::Source {
@@ -82,14 +84,34 @@ fn one_hour_path_fits_in_an_hour() {
 }
 
 #[test]
-fn sixty_minute_plan_follows_the_one_hour_path() {
+fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
     let course = publish::Course::load().unwrap();
     let plan = course.plans.iter().find(|plan| plan.minutes == 60).unwrap();
-    let mut planned: Vec<_> = plan.stops.iter().filter_map(|stop| stop.lesson.as_ref()).collect();
-    planned.retain(|slug| course.challenges.iter().all(|other| other.summary.slug != **slug));
+    let slugs = plan.stops.iter().filter_map(|stop| stop.lesson.as_deref());
+    let taught = slugs.clone().map(|slug| {
+        let challenge = course.challenges.iter().find(|other| other.summary.slug == slug);
+        challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
+    });
     let entries = course.lessons.iter().map(|lesson| &lesson.entry);
     let path: Vec<_> = entries.filter(|entry| entry.in_an_hour).map(|entry| &entry.slug).collect();
-    assert_eq!(planned, path);
+    assert_eq!(taught.collect::<Vec<_>>(), path);
+    let n_votes: u32 = slugs.map(|slug| course.presenter_guide.estimates[slug].n_votes).sum();
+    assert!((1..=10).contains(&n_votes), "{n_votes}");
+}
+
+#[test]
+fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
+    let publish::Course { plans, presenter_guide: guide, .. } = publish::Course::load().unwrap();
+    for stop in plans.iter().flat_map(|plan| &plan.stops) {
+        let estimate = match &stop.lesson {
+            Some(slug) => guide.estimates[slug],
+            None => Estimate::slide(&guide.slides[stop.title.as_ref().unwrap()]),
+        };
+        assert!(estimate.minutes() <= stop.minutes, "{stop:?}: {estimate:?}");
+    }
+    // Five steps, the introduction, the announcement of Part 2 and the takeaways.
+    let estimate = guide.estimates["the-paused-holder-short"];
+    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (8, 2, 9));
 }
 
 #[test]

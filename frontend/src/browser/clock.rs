@@ -48,3 +48,13 @@ pub(crate) fn time_of_day(at_ms: u64) -> String {
 pub(crate) fn uptime_ms() -> f64 {
     web_sys::window().and_then(|window| window.performance()).map_or(0.0, |clock| clock.now())
 }
+
+/// Formats a Unix time in the browser's time zone, with options for `Intl.DateTimeFormat`.
+pub(crate) fn format_date(at_ms: u64, styles: &[(&str, &str)]) -> String {
+    let options = js_sys::Object::new();
+    for &(part, style) in styles {
+        let _ = js_sys::Reflect::set(&options, &part.into(), &style.into());
+    }
+    let date = js_sys::Date::new(&(at_ms as f64).into());
+    date.to_locale_string("en-GB", &options).into()
+}

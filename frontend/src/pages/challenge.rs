@@ -5,9 +5,9 @@
 
 mod attack;
 mod board;
-mod checker;
+pub(super) mod checker;
 mod coach;
-mod fixes;
+pub(super) mod fixes;
 pub(super) mod game;
 mod lab;
 pub(super) mod place;
@@ -73,6 +73,8 @@ fn page(game: Game) -> AnyView {
         toolbar: share::menu(game),
         notices: ().into_any(),
         controls: None,
+        ballot: None,
+        status: Signal::stored(None),
         is_presenting: Signal::stored(false),
     };
     player::player(game, slots)

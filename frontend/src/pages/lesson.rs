@@ -129,10 +129,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let presenter_room = room.filter(|room| room.role == Role::Presenter);
     let may_advance =
         move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
-    let ask_label = Signal::derive(move || match presenter_room {
-        None => "Predict first",
-        Some(room) if room.is_voting_open() => "Close voting",
-        Some(_) => "Show the answer",
+    let ask_label = Signal::derive(move || {
+        presenter_room.map_or("Predict first", |room| (room.hooks.ask_label)(room))
     });
 
     let narrow = narrow_screen();

@@ -115,6 +115,7 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
             solo,
             visit,
             script_name,
+            projection: RwSignal::new(connection.presentation.get_untracked().projection),
             verdict: RwSignal::new(None),
             missing_diagram: RwSignal::new(None),
             clients,

@@ -1,17 +1,29 @@
 //! This attendee's votes. A vote is pending, and is retried, until the room replies to it.
 
 use leptos::prelude::*;
+use protocol::room::presentation::{Notes, PresentationRequest};
 use protocol::room::{Ballot, Request, Round};
 
 use super::connection::RoomConnection;
-use super::storage::Scope;
+use super::storage::{Identity, Scope};
+use crate::browser::clock::Clock;
 
-/// The last copy of [`super::connection::Ballots::rounds`], which outlives the room.
-pub(crate) fn saved_rounds(code: &str) -> Vec<Round> {
-    Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default()
+/// The last copy of this attendee's notes, which outlives the room.
+pub(crate) fn saved_notes(code: &str) -> Notes {
+    Scope::Browser.load(&format!("notes.{code}")).unwrap_or_else(|| {
+        // Release 0.2 saved only the rounds.
+        let mut notes = Notes::default();
+        notes.rounds = Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default();
+        notes
+    })
 }
 
 impl RoomConnection {
+    /// This attendee's acknowledged answer in the current round.
+    pub(crate) fn own_vote(self) -> Option<usize> {
+        self.ballots.read().counted.get(&self.workshop.read().round?).copied().map(usize::from)
+    }
+
     pub(super) fn cast(self, ballot: Ballot) {
         self.error.set(None);
         self.set_pending(Some(ballot));
@@ -24,7 +36,7 @@ impl RoomConnection {
         if let Some(ballot) = pending.or_else(|| Scope::Browser.load(&self.pending_slot())) {
             self.cast(ballot);
         }
-        self.request_if_connected(&Request::MyVotes);
+        self.request_if_connected(&PresentationRequest::GetNotes);
     }
 
     /// Applies the room's acknowledgment or rejection of a vote.
@@ -39,14 +51,21 @@ impl RoomConnection {
         }
     }
 
-    pub(super) fn restore_ballots(self, rounds: Vec<Round>) {
-        if !rounds.is_empty() {
-            Scope::Browser.save(&format!("rounds.{}", self.code.get_value()), &rounds);
+    pub(super) fn restore_ballots(self, mut notes: Notes) {
+        let code = self.code.get_value();
+        let saved = saved_notes(&code);
+        // A room without a plan has no start time.
+        let first_seen_ms = saved.started_at_ms.unwrap_or_else(|| Clock::local().now_ms());
+        notes.started_at_ms.get_or_insert(first_seen_ms);
+        // Neither a reset room nor a presenter's tab in this browser erases the saved notes.
+        if self.identity == Identity::Attendee
+            && (!notes.rounds.is_empty() || saved.rounds.is_empty())
+        {
+            Scope::Browser.save(&format!("notes.{code}"), &notes);
         }
-        let counted =
-            rounds.iter().filter_map(|round| Some((round.id, *round.votes.values().next()?)));
-        let counted = counted.collect();
-        self.ballots.update(|ballots| (ballots.counted, ballots.rounds) = (counted, rounds));
+        let own = |round: &Round| Some((round.id, *round.votes.values().next()?));
+        let counted = notes.rounds.iter().filter_map(own).collect();
+        self.ballots.update(|ballots| (ballots.counted, ballots.notes) = (counted, notes));
     }
 
     fn set_pending(self, pending: Option<Ballot>) {

@@ -2,7 +2,9 @@
 
 use lessons::catalogue::{Entry, Part};
 use lessons::challenge::{ChallengeSummary, Topic};
+use lessons::estimate::Estimate;
 use lessons::plan::PresenterGuide;
+use lessons::short::short_slug;
 use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 
@@ -36,6 +38,34 @@ pub(crate) fn challenge_entry(challenge: ChallengeSummary) -> Entry {
         available: true,
         in_an_hour: false,
     }
+}
+
+/// Lists each short version after its lesson, as an unnumbered lesson.
+pub(crate) fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -> Vec<Entry> {
+    let short_version = |full: &Entry| {
+        let slug = short_slug(&full.slug);
+        // Without the subtitle, "The paused holder" in a plan file means only the full lesson.
+        let title = format!("{} (short version)", full.title.split(':').next()?);
+        let minutes = guide.estimates.get(&slug)?.minutes();
+        Some(Entry { number: 0, slug, title, minutes, ..full.clone() })
+    };
+    lessons.iter().flat_map(|full| [Some(full.clone()), short_version(full)]).flatten().collect()
+}
+
+/// How long a room is expected to spend at a stop.
+pub(crate) fn estimated_minutes(guide: &PresenterGuide, content: &Content) -> u32 {
+    let estimate = match content {
+        Content::Lesson(slug) | Content::Article(slug) => {
+            guide.estimates.get(slug.as_str()).copied().unwrap_or_default()
+        }
+        Content::Scenario(text) => {
+            let script = script::parse(text).unwrap_or_default();
+            Estimate::scenario(script.steps_of(script.default_variant()).count())
+        }
+        Content::Question(_) => Estimate::QUESTION,
+        Content::Slide(text) => Estimate::slide(text),
+    };
+    estimate.minutes()
 }
 
 /// The stop for a lesson or a challenge.

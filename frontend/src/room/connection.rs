@@ -8,12 +8,14 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
+use protocol::room::presentation::{Notes, Presentation, PresentationRequest, Win};
 use protocol::room::{
     Acknowledgment, AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition,
     Press, Request, RoomState, Round, RoundId, Target, Workshop,
 };
 use serde::Serialize;
 
+use super::slips::RoundChange;
 use super::storage::Identity;
 use super::widgets::count;
 use crate::client::reconnect::ConnectionState;
@@ -47,8 +49,7 @@ pub(crate) struct Ballots {
     pub(super) pending: Option<Ballot>,
     /// The acknowledged answer in each round.
     pub(super) counted: BTreeMap<RoundId, u8>,
-    /// The rounds that this attendee voted in, for their notes.
-    pub(crate) rounds: Vec<Round>,
+    pub(crate) notes: Notes,
 }
 
 /// Sends a message, and returns `false` if disconnected. Dropping it closes the socket.
@@ -61,11 +62,18 @@ pub(crate) struct RoomConnection {
     pub(crate) state: RwSignal<Option<RoomState>>,
     /// The current stop and round. Arrives together with `state`.
     pub(crate) workshop: RwSignal<Workshop>,
+    /// What the projector shows. Arrives together with `state`.
+    pub(crate) presentation: RwSignal<Presentation>,
+    pub(super) round_change: RwSignal<RoundChange>,
+    /// The attendees' unchecked wins, oldest first. Empty unless this page is a moderator's.
+    pub(crate) wins: RwSignal<Vec<Win>>,
     /// The room's plan. Empty unless this page is a host's.
     pub(crate) plan: RwSignal<Plan>,
     pub(crate) plan_version: StoredValue<u32>,
     /// The reply to the last request for results.
     pub(crate) results: RwSignal<Option<Vec<Round>>>,
+    /// Whether the next results are saved as a file.
+    pub(crate) is_exporting: StoredValue<bool>,
     pub(crate) ballots: RwSignal<Ballots>,
     /// The open dialog.
     pub(crate) panel: RwSignal<Option<Panel>>,
@@ -95,6 +103,10 @@ impl RoomConnection {
         Self {
             state: RwSignal::new(None),
             workshop: RwSignal::default(),
+            presentation: RwSignal::default(),
+            round_change: RwSignal::default(),
+            wins: RwSignal::default(),
+            is_exporting: StoredValue::new(false),
             plan: RwSignal::default(),
             plan_version: StoredValue::new(0),
             results: RwSignal::new(None),
@@ -122,11 +134,14 @@ impl RoomConnection {
                 self.request_if_connected(&Request::GetPlan);
             }
         });
-        let revealed =
-            Memo::new(move |_| self.workshop.with(|now| now.is_revealed || now.has_ended));
+        let revealed = Memo::new(move |_| {
+            self.workshop.with(|now| (now.is_revealed || now.has_ended).then_some(now.round))
+        });
+        let are_notes_open = Memo::new(move |_| self.panel.get() == Some(Panel::Notes));
         Effect::new(move |_| {
-            if revealed.get() && !self.ballots.read_untracked().counted.is_empty() {
-                self.request_if_connected(&Request::MyVotes);
+            let (is_revealed, are_open) = (revealed.get().is_some(), are_notes_open.get());
+            if (is_revealed || are_open) && self.identity == Identity::Attendee {
+                self.request_if_connected(&PresentationRequest::GetNotes);
             }
         });
     }
@@ -151,7 +166,7 @@ impl RoomConnection {
     }
 
     /// Sends a request that the caller repeats after a reconnect.
-    pub(crate) fn request_if_connected(self, request: &Request) {
+    pub(crate) fn request_if_connected(self, request: &impl Serialize) {
         self.transmit(request);
     }
 
@@ -206,9 +221,12 @@ impl RoomConnection {
     }
 
     /// The connected attendees, without hosts and the presenter. Current only for moderators.
+    pub(crate) fn n_attendees(self) -> usize {
+        self.state.with(|state| state.as_ref().map_or(0, |state| state.n_voters as usize))
+    }
+
     pub(crate) fn head_count(self) -> String {
-        let n = self.state.with(|state| state.as_ref().map_or(0, |state| state.n_voters));
-        count(n as usize, "attendee")
+        count(self.n_attendees(), "attendee")
     }
 
     pub(crate) fn hands(self) -> Vec<AttendeeId> {

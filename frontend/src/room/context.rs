@@ -5,6 +5,7 @@ use lessons::lesson::{Lesson, Prediction};
 use protocol::ids::{Label, Name};
 use protocol::room::PresenterPosition;
 use protocol::room::plan::Stop;
+use protocol::room::presentation::Projection;
 
 use super::connection::RoomConnection;
 use crate::components::prediction::Grading;
@@ -44,6 +45,8 @@ pub(crate) struct InRoom {
     pub(crate) visit: u32,
     /// The room's name for the lesson or scenario on this page.
     pub(crate) script_name: StoredValue<Option<Name>>,
+    /// What the presenter's page tells the room about this screen.
+    pub(crate) projection: RwSignal<Projection>,
     /// How this attendee's vote was graded.
     pub(crate) verdict: RwSignal<Option<&'static str>>,
     /// Why this attendee's page cannot show the presenter's diagram.
@@ -57,6 +60,8 @@ pub(crate) struct LessonHooks {
     pub(crate) begin: fn(InRoom, Session, &Lesson, on_next: fn(Session)),
     pub(crate) intercept_next: fn(InRoom, Session) -> bool,
     pub(crate) intercept_back: fn(InRoom, Session) -> bool,
+    /// The label of Next at a question.
+    pub(crate) ask_label: fn(InRoom) -> &'static str,
     pub(crate) open_lesson: fn(InRoom, slug: &str),
     pub(crate) menu: fn(InRoom) -> AnyView,
     pub(crate) notices: fn(InRoom) -> AnyView,

@@ -1,14 +1,21 @@
-//! Formats a room's results as CSV: one row per answer and round.
+//! Formats a room's results as CSV: one row per answer and round, then per challenge and score.
 
-use lessons::lesson::Lesson;
+use std::collections::BTreeMap;
+
+use lessons::html::plain_text;
 use protocol::room::{Round, Topic};
+use search::challenge::MOVES_MAX;
 
-use super::question::{Question, plain_text};
+use super::material::Material;
+use crate::wording::plain;
 
 /// Starts with a byte-order mark, so that spreadsheets detect UTF-8.
 const HEADER: &str = "\u{feff}number,lesson,variant,question,round,status,answer,correct,votes\r\n";
 
-pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
+/// The number of moves in each attendee's shortest win, by challenge.
+pub(crate) type Scores<'a> = BTreeMap<&'a str, Vec<usize>>;
+
+pub(crate) fn results(rounds: &[Round], scores: &Scores<'_>, material: &Material) -> String {
     let mut csv = HEADER.to_owned();
     let mut topics = Vec::new();
     for (position, round) in rounds.iter().enumerate() {
@@ -25,7 +32,7 @@ pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
         let source = source.map(cell).join(",");
         let status = if poll.is_open { "open" } else { "closed" };
         // If a release has removed the question, its votes are exported under its ID.
-        let found = Question::from_round(round, lessons);
+        let found = material.question(round);
         let question = found.as_ref();
         let text = cell(
             &question.map_or(poll.question.id.to_string(), |question| plain_text(&question.html)),
@@ -43,6 +50,14 @@ pub(crate) fn results(rounds: &[Round], lessons: &[Lesson]) -> String {
             let correct = correct.map_or("", |correct| if correct == index { "yes" } else { "no" });
             csv +=
                 &format!("{number},{source},{text},{nth},{status},{answer},{correct},{votes}\r\n");
+        }
+    }
+    for (number, (slug, scores)) in (topics.len() + 1..).zip(scores) {
+        let goal = material.challenge(slug).map_or(*slug, |challenge| &challenge.summary.goal);
+        let source = [slug, "attack", &plain(goal)].map(cell).join(",");
+        for n_moves in (1..=MOVES_MAX).filter(|n_moves| scores.contains(n_moves)) {
+            let n = scores.iter().filter(|score| **score == n_moves).count();
+            csv += &format!("{number},{source},1,closed,\"Solved in {n_moves} moves\",yes,{n}\r\n");
         }
     }
     csv
@@ -75,7 +90,7 @@ mod tests {
             },
         }))
         .unwrap();
-        let csv = results(&[round.clone(), round], &[]);
+        let csv = results(&[round.clone(), round], &Scores::new(), &Material::default());
         let rows: Vec<_> = csv.lines().collect();
         assert_eq!(rows[1], r#"1,"","","'=1+1",1,closed,"<b>&lt;, ""é""",no,1"#);
         assert_eq!(rows[4], r#"1,"","","'=1+1",2,closed,"'@A1",yes,2"#);

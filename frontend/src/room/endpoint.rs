@@ -3,6 +3,7 @@
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
+use protocol::room::presentation::{Presentation, PresentationReply};
 use protocol::room::{Acknowledgment, JoinRequest, Reply, ServerMessage, Workshop};
 use serde::Deserialize;
 
@@ -19,6 +20,8 @@ use crate::client::{api, room_polling};
 #[derive(Deserialize)]
 pub(crate) struct WorkshopField {
     pub(crate) workshop: Workshop,
+    #[serde(default)]
+    presentation: Presentation,
 }
 
 #[derive(Deserialize)]
@@ -32,6 +35,8 @@ impl RoomConnection {
         let connection = Self::new(code, identity, key);
         connection.open_socket();
         connection.fetch_on_change();
+        connection.fetch_wins();
+        connection.track_round_changes();
         connection.acknowledge_changes();
         keep_alive(connection);
         connection
@@ -87,6 +92,7 @@ impl RoomEndpoint {
                         refusal.set(None);
                     }
                     workshop.set(room.workshop);
+                    self.connection.presentation.set(room.presentation);
                 }
                 // A press that had no effect is about the position that the presenter has left.
                 if self.connection.identity == Identity::Remote
@@ -113,7 +119,8 @@ impl RoomEndpoint {
         match reply {
             Reply::Counted(ballot) => connection.settle(ballot, true),
             Reply::NotCounted(ballot) => connection.settle(ballot, false),
-            Reply::MyVotes(rounds) => connection.restore_ballots(rounds),
+            // This page asks for its notes instead.
+            Reply::MyVotes(_) => {}
             Reply::Results(rounds) => connection.results.set(Some(rounds)),
             Reply::Plan { version, plan } => {
                 // Only hosts receive the plan, so the room has accepted the key.
@@ -157,6 +164,12 @@ impl Endpoint for RoomEndpoint {
             self.on_server_message(message, text);
         } else if let Ok(reply) = protocol::json::from_str(text) {
             self.on_reply(reply);
+        } else {
+            match protocol::json::from_str(text) {
+                Ok(PresentationReply::Notes(notes)) => self.connection.restore_ballots(notes),
+                Ok(PresentationReply::Wins(wins)) => self.connection.add_wins(wins),
+                _ => {}
+            }
         }
         true
     }

@@ -55,6 +55,11 @@ pub(crate) fn public_url(path: String) -> Signal<Option<String>> {
     })
 }
 
+/// A URL without the parts that a browser adds by itself.
+pub(crate) fn for_typing(url: &str) -> String {
+    url.split_once("://").map_or(url, |(_, rest)| rest).trim_end_matches('/').to_owned()
+}
+
 /// Renders a URL as a QR code; `None` if it is too long.
 pub(crate) fn qr(address: &str) -> Option<AnyView> {
     let code = QrCode::encode_text(address, QrCodeEcc::Medium).ok()?;

@@ -18,6 +18,7 @@ pub(super) fn keep_alive(connection: RoomConnection) {
             (workshop.visit, workshop.round, workshop.is_revealed),
             connection.presenter_position(),
             connection.poll(),
+            connection.presentation.get(),
         );
         if before.as_ref() != Some(&progress) {
             idle::record_input();

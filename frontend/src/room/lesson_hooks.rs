@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::advance::Advance;
 use super::attendee_bar::AttendeeBar;
 use super::context::{InRoom, LessonHooks};
 use super::menu::{RoomMenu, next_stop};
@@ -13,6 +14,7 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     begin: InRoom::begin,
     intercept_next: InRoom::intercept_next,
     intercept_back: InRoom::intercept_back,
+    ask_label: |room| Advance::at_vote(room.connection).unwrap_or(Advance::Reveal).label(),
     open_lesson: |room, slug| room.connection.open_lesson(slug),
     menu: |room| {
         let page_number = use_context().map(PageNumber::view);

@@ -5,6 +5,7 @@ use protocol::room::Target;
 
 use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
+use super::invitation::{for_typing, public_url};
 use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who receive an update for every join.
@@ -17,7 +18,13 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
         (n > 0 && connection.can_moderate())
             .then(|| view! { <mark>{count(n, "raised hand")}</mark> })
     };
+    // For latecomers. Only Present mode shows it.
+    let join_url = untrack(|| connection.is_presenter()).then(|| {
+        let url = public_url("/room".to_owned());
+        view! { <p class="join-url">"Join at " <b>{move || url.get().map(|url| for_typing(&url))}</b></p> }
+    });
     view! {
+        {join_url}
         <button
             class="pill room-pill"
             type="button"

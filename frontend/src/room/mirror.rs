@@ -10,6 +10,7 @@ use protocol::room::PresenterPosition;
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
+use super::paging::follow_presenter;
 use super::position::variant_id;
 use super::sustained::sustained;
 use crate::browser::clock::Clock;
@@ -42,7 +43,28 @@ impl InRoom {
             shown.track();
             sync_position(session, shown);
         });
+        self.keep_pace(session, shown);
+        follow_presenter(self.connection);
         self.explain_missing_diagram(session, shown);
+    }
+
+    /// Skips the animations that the projector has skipped or left behind.
+    fn keep_pace(self, session: Session, shown: Position) {
+        let n_skips = Memo::new(move |_| self.connection.presentation.read().projection.n_skips);
+        Effect::watch(move || n_skips.track(), move |(), _, _| session.skip(), false);
+        // During a fast-forward, this grows with the log.
+        let earliest = Memo::new(move |_| {
+            let PresenterPosition { step, until, .. } = shown.get()?;
+            let previous = session.pause_position_of_step(step.checked_sub(1)? as usize);
+            Some(until.map_or(previous, |until| previous.min(until as usize)))
+        });
+        Effect::new(move |_| {
+            if let Some(earliest) = earliest.get().filter(|it| *it > session.cursor.get_untracked())
+            {
+                session.jump(earliest);
+                sync_position(session, shown);
+            }
+        });
     }
 
     fn explain_missing_diagram(self, session: Session, shown: Position) {

@@ -3,6 +3,7 @@
 
 use leptos::prelude::*;
 
+use super::catalog::is_challenge;
 use super::connection::RoomConnection;
 use super::context::{InRoom, Role};
 use super::storage::Identity;
@@ -19,8 +20,9 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
         connection.is_presenter_away() && (is_remote || !connection.workshop.read().has_ended)
     });
     let is_unshared = Memo::new(move |_| {
-        (is_remote || connection.is_presenter())
-            && connection.presenter_position().is_some_and(|shown| shown.view.is_none())
+        // In a challenge, each device draws its own diagram.
+        let shown = connection.presenter_position().filter(|it| !is_challenge(it.lesson.as_str()));
+        (is_remote || connection.is_presenter()) && shown.is_some_and(|shown| shown.view.is_none())
     });
     let is_dismissed = RwSignal::new(false);
     let is_voting = Memo::new(move |_| connection.is_voting_open());

@@ -3,6 +3,7 @@
 //! A page is a scroll position, so the mouse wheel and the Up and Down keys keep working. In Present
 //! mode, the stylesheet clips the parts of the neighboring pages that would otherwise show.
 
+mod blocks;
 mod breaks;
 mod measure;
 
@@ -12,9 +13,11 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement};
 
+use super::context::InRoom;
 use super::storage::Scope;
 use crate::browser::screen::watch_size;
 use crate::browser::scroll::{after_paint, by_id, scroller_of};
+pub(crate) use blocks::follow_presenter;
 use breaks::Layout;
 
 /// The texts that have pages: articles, slides, takeaways, and a projected lesson's introduction.
@@ -30,6 +33,11 @@ const ARROW_KEY_STEP: i32 = 80;
 pub(crate) struct PageNumber(RwSignal<Option<(usize, usize)>>);
 
 impl PageNumber {
+    /// The following page and the number of pages, unless the last one is open.
+    pub(super) fn next(self) -> Option<(usize, usize)> {
+        self.0.get().filter(|(page, n)| page < n).map(|(page, n)| (page + 1, n))
+    }
+
     pub(crate) fn view(self) -> AnyView {
         let label = move || self.0.get().map(|(page, n)| format!("Page {page} of {n}"));
         view! { <span class="page-number soft" data-testid="page-number">{label}</span> }.into_any()
@@ -49,13 +57,22 @@ pub(crate) fn turn(press: Press) -> bool {
 
 /// Keeps the open page in place while the text loads or is resized. `track_text` subscribes to
 /// whatever replaces the text. With a storage `slot`, the page survives a reload.
-pub(crate) fn follow(track_text: impl Fn() + 'static, slot: Option<String>) -> PageNumber {
+pub(crate) fn follow(
+    room: InRoom,
+    track_text: impl Fn() + 'static,
+    slot: Option<String>,
+) -> PageNumber {
     let saved = slot.as_ref().and_then(|slot| Scope::Tab.load(slot));
     // `None` while the text is scrolled to a position between two pages.
     let page = RwSignal::new(saved.or(Some(0_usize)));
     let (number, element) = (RwSignal::new(None), RwSignal::new_local(None::<Element>));
     // Measuring reads every block's position, so scrolling reuses the last result.
     let measured = StoredValue::new_local(None::<Text>);
+    let publish = move |text: Option<&Text>| {
+        number.set(text.and_then(Text::page_number));
+        let block = text.and_then(Text::first_block).unwrap_or(0);
+        room.projection.update(|projection| projection.block = block as u32);
+    };
     let restore = move || {
         let Some(page) = page.try_get_untracked() else { return };
         let text = Text::find();
@@ -64,7 +81,7 @@ pub(crate) fn follow(track_text: impl Fn() + 'static, slot: Option<String>) -> P
             let start = page.and_then(|page| pages.get(page).or(pages.last()));
             text.scroll_to(start.copied().unwrap_or(text.scroller.scroll_top()));
         }
-        number.set(text.as_ref().and_then(Text::page_number));
+        publish(text.as_ref());
         let found = text.as_ref().map(|text| text.element.clone());
         measured.set_value(text);
         if element.get_untracked() != found {
@@ -77,7 +94,7 @@ pub(crate) fn follow(track_text: impl Fn() + 'static, slot: Option<String>) -> P
             let Some(text) = text else { return };
             text.clip();
             page.set(text.layout.page_at(text.scroller.scroll_top()));
-            number.set(text.page_number());
+            publish(Some(text));
         });
     });
     Effect::new(move |ran_before: Option<()>| {
@@ -125,6 +142,8 @@ struct Text {
     element: Element,
     scroller: Element,
     layout: Layout,
+    /// The scroll position at which each of the [`blocks`] leaves the screen.
+    block_ends: Vec<i32>,
     /// The [`extent`] of the scroller when the text was measured.
     extent: [i32; 3],
 }
@@ -134,7 +153,9 @@ impl Text {
         let element = query(TEXT)?;
         let scroller = scroller_of(&element)?;
         let layout = measure::layout(&element, &scroller);
-        Some(Self { layout, extent: extent(&scroller), element, scroller })
+        let origin = measure::origin(&scroller);
+        let block_ends = blocks::bottoms(&element).map(|bottom| (bottom - origin) as i32).collect();
+        Some(Self { layout, block_ends, extent: extent(&scroller), element, scroller })
     }
 
     /// Whether the text has been neither replaced nor resized since it was measured.
@@ -164,6 +185,12 @@ impl Text {
         let below = shown.map_or(0, |shown| self.scroller.client_height() - shown);
         set_pixels(&self.scroller, "--page-clip-top", above);
         set_pixels(&self.scroller, "--page-clip-bottom", below.max(0));
+    }
+
+    /// The index of the open page's first block.
+    fn first_block(&self) -> Option<usize> {
+        let start = *self.layout.pages().get(self.page_number()?.0.checked_sub(1)?)?;
+        self.block_ends.iter().position(|end| start == 0 || *end > start + breaks::SLACK)
     }
 
     fn page_number(&self) -> Option<(usize, usize)> {

@@ -1,5 +1,7 @@
 //! The presenter role: runs the lesson and publishes its position to the room.
 
+mod next_press;
+
 use leptos::prelude::*;
 use lessons::script::{Command, parse_command};
 use protocol::ids::{Label, Name, NodeId};
@@ -8,11 +10,12 @@ use protocol::room::{
 };
 use wasm_bindgen_futures::spawn_local;
 
+use super::advance::Advance;
 use super::context::InRoom;
 use super::paging;
 use super::position::{resume, variant_name};
+use super::projection::cue;
 use super::sustained::sustained;
-use super::vote::{can_revote, undo_close};
 use crate::client::api;
 use crate::components::playback_bar::BackHandler;
 use crate::playback::Client;
@@ -33,7 +36,13 @@ impl InRoom {
             session.step.track();
             session.variant.track();
         };
-        provide_context(paging::follow(track_text, None));
+        let pages = paging::follow(self, track_text, None);
+        provide_context(pages);
+        let next = move || {
+            let (label, effect) = next_press::describe(self, session);
+            cue(label, &effect, self.back_reopens(session))
+        };
+        self.project(Some(pages), Signal::derive(next));
         paging::scroll_with_arrow_keys();
         provide_context(BackHandler {
             intercept: Callback::new(move |()| self.intercept_back(session)),
@@ -144,10 +153,18 @@ impl InRoom {
             .with_untracked(|workshop| workshop.n_stops > 0 || workshop.is_aside)
     }
 
-    /// Handles Back where it doesn't open the previous step: it turns a page, reopens a closed vote,
+    /// Handles Back where it doesn't open the previous step: it turns a page, reopens a vote,
     /// or opens the previous stop. Returns false elsewhere.
     pub(crate) fn intercept_back(self, session: Session) -> bool {
-        if paging::turn(Press::Back) || (is_at_question(session) && undo_close(self.connection)) {
+        if paging::turn(Press::Back) {
+            return true;
+        }
+        if untrack(|| self.back_reopens(session)) {
+            self.connection.reopen();
+            if !untrack(|| is_at_question(session)) {
+                // The diagram shows the answer, and a lab cannot undo a step.
+                session.rerun_from(session.step.get_untracked());
+            }
             return true;
         }
         let is_at_start = session.step.get_untracked() == 0;
@@ -155,6 +172,21 @@ impl InRoom {
             self.connection.go(Target::Back);
         }
         is_at_start
+    }
+
+    fn back_reopens(self, session: Session) -> bool {
+        let step = session.step.get();
+        // The room's round belongs to the step that the room last heard about.
+        let is_reported =
+            self.connection.presenter_position().is_some_and(|at| at.step as usize == step);
+        is_reported && step >= session.n_run.get() && self.connection.can_reopen()
+    }
+
+    /// Has attendees skip the animation too, if that is what Next is about to do.
+    pub(crate) fn announce_skip(self, session: Session) {
+        if matches!(untrack(|| session.next_press()), NextPress::Wait | NextPress::Skip) {
+            self.projection.update(|projection| projection.n_skips += 1);
+        }
     }
 
     /// Runs an attendee's commands, but only for the client that they control.
@@ -173,11 +205,6 @@ impl InRoom {
         });
     }
 
-    /// Whether voting is open.
-    pub(crate) fn is_voting_open(self) -> bool {
-        self.connection.is_voting_open()
-    }
-
     /// Handles Next in a long text, and at a question, which the presenter does not answer: the
     /// first press closes voting and the second runs the step. Returns false elsewhere.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
@@ -187,21 +214,22 @@ impl InRoom {
         if paging::turn(Press::Next) {
             return true;
         }
-        let is_at_question = is_at_question(session);
-        if is_at_question {
-            if untrack(|| self.is_voting_open()) {
-                self.connection.request_for_round(Request::CloseRound);
-            } else if untrack(|| can_revote(self.connection) || !self.connection.is_connected()) {
-                // Otherwise the room is about to open voting, which a double press must not skip.
-                session.answer(NO_GUESS);
-            }
+        self.announce_skip(session);
+        if !untrack(|| is_at_question(session)) {
+            return false;
         }
-        is_at_question
+        match untrack(|| Advance::at_vote(self.connection)) {
+            // The room is about to open voting, which a double press must not skip.
+            None if untrack(|| self.connection.is_connected()) => {}
+            None | Some(Advance::Reveal) => session.answer(NO_GUESS),
+            Some(advance) => advance.run(self.connection),
+        }
+        true
     }
 }
 
 fn is_at_question(session: Session) -> bool {
-    matches!(untrack(|| session.next_press()), NextPress::Ask | NextPress::Answer(_))
+    matches!(session.next_press(), NextPress::Ask | NextPress::Answer(_))
 }
 
 /// The client that performs this command, if any.

@@ -1,9 +1,11 @@
-//! One model for the questions of lessons and those that a presenter writes.
+//! One model for the questions of lessons and challenges, and those that a presenter writes.
 
+use lessons::challenge::Challenge;
 use lessons::html::escape_text;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::room::plan::Choices;
-use protocol::room::{Round, Topic};
+
+use crate::wording::plain;
 
 /// A question that is ready to render. A presenter's text is escaped.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,15 +53,17 @@ impl Question {
         Self { html: escape_text(text), answers: answers.collect(), correct }
     }
 
-    /// Returns `None` if the round's question is no longer in its lesson.
-    pub(crate) fn from_round(round: &Round, lessons: &[Lesson]) -> Option<Self> {
-        match &round.topic {
-            Topic::Custom { text, choices, .. } => Some(Self::custom(text, choices)),
-            Topic::Lesson { lesson, .. } => {
-                let lesson =
-                    lessons.iter().find(|candidate| candidate.entry.slug == lesson.as_str())?;
-                Self::in_lesson(lesson, round.poll.question.id.as_str())
-            }
+    /// The choice among a challenge's fixes.
+    pub(crate) fn from_fixes(challenge: &Challenge) -> Self {
+        let answers = challenge.fixes.iter().enumerate().map(|(index, fix)| Answer {
+            index,
+            html: escape_text(&plain(&fix.title)),
+            explanation_html: fix.explanation_html.clone(),
+        });
+        Self {
+            html: escape_text(&plain(&challenge.fix_prompt)),
+            answers: answers.collect(),
+            correct: challenge.fixes.iter().position(|fix| fix.id == challenge.right_fix),
         }
     }
 
@@ -68,16 +72,11 @@ impl Question {
     }
 }
 
-/// Pairs answers, in display order, with the letters by which the room calls them.
-pub(crate) fn lettered<T>(answers: Vec<T>) -> impl Iterator<Item = (char, T)> {
-    ('A'..='Z').zip(answers)
+/// The letter by which the room calls the answer at this zero-based position on the screen.
+pub(crate) fn letter(position: usize) -> char {
+    ('A'..='Z').nth(position).unwrap_or('?')
 }
 
-/// The text of a question's or an answer's HTML.
-pub(super) fn plain_text(html: &str) -> String {
-    let between_tags =
-        html.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text));
-    let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&amp;", "&")];
-    let text = between_tags.collect::<String>().trim().replace('\n', " ");
-    entities.iter().fold(text, |text, (entity, character)| text.replace(entity, character))
+pub(crate) fn lettered(answers: Vec<Answer>) -> impl Iterator<Item = (char, Answer)> {
+    (0..).map(letter).zip(answers)
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
-use protocol::room::{Advice, Ballot, Poll, Request, RoundRequest, advice, name_of};
+use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
 
 use super::connection::RoomConnection;
 use super::context::InRoom;
@@ -57,7 +57,7 @@ pub(crate) fn lesson_vote(
     .into_any()
 }
 
-/// A question that the presenter wrote.
+/// A question outside a lesson: the presenter's own, or a challenge's.
 pub(crate) fn custom_vote(
     connection: RoomConnection,
     question: Question,
@@ -101,9 +101,7 @@ impl Card {
             let ballot = connection.ballots.read().pending?;
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
         });
-        let counted = Memo::new(move |_| {
-            connection.ballots.read().counted.get(&round.get()?).copied().map(usize::from)
-        });
+        let counted = Memo::new(move |_| connection.own_vote());
         Self { connection, poll, is_open, solution, picked, pending, counted }
     }
 
@@ -161,7 +159,7 @@ impl Card {
             Solution::Hidden => "running",
             _ => "answered",
         };
-        let can_revote = Memo::new(move |_| connection.is_presenter() && can_revote(connection));
+        let can_revote = Memo::new(move |_| connection.is_presenter() && connection.can_revote());
         let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
         // Collapsed, because on a projector the tip would give the answer away.
         let tip = move || {
@@ -258,20 +256,6 @@ pub(crate) fn turnout(connection: RoomConnection) -> String {
         return count;
     }
     format!("{count}. Waiting for {}.", names.join(", "))
-}
-
-/// Whether voting has closed and the answer is still hidden.
-pub(crate) fn can_revote(connection: RoomConnection) -> bool {
-    connection.poll().is_some_and(|poll| !poll.is_open) && !connection.workshop.read().is_revealed
-}
-
-/// Handles Back after "Close voting", which reopens the round. Returns false at any other time.
-pub(crate) fn undo_close(connection: RoomConnection) -> bool {
-    let is_closed = untrack(|| can_revote(connection));
-    if is_closed {
-        connection.request_for_round(RoundRequest::ReopenRound);
-    }
-    is_closed
 }
 
 pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {

@@ -17,6 +17,11 @@ pub(crate) fn alert(problem: RwSignal<Option<String>>) -> AnyView {
         .into_any()
 }
 
+/// The course's own HTML.
+pub(crate) fn prose(html: &str) -> AnyView {
+    view! { <div class="text" inner_html=html.to_owned()></div> }.into_any()
+}
+
 /// `1 attendee`, `23 attendees`.
 pub(crate) fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })

@@ -11,12 +11,13 @@
 //! | Part 2 | `n_steps + 1` | Compare |
 //! | Part 2 | `n_steps + 2` | the takeaways |
 //!
-//! Parts that have no step in common are not compared, so the takeaways come one page earlier.
-//! Any other variant has one part, and its takeaways follow its last step.
+//! A short version, and parts that have no step in common, are not compared, so their takeaways come
+//! one page earlier. Any other variant has one part, and its takeaways follow its last step.
 
 use leptos::prelude::*;
-use lessons::lesson::SecondHalf;
+use lessons::lesson::{Lesson, SecondHalf};
 use lessons::script::Script;
+use lessons::short::is_short;
 
 use super::Session;
 
@@ -75,7 +76,13 @@ pub(crate) struct Outline {
 }
 
 impl Outline {
-    pub(crate) fn new(script: &Script, part_two: &SecondHalf) -> Self {
+    /// `None` if the lesson has one part.
+    pub(crate) fn of(lesson: &Lesson, script: &Script) -> Option<Self> {
+        let outline = Self::new(script, lesson.then.as_ref()?);
+        Some(Self { has_compare: outline.has_compare && !is_short(&lesson.entry.slug), ..outline })
+    }
+
+    fn new(script: &Script, part_two: &SecondHalf) -> Self {
         let (first, second) = (script.default_variant().to_owned(), part_two.variant.clone());
         let n_shared = script.find_step(&second, &part_two.from).map_or(0, |(_, index)| index);
         let n_first = script.steps_of(&first).count();

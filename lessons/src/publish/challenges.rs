@@ -26,7 +26,8 @@ challenges! {
     "print-money",
 }
 
-const FIELDS: [&str; 7] = ["title", "topic", "difficulty", "lesson", "goal", "cause", "fix_prompt"];
+const FIELDS: [&str; 8] =
+    ["title", "topic", "difficulty", "lesson", "goal", "cause", "fix_prompt", "right_fix"];
 
 /// Renders every challenge, or returns the problems of all of them.
 pub(super) fn load(lessons: &[Entry]) -> Result<Vec<Challenge>, Problems> {
@@ -52,7 +53,8 @@ fn read(
 ) -> Result<Challenge, String> {
     let rest = markdown.strip_prefix("---\n").ok_or("begin with front matter: ---")?;
     let (front, body) = rest.split_once("\n---\n").ok_or("close the front matter with ---")?;
-    let [title, topic, difficulty, lesson, goal, cause, fix_prompt] = front_matter(front)?;
+    let [title, topic, difficulty, lesson, goal, cause, fix_prompt, right_fix] =
+        front_matter(front)?;
     let topic = match topic.as_str() {
         "leases" => Topic::Leases,
         "two_phase_commit" => Topic::TwoPhaseCommit,
@@ -80,6 +82,9 @@ fn read(
     if !(3..=4).contains(&fixes.len()) {
         return Err(format!("write 3 or 4 fixes, not {}", fixes.len()));
     }
+    if fixes.iter().all(|fix| fix.id != right_fix) {
+        return Err(format!("right_fix is `{right_fix}`, but no fix has that ID"));
+    }
     let summary =
         ChallengeSummary { slug: slug.to_owned(), title, topic, goal, lesson, lesson_title };
     Ok(Challenge {
@@ -92,6 +97,7 @@ fn read(
         cause,
         fix_prompt,
         fixes,
+        right_fix,
     })
 }
 

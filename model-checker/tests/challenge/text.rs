@@ -7,6 +7,7 @@ use lessons::publish::Course;
 use search::challenge::{SLUGS, fixes};
 
 use crate::support::attempt;
+use crate::verdicts::EXPECTED;
 
 /// Every line of code that the page shows.
 fn shown_code(slug: &str, fix: Option<&str>) -> BTreeSet<String> {
@@ -34,6 +35,7 @@ fn the_text_describes_the_models() {
         let slug = &challenge.summary.slug;
         let ids: Vec<_> = challenge.fixes.iter().map(|fix| &fix.id).collect();
         assert_eq!(ids, fixes(slug).unwrap(), "{slug}");
+        assert_eq!(challenge.right_fix, EXPECTED[challenge.number - 1].2, "{slug}");
         for fix in &challenge.fixes {
             let added = fix.change.iter().filter(|line| line.kind == ChangeKind::Added);
             let added: Vec<_> = added.map(|line| without_amount(&line.text)).collect();

@@ -16,6 +16,7 @@ use crate::browser::scroll::after_paint;
 use crate::client::api::ApiError;
 use crate::components::access::access_code_button;
 use crate::components::inline_code::with_code;
+use crate::room::context::Role;
 
 const RESULT_ID: &str = "challenge-result";
 const LIVE_ID: &str = "challenge-live";
@@ -76,13 +77,22 @@ fn link_note(game: Game) -> Option<String> {
 fn result(game: Game) -> AnyView {
     let n_moves = move || game.view.read().moves.len();
     let title = move || {
-        let subject = if is_own(game) { "You" } else { "This replay" };
+        let subject = match game.role {
+            Some(Role::Presenter) => "This attack",
+            _ if is_own(game) => "You",
+            _ => "This replay",
+        };
         format!("{subject} broke it in {}", count_moves(n_moves()))
     };
     let score = move || match game.fewest_moves() {
         Some(fewest) if fewest < n_moves() => format!("It can be done in {fewest}."),
         Some(_) => "No shorter attack exists.".to_owned(),
         None => String::new(),
+    };
+    let onward = match game.role {
+        None => action("Now fix it", "button primary", move || game.show(Screen::Fixes)),
+        Some(Role::Presenter) => ().into_any(),
+        Some(_) => view! { <p><b>"Next, the room votes on the fix."</b></p> }.into_any(),
     };
     let html = game.challenge.with_value(|challenge| challenge.explanation_html.clone());
     view! {
@@ -94,7 +104,7 @@ fn result(game: Game) -> AnyView {
                 {move || live_run(game)}
             </div>
             <div class="challenge-actions">
-                {action("Now fix it", "button primary", move || game.show(Screen::Fixes))}
+                {onward}
                 {replay_button(game)}
                 {game.role.is_none().then(|| share::button("button"))}
             </div>

@@ -9,17 +9,17 @@ use search::challenge::{Request, Response};
 use crate::client::searcher::Searcher;
 
 #[derive(Clone, Copy)]
-pub(super) struct Checker {
+pub(crate) struct Checker {
     pub(super) responses: RwSignal<Vec<(Request, Response)>>,
     /// Why the model checker stopped. No request is sent until [`Self::restart`].
-    pub(super) failure: RwSignal<Option<String>>,
+    pub(crate) failure: RwSignal<Option<String>>,
     in_flight: RwSignal<Option<Request>>,
     searcher: StoredValue<Option<Searcher>, LocalStorage>,
 }
 
 impl Checker {
     /// Creates a checker that keeps fetching the response to `wanted`.
-    pub(super) fn new(wanted: Memo<Option<Request>>) -> Self {
+    pub(crate) fn new(wanted: Memo<Option<Request>>) -> Self {
         let checker = Self {
             responses: RwSignal::new(Vec::new()),
             failure: RwSignal::new(None),
@@ -39,7 +39,7 @@ impl Checker {
         checker
     }
 
-    pub(super) fn response(self, request: &Request) -> Option<Response> {
+    pub(crate) fn response(self, request: &Request) -> Option<Response> {
         let responses = self.responses.read();
         responses.iter().find(|(asked, _)| asked == request).map(|(_, response)| response.clone())
     }

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 use lessons::challenge::{ChangeKind, ChangeLine, Fix};
-use search::challenge::{Attempt, FixVerdict, SLUGS};
+use lessons::html::escape_text;
+use search::challenge::{FixVerdict, SLUGS};
 
 use super::board::board;
-use super::game::Game;
+use super::game::{Game, Replayed};
 use super::place::Screen;
 use super::widgets::{action, count_moves, replay_button};
 use crate::browser::storage;
@@ -57,20 +58,24 @@ pub(super) fn list(game: Game) -> AnyView {
 
 /// A fix's title and diff.
 fn change(fix: &Fix) -> AnyView {
-    let line = |line: &ChangeLine| {
-        let text = line.text.clone();
-        match line.kind {
-            ChangeKind::Added => view! { <li><ins>"+ " {text}</ins></li> }.into_any(),
-            ChangeKind::Removed => view! { <li><del>"- " {text}</del></li> }.into_any(),
-            _ => view! { <li><span>"  " {text}</span></li> }.into_any(),
-        }
-    };
-    let lines = fix.change.iter().map(line).collect_view();
     view! {
         <p class="challenge-actor-head"><b>{with_code(&fix.title)}</b></p>
-        <ol class="challenge-code mono">{lines}</ol>
+        <ol class="challenge-code mono" inner_html=diff_html(fix)></ol>
     }
     .into_any()
+}
+
+/// A list item for each line of a fix's diff.
+pub(crate) fn diff_html(fix: &Fix) -> String {
+    let line = |line: &ChangeLine| {
+        let (tag, sign) = match line.kind {
+            ChangeKind::Added => ("ins", '+'),
+            ChangeKind::Removed => ("del", '-'),
+            _ => ("span", ' '),
+        };
+        format!("<li><{tag}>{sign} {}</{tag}></li>", escape_text(&line.text))
+    };
+    fix.change.iter().map(line).collect()
 }
 
 pub(super) fn verdict(game: Game, id: &str) -> AnyView {
@@ -104,7 +109,7 @@ fn broken(game: Game, fix: &Fix, n_moves: usize, violation: &str) -> AnyView {
             <p class="soft">{with_code(violation)}</p>
             <div class="text" inner_html=fix.explanation_html.clone()></div>
             <div class="challenge-actions">
-                {action("Try another fix", "button primary", move || game.show(Screen::Fixes))}
+                {game.role.is_none().then(|| action("Try another fix", "button primary", move || game.show(Screen::Fixes)))}
                 {replay_button(game)}
             </div>
         </section>
@@ -139,15 +144,14 @@ fn holds(game: Game, fix: &Fix, n_states: usize, bounds: &str) -> AnyView {
     let id = fix.id.clone();
     let stop = move || {
         let win = Some(game.win.get()).filter(|win| !win.is_empty())?;
-        let attempt = Attempt::adapted(&game.slug(), game.screen.get().fix()?, &win).ok()?;
-        let attack = if game.record.is_own(&win) { "Your attack" } else { "The attack" };
-        Some(match attempt.stopped_at() {
-            Some(index) => {
-                let step = attempt.view().replay.steps.into_iter().nth(index)?;
-                format!("{attack} is stopped at move {}: {}", index + 1, step.meaning)
-            }
-            None => format!("{attack} plays out as before."),
-        })
+        let Replayed { moves, is_stopped } = game.replayed.get()?;
+        let is_own = game.role.is_none() && game.record.is_own(&win);
+        let attack = if is_own { "Your attack" } else { "The attack" };
+        if !is_stopped {
+            return Some(format!("{attack} plays out as before."));
+        }
+        let meaning = game.view.read().replay.steps.get(moves.len() - 1)?.meaning.clone();
+        Some(format!("{attack} is stopped at move {}: {meaning}", moves.len()))
     };
     let checked = format!(
         "The model checker found no attack in {} states, with {bounds}. It checked nothing \
@@ -162,7 +166,9 @@ fn holds(game: Game, fix: &Fix, n_states: usize, bounds: &str) -> AnyView {
             <div class="text" inner_html=fix.explanation_html.clone()></div>
             {onward(game)}
             <p class="soft">{checked}</p>
-            <div class="challenge-actions">{action("Attack it yourself", "button", move || game.retry(&id))}</div>
+            <div class="challenge-actions">
+                {game.role.is_none().then(|| action("Attack it yourself", "button", move || game.retry(&id)))}
+            </div>
         </section>
     }
     .into_any()

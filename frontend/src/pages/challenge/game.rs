@@ -24,10 +24,27 @@ pub(super) enum Hint {
     NextMove,
 }
 
+/// An attack on code that has the right fix.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct Replayed {
+    pub(super) moves: Vec<String>,
+    /// Whether the fix stops the last of the moves.
+    pub(super) is_stopped: bool,
+}
+
+impl Replayed {
+    fn new(slug: &str, fix: &str, win: &[String]) -> Option<Self> {
+        let attempt = Attempt::adapted(slug, fix, win).ok()?;
+        let (mut moves, stopped_at) = (attempt.view().moves, attempt.stopped_at());
+        moves.truncate(stopped_at.map_or(usize::MAX, |index| index + 1));
+        Some(Self { moves, is_stopped: stopped_at.is_some() })
+    }
+}
+
 /// A handle to a challenge's state; cheap to copy.
 #[derive(Clone, Copy)]
 pub(crate) struct Game {
-    pub(super) challenge: StoredValue<Challenge>,
+    pub(crate) challenge: StoredValue<Challenge>,
     /// The page's role, if it is in a workshop room.
     pub(super) role: Option<Role>,
     pub(crate) place: RwSignal<Place>,
@@ -46,6 +63,8 @@ pub(crate) struct Game {
     pub(super) record: Record,
     /// The win to replay on a fix: the open attack, or else the player's best. May be empty.
     pub(super) win: Memo<Vec<String>>,
+    /// On the verdict of a fix that holds, that win replayed on the fixed code.
+    pub(super) replayed: Memo<Option<Replayed>>,
 }
 
 impl Game {
@@ -61,10 +80,12 @@ impl Game {
             Place { attack, .. } => first_win(&slug(), [attack, record.best.get()]),
         });
         let checker = Checker::new(request);
-        let shown = Memo::new(move |_| {
-            let response = request.get().and_then(|request| checker.response(&request));
-            shown_attempt(&slug(), place.get(), &win.get(), response)
+        let response = move || checker.response(&request.get()?);
+        let replayed = Memo::new(move |_| {
+            let Response::Verdict(FixVerdict::Holds { .. }) = response()? else { return None };
+            Replayed::new(&slug(), place.read().screen.fix()?, &win.get())
         });
+        let shown = Memo::new(move |_| shown_attempt(place.get(), replayed.get(), response()));
         let view = Memo::new(move |_| {
             let (fix, moves) = shown.get();
             let attempt = Attempt::new(&slug(), fix.as_deref(), &moves);
@@ -84,6 +105,7 @@ impl Game {
             is_pressed: StoredValue::new(false),
             record,
             win,
+            replayed,
         };
         game.draw(shown);
         game.record_fix();
@@ -253,9 +275,8 @@ fn verdict_request(slug: &str, fix: &str) -> Request {
 
 /// The fix and the moves that the diagram shows, given the model checker's response for `place`.
 fn shown_attempt(
-    slug: &str,
     place: Place,
-    win: &[String],
+    replayed: Option<Replayed>,
     response: Option<Response>,
 ) -> (Option<String>, Vec<String>) {
     match (place.screen, response) {
@@ -263,14 +284,7 @@ fn shown_attempt(
         (Screen::Verdict(fix), Some(Response::Verdict(FixVerdict::Broken { moves, .. }))) => {
             (Some(fix), moves)
         }
-        (Screen::Verdict(fix), Some(_)) => {
-            let moves = Attempt::adapted(slug, &fix, win).map(|attempt| {
-                let n_moves = attempt.stopped_at().map_or(usize::MAX, |index| index + 1);
-                attempt.view().moves.into_iter().take(n_moves).collect()
-            });
-            (Some(fix), moves.unwrap_or_default())
-        }
-        (Screen::Verdict(fix), None) => (Some(fix), Vec::new()),
+        (Screen::Verdict(fix), _) => (Some(fix), replayed.map(|it| it.moves).unwrap_or_default()),
         (Screen::Attack | Screen::Fixes, _) => (None, place.attack),
     }
 }

@@ -38,11 +38,15 @@ pub(crate) struct Slots {
     pub(crate) notices: AnyView,
     /// Replaces Undo, Start over and Hint.
     pub(crate) controls: Option<AnyView>,
+    /// Replaces the list of fixes.
+    pub(crate) ballot: Option<Callback<(), AnyView>>,
+    /// Replaces the score.
+    pub(crate) status: Signal<Option<String>>,
     pub(crate) is_presenting: Signal<bool>,
 }
 
 pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
-    let Slots { toolbar, notices, controls, is_presenting } = slots;
+    let Slots { toolbar, notices, controls, ballot, status, is_presenting } = slots;
     let challenge = game.challenge.get_value();
     let topic = challenge.summary.topic.label();
     let (number, title) = (challenge.number, challenge.summary.title);
@@ -61,7 +65,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
         let screen = game.screen.get();
         untrack(|| match screen {
             Screen::Attack => attack::body(game),
-            Screen::Fixes => fixes::list(game),
+            Screen::Fixes => ballot.map_or_else(|| fixes::list(game), |ballot| ballot.run(())),
             Screen::Verdict(fix) => fixes::verdict(game, &fix),
             Screen::Retry(_) => fixes::retry(game),
         })
@@ -95,8 +99,8 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
             <div class="lesson-notices">{notices} {problems(game)}</div>
             <footer class="challenge-bar" aria-label="Challenge controls">
                 <div class="challenge-controls">{controls.unwrap_or_else(|| learner_controls(game))}</div>
-                <p data-testid="score">{move || score(game)}</p>
-                {parts(game)}
+                <p data-testid="score">{move || status.get().unwrap_or_else(|| score(game))}</p>
+                {game.role.is_none().then(|| parts(game))}
             </footer>
         </div>
     }
@@ -209,6 +213,8 @@ fn problems(game: Game) -> AnyView {
 fn learner_controls(game: Game) -> AnyView {
     let is_at_start = move || game.view.read().moves.is_empty().to_string();
     (move || match game.screen.get() {
+        // In a room, the presenter leads through the fixes.
+        Screen::Fixes | Screen::Verdict(_) if game.role.is_some() => ().into_any(),
         Screen::Fixes => action("Back to your attack", "button", move || game.show(Screen::Attack)),
         Screen::Verdict(_) => action("All fixes", "button", move || game.show(Screen::Fixes)),
         screen => view! {

@@ -302,7 +302,7 @@ mod tests {
     fn compare_has_a_conclusion_if_both_parts_end_in_damage() {
         for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
             let (slug, script) = (&lesson.entry.slug, parse(&lesson.script).unwrap());
-            let outline = lesson.then.as_ref().map(|part| Outline::new(&script, part));
+            let outline = Outline::of(lesson, &script);
             let has_damage = |variant: &str| {
                 !play_lesson(slug, variant).violations().is_empty()
                     || focus

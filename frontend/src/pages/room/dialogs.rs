@@ -8,7 +8,7 @@ use protocol::room::plan::{Choices, Content, Stop};
 use super::course::with_course;
 use super::credentials::PRESENT;
 use super::lobby::lesson_list;
-use super::notes::Notes;
+use super::notes::current_notes;
 use super::plan_editor::{Editor, plan_editor};
 use super::presenter_notes::presenter_notes;
 use super::results::{download_on_arrival, export_button};
@@ -43,10 +43,7 @@ pub(super) fn Dialogs(
         Panel::Sandbox => {
             unplanned_stop_form(connection, Content::Scenario(String::new()), "Show now")
         }
-        Panel::Notes => {
-            view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
-                .into_any()
-        }
+        Panel::Notes => current_notes(connection),
     };
     let dialogs = [
         (Panel::Menu, "Room"),
@@ -106,7 +103,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
         })
     };
     let reset = move || {
-        let warning = "Delete all votes and return to the start? The plan is kept.";
+        let warning = "Delete all votes and wins, and return to the start? The plan is kept.";
         if window().confirm_with_message(warning) == Ok(true) {
             connection.go(Target::Reset);
             connection.panel.set(None);
@@ -163,9 +160,10 @@ fn private_links(connection: RoomConnection, key: &str) -> AnyView {
         Effect::new(move |_| panel.get().map(|panel| scroll::align_bottom(&panel)));
         view! {
             <div node_ref=panel class="private-links" data-testid="private-links">
-                <p>"Scan this code to use your phone as a remote."</p>
+                <p>"Presenter link, for a computer: " <code>{presenter}</code></p>
+                <p class="room-heading">"Scan this code, or open the URL below it, to use your phone as a remote."</p>
                 {move || qr(&remote.get()?)}
-                <p>"Presenter link: " <code>{presenter}</code></p>
+                <p><code>{remote}</code></p>
             </div>
         }
     };

@@ -1,64 +1,45 @@
 //! The toolbar, keys and bottom bar around every room screen that has no diagram.
 
 use leptos::prelude::*;
-use protocol::room::{Press, Request, Target};
+use protocol::room::{Press, Target};
 
 use crate::browser::tab_title::set_title;
 use crate::components::keys::{self, KeyAction};
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
+use crate::room::advance::Advance;
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::paging;
 use crate::room::present_mode::{PresentButton, present_mode};
-use crate::room::vote::{can_revote, undo_close};
-
-/// What Next does.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Advance {
-    Start,
-    CloseVoting,
-    Reveal,
-    Continue,
-    Nothing,
-}
-
-impl Advance {
-    pub(super) fn from_room(connection: RoomConnection) -> Self {
-        let workshop = connection.workshop.get();
-        match workshop.stop {
-            Some(_) if connection.is_voting_open() => Self::CloseVoting,
-            Some(_) if can_revote(connection) && connection.backstage().correct.is_some() => {
-                Self::Reveal
-            }
-            None if workshop.has_ended || workshop.n_stops == 0 => Self::Nothing,
-            None if workshop.position.is_none() => Self::Start,
-            _ => Self::Continue,
-        }
-    }
-
-    pub(super) fn label(self) -> &'static str {
-        match self {
-            Self::Start => "Start",
-            Self::CloseVoting => "Close voting",
-            Self::Reveal => "Show the answer",
-            Self::Continue | Self::Nothing => "Next",
-        }
-    }
-}
+use crate::room::projection::cue;
 
 fn press(connection: RoomConnection, press: Press) {
-    match (press, untrack(|| Advance::from_room(connection))) {
+    untrack(|| match press {
         _ if paging::turn(press) => {}
-        (Press::Back, _) if undo_close(connection) => {}
-        (Press::Back, _) => connection.go(Target::Back),
-        (_, Advance::CloseVoting) => connection.request_for_round(Request::CloseRound),
-        (_, Advance::Reveal) => connection.request_for_round(Request::Reveal),
-        (_, Advance::Start | Advance::Continue) => connection.go(Target::Next),
-        (_, Advance::Nothing) => {}
-    }
+        Press::Back if connection.can_reopen() => connection.reopen(),
+        Press::Back => connection.go(Target::Back),
+        Press::Next => Advance::without_script(connection).run(connection),
+    });
+}
+
+/// Handles the keys of Present mode, and the presenter's Next and Back from a key or the remote.
+pub(super) fn on_press(room: InRoom, presents: RwSignal<bool>, press: Callback<Press>) {
+    let is_presenter = room.role == Role::Presenter;
+    let listener = window_event_listener(leptos::ev::keydown, move |event| {
+        match keys::action_for(&event) {
+            Some(KeyAction::Next) if is_presenter => press.run(Press::Next),
+            Some(KeyAction::Back) if is_presenter => press.run(Press::Back),
+            Some(KeyAction::Present) => presents.update(|is_on| *is_on = !*is_on),
+            Some(KeyAction::Close) => presents.set(false),
+            _ => return,
+        }
+        event.prevent_default();
+    });
+    on_cleanup(move || listener.remove());
+    room.connection.on_remote_press(move |pressed| press.run(pressed));
 }
 
 /// `kind` selects the screen's styles.
@@ -66,24 +47,21 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
     set_title(&format!("Room {}", connection.code.get_value().to_uppercase()));
     let presents = present_mode();
-    let page_number = is_presenter.then(|| paging::follow(|| (), page_slot(connection)).view());
+    let pages = is_presenter.then(|| paging::follow(room, || (), page_slot(connection)));
+    let next = move || {
+        let advance = Advance::without_script(connection);
+        cue(advance.label(), &advance.effect(connection), connection.can_reopen())
+    };
+    match is_presenter {
+        true => room.project(pages, Signal::derive(next)),
+        false => paging::follow_presenter(connection),
+    }
     paging::scroll_with_arrow_keys();
-    let handle = window_event_listener(leptos::ev::keydown, move |event| {
-        match keys::action_for(&event) {
-            Some(KeyAction::Next) if is_presenter => press(connection, Press::Next),
-            Some(KeyAction::Back) if is_presenter => press(connection, Press::Back),
-            Some(KeyAction::Present) => presents.update(|is_on| *is_on = !*is_on),
-            Some(KeyAction::Close) => presents.set(false),
-            _ => return,
-        }
-        event.prevent_default();
-    });
-    on_cleanup(move || handle.remove());
-    connection.on_remote_press(move |pressed| press(connection, pressed));
+    on_press(room, presents, Callback::new(move |pressed| press(connection, pressed)));
     view! {
         <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
             <Toolbar>
-                {page_number}
+                {pages.map(paging::PageNumber::view)}
                 <RoomMenu connection />
                 <PresentButton is_on=presents />
             </Toolbar>
@@ -103,7 +81,7 @@ fn page_slot(connection: RoomConnection) -> Option<String> {
 }
 
 fn bar(connection: RoomConnection) -> impl IntoView {
-    let advance = Memo::new(move |_| Advance::from_room(connection));
+    let advance = Memo::new(move |_| Advance::without_script(connection));
     let is_lobby = connection.workshop.with_untracked(|now| now.stop.is_none() && !now.has_ended);
     let progress = move || {
         let workshop = connection.workshop.get();

@@ -85,6 +85,7 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
 /// A button for each lesson, grouped by part.
 pub(super) fn lesson_list(connection: RoomConnection, course: Course) -> AnyView {
     course
+        .entries
         .with_value(|course| Part::ALL.map(|part| lesson_choice(connection, part, course)))
         .into_any()
 }

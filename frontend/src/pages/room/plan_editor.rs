@@ -3,13 +3,11 @@
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
-use lessons::plan::PresenterGuide;
 use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::course::Course;
-use super::presenter_notes::load_guide;
 use super::schedule::summary;
 use super::stop_form::{StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
@@ -82,7 +80,7 @@ impl Editor {
     }
 
     fn load(self, chosen: web_sys::File) {
-        let course = self.course.get_value();
+        let course = self.course.entries.get_value();
         spawn_local(async move {
             match read_file(&chosen, &course).await {
                 _ if self.problem.is_disposed() => {}
@@ -95,6 +93,10 @@ impl Editor {
                 }
             }
         });
+    }
+
+    fn estimate(self, stop: &Stop) -> u32 {
+        catalog::estimated_minutes(&self.course.guide.read_value(), &stop.content)
     }
 
     fn download(self) {
@@ -135,8 +137,11 @@ fn overview(editor: Editor) -> AnyView {
     };
     let blank = |content| Some(Stop::new("", content));
     let templates = [
-        editor.course.with_value(|course| catalog::lesson(course, &course.first()?.slug)),
-        editor.course.with_value(|course| catalog::lesson(course, search::challenge::SLUGS[0])),
+        editor.course.entries.with_value(|course| catalog::lesson(course, &course.first()?.slug)),
+        editor
+            .course
+            .entries
+            .with_value(|course| catalog::lesson(course, search::challenge::SLUGS[0])),
         blank(Content::Question(Choices::default())),
         blank(Content::Scenario(String::new())),
         catalog::article(catalog::ARTICLES[0].0),
@@ -144,7 +149,7 @@ fn overview(editor: Editor) -> AnyView {
     ];
     let add = templates.into_iter().flatten().map(|stop| {
         let label = format!("Add {}", catalog::kind(&stop.content));
-        let stop = Stop { minutes: stop.minutes.max(3), ..stop };
+        let stop = Stop { minutes: editor.estimate(&stop).max(3), ..stop };
         button(&label, move || editor.form.set(Some((None, stop.clone()))))
     });
     let rows = move || {
@@ -162,13 +167,17 @@ fn overview(editor: Editor) -> AnyView {
         }
     };
     Effect::watch(move || plan.track(), move |(), _, _| after_paint(keep_focus), false);
+    let total = move || {
+        let estimate: u32 = plan.read().stops.iter().map(|stop| editor.estimate(stop)).sum();
+        format!("{} (estimate: {estimate}).", summary(&plan.read()))
+    };
     let has_stops = move || !plan.read().stops.is_empty();
     view! {
         <label class="room-field">
             "Workshop title"
             <input prop:value=move || plan.read().title.clone() on:change=rename />
         </label>
-        <p class="soft" role="status">{move || summary(&plan.read())} ". Changes are saved in this room."</p>
+        <p class="soft" role="status">{total} " Changes are saved in this room."</p>
         <ol class="room-list" data-testid="stops">{rows}</ol>
         <div class="room-actions" id="add-stop" tabindex="-1">{add.collect_view()}</div>
         <div class="room-actions">
@@ -194,6 +203,12 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     let (number, title) = (index + 1, stop.title.clone());
     let optional = if stop.is_optional { ", optional" } else { "" };
     let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
+    let estimate = match editor.estimate(&stop) {
+        minutes if minutes > stop.minutes => {
+            view! { <mark>"needs about " {minutes} " min"</mark> }.into_any()
+        }
+        minutes => format!("estimate: {minutes} min").into_any(),
+    };
     let answers = match &stop.content {
         Content::Question(choices) => Some(answer_list(choices)),
         _ => None,
@@ -220,7 +235,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     };
     view! {
         <li>
-            <span>{number} ". " {title} <small class="soft">{details}</small> {answers}</span>
+            <span>{number} ". " {title} <small class="soft">{details} " · " {estimate}</small> {answers}</span>
             {mover("up", "↑", index.checked_sub(1))}
             {mover("down", "↓", (number < n_stops).then_some(number))}
             {button("Edit", move || editor.form.set(Some((Some(index), stop.clone()))))}
@@ -243,15 +258,12 @@ fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
 #[component]
 pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
     let plans = start_loading(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
-    let guide = start_loading(load_guide());
-    let offer = move |plan: lessons::plan::Plan, guide: &PresenterGuide| {
-        let converted = editor.course.with_value(|course| catalog::built_in(course, guide, &plan));
+    let Course { entries, guide } = editor.course;
+    let offer = move |plan: lessons::plan::Plan| {
+        let converted = catalog::built_in(&entries.read_value(), &guide.read_value(), &plan);
         button(&format!("{} minutes: {}", plan.minutes, plan.title), move || {
             editor.replace(&converted)
         })
     };
-    move || {
-        let (plans, guide) = (plans.get()?.ok()?, guide.get()?.ok()?);
-        Some(plans.into_iter().map(|plan| offer(plan, &guide)).collect_view())
-    }
+    move || Some(plans.get()?.ok()?.into_iter().map(offer).collect_view())
 }

@@ -4,13 +4,10 @@ use leptos::prelude::*;
 use lessons::plan::PresenterGuide;
 use protocol::room::plan::Content;
 
-use crate::client::api::{self, ApiError};
+use super::course::load_guide;
+use crate::client::api::ApiError;
 use crate::loading::{Loading, load_into};
 use crate::room::connection::RoomConnection;
-
-pub(super) async fn load_guide() -> Result<PresenterGuide, ApiError> {
-    api::json_file("/presenter-guide.json").await
-}
 
 /// Renders nothing if the stop has no notes. With `is_projected`, the notes start collapsed.
 pub(super) fn presenter_notes(connection: RoomConnection, is_projected: bool) -> AnyView {
@@ -28,7 +25,7 @@ pub(super) fn presenter_notes(connection: RoomConnection, is_projected: bool) ->
         let planned =
             workshop.position.and_then(|index| connection.plan.get().stops.into_iter().nth(index));
         // The room keeps its position in the plan during an unplanned stop.
-        let planned = planned.filter(|planned| planned.content == stop.content);
+        let planned = planned.filter(|planned| !workshop.is_aside && planned.title == stop.title);
         let own = match (&stop.content, &*guide.read()) {
             (Content::Lesson(slug), Some(Ok(guide))) => guide.notes.get(slug.as_str()).cloned(),
             _ => None,

@@ -35,6 +35,7 @@ pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
 
 /// After the last step, the presenter goes to the next stop, and an attendee returns to the room.
 fn next(room: InRoom, session: Session) {
+    room.announce_skip(session);
     let is_over = match session.next_press() {
         Press::Show(step) | Press::Restore(step) => step > session.n_steps(),
         Press::Queue => session.n_steps() == 0,

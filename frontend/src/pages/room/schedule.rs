@@ -52,14 +52,12 @@ pub(super) fn Schedule(connection: RoomConnection) -> impl IntoView {
             / 60_000) as u32;
         let Progress { until_minute, n_late, to_skip } = progress(&plan, index, minute);
         let advice = to_skip.map(|index| format!(": skip “{}”", plan.stops[index].title));
-        let next = plan.stops.get(index + 1).map_or("the closing screen", |stop| &stop.title);
         Some(view! {
-            <section class="schedule" aria-label="Workshop plan" data-testid="schedule">
-                <p class="eyebrow">
+            <section aria-label="Workshop plan" data-testid="schedule">
+                <p class="small soft">
                     {format!("Minute {minute} of {} · stop {} should end at minute {until_minute}", minutes(&plan), index + 1)}
                 </p>
                 {(n_late > 0).then(|| view! { <p role="status"><b>{n_late} " min behind" {advice}</b></p> })}
-                <p class="soft">{format!("Next stop: {next}")}</p>
             </section>
         })
     }

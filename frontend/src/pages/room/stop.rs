@@ -6,9 +6,8 @@ use protocol::ids::Name;
 use protocol::room::plan::{Choices, Content, Stop};
 
 use super::frame::{frame, unavailable};
-use super::notes::Notes;
-use super::results::export_button;
-use super::{challenge, closed, scenario};
+use super::notes::current_notes;
+use super::{challenge, closed, results, scenario};
 use crate::chunks::lazy_view;
 use crate::client::api;
 use crate::client::lesson;
@@ -17,6 +16,7 @@ use crate::loading::{load_into, start_loading};
 use crate::pages::lesson::LessonPlayer;
 use crate::room::catalog::{is_challenge, kind};
 use crate::room::context::{InRoom, Role};
+use crate::room::invitation::{for_typing, public_url, qr};
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};
 use crate::room::widgets::button;
@@ -118,16 +118,26 @@ fn article(slug: Name) -> AnyView {
 pub(super) fn closing(room: InRoom) -> AnyView {
     let connection = room.connection;
     let takeaway = match room.role {
-        Role::Presenter => connection.is_host().then(|| export_button(connection)).into_any(),
-        _ => {
-            view! { <Notes rounds=Memo::new(move |_| connection.ballots.read().rounds.clone()) /> }
-                .into_any()
+        Role::Presenter => {
+            let url = public_url("/".to_owned());
+            view! {
+                <p class="slide-text">"Select Download notes on your device before you leave."</p>
+                <div class="invitation" data-testid="course-link">
+                    {move || qr(&url.get()?)}
+                    <p class="slide-text">
+                        "Continue with the full course:\n"
+                        <a href=url target="_blank">{move || url.get().map(|url| for_typing(&url))}</a>
+                    </p>
+                </div>
+                {connection.is_host().then(|| results::summary(connection))}
+            }
+            .into_any()
         }
+        _ => current_notes(connection),
     };
-    let body = view! {
-        <h1 class="serif">"The workshop has ended"</h1>
-        <p class="slide-text">"If you voted, select Download notes on your device before you leave."</p>
-        {takeaway}
-    };
-    frame(room, "slide", body.into_any())
+    frame(
+        room,
+        "closing",
+        view! { <h1 class="serif">"The workshop has ended"</h1> {takeaway} }.into_any(),
+    )
 }

@@ -33,18 +33,24 @@ pub(super) fn StopForm(
 ) -> impl IntoView {
     let draft = Scope::Tab.load::<(Stop, Stop)>(DRAFT).filter(|(from, _)| *from == initial);
     let stop = RwSignal::new(draft.map_or_else(|| initial.clone(), |(_, edited)| edited));
+    let timed = move |mut stop: Stop| {
+        if let Some(course) = course {
+            stop.minutes = catalog::estimated_minutes(&course.guide.read_value(), &stop.content);
+        }
+        labeled(stop)
+    };
     let fields = match initial.content {
         Content::Lesson(_) => {
-            let course = course.map(|course| course.get_value()).unwrap_or_default();
+            let course = course.map(|course| course.entries.get_value()).unwrap_or_default();
             let lessons = course.iter().filter_map(|entry| catalog::lesson(&course, &entry.slug));
             let kind = catalog::kind(&initial.content);
             let lessons = lessons.filter(|stop| catalog::kind(&stop.content) == kind);
             let label = if kind == "challenge" { "Challenge" } else { "Lesson" };
-            picker(label, stop, RwSignal::new(lessons.map(labeled).collect()))
+            picker(label, stop, RwSignal::new(lessons.map(timed).collect()))
         }
         Content::Article(_) => {
             let articles = catalog::ARTICLES.iter().filter_map(|(slug, _)| catalog::article(slug));
-            picker("Article", stop, RwSignal::new(articles.map(labeled).collect()))
+            picker("Article", stop, RwSignal::new(articles.map(timed).collect()))
         }
         Content::Scenario(_) => scenario_fields(stop),
         Content::Question(_) => question_fields(stop),
@@ -61,7 +67,7 @@ pub(super) fn StopForm(
     view! {
         <form id="stop-form" tabindex="-1" on:submit=submit>
             {fields}
-            {course.map(|_| planning_fields(stop))}
+            {course.map(|course| planning_fields(stop, course))}
             <div class="room-actions room-submit">
                 {alert(problem)}
                 <button class="button primary" type="submit">{submit_label}</button>
@@ -230,7 +236,9 @@ fn question_fields(stop: RwSignal<Stop>) -> AnyView {
     .into_any()
 }
 
-fn planning_fields(stop: RwSignal<Stop>) -> AnyView {
+fn planning_fields(stop: RwSignal<Stop>, course: Course) -> AnyView {
+    let estimate =
+        move || catalog::estimated_minutes(&course.guide.read_value(), &stop.read().content);
     view! {
         <label class="room-field">
             "Minutes"
@@ -242,6 +250,7 @@ fn planning_fields(stop: RwSignal<Stop>) -> AnyView {
                 on:change=move |event| stop.write().minutes = event_target_value(&event).parse().unwrap_or(0)
             />
         </label>
+        <p class="soft">"Estimated from its steps, votes and discussion: " {estimate} " min"</p>
         {text_area("Notes, shown on your remote and in your Room menu", stop, |stop| Some(&mut stop.notes))}
         <label class="room-answer">
             <input type="checkbox" prop:checked=move || stop.read().is_optional on:change=move |event| stop.write().is_optional = event_target_checked(&event) />

@@ -5,6 +5,7 @@ use lessons::script::{Script, parse};
 use protocol::ids::NodeId;
 
 use super::{SandboxState, title_of};
+use crate::browser::clock::format_date;
 use crate::browser::storage::scenarios::{self, SCENARIOS_MAX, SaveError, SavedScenario};
 use crate::components::icon::Icon;
 use crate::sharing::initial_scenario::InitialScenario;
@@ -144,7 +145,7 @@ pub(super) fn saved_scenarios(sandbox: SandboxState) -> Option<AnyView> {
         let title = saved_title(&script);
         let n_steps = script.steps.len();
         let unit = if n_steps == 1 { "step" } else { "steps" };
-        let summary = format!("{n_steps} {unit}, {}", format_timestamp(saved.id));
+        let summary = format!("{n_steps} {unit}, {}", format_date(saved.id, &[("dateStyle", "medium"), ("timeStyle", "short")]));
         let open = move |_| {
             sandbox.open(InitialScenario { script: script.clone(), variant: String::new(), step: 0 });
         };
@@ -183,14 +184,4 @@ fn saved_title(script: &Script) -> String {
         None if objects.is_empty() => title_of(script),
         None => format!("{} ({})", title_of(script), objects.join(", ")),
     }
-}
-
-/// Formats a timestamp in local time, such as `23 Dec 2026, 13:12`.
-fn format_timestamp(at_ms: u64) -> String {
-    let options = js_sys::Object::new();
-    for (part, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
-        let _ = js_sys::Reflect::set(&options, &part.into(), &style.into());
-    }
-    let date = js_sys::Date::new(&(at_ms as f64).into());
-    date.to_locale_string("en-GB", &options).into()
 }

@@ -15,9 +15,8 @@ const BREAKABLE: &str = ".reading, .text, ul, ol";
 const CONTROLS: &str = ".variants, [data-start], #way-on";
 
 pub(super) fn layout(text: &Element, scroller: &Element) -> Layout {
-    let top = scroller.get_bounding_client_rect().top();
     let mut ruler = Ruler {
-        origin: top + f64::from(TOP_MARGIN - scroller.scroll_top()),
+        origin: origin(scroller),
         layout: Layout::new(scroller.client_height() - TOP_MARGIN - BOTTOM_MARGIN),
     };
     children(text).for_each(|child| ruler.add(&child));
@@ -28,8 +27,12 @@ pub(super) fn layout(text: &Element, scroller: &Element) -> Layout {
     ruler.layout
 }
 
+/// The viewport coordinate of position 0.
+pub(super) fn origin(scroller: &Element) -> f64 {
+    scroller.get_bounding_client_rect().top() + f64::from(TOP_MARGIN - scroller.scroll_top())
+}
+
 struct Ruler {
-    /// The viewport coordinate of position 0.
     origin: f64,
     layout: Layout,
 }

@@ -7,6 +7,7 @@ use lessons::case::Case;
 use lessons::citation::by_paper;
 use lessons::lesson::Lesson;
 use lessons::script::{self, Script};
+use lessons::short::is_short;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::is_attendee;
@@ -45,6 +46,9 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
 /// What follows the takeaways: experiments, the next lesson, other variants and sources.
 fn follow_up(session: Session, lesson: &Lesson, variant: &str) -> AnyView {
     let room = use_context::<InRoom>();
+    if let Some(room) = room.filter(|_| is_short(&lesson.entry.slug)) {
+        return (room.hooks.next_stop)(room, CONTINUE_BUTTON);
+    }
     let room_with_plan = room.filter(|room| room.has_other_stops() || !lesson.entry.is_numbered());
     let others = lesson.variants.iter().filter(|other| other.id != variant).map(|other| {
         let id = other.id.clone();

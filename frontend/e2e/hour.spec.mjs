@@ -1,0 +1,69 @@
+// The built-in hour, presented from a clicker with only the remote as a guide.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { PHONE, PROJECTOR, createRoom, download, followCues, inView, openRemote, sees, vote } from "./presenting.mjs";
+
+const browser = browserForTests();
+
+async function presentHour(projector, remote, voter) {
+  let [nPresses, nVotes] = [0, 0];
+  for await (const cue of followCues(projector, remote)) {
+    nPresses += 1;
+    assert.doesNotMatch(cue, /turns to page/);
+    await sees(remote.getByTestId("script"), /(\S+ ){7}/);
+    await inView(projector.getByText(`Join at ${new URL(baseURL).host}/room`));
+    const selfStudy = projector
+      .locator("main :is(a:not(.invitation a), input[type=range], .sources)")
+      .filter({ visible: true });
+    assert.deepEqual(await selfStudy.allInnerTexts(), [], cue);
+    if (!cue.includes("closes voting")) continue;
+    nVotes += 1;
+    await sees(voter, "Voting is open");
+    await vote(voter, /^A /);
+    await sees(remote, "1 of 2 have voted");
+    const reasons = remote.locator(".answer-reason").filter({ hasText: /\w/ });
+    assert.equal(await reasons.count(), await voter.getByRole("radio").count());
+  }
+  return { nPresses, nVotes };
+}
+
+async function checkNotes(phone, hasVoted) {
+  await sees(phone, "Do you need a lock?");
+  const html = await download(phone, "Download notes");
+  assert.match(html, /<h1>Locks, retries and two-phase commit<\/h1><p[^>]*>\d+ \w+ \d{4}/);
+  assert.equal(html.includes("You chose"), hasVoted);
+  assert.equal(html.match(/correct answer: /gi).length, 9);
+  assert.doesNotMatch(html, /<button|Copy/);
+  const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));
+  assert.ok(links.has(`${baseURL}/challenges/get-past-the-fence`));
+  for (const url of links) assert.equal((await fetch(url)).status, 200, url);
+}
+
+test("the hour takes at most 80 presses and 10 votes, and everyone takes something home", (t) =>
+  browser.visit(PROJECTOR, async (projector) => {
+    const url = await createRoom(projector);
+    await projector.getByRole("button", { name: /^60 minutes/ }).click();
+    await sees(projector, "Each press of Next continues the plan");
+    await projector.keyboard.press("p");
+    const remote = await openRemote(projector);
+    await sees(remote, "The next press opens “A job");
+    await browser.visit(PHONE, (voter) =>
+      browser.visit(PHONE, async (watcher) => {
+        await Promise.all([voter.goto(url), watcher.goto(url)]);
+        const { nPresses, nVotes } = await presentHour(projector, remote, voter);
+        t.diagnostic(`${nPresses} presses, ${nVotes} votes`);
+        assert.ok(nPresses <= 80 && nVotes <= 10);
+        await inView(projector.getByRole("img", { name: `QR code of ${baseURL}/` }));
+        await checkNotes(voter, true);
+        await checkNotes(watcher, false);
+        await watcher.goto(`${url}/notes`);
+        await checkNotes(watcher, false);
+        await assertAccessible(watcher, "the notes");
+      }),
+    );
+    await sees(remote.getByTestId("hardest"), "0 of 1 correct");
+    await assertAccessible(remote, "the remote's results");
+  }));

@@ -1,0 +1,81 @@
+// The actions of a workshop's presenter and attendees.
+
+import { readFileSync } from "node:fs";
+
+import { until } from "../../worker/tests/support.mjs";
+
+export const PROJECTOR = { viewport: { width: 1280, height: 720 } };
+export const PHONE = { viewport: { width: 390, height: 664 } };
+
+export const button = (page, name) => page.getByRole("button", { name, exact: true });
+export const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+
+/** Waits until no part of the element is scrolled out of view. */
+export async function inView(locator) {
+  const ratio = (element) =>
+    new Promise((resolve) => new IntersectionObserver(([entry]) => resolve(entry.intersectionRatio)).observe(element));
+  await until(async () => (await locator.evaluate(ratio)) > 0.99, `${locator} to be in view`);
+}
+
+/** Returns the attendees' URL. */
+export async function createRoom(page) {
+  await page.goto("/room");
+  await page.getByTestId("open-room").click();
+  await sees(page, "Choose a lesson");
+  return page.url();
+}
+
+/** Loads a plan file, and opens its first stop in Present mode. Returns the editor's list of stops. */
+export async function present(page, plan) {
+  await createRoom(page);
+  await button(page, "Create or load a plan").click();
+  await page
+    .getByLabel("Load a file")
+    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
+  await button(page, "Save as a file").waitFor();
+  const listed = await page.getByTestId("stops").innerText();
+  await button(page, "Close").click();
+  await page.keyboard.press("p");
+  await page.keyboard.press("PageDown");
+  return listed;
+}
+
+/** Selects an item in the Room menu. */
+export async function choose(page, item) {
+  await page.getByTestId("room").click();
+  await button(page, item).click();
+}
+
+export async function download(page, name) {
+  const [file] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
+  return readFileSync(await file.path(), "utf8");
+}
+
+export async function vote(page, name) {
+  await page.getByRole("radio", { name }).first().check();
+  await page.getByTestId("predict").click();
+}
+
+export async function openRemote(projector) {
+  const remote = await projector.context().newPage();
+  await remote.setViewportSize(PHONE.viewport);
+  await remote.goto(`${projector.url()}/lead`);
+  return remote;
+}
+
+/**
+ * Presses Next whenever the remote says that a press would advance, and yields that cue before each
+ * press. Ends at the closing slide.
+ */
+export async function* followCues(projector, remote) {
+  let cue = "";
+  while (!cue.includes("closing slide")) {
+    const next = await remote.waitForFunction((previous) => {
+      const text = document.querySelector("[data-testid=cue]")?.textContent.replace(" Back reopens voting.", "");
+      return text !== previous && !/only skips|is ignored|has finished/.test(text) && text?.trim() && text;
+    }, cue);
+    cue = await next.jsonValue();
+    yield cue;
+    await projector.keyboard.press("PageDown");
+  }
+}

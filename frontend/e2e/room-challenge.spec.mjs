@@ -1,0 +1,69 @@
+// A room plays a challenge together.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { joinRoom } from "../../worker/tests/room-client.mjs";
+import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { PHONE, PROJECTOR, button, choose, download, inView, openRemote, present, sees, vote } from "./presenting.mjs";
+
+const browser = browserForTests({ optimizeWasm: true });
+const [A, B, EXPIRE] = ["Run A's next line", "Run B's next line", "Let the lease expire"];
+const ATTACK = [A, EXPIRE, B, B, B, A];
+
+test("the projector counts real wins, and checks the most popular wrong fix before the right one", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    assert.match(await present(page, "challenge: lose-an-update"), /8 min · needs about 12 min/);
+    const remote = await openRemote(page);
+    await sees(remote, "The right fix is C");
+    await remote.getByTestId("solution").waitFor();
+    assert.equal(await remote.getByTestId("solution").getByRole("listitem").count(), ATTACK.length);
+    await assertAccessible(remote, "the remote at a challenge");
+    const press = async (cue, key = "PageDown") => {
+      await sees(remote, cue);
+      await page.keyboard.press(key);
+    };
+    const cheater = await joinRoom(baseURL, page.url().split("/").at(-1));
+    cheater.send({ submit_win: { challenge: "lose-an-update", moves: "a" } });
+
+    // The browser logs requests that fail while it is offline.
+    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+      await phone.goto(page.url());
+      await sees(page, "0 of 2 have solved it");
+      await sees(phone, "fewest possible");
+      await network.setOffline(true);
+      for (const name of ATTACK) await phone.getByRole("button", { name }).press("Enter");
+      await sees(phone, "You broke it in 6 moves");
+      await network.setOffline(false);
+      await sees(remote, "1 of 2 have solved it · best: 6 moves");
+      await press("starts to give away the solution");
+      for (let n = 2; n <= ATTACK.length; n += 1) await press(`plays move ${n}`);
+      await sees(page, "This attack broke it in 6 moves");
+      await page.reload();
+      await sees(page, "1 of 2 have solved it · best: 6 moves");
+      assert.equal(await page.getByTestId("room-notice").count(), 0);
+
+      await press("opens a vote on the fix");
+      await vote(phone, /^B /);
+      await sees(page, "1 of 2 have voted");
+      await assertAccessible(phone, "the vote on the fix");
+      await press("closes voting");
+      await press("attacks a wrong fix, B");
+      await Promise.all([sees(page, "Fix B got 1 of 1 vote"), sees(phone, "This fix fails")]);
+      await press("checks the right fix, C", "PageUp");
+      await sees(phone, "You can still change your vote");
+      for (const cue of ["closes voting", "attacks a wrong fix, B", "checks the right fix, C"]) await press(cue);
+      await inView(phone.getByText("You voted for B. The right fix is C."));
+    });
+    cheater.close();
+    await press("shows the closing slide");
+    const rows = (await download(remote, "Export results as CSV")).trim().split("\r\n");
+    assert.equal(rows.length, 5);
+    assert.match(rows[2], /^1,"lose-an-update","fix",.*,1,closed,.*,no,1$/);
+    assert.match(rows[4], /^2,"lose-an-update","attack",.*,"Solved in 6 moves",yes,1$/);
+
+    page.on("dialog", (dialog) => dialog.accept());
+    await choose(page, "Reset room");
+    await button(page, "Start").click();
+    await Promise.all([sees(page, "0 of 0 have solved it"), sees(remote, "starts to give away the solution")]);
+  }));

@@ -1,0 +1,96 @@
+// A presenter's slips cost nothing, and phones keep up with the projector.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { browserForTests } from "./pages.mjs";
+import { PHONE, PROJECTOR, button, followCues, inView, openRemote, present, sees, vote } from "./presenting.mjs";
+
+const browser = browserForTests();
+
+/** Presses Next, and again as soon as the page shows that voting has closed. */
+const doublePress = (page) =>
+  page.evaluate(async () => {
+    const press = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+    press();
+    while (document.querySelector(".ballot[data-state=open]")) await new Promise(requestAnimationFrame);
+    press();
+  });
+
+async function pressUntil(page, remote, expected) {
+  for await (const cue of followCues(page, remote)) if (cue.includes(expected)) return;
+  assert.fail(`no press ${expected}`);
+}
+
+test("a double press reveals nothing, and Back reopens a revealed vote", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    const question = "question: Which?\n- A lease\n- [x] A token\nnotes: Ask for a defense.";
+    await present(page, `${question}\nlesson: The paused holder (short version)`);
+    const remote = await openRemote(page);
+    await sees(remote, "Ask for a defense.");
+    await browser.visit(PHONE, async (phone) => {
+      await phone.goto(page.url());
+      for (const [answer, following] of [
+        [/A token/, "opens “The paused"],
+        [/It stores \$95/, "introduces Part 2"],
+      ]) {
+        await pressUntil(page, remote, "closes voting");
+        await vote(phone, answer);
+        await sees(page, "1 of 1 have voted");
+        await doublePress(page);
+        await button(remote, "Show the answer").click();
+        await sees(phone, /^Correct$/);
+        await page.reload();
+        await page.getByRole("img", { name: "Correct answer:" }).waitFor();
+
+        await page.keyboard.press("PageUp");
+        await Promise.all([sees(phone, "You can still change your vote"), sees(page, "1 of 1 have voted")]);
+        for (const screen of [page, phone])
+          await screen
+            .getByText(/is lost/)
+            .first()
+            .waitFor({ state: "hidden" });
+        await pressUntil(page, remote, following);
+      }
+    });
+  }));
+
+test("a phone does not replay the steps that the projector fast-forwards through", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "lesson: the-paused-holder-short");
+    const remote = await openRemote(page);
+    await pressUntil(page, remote, "starts Part 2");
+    await browser.visit({ ...PHONE, reducedMotion: "no-preference" }, async (phone) => {
+      await phone.clock.install();
+      await phone.goto(page.url());
+      await sees(phone, "One thing has changed");
+      // With its timers stopped, the phone can reach the end only by skipping.
+      await phone.clock.pauseAt(await phone.evaluate(() => Date.now() + 5_000));
+      await page.keyboard.press("PageDown");
+      await sees(phone, "Voting is open");
+      await phone.locator("#stage [aria-label*='$120']").first().waitFor({ state: "attached" });
+    });
+  }));
+
+test("a phone follows the projector's page, also when it joins late", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    const lines = Array.from({ length: 60 }, (_, n) => `| Line ${n + 1}`).join("\n");
+    await present(page, `slide: Agenda\n${lines}`);
+    const turnTo = async (number, key) => {
+      await page.keyboard.press(key);
+      await sees(page, `Page ${number} of`);
+      return page.evaluate(() => {
+        const { top } = document.querySelector("main").getBoundingClientRect();
+        const all = [...document.querySelectorAll(".slide-lines span")];
+        return all.find((line) => line.getBoundingClientRect().top > top).textContent.trim();
+      });
+    };
+    await sees(page, "Page 1 of");
+    for (const number of [2, 3]) await turnTo(number, "PageDown");
+    const line = await turnTo(4, "PageDown");
+    await browser.visit(PHONE, async (phone) => {
+      await phone.goto(page.url());
+      await inView(phone.getByText(line, { exact: true }));
+      for (const number of [3, 2, 1]) await inView(phone.getByText(await turnTo(number, "PageUp"), { exact: true }));
+    });
+  }));

@@ -1,0 +1,58 @@
+//! An attendee plays their own attack, and follows the projector once the room turns to the fixes.
+
+use leptos::prelude::*;
+use protocol::room::presentation::PresentationRequest;
+
+use crate::pages::challenge::game::Game;
+use crate::pages::challenge::place::{Place, Screen};
+use crate::room::context::InRoom;
+use crate::room::question::{Question, letter};
+use crate::room::storage::Scope;
+
+/// Returns the text that replaces the score.
+pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<String>> {
+    let (connection, slot) = (room.connection, StoredValue::new(slot));
+    let followed = Memo::new(move |_| {
+        let fragment = connection.presentation.read().projection.attempt.clone();
+        (Place::parse(&fragment).ok()?.screen != Screen::Attack).then_some(fragment)
+    });
+    let open = move || {
+        let own = || Scope::Tab.get(&slot.read_value());
+        game.open_link(&followed.get_untracked().or_else(own).unwrap_or_default());
+    };
+    open();
+    Effect::watch(move || followed.track(), move |(), _, _| open(), false);
+    Effect::new(move |_| {
+        if let place @ Place { screen: Screen::Attack, .. } = game.place.get() {
+            Scope::Tab.set(&slot.read_value(), &place.to_fragment());
+        }
+    });
+    submit_wins(room, game);
+    let correct = game.challenge.with_value(Question::from_fixes).correct;
+    Signal::derive(move || {
+        game.screen.read().fix()?;
+        let own = connection.own_vote()?;
+        let lead = format!("You voted for {}.", letter(own));
+        Some(match correct.filter(|_| connection.workshop.read().is_revealed) {
+            Some(correct) if correct == own => format!("{lead} Correct."),
+            Some(correct) => format!("{lead} The right fix is {}.", letter(correct)),
+            None => lead,
+        })
+    })
+}
+
+fn submit_wins(room: InRoom, game: Game) {
+    let shortest = Memo::new(move |earlier: Option<&Option<Vec<String>>>| {
+        let is_own_win = game.screen.get() == Screen::Attack && game.view.read().is_won;
+        let current = is_own_win.then(|| game.place.get().attack);
+        earlier.cloned().flatten().into_iter().chain(current).min_by_key(Vec::len)
+    });
+    Effect::new(move |_| {
+        // Resend after every reconnect. The room ignores a duplicate.
+        room.connection.session.track();
+        if let Some((moves, challenge)) = shortest.get().zip(room.script_name.get_value()) {
+            let request = PresentationRequest::SubmitWin { challenge, moves: moves.join(".") };
+            room.connection.request_if_connected(&request);
+        }
+    });
+}

@@ -1,0 +1,83 @@
+//! What Next does at a vote, and on a screen that has no script.
+
+use leptos::prelude::*;
+use protocol::room::{Request, Target};
+
+use super::connection::RoomConnection;
+use super::slips::RoundChange;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Advance {
+    Start,
+    CloseVoting,
+    /// Voting has just closed, so this is the second half of a double press.
+    Ignore,
+    Reveal,
+    NextStop,
+    Nothing,
+}
+
+impl Advance {
+    /// `None` unless the room is at a question whose answer is hidden.
+    pub(crate) fn at_vote(connection: RoomConnection) -> Option<Self> {
+        match connection.round_change.get() {
+            _ if connection.is_voting_open() => Some(Self::CloseVoting),
+            RoundChange::Closed => Some(Self::Ignore),
+            _ => connection.can_revote().then_some(Self::Reveal),
+        }
+    }
+
+    pub(crate) fn without_script(connection: RoomConnection) -> Self {
+        let workshop = connection.workshop.get();
+        match (workshop.stop, Self::at_vote(connection)) {
+            (_, Some(Self::Reveal)) if connection.backstage().correct.is_none() => Self::NextStop,
+            (_, Some(advance)) => advance,
+            (None, _) if workshop.has_ended || workshop.n_stops == 0 => Self::Nothing,
+            (None, _) if workshop.position.is_none() => Self::Start,
+            _ => Self::NextStop,
+        }
+    }
+
+    pub(crate) fn run(self, connection: RoomConnection) {
+        match self {
+            Self::CloseVoting => connection.request_for_round(Request::CloseRound),
+            Self::Reveal => connection.request_for_round(Request::Reveal),
+            Self::Start | Self::NextStop => connection.go(Target::Next),
+            Self::Ignore | Self::Nothing => {}
+        }
+    }
+
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Start => "Start",
+            Self::CloseVoting => "Close voting",
+            Self::Ignore => "Voting closed",
+            Self::Reveal => "Show the answer",
+            Self::NextStop | Self::Nothing => "Next",
+        }
+    }
+
+    /// Completes the sentence "The next press …".
+    pub(crate) fn effect(self, connection: RoomConnection) -> String {
+        let effect = match self {
+            Self::Start | Self::NextStop => return next_stop(connection),
+            Self::CloseVoting => "closes voting and shows the totals",
+            Self::Ignore => "is ignored for a second",
+            Self::Reveal => "shows the answer",
+            Self::Nothing => "does nothing",
+        };
+        effect.to_owned()
+    }
+}
+
+fn next_stop(connection: RoomConnection) -> String {
+    let workshop = connection.workshop.get();
+    let index = workshop.position.map_or(0, |index| index + usize::from(workshop.stop.is_some()));
+    match connection.plan.read().stops.get(index) {
+        _ if workshop.is_aside => "returns to where you were".to_owned(),
+        Some(stop) => format!("opens “{}”", stop.title),
+        // An attendee who presents does not have the plan.
+        None if index < workshop.n_stops => "opens the next stop".to_owned(),
+        None => "shows the closing slide".to_owned(),
+    }
+}

@@ -1,0 +1,74 @@
+//! The lessons and challenges that a room's votes refer to.
+
+use lessons::challenge::Challenge;
+use lessons::lesson::Lesson;
+use protocol::room::{Round, Topic};
+
+use super::catalog::is_challenge;
+use super::question::Question;
+use crate::client::api::{self, ApiError};
+
+#[derive(Clone, Default)]
+pub(crate) struct Material {
+    lessons: Vec<Lesson>,
+    challenges: Vec<Challenge>,
+}
+
+/// The lesson or challenge that asked a round's question.
+pub(crate) fn slug_of(round: &Round) -> Option<&str> {
+    match &round.topic {
+        Topic::Lesson { lesson, .. } => Some(lesson.as_str()),
+        Topic::Custom { .. } => None,
+    }
+}
+
+impl Material {
+    pub(crate) async fn for_rounds(rounds: &[Round]) -> Result<Self, ApiError> {
+        let mut material = Self::default();
+        for slug in rounds.iter().filter_map(slug_of) {
+            material.load(slug).await?;
+        }
+        Ok(material)
+    }
+
+    /// Skips a lesson that no longer exists.
+    pub(crate) async fn load(&mut self, slug: &str) -> Result<(), ApiError> {
+        if self.lesson(slug).is_some() || self.challenge(slug).is_some() {
+            return Ok(());
+        }
+        if is_challenge(slug) {
+            self.challenges.push(api::json_file(&format!("/challenges/{slug}.json")).await?);
+            return Ok(());
+        }
+        match api::json_file(&format!("/lessons/{slug}.json")).await {
+            Err(error) if error.is_gone() => {}
+            loaded => self.lessons.push(loaded?),
+        }
+        Ok(())
+    }
+
+    pub(crate) fn lesson(&self, slug: &str) -> Option<&Lesson> {
+        self.lessons.iter().find(|lesson| lesson.entry.slug == slug)
+    }
+
+    pub(crate) fn challenge(&self, slug: &str) -> Option<&Challenge> {
+        self.challenges.iter().find(|challenge| challenge.summary.slug == slug)
+    }
+
+    pub(crate) fn title(&self, slug: &str) -> Option<&str> {
+        let lesson = self.lesson(slug).map(|lesson| lesson.entry.title.as_str());
+        lesson.or_else(|| Some(&self.challenge(slug)?.summary.title))
+    }
+
+    /// Returns `None` if the round's question is no longer in its lesson.
+    pub(crate) fn question(&self, round: &Round) -> Option<Question> {
+        let slug = match &round.topic {
+            Topic::Custom { text, choices, .. } => return Some(Question::custom(text, choices)),
+            Topic::Lesson { lesson, .. } => lesson.as_str(),
+        };
+        match self.challenge(slug) {
+            Some(challenge) => Some(Question::from_fixes(challenge)),
+            None => Question::in_lesson(self.lesson(slug)?, round.poll.question.id.as_str()),
+        }
+    }
+}

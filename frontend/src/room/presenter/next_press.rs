@@ -1,0 +1,61 @@
+//! Describes what Next does in a lesson or a scenario.
+
+use leptos::prelude::*;
+use protocol::room::plan::Content;
+
+use crate::room::advance::Advance;
+use crate::room::context::InRoom;
+use crate::session::Session;
+use crate::session::outline::Page;
+use crate::session::steps::Press;
+
+/// The button's label, and the end of the sentence "The next press …".
+pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String) {
+    let connection = room.connection;
+    let stop = connection.workshop.get().stop;
+    let is_scenario = stop.is_some_and(|stop| matches!(stop.content, Content::Scenario(_)));
+    let label = if session.step.get() == 0 { "Start" } else { "Next" };
+    let open = |step: usize| match is_scenario && step > session.n_steps() {
+        true => ("Next stop", Advance::NextStop.effect(connection)),
+        false => (label, opening(session, step)),
+    };
+    let (label, effect) = match session.next_press() {
+        Press::Queue => return open(session.step.get() + 1),
+        Press::Show(step) | Press::Open(step) | Press::Restore(step) => return open(step),
+        Press::Ask | Press::Answer(_) => match Advance::at_vote(connection) {
+            Some(Advance::Reveal) => {
+                (Advance::Reveal.label(), "runs the step and shows the answer")
+            }
+            vote => {
+                let advance = vote.unwrap_or(Advance::CloseVoting);
+                return (advance.label(), advance.effect(connection));
+            }
+        },
+        Press::Wait | Press::Skip => (label, "only skips the animation, because a step is running"),
+        Press::Run if session.awaits_manual_delivery(session.step.get()) => {
+            (label, "releases the held message and plays this step")
+        }
+        Press::Run => (label, "plays this step"),
+        Press::Continue | Press::Stop if is_scenario => return open(usize::MAX),
+        Press::Continue if session.page() == Page::PartTwo => ("Continue", "starts Part 2"),
+        Press::Continue if room.has_other_stops() => {
+            return ("Continue", Advance::NextStop.effect(connection));
+        }
+        Press::Continue => ("Continue", "leaves this lesson"),
+        Press::Stop => (label, "does nothing until you follow the notice on the projector"),
+    };
+    (label, effect.to_owned())
+}
+
+fn opening(session: Session, step: usize) -> String {
+    let (script, variant) = (session.script(), session.variant.get());
+    let title = script.steps_of(&variant).nth(step - 1).map_or("", |step| &step.title);
+    match Page::at(session.outline().as_ref(), &variant, step, session.n_steps()) {
+        Page::PartTwo => "introduces Part 2".to_owned(),
+        Page::Compare => "compares the two parts".to_owned(),
+        Page::Takeaways => "shows the takeaways".to_owned(),
+        _ if session.waits_for_answer(step) => format!("opens a vote on “{title}”"),
+        _ if session.awaits_manual_delivery(step) => format!("sets up “{title}”"),
+        Page::Introduction | Page::Step => format!("plays “{title}”"),
+    }
+}
