@@ -1,13 +1,15 @@
 // Every question fits on a phone and on a projector, with all of its answers and a legible diagram.
+// A projector shows labels and code at 18 px or more, and answers at 22 px or more.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
-import { smallText } from "./geometry.mjs";
-import { baseURL, browserForTests } from "./pages.mjs";
+import { flaws, smallText, unreadableText } from "./geometry.mjs";
+import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
+const PROJECTOR = { viewport: { width: 1280, height: 720 } };
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
 
 /** Finds the variant and the step number of each question in a lesson's script. */
@@ -56,6 +58,7 @@ async function checkEveryQuestion(phone, projector) {
     for (const state of ["open", "running"]) {
       const pixels = await Promise.all([phone, projector].map((page) => overflow(page, { html, state })));
       if (Math.max(...pixels) > 0) problems.push(`${state}, over by ${pixels.join(" and ")} px: ${html}`);
+      problems.push(...(await projector.evaluate(unreadableText)).map((flaw) => `${state}, ${flaw}: ${html}`));
       if (state === "open") host.send("close");
     }
   };
@@ -72,7 +75,10 @@ async function checkEveryQuestion(phone, projector) {
     for (const { html, place } of questionsOf(await json(`/lessons/${slug}.json`))) {
       host.send({ show: { lesson: slug, view, ...place } });
       await check(host, html);
-      problems.push(...(await projector.evaluate(smallText, 14)).map((flaw) => `${slug}: ${flaw}`));
+      // A listing takes the diagram's place.
+      if (!(await projector.locator(".text pre").first().isVisible())) {
+        problems.push(...(await projector.evaluate(smallText, 18)).map((flaw) => `${slug}: ${flaw}`));
+      }
       count += 1;
     }
   }
@@ -87,5 +93,91 @@ async function checkEveryQuestion(phone, projector) {
 
 test("every question and its results fit at 390x664, and in Present mode at 1280x720", () =>
   browser.visit({ viewport: { width: 390, height: 664 } }, (phone) =>
-    browser.visit({ viewport: { width: 1280, height: 720 } }, (projector) => checkEveryQuestion(phone, projector)),
+    browser.visit(PROJECTOR, (projector) => checkEveryQuestion(phone, projector)),
   ));
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+
+/** Creates a room with this plan, and opens its first stop in Present mode. */
+async function present(page, plan) {
+  await page.goto("/room");
+  await page.getByTestId("open-room").click();
+  await button(page, "Create or load a plan").click();
+  await page
+    .getByLabel("Load a file")
+    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
+  await button(page, "Save as a file").waitFor();
+  await button(page, "Close").click();
+  await page.keyboard.press("p");
+  await page.keyboard.press("PageDown");
+}
+
+async function assertReadable(page) {
+  assert.deepEqual(await page.evaluate(unreadableText), []);
+  assert.deepEqual(await page.evaluate(flaws, ".stage-drawing"), []);
+}
+
+/** Checks two rounds of voting, and then the answer. */
+async function checkVote(page, checkBeforeAnswer) {
+  for (const label of ["Close voting", "Vote again", "Close voting", "Show the answer"]) {
+    await button(page, label).waitFor();
+    await assertReadable(page);
+    await checkBeforeAnswer();
+    await button(page, label).click();
+  }
+  await page.getByText("Why:").waitFor();
+  await new LessonPage(page).settled();
+  await assertReadable(page);
+}
+
+test("a projected lesson is readable in its steps, through a revote, and where it announces Part 2", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "lesson: the-paused-holder");
+    const lesson = new LessonPage(page);
+    await lesson.ready();
+    while (!(await lesson.secondHalf.isVisible())) {
+      await lesson.goOn();
+      if (await lesson.prediction.isVisible()) await checkVote(page, () => page.locator(".prose .text").waitFor());
+      else await assertReadable(page);
+    }
+  }));
+
+test("a review shows its code beside the ballot, and its diagram only with the answer", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "lesson: do-you-need-a-lock");
+    const lesson = new LessonPage(page);
+    await lesson.ready();
+    await lesson.ask();
+    await browser.visit({}, async (laptop) => {
+      await laptop.goto(page.url());
+      await checkVote(page, async () => {
+        for (const screen of [page, laptop]) {
+          const ballot = await screen.locator(".ballot").boundingBox();
+          const code = await screen.locator(".text pre").boundingBox();
+          assert.ok(code.x + code.width <= ballot.x, "the code is left of the ballot");
+          await screen.locator("#stage").waitFor({ state: "hidden" });
+        }
+      });
+      for (const screen of [page, laptop]) await screen.locator("#stage .stage-drawing").waitFor();
+    });
+  }));
+
+for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
+  test(`challenge ${slug} is readable on a projector, from the first move to the fix that holds`, () =>
+    browser.visit(PROJECTOR, async (page) => {
+      await present(page, `challenge: ${slug}`);
+      const panel = page.locator(".challenge-panel");
+      // The button says only "Next" while the model checker searches.
+      const next = page.getByTestId("next").filter({ hasNotText: /^Next$/ });
+      for (;;) {
+        const label = await next.innerText();
+        if (await panel.locator("div.challenge-board, [data-testid=verdict]").isVisible()) {
+          await panel.locator(".challenge-code").first().waitFor();
+          await assertReadable(page);
+        }
+        if (label === "Next stop") break;
+        await next.click();
+      }
+      await panel.getByText("This fix holds").waitFor();
+    }));
+}

@@ -89,3 +89,32 @@ export function smallText(minimum) {
   if (size(smallest) >= minimum - 0.01) return [];
   return [`"${smallest.textContent.trim()}" is ${size(smallest).toFixed(1)} px, below ${minimum} px`];
 }
+
+/** Every text on a projected page that is too small or out of view, apart from the presenter's controls. */
+export async function unreadableText() {
+  await document.fonts.ready;
+  // A diagram is laid out again once its size is known.
+  for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  const found = new Map();
+  const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const { parentElement: element, data } = texts.currentNode;
+    if (!data.trim() || !element.checkVisibility() || element.closest(".sr-only, .button, .pill, details")) continue;
+    const area = element.closest(".stage, .prose, .challenge-panel, main");
+    const report = (problem, detail) =>
+      found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);
+    const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
+    const minimum = element.closest(".question, .option") && !element.closest(".vote-bar") ? 22 : 18;
+    // The SVG's view box is rounded to a tenth of a pixel.
+    if (size < minimum - 0.01) report(`below ${minimum} px`, size);
+    const range = new Range();
+    range.selectNode(texts.currentNode);
+    const box = range.getBoundingClientRect();
+    for (const frame of [area, element.closest("pre, main")]) {
+      const { top, right, bottom, left } = frame.getBoundingClientRect();
+      const excess = Math.max(top - box.top, box.right - right, box.bottom - bottom, left - box.left);
+      if (excess > 1) report("out of view", excess);
+    }
+  }
+  return [...found].map((entry) => entry.join(": "));
+}

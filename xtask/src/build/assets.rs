@@ -14,7 +14,7 @@ use crate::project::{Profile, Project};
 /// File name prefixes of the stylesheets that the home page needs.
 const HOME_SHEETS: &[&str] = &["10-", "11-", "20-", "21-", "22-", "30-", "32-", "40-"];
 /// File name prefixes of the stylesheets that only rooms and challenges need.
-const EXTRA_SHEETS: &[&str] = &["37-room.css", "37-room-paging.css", "46-", "47-"];
+const EXTRA_SHEETS: &[&str] = &["37-", "46-", "47-", "48-"];
 /// Replaced by inline styles, which saves a round trip before the first paint.
 const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
 const LIVE_RELOAD: &str = "<script type=\"module\" src=\"/reload.js\"></script>\n";

@@ -112,10 +112,18 @@ fn for_each_scenario(mut check: impl FnMut(&str, &[AtRest])) {
     }
 }
 
-/// The least space that the diagram gets on a desktop, on a phone, and beside a vote on a
-/// projector, with the minimum font size there.
-const SCREENS: [(f64, f64, f64); 3] =
-    [(952.0, 420.0, 13.0), (390.0, 410.0, 11.0), (640.0, 440.0, 14.0)];
+/// How much `48-projector.css` enlarges the diagram.
+const PROJECTOR_SCALE: f64 = 18.0 / 14.0;
+
+/// An area on a projector and its minimum font size of 18 px, both before the enlargement.
+const fn projected(width: f64, height: f64) -> (f64, f64, f64) {
+    (width / PROJECTOR_SCALE, height / PROJECTOR_SCALE, 18.0 / PROJECTOR_SCALE)
+}
+
+/// The least space that the diagram gets on a desktop, on a phone, and on a projector with and
+/// without a vote, with the minimum font size there.
+const SCREENS: [(f64, f64, f64); 4] =
+    [(952.0, 420.0, 13.0), (390.0, 410.0, 11.0), projected(825.0, 549.0), projected(1280.0, 533.0)];
 
 #[test]
 fn text_is_legible_in_every_step_of_every_lesson() {
