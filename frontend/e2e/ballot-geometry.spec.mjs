@@ -7,9 +7,9 @@ import { test } from "node:test";
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { PROJECTOR, button, present } from "./presenting.mjs";
 
 const browser = browserForTests();
-const PROJECTOR = { viewport: { width: 1280, height: 720 } };
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
 
 /** Finds the variant and the step number of each question in a lesson's script. */
@@ -96,22 +96,6 @@ test("every question and its results fit at 390x664, and in Present mode at 1280
     browser.visit(PROJECTOR, (projector) => checkEveryQuestion(phone, projector)),
   ));
 
-const button = (page, name) => page.getByRole("button", { name, exact: true });
-
-/** Creates a room with this plan, and opens its first stop in Present mode. */
-async function present(page, plan) {
-  await page.goto("/room");
-  await page.getByTestId("open-room").click();
-  await button(page, "Create or load a plan").click();
-  await page
-    .getByLabel("Load a file")
-    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
-  await button(page, "Save as a file").waitFor();
-  await button(page, "Close").click();
-  await page.keyboard.press("p");
-  await page.keyboard.press("PageDown");
-}
-
 async function assertReadable(page) {
   assert.deepEqual(await page.evaluate(unreadableText), []);
   assert.deepEqual(await page.evaluate(flaws, ".stage-drawing"), []);
@@ -167,14 +151,12 @@ for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
     browser.visit(PROJECTOR, async (page) => {
       await present(page, `challenge: ${slug}`);
       const panel = page.locator(".challenge-panel");
-      // The button says only "Next" while the model checker searches.
-      const next = page.getByTestId("next").filter({ hasNotText: /^Next$/ });
+      // The button has no effect while the model checker searches, or just after a vote.
+      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Voting closed)$/ });
       for (;;) {
         const label = await next.innerText();
-        if (await panel.locator("div.challenge-board, [data-testid=verdict]").isVisible()) {
-          await panel.locator(".challenge-code").first().waitFor();
-          await assertReadable(page);
-        }
+        await panel.locator(".challenge-code").first().waitFor();
+        await assertReadable(page);
         if (label === "Next stop") break;
         await next.click();
       }

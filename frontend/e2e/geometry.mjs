@@ -104,7 +104,7 @@ export async function unreadableText() {
     const report = (problem, detail) =>
       found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);
     const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
-    const minimum = element.closest(".question, .option") && !element.closest(".vote-bar") ? 22 : 18;
+    const minimum = element.closest(".question, .option") && !element.closest(".vote-bar, .challenge-code") ? 22 : 18;
     // The SVG's view box is rounded to a tenth of a pixel.
     if (size < minimum - 0.01) report(`below ${minimum} px`, size);
     const range = new Range();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { unreadableText } from "./geometry.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, createRoom, download, followCues, inView, openRemote, sees, vote } from "./presenting.mjs";
 
@@ -19,6 +20,8 @@ async function presentHour(projector, remote, voter) {
       .locator("main :is(a:not(.invitation a), input[type=range], .sources)")
       .filter({ visible: true });
     assert.deepEqual(await selfStudy.allInnerTexts(), [], cue);
+    // The join screen has a small warning about the loopback URL.
+    if (nPresses > 1) assert.deepEqual(await projector.evaluate(unreadableText), [], cue);
     if (!cue.includes("closes voting")) continue;
     nVotes += 1;
     await sees(voter, "Voting is open");
