@@ -146,8 +146,16 @@ impl Project {
     ///
     /// Incremental compilation slows down the first build, and only pays off after an edit. It
     /// starts with the second build, or with `--watch`.
-    pub(crate) fn wasm_env(&self, profile: Profile) -> Option<(&'static str, &'static str)> {
-        (self.edit.is_none() && !self.dist(profile).exists()).then_some(("CARGO_INCREMENTAL", "0"))
+    pub(crate) fn wasm_env(&self, profile: Profile) -> Vec<(&'static str, String)> {
+        let mut variables = Vec::new();
+        if self.edit.is_none() && !self.dist(profile).exists() {
+            variables.push(("CARGO_INCREMENTAL", "0".to_owned()));
+        }
+        if let (Profile::Release, Some(flags)) = (profile, registry_remapping()) {
+            // Cargo appends these to the flags in `.cargo/config.toml`.
+            variables.push(("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags));
+        }
+        variables
     }
 
     pub(crate) fn cargo(&self) -> Command {
@@ -203,4 +211,15 @@ impl Project {
             .map(PathBuf::from)
             .context("`cargo metadata` names no target directory")
     }
+}
+
+/// Removes the registry's folder from panic locations. Otherwise the wasm names the builder's home
+/// folder, and its size depends on that path.
+fn registry_remapping() -> Option<String> {
+    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
+    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")))?;
+    let registries = std::fs::read_dir(home.join("registry/src")).ok()?.flatten();
+    let flags = registries.map(|entry| format!("--remap-path-prefix={}=", entry.path().display()));
+    // Cargo splits the variable at whitespace.
+    Some(flags.filter(|flag| !flag.contains(char::is_whitespace)).collect::<Vec<_>>().join(" "))
 }

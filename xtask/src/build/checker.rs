@@ -5,7 +5,7 @@ use std::fs;
 use anyhow::{Context as _, Result};
 
 use crate::progress;
-use crate::project::Project;
+use crate::project::{Profile, Project};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
@@ -13,6 +13,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 pub(crate) fn compile(project: &Project) -> Result<()> {
     let mut command = project.cargo();
     command.args(["build", "--release", "--package", "checker", "--target", TARGET]);
+    command.envs(project.wasm_env(Profile::Release));
     progress::run(project, "checker: cargo build", &mut command)?;
 
     let compiled = project.target()?.join(TARGET).join("release/checker.wasm");
