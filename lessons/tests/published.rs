@@ -115,6 +115,14 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
 }
 
 #[test]
+fn bob_stays_in_doubt_however_late_the_coordinator_loses_its_log() {
+    let valid = source("the-coordinator-dies");
+    let script = valid.script.replace("  crash tx-3", "  wait 20s\n  crash tx-3").leak();
+    assert_ne!(script, valid.script);
+    publish::lesson(&publish::Source { script, ..valid }).unwrap();
+}
+
+#[test]
 fn debrief_repeats_the_table_from_the_introduction() {
     let valid = source("do-you-need-a-lock");
     let lesson = publish::lesson(&valid).unwrap();
