@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
-import { PROJECTOR, button, present } from "./presenting.mjs";
+import { PROJECTOR, button, inView, present, sees } from "./presenting.mjs";
 
 const browser = browserForTests();
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
@@ -114,15 +114,21 @@ async function checkVote(page, checkBeforeAnswer) {
   await assertReadable(page);
 }
 
-test("a projected lesson is readable in its steps, through a revote, and where it announces Part 2", () =>
+test("a projected lesson is readable in its steps, through a revote, where it announces Part 2, and in Compare", () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: the-paused-holder");
     const lesson = new LessonPage(page);
     await lesson.ready();
-    while (!(await lesson.secondHalf.isVisible())) {
-      await lesson.goOn();
+    while (!(await lesson.compare.isVisible())) {
       if (await lesson.prediction.isVisible()) await checkVote(page, () => page.locator(".prose .text").waitFor());
       else await assertReadable(page);
+      await lesson.goOn();
+    }
+    for (const side of [0, 1]) {
+      await sees(page, `Page ${side + 1} of 2`);
+      await inView(page.locator(".compare-side").nth(side));
+      assert.doesNotMatch((await page.evaluate(unreadableText)).join(), /below/);
+      await page.keyboard.press("PageDown");
     }
   }));
 

@@ -15,6 +15,9 @@ async function presentHour(projector, remote, voter) {
     nPresses += 1;
     assert.doesNotMatch(cue, /turns to page/);
     await sees(remote.getByTestId("script"), /(\S+ ){7}/);
+    // The previous vote has scrolled the remote down.
+    if (cue.includes("closes voting")) await inView(remote.getByTestId("script").getByRole("heading"));
+    if (cue.includes("shows the answer")) await inView(remote.getByText("Correct:"));
     await inView(projector.getByText(`Join at ${new URL(baseURL).host}/room`));
     const selfStudy = projector
       .locator("main :is(a:not(.invitation a), input[type=range], .sources)")

@@ -77,7 +77,7 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     await press("Show the answer");
     for (const phone of phones) await sees(diagram(phone), "B's $20 is lost");
     await lesson.runHalf();
-    await sees(remote.locator("b"), "Introduction to Part 2");
+    await sees(remote.getByTestId("script"), "Introduction to Part 2");
 
     const secret = await projector.evaluate((slot) => localStorage.getItem(slot), `fencepost.presenter.${code}`);
     const headers = { "fencepost-presenter-token": `${code}:${secret}` };
@@ -96,11 +96,11 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     await assertAccessible(phones[0], "a phone without the diagram");
 
     while (!(await lesson.compare.isVisible())) await lesson.run();
-    await sees(remote.locator("b"), /^Compare$/);
+    await sees(remote.getByTestId("script"), /^Compare$/);
     await sees(phones[0], "side by side");
     await watchProjector(phones[0]).waitFor();
     await lesson.goOn();
-    await sees(remote.locator("b"), "Key takeaways");
+    await sees(remote.getByTestId("script"), "Key takeaways");
 
     await remote.getByTestId("room").click();
     const [file] = await Promise.all([

@@ -17,6 +17,9 @@ const doublePress = (page) =>
     press();
   });
 
+/** A page whose timers have stopped can reach the end of an animation only by skipping. */
+const stopTimers = async (page) => page.clock.pauseAt(await page.evaluate(() => Date.now() + 5_000));
+
 async function pressUntil(page, remote, expected) {
   for await (const cue of followCues(page, remote)) if (cue.includes(expected)) return;
   assert.fail(`no press ${expected}`);
@@ -64,11 +67,28 @@ test("a phone does not replay the steps that the projector fast-forwards through
       await phone.clock.install();
       await phone.goto(page.url());
       await sees(phone, "One thing has changed");
-      // With its timers stopped, the phone can reach the end only by skipping.
-      await phone.clock.pauseAt(await phone.evaluate(() => Date.now() + 5_000));
+      await stopTimers(phone);
       await page.keyboard.press("PageDown");
       await sees(phone, "Voting is open");
       await phone.locator("#stage [aria-label*='$120']").first().waitFor({ state: "attached" });
+    });
+  }));
+
+test("a phone skips the animation that the presenter skips", () =>
+  browser.visit({ ...PROJECTOR, reducedMotion: "no-preference" }, async (page) => {
+    await page.clock.install();
+    await present(page, "lesson: the-paused-holder-short");
+    await browser.visit({ ...PHONE, reducedMotion: "no-preference" }, async (phone) => {
+      await phone.clock.install();
+      await phone.goto(page.url());
+      await phone.locator(".badge[data-state=live]").waitFor({ state: "attached" });
+      await Promise.all([page, phone].map(stopTimers));
+      await page.keyboard.press("PageDown");
+      await sees(phone, "Step 1 of");
+      await page.locator("[data-testid=next][data-walking]:not([data-running])").waitFor();
+      await page.keyboard.press("PageDown");
+      await page.clock.resume();
+      await phone.locator("#stage [aria-label*='$100']").first().waitFor({ state: "attached" });
     });
   }));
 

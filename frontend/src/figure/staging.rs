@@ -80,7 +80,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
     });
     let scope = Memo::new(move |_| at_rest.get().map(|step| step.scope));
     let caption = Signal::derive(move || {
-        if session.awaits_manual_delivery(step.get()) && !session.is_off_script() {
+        if session.awaits_manual_delivery(step.get())
+            && !session.is_off_script()
+            && !session.is_viewer()
+        {
             return Some(
                 "Your turn: select the message in the diagram to deliver it, or press Next."
                     .to_owned(),

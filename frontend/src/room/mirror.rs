@@ -51,7 +51,7 @@ impl InRoom {
     /// Skips the animations that the projector has skipped or left behind.
     fn keep_pace(self, session: Session, shown: Position) {
         let n_skips = Memo::new(move |_| self.connection.presentation.read().projection.n_skips);
-        Effect::watch(move || n_skips.track(), move |(), _, _| session.skip(), false);
+        Effect::watch(move || n_skips.get(), move |_, _, _| session.skip(), false);
         // During a fast-forward, this grows with the log.
         let earliest = Memo::new(move |_| {
             let PresenterPosition { step, until, .. } = shown.get()?;

@@ -266,9 +266,9 @@ pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {
 pub(crate) fn tip(connection: RoomConnection, correct: usize) -> Option<&'static str> {
     let split = connection.poll()?.split?;
     Some(match advice(*split.get(correct)?, split.iter().sum())? {
-        Advice::ExplainAgain => "Under a third are correct. Explain, then vote again.",
+        Advice::ExplainAgain => "Under a third are correct. Explain, then select Vote again.",
         Advice::TalkAndVoteAgain => {
-            "The room is split. Have attendees discuss in pairs for two minutes, then vote again."
+            "The room is split. Have attendees discuss in pairs for two minutes, then select Vote again."
         }
         Advice::GoOn => "Most are correct. Reveal the answer.",
     })

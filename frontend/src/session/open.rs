@@ -96,7 +96,7 @@ impl Session {
 
     /// Starts in a new lab, and discards the current log. Does nothing for a viewer.
     pub(crate) fn start(self, mut start: Start) {
-        if self.engine.with_value(|engine| engine.is_viewer) {
+        if self.is_viewer() {
             return;
         }
         self.reset(start.variant.as_deref());
@@ -116,6 +116,10 @@ impl Session {
     /// Makes this session follow a presenter. It no longer starts runs of its own.
     pub(crate) fn become_viewer(self) {
         self.engine.update_value(|engine| engine.is_viewer = true);
+    }
+
+    pub(crate) fn is_viewer(self) -> bool {
+        self.engine.with_value(|engine| engine.is_viewer)
     }
 
     /// Opens `step` and plays to cursor `until`, or follows new events if it is `None`.

@@ -8,6 +8,7 @@ use std::ops::Range;
 use leptos::prelude::*;
 use lessons::runner::delivery::{held_messages, target_of};
 use lessons::script::{Command, ObjectCommand};
+use lessons::short::is_short;
 
 use super::outline::{Page, Part};
 use super::{CursorTarget, LabError, Mode, Session};
@@ -129,7 +130,8 @@ impl Session {
         step > self.n_run.get() && self.initial_delivery(step).is_some()
     }
 
-    /// A step's first command, if it acts on a held message and the step has no question.
+    /// A step's first command, if it acts on a held message and the step has no question. A short
+    /// version never waits for a delivery.
     fn initial_delivery(self, step: usize) -> Option<Command> {
         let id = self.step_ids().get(step.checked_sub(1)?)?.clone();
         let variant = self.variant.get();
@@ -138,7 +140,8 @@ impl Session {
             let first = step.lines.iter().find(|line| line.only.includes(&variant))?;
             let is_manual =
                 matches!(first.command, Command::Object(_, ObjectCommand::Waiting { .. }))
-                    && step.prediction(&variant).is_none();
+                    && step.prediction(&variant).is_none()
+                    && !is_short(&engine.lesson_slug);
             is_manual.then(|| first.command.clone())
         })
     }

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use protocol::ids::NodeId;
 use serde::Deserialize;
 
 use super::markdown::Renderer;
 use super::{SOURCES, check, estimates};
 use crate::focus::Focus;
 use crate::lesson::{Lesson, VariantHtml};
-use crate::script::{Script, VariantFilter, parse};
+use crate::script::{Command, Script, VariantFilter, parse};
 use crate::short::short_slug;
 
 #[derive(Deserialize)]
@@ -38,7 +39,8 @@ pub(super) fn read(
         let Some((slug, selection)) = selections.remove_entry(&lesson.entry.slug) else { continue };
         let mut focus = focus.clone();
         focus.steps.retain(|step| selection.keeps(&step.variant, &step.step));
-        let lesson = selection.apply(lesson).map_err(|problem| format!("{slug}: {problem}"))?;
+        let lesson =
+            selection.apply(lesson, &focus).map_err(|problem| format!("{slug}: {problem}"))?;
         versions.push((lesson, focus));
     }
     match selections.keys().next() {
@@ -52,10 +54,11 @@ impl Selection {
         self.steps.get(variant).is_some_and(|steps| steps.iter().any(|kept| kept == step))
     }
 
-    fn apply(&self, full: &Lesson) -> Result<Lesson, String> {
+    fn apply(&self, full: &Lesson, focus: &Focus) -> Result<Lesson, String> {
         let mut script = parse(&full.script).map_err(|error| error.to_string())?;
         self.cut(&mut script);
         self.check_names(&script)?;
+        remove_unused_nodes(&mut script, focus);
         let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
         let mut lesson = Lesson {
             intro_html: renderer.text_html(&self.introduction),
@@ -148,6 +151,15 @@ impl Selection {
     }
 }
 
+/// A diagram shows every client, and every object that the setup configures.
+fn remove_unused_nodes(script: &mut Script, focus: &Focus) {
+    let is_used = |node: &NodeId| focus.steps.iter().any(|step| step.nodes.contains(node));
+    script.cast.clients.retain(|client| is_used(&NodeId::Client(client.clone())));
+    script
+        .setup
+        .retain(|line| !matches!(&line.command, Command::Object(node, _) if !is_used(node)));
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -157,8 +169,9 @@ mod tests {
         steps.strict = ['works', 'pause', 'others', 'wakes']\nvotes = ['wakes']\n";
 
     fn shorten(text: &str) -> Result<Lesson, String> {
-        let full = crate::publish::lesson(&SOURCES[2]).unwrap();
-        Ok(read(text, &[full], &[Focus::default()])?.remove(0).0)
+        let full = [crate::publish::lesson(&SOURCES[2]).unwrap()];
+        let focus = crate::publish::focus::read("", "", &full).unwrap();
+        Ok(read(text, &full, &focus)?.remove(0).0)
     }
 
     #[test]

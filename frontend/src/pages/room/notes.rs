@@ -130,14 +130,14 @@ fn section(slug: Option<&str>, notes: &Notes, material: &Material) -> Option<Any
             view! { <h2 class="serif">"The presenter's questions"</h2> {entries} }.into_any(),
         );
     };
-    let (url, takeaways) = match material.challenge(slug) {
-        Some(challenge) => (format!("/challenges/{slug}"), &challenge.explanation_html),
-        None => (format!("/lessons/{}", full_slug(slug)), &material.lesson(slug)?.debrief_html),
+    let (url, setup, takeaways) = match (material.challenge(slug), material.lesson(slug)) {
+        (Some(it), _) => (format!("/challenges/{slug}"), &it.setup_html, &it.explanation_html),
+        (_, it) => (format!("/lessons/{}", full_slug(slug)), &it?.intro_html, &it?.debrief_html),
     };
     // The takeaways give the answers away.
     let takeaways = rounds.all(|round| round.is_revealed).then(|| prose(takeaways));
     let title = material.title(slug)?.to_owned();
-    Some(view! { <h2 class="serif"><a href=url>{title}</a></h2> {takeaways} {entries} }.into_any())
+    Some(view! { <h2 class="serif"><a href=url>{title}</a></h2> {prose(setup)} {entries} {takeaways} }.into_any())
 }
 
 fn entry(round: &Round, material: &Material) -> Option<AnyView> {
@@ -197,7 +197,7 @@ fn download(notes: &Element, title: &str) -> Option<()> {
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
          <meta name=\"viewport\" content=\"width=device-width\"><title>{title}</title>\
          <style>body{{max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui}}\
-         pre{{overflow:auto}}dfn{{font-style:inherit}}.soft{{color:#555}}\
+         pre{{white-space:pre-wrap}}dfn{{font-style:inherit}}.soft{{color:#555}}\
          .taken{{margin:1.5rem 0;padding-left:1rem;border-left:3px solid #ccc}}</style>\
          <h1>{title}</h1>{}</html>",
         copy.inner_html()

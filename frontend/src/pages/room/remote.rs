@@ -15,6 +15,7 @@ use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
 use super::results;
 use super::schedule::{Schedule, stop_list};
+use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
@@ -53,16 +54,16 @@ fn remote(connection: RoomConnection) -> AnyView {
     let question = Memo::new(move |_| stop.question());
     let pending_vote =
         Memo::new(move |_| Some(question.get().filter(|_| !stop.shows_verdict())?.correct));
-    // Each screen's text starts at the top.
+    let is_discussing = move || pending_vote.read().is_some() && !connection.is_voting_open();
     let screen = Memo::new(move |_| {
         let attempt = connection.presentation.read().projection.attempt.clone();
-        (connection.workshop.read().visit, stop.position.get(), attempt)
+        (is_discussing(), connection.workshop.read().visit, stop.position.get(), attempt)
     });
-    Effect::watch(
-        move || screen.track(),
-        |(), _, _| window().scroll_to_with_x_and_y(0.0, 0.0),
-        false,
-    );
+    // Each screen starts at its text, and moves on to the answers' reasons when voting closes.
+    Effect::new(move |_| match screen.get() {
+        (true, ..) => scroll::page_to(question::CARD_ID),
+        (false, ..) => window().scroll_to_with_x_and_y(0.0, 0.0),
+    });
     let fenced = move || {
         let n = connection.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
         (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
@@ -74,8 +75,8 @@ fn remote(connection: RoomConnection) -> AnyView {
             <h1 class="serif">{move || stop.title()}</h1>
             <Schedule connection />
             <div class="lead-script" data-testid="script">{move || stop.text()}</div>
-            {move || question.get().map(|question| question::card(connection, question))}
             {presenter_notes(connection, false)}
+            {move || question.get().map(|question| question::card(connection, question))}
             <Show when=move || connection.workshop.read().has_ended>{results::summary(connection)}</Show>
             <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
                 {with_course(move |course| plan_choice(Editor::new(connection, course)))}

@@ -6,7 +6,7 @@ use protocol::room::plan::Content;
 use crate::room::advance::Advance;
 use crate::room::context::InRoom;
 use crate::session::Session;
-use crate::session::outline::Page;
+use crate::session::outline::{Page, Part};
 use crate::session::steps::Press;
 
 /// The button's label, and the end of the sentence "The next press …".
@@ -37,7 +37,9 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         }
         Press::Run => (label, "plays this step"),
         Press::Continue | Press::Stop if is_scenario => return open(usize::MAX),
-        Press::Continue if session.page() == Page::PartTwo => ("Continue", "starts Part 2"),
+        Press::Continue if session.page() == Page::PartTwo => {
+            return ("Continue", part_two(session).unwrap_or_default());
+        }
         Press::Continue if room.has_other_stops() => {
             return ("Continue", Advance::NextStop.effect(connection));
         }
@@ -45,6 +47,15 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         Press::Stop => (label, "does nothing until you follow the notice on the projector"),
     };
     (label, effect.to_owned())
+}
+
+fn part_two(session: Session) -> Option<String> {
+    let (outline, script) = (session.outline()?, session.script());
+    let variant = outline.variant(Part::Two);
+    let step = script.steps_of(variant).nth(outline.n_shared)?;
+    let rerun = if outline.n_shared > 0 { ", reruns the earlier steps" } else { "" };
+    let action = if step.prediction(variant).is_some() { "opens a vote on" } else { "plays" };
+    Some(format!("starts Part 2{rerun} and {action} “{}”", step.title))
 }
 
 fn opening(session: Session, step: usize) -> String {

@@ -21,7 +21,7 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
         game.open_link(&followed.get_untracked().or_else(own).unwrap_or_default());
     };
     open();
-    Effect::watch(move || followed.track(), move |(), _, _| open(), false);
+    Effect::watch(move || followed.get(), move |_, _, _| open(), false);
     Effect::new(move |_| {
         if let place @ Place { screen: Screen::Attack, .. } = game.place.get() {
             Scope::Tab.set(&slot.read_value(), &place.to_fragment());

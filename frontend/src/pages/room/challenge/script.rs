@@ -1,7 +1,7 @@
 //! A challenge on the remote: what to tell the room, a solution and the right fix.
 
 use leptos::prelude::*;
-use lessons::challenge::Challenge;
+use lessons::challenge::{Challenge, Fix};
 use lessons::estimate::Estimate;
 use search::challenge::{Attempt, Query, Request, Response};
 
@@ -13,6 +13,10 @@ use crate::room::connection::RoomConnection;
 use crate::room::question::letter;
 use crate::room::widgets::prose;
 
+const VOTE_SCRIPT: &str = "Only one of these fixes holds. Read them out, and allow a minute to \
+    compare the code. The judge is a model checker: a program that tries every order of moves, up \
+    to a bound, and reports any attack.";
+
 pub(in crate::pages::room) fn script(connection: RoomConnection, challenge: Challenge) -> AnyView {
     let place = Memo::new(move |_| {
         Place::parse(&connection.presentation.read().projection.attempt).unwrap_or_default()
@@ -22,21 +26,27 @@ pub(in crate::pages::room) fn script(connection: RoomConnection, challenge: Chal
         Screen::Attack => untrack(|| attack(connection, challenge.clone(), place)),
         Screen::Fixes => view! {
             <h2>"Vote on the fix"</h2>
-            <p class="text">"Only one of these fixes holds. Read them out, and allow a minute to compare the code."</p>
+            <p class="text">{VOTE_SCRIPT}</p>
         }
         .into_any(),
-        Screen::Verdict(id) | Screen::Retry(id) => {
-            let result = if id == challenge.right_fix { "holds" } else { "fails" };
-            describe_fix(&challenge, &id, |letter| format!("Fix {letter} {result}")).into_any()
-        }
+        Screen::Verdict(id) | Screen::Retry(id) => verdict(&challenge, &id).into_any(),
     })
     .into_any()
 }
 
-fn describe_fix(challenge: &Challenge, id: &str, lead: impl Fn(char) -> String) -> Option<AnyView> {
-    let (index, fix) = challenge.fixes.iter().enumerate().find(|(_, fix)| fix.id == id)?;
-    let title = format!("{}: {}", lead(letter(index)), fix.title);
-    Some(view! { <h2>{with_code(&title)}</h2> {prose(&fix.explanation_html)} }.into_any())
+fn find_fix<'a>(challenge: &'a Challenge, id: &str) -> Option<(char, &'a Fix)> {
+    (0..).map(letter).zip(&challenge.fixes).find(|(_, fix)| fix.id == id)
+}
+
+fn verdict(challenge: &Challenge, id: &str) -> Option<AnyView> {
+    let (letter, fix) = find_fix(challenge, id)?;
+    let result = if id == challenge.right_fix { "holds" } else { "fails" };
+    let text = view! {
+        <h2>{with_code(&format!("Fix {letter} {result}: {}", fix.title))}</h2>
+        <p class="soft">"The projector plays an attack on the changed code. Let it finish."</p>
+        {prose(&fix.explanation_html)}
+    };
+    Some(text.into_any())
 }
 
 fn attack(connection: RoomConnection, challenge: Challenge, place: Memo<Place>) -> AnyView {
@@ -68,6 +78,8 @@ fn attack(connection: RoomConnection, challenge: Challenge, place: Memo<Place>) 
         _ => view! { <p class="soft" aria-busy="true">"Searching for a solution…"</p> }.into_any(),
     }
     };
+    let right_fix = find_fix(&challenge, &challenge.right_fix)
+        .map(|(letter, fix)| with_code(&format!("The right fix is {letter}: {}.", fix.title)));
     let task = format!(
         "Attendees play on their devices: they choose what runs next, and what fails. Allow {} \
          minutes. Then ask a winner to explain, or play the solution.",
@@ -83,7 +95,7 @@ fn attack(connection: RoomConnection, challenge: Challenge, place: Memo<Place>) 
         <h2>"Solution"</h2>
         {moves}
         {prose(&challenge.explanation_html)}
-        {describe_fix(&challenge, &challenge.right_fix, |letter| format!("The right fix is {letter}"))}
+        <p class="soft"><b>"Don't say this before the vote. "</b> {right_fix}</p>
     }
     .into_any()
 }

@@ -6,6 +6,8 @@ use crate::room::connection::RoomConnection;
 use crate::room::question::{Answer, Question, lettered};
 use crate::room::vote::{tip, turnout, vote_again};
 
+pub(super) const CARD_ID: &str = "remote-question";
+
 pub(super) fn card(connection: RoomConnection, question: Question) -> AnyView {
     let Question { html, answers, correct } = question;
     let row = |(letter, Answer { index, html, explanation_html }): (char, Answer)| {
@@ -20,7 +22,7 @@ pub(super) fn card(connection: RoomConnection, question: Question) -> AnyView {
         }
     };
     view! {
-        <section class="schedule" aria-label="Question" data-testid="remote-question">
+        <section id=CARD_ID class="schedule" aria-label="Question" data-testid="remote-question">
             <p class="question" inner_html=html></p>
             <ul class="room-list">{lettered(answers).map(row).collect_view()}</ul>
         </section>

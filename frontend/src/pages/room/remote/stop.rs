@@ -23,7 +23,7 @@ use crate::session::outline::{Outline, Page};
 
 const JOIN_SCRIPT: &str = "Ask attendees to scan the QR code on the projector. They need no \
     account. They vote on their devices, under an assigned name.";
-const CLOSING_SCRIPT: &str = "Return to the hardest question, and to the attendees' own systems. \
+const CLOSING_SCRIPT: &str = "Read out the hardest question below, and repeat its answer. \
     Ask everyone to select Download notes. The QR code opens the full course.";
 
 #[derive(Clone, PartialEq, Eq)]
@@ -151,21 +151,12 @@ impl CurrentStop {
     fn lesson_page(self, lesson: &Lesson, focus: &Focus) -> Option<AnyView> {
         let (script, (variant, number)) = (self.script.get()?, self.position.get()?);
         let (outline, n_steps) = (Outline::of(lesson, &script), script.steps_of(&variant).count());
-        let outcome = |lead: &'static str, text: Option<&String>| {
-            text.map(|text| view! { <p class="text"><b>{lead}</b> {with_code(text)}</p> })
-                .into_any()
-        };
         let parts = match Page::at(outline.as_ref(), &variant, number, n_steps) {
             Page::Introduction => vec![heading("Introduction"), prose(&lesson.intro_html)],
             Page::Step => {
                 let step = lesson.step(&self.step(number)?.id)?;
                 let html = [&step.html, step.in_variant(&variant).unwrap_or_default()].concat();
-                let caption = focus.steps_of(&variant).into_iter().nth(number - 1)?.caption;
-                // Without a vote, the text says what happens. With one, it must not.
-                let is_revealed = Memo::new(move |_| self.connection.workshop.read().is_revealed);
-                let result =
-                    move || outcome("Result: ", caption.as_ref().filter(|_| is_revealed.get()));
-                vec![heading(&step.title), prose(&html), result.into_any()]
+                vec![heading(&step.title), prose(&html)]
             }
             Page::PartTwo => {
                 let id = &lesson.then.as_ref()?.variant;
@@ -174,7 +165,12 @@ impl CurrentStop {
             }
             Page::Compare => {
                 let task = prose("<p>Ask the room what differs between the two diagrams.</p>");
-                vec![heading("Compare"), task, outcome("", focus.comparison.as_ref())]
+                let conclusion = focus.comparison.as_deref().map(with_code);
+                vec![
+                    heading("Compare"),
+                    task,
+                    view! { <p class="text">{conclusion}</p> }.into_any(),
+                ]
             }
             Page::Takeaways => vec![heading("Key takeaways"), prose(&lesson.debrief_html)],
         };
