@@ -81,6 +81,18 @@ test("Next pages through a long slide and an article, and Up and Down scroll the
     await sees(page, "The workshop has ended");
   }));
 
+test("the open page survives a moment in which the text has fewer pages", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, `slide: Agenda\n${"| Line\n".repeat(50)}`);
+    const nPages = await readAllPages(page, ".slide-lines span");
+    await page.setViewportSize({ width: 1280, height: 1400 });
+    await sees(page, "Page 2 of 2");
+    // The scroll event follows in the next frame.
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    await page.setViewportSize(PROJECTOR.viewport);
+    await sees(page, `Page ${nPages} of ${nPages}`);
+  }));
+
 test("scrolling a long text does not measure its blocks again", () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "article: Production recipes");

@@ -72,12 +72,12 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     await sees(projector, "Step 1 of");
     for (let step = 2; step <= 3; step += 1) await lesson.run();
     await lesson.ask();
-    const answers = (await lesson.prediction.locator(".option").allInnerTexts()).map((text) => text.trim());
+    const answers = (await lesson.prediction.locator(".option > span").allInnerTexts()).map((text) => text.trim());
     await press("Close voting");
     await press("Show the answer");
     for (const phone of phones) await sees(diagram(phone), "B's $20 is lost");
     await lesson.runHalf();
-    await sees(remote.getByTestId("script"), "Introduction to Part 2");
+    await sees(remote.getByTestId("script"), "Part 2: With a fence");
 
     const secret = await projector.evaluate((slot) => localStorage.getItem(slot), `fencepost.presenter.${code}`);
     const headers = { "fencepost-presenter-token": `${code}:${secret}` };

@@ -53,6 +53,7 @@ test("a double press reveals nothing, and Back reopens a revealed vote", () =>
             .getByText(/is lost/)
             .first()
             .waitFor({ state: "hidden" });
+        await sees(remote, "closes voting");
         await pressUntil(page, remote, following);
       }
     });

@@ -68,6 +68,8 @@ pub(crate) fn follow(
     let (number, element) = (RwSignal::new(None), RwSignal::new_local(None::<Element>));
     // Measuring reads every block's position, so scrolling reuses the last result.
     let measured = StoredValue::new_local(None::<Text>);
+    // While the text loads, it may have too few pages. Scrolling to its last must not change `page`.
+    let restored_to = StoredValue::new(None);
     let publish = move |text: Option<&Text>| {
         number.set(text.and_then(Text::page_number));
         let block = text.and_then(Text::first_block).unwrap_or(0);
@@ -79,7 +81,8 @@ pub(crate) fn follow(
         if let Some(text) = &text {
             let pages = text.layout.pages();
             let start = page.and_then(|page| pages.get(page).or(pages.last()));
-            text.scroll_to(start.copied().unwrap_or(text.scroller.scroll_top()));
+            let position = text.scroll_to(start.copied().unwrap_or(text.scroller.scroll_top()));
+            restored_to.set_value(Some(position));
         }
         publish(text.as_ref());
         let found = text.as_ref().map(|text| text.element.clone());
@@ -93,7 +96,10 @@ pub(crate) fn follow(
             *text = text.take().filter(Text::is_current).or_else(Text::find);
             let Some(text) = text else { return };
             text.clip();
-            page.set(text.layout.page_at(text.scroller.scroll_top()));
+            let position = text.scroller.scroll_top();
+            if restored_to.write_value().take() != Some(position) {
+                page.set(text.layout.page_at(position));
+            }
             publish(Some(text));
         });
     });

@@ -17,7 +17,11 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
         (Place::parse(&fragment).ok()?.screen != Screen::Attack).then_some(fragment)
     });
     let open = move || {
-        let own = || Scope::Tab.get(&slot.read_value());
+        // Release 0.2 also saved the screens of "Fix it", which only the presenter opens now.
+        let own = || {
+            let attack = Place::parse(&Scope::Tab.get(&slot.read_value())?).ok()?.attack;
+            Some(Place { attack, ..Place::default() }.to_fragment())
+        };
         game.open_link(&followed.get_untracked().or_else(own).unwrap_or_default());
     };
     open();
