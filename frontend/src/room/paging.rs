@@ -93,11 +93,13 @@ pub(crate) fn follow(
     };
     on_any_scroll(move || {
         measured.update_value(|text| {
+            // A taller window clamps the scroll position before `restore` runs.
+            let is_resized = text.as_ref().is_some_and(Text::is_window_resized);
             *text = text.take().filter(Text::is_current).or_else(Text::find);
             let Some(text) = text else { return };
             text.clip();
             let position = text.scroller.scroll_top();
-            if restored_to.write_value().take() != Some(position) {
+            if restored_to.write_value().take() != Some(position) && !is_resized {
                 page.set(text.layout.page_at(position));
             }
             publish(Some(text));
@@ -167,6 +169,10 @@ impl Text {
     /// Whether the text has been neither replaced nor resized since it was measured.
     fn is_current(&self) -> bool {
         query(TEXT).as_ref() == Some(&self.element) && extent(&self.scroller) == self.extent
+    }
+
+    fn is_window_resized(&self) -> bool {
+        extent(&self.scroller)[..2] != self.extent[..2]
     }
 
     /// Returns the position that the text has reached.
