@@ -76,6 +76,11 @@ export async function* followCues(projector, remote) {
     }, cue);
     cue = await next.jsonValue();
     yield cue;
-    await projector.keyboard.press("PageDown");
+    // An alarm can start an animation at any moment, and a press would only skip that.
+    await projector.waitForFunction(() => {
+      if (document.querySelector("[data-testid=next][data-walking]")) return false;
+      document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+      return true;
+    });
   }
 }
