@@ -39,6 +39,6 @@ export function parseArguments(name, args) {
   } catch (error) {
     // Node's advice about positional arguments would mislead after a misspelled option.
     const cause = /** @type {Error} */ (error).message.replace(/\. To specify a positional argument.*/s, "");
-    refuse(`${cause}\nFor the options, run: ${launcher()} ${name} --help`, command.errorCode);
+    refuse(`${cause}\nFor the options, run: ${launcher()} ${name} --help`);
   }
 }

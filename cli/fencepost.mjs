@@ -19,11 +19,11 @@ const RUN = {
   remove: async ({ values }) => (await import("./remove.mjs")).remove(values),
 };
 
-function checkNode(code) {
+function checkNode() {
   const needed = about.engines.node.replace(">=", "").split(".").map(Number);
   const [major, minor] = process.versions.node.split(".").map(Number);
   if (major < needed[0] || (major === needed[0] && minor < needed[1])) {
-    refuse(`Fencepost needs Node ${needed.join(".")} or newer, but found ${process.versions.node}. Upgrade at https://nodejs.org.`, code);
+    refuse(`Fencepost needs Node ${needed.join(".")} or newer, but found ${process.versions.node}. Upgrade at https://nodejs.org.`);
   }
 }
 
@@ -31,7 +31,7 @@ const words = process.argv.slice(2);
 // Node's exit code for a crash is 1, which for `check` and `trial` would blame the user's code.
 const errorCode = COMMANDS[words[0]]?.errorCode ?? 1;
 reportErrors(Object.hasOwn(COMMANDS, words[0]) ? words[0] : "serve", errorCode);
-checkNode(errorCode);
+checkNode();
 const { name, args } = findCommand(words);
 const parsed = parseArguments(name, args);
 if (parsed.values.help) console.log(words.length === 1 ? overview() : commandHelp(name));

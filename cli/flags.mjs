@@ -51,13 +51,13 @@ export function parsePublicUrl(text) {
  *
  * @param {string | undefined} flag
  */
-export function takeAccessCode(flag, exitCode = 1) {
+export function takeAccessCode(flag) {
   // CI systems expand a missing secret to an empty string.
   const code = flag ?? (process.env.FENCEPOST_ACCESS_CODE || undefined);
   delete process.env.FENCEPOST_ACCESS_CODE;
   if (code === undefined || /^[!-~]{8,128}$/.test(code)) return code;
   const source = flag === undefined ? "FENCEPOST_ACCESS_CODE" : "--access-code";
-  refuse(`Invalid ${source}. Use 8 to 128 printable ASCII characters, with no spaces.`, exitCode);
+  refuse(`Invalid ${source}. Use 8 to 128 printable ASCII characters, with no spaces.`);
 }
 
 /**

@@ -1,23 +1,14 @@
 /** An error that is ready to print, and that ends the command. */
-export class Refusal extends Error {
-  /**
-   * @param {string} message
-   * @param {number} exitCode
-   */
-  constructor(message, exitCode) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
+export class Refusal extends Error {}
 
 /**
- * Ends the command with an error. `fencepost.mjs` prints it.
+ * Ends the command with an error. `reportErrors` prints it, and sets the command's exit code.
  *
  * @param {string} why the cause and the next step
  * @returns {never}
  */
-export function refuse(why, code = 1) {
-  throw new Refusal(why, code);
+export function refuse(why) {
+  throw new Refusal(why);
 }
 
 /**
@@ -27,5 +18,5 @@ export function refuse(why, code = 1) {
  * @returns {(error: Error) => never}
  */
 export const failWith = (outcome) => (error) => {
-  throw error instanceof Refusal ? error : new Refusal(`${outcome}\n${error.message}`, 1);
+  throw error instanceof Refusal ? error : new Refusal(`${outcome}\n${error.message}`);
 };

@@ -41,7 +41,7 @@ export function readFiles(folder, prefix = "") {
  * @param {string} folder created if it does not exist
  * @param {Files} files
  */
-export function scaffold(folder, files, exitCode = 1) {
+export function scaffold(folder, files) {
   /** @type {(() => void)[]} */
   const undo = [];
 
@@ -77,6 +77,6 @@ export function scaffold(folder, files, exitCode = 1) {
   } catch (error) {
     for (const step of undo.toReversed()) step();
     const cause = error instanceof Error ? error.message : error;
-    refuse(`Cannot write to "${folder}": ${cause}. Nothing was changed. Choose another folder.`, exitCode);
+    refuse(`Cannot write to "${folder}": ${cause}. Nothing was changed. Choose another folder.`);
   }
 }

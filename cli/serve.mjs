@@ -44,14 +44,14 @@ async function showForRoom(port, publicUrl) {
  * Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself.
  * With `site`, the pages offer the CLI as a download, and use `site.origin` if it is known.
  */
-export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false, errorCode = 1 }) {
+export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false }) {
   try {
     lockFolder(data);
   } catch (error) {
-    if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`, errorCode);
-    refuse(`Cannot store labs in ${data} (${error.errstr ?? error.code}). Choose another folder with --data.`, errorCode);
+    if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`);
+    refuse(`Cannot store labs in ${data} (${error.errstr ?? error.code}). Choose another folder with --data.`);
   }
-  checkRuntime(errorCode);
+  checkRuntime();
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
@@ -79,7 +79,7 @@ export async function start({ port: asked, host = false, data, vars = {}, site, 
       ...(isQuiet && { handleStructuredLogs: () => {} }),
     }),
   );
-  const given = await miniflare.ready.catch((error) => refuseStart(error, asked, errorCode));
+  const given = await miniflare.ready.catch((error) => refuseStart(error, asked));
   const port = asked || given.port;
   return { port, url: `http://127.0.0.1:${port}`, end: () => miniflare.dispose().catch(() => {}) };
 }

@@ -21,17 +21,16 @@ export function shutDown(code) {
  * Prints the first uncaught error without a stack trace, and shuts down.
  *
  * @param {string} command
- * @param {number} code the exit code for an unexpected error
+ * @param {number} code the exit code
  */
 export function reportErrors(command, code) {
   let hasFailed = false;
   process.on("uncaughtException", (error) => {
     if (hasFailed) return;
     hasFailed = true;
-    const isRefusal = error instanceof Refusal;
     // `exercise` and `check` throw plain errors that are ready to print.
-    const isPlain = isRefusal || command === "exercise" || command === "check";
+    const isPlain = error instanceof Refusal || command === "exercise" || command === "check";
     console.error(isPlain ? error.message : `The ${command} command could not continue. ${error.message}`);
-    shutDown(isRefusal ? error.exitCode : code);
+    shutDown(code);
   });
 }

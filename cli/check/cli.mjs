@@ -4,7 +4,6 @@ import { join } from "node:path";
 
 import { scaffold } from "../scaffold.mjs";
 import { checkRuntime } from "../serve/runtime.mjs";
-import { EXIT } from "../trial/exit.mjs";
 import { launcher, quote } from "../trial/replay.mjs";
 import { ENTRY, exercises, findExercise, projectFiles } from "./exercises.mjs";
 
@@ -26,7 +25,7 @@ export function writeExercise([name, ...rest]) {
   }
   const exercise = findExercise(name);
   const folder = onlyFolder(rest, "exercise NAME FOLDER");
-  scaffold(folder, projectFiles(exercise, launcher(folder)), EXIT.error);
+  scaffold(folder, projectFiles(exercise, launcher(folder)));
   console.log(`${exercise.title}: ${exercise.summary}
 
   Read    ${join(folder, "README.md")}
@@ -40,6 +39,6 @@ export function writeExercise([name, ...rest]) {
  */
 export async function checkFolder(positionals, options) {
   const folder = onlyFolder(positionals.length > 0 ? positionals : ["."], "check [FOLDER]");
-  checkRuntime(EXIT.error);
+  checkRuntime();
   await (await import("./check.mjs")).check(folder, options);
 }

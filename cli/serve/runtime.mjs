@@ -11,29 +11,26 @@ const PLATFORMS = "It needs 64-bit Linux with glibc 2.35 or newer (not Alpine), 
 /**
  * @param {string} cause
  * @param {string} advice
- * @param {number} exitCode
  */
-const fail = (cause, advice, exitCode) =>
-  refuse(`The Workers runtime (workerd) could not start: ${cause.trim().replace(/\.$/, "")}.\n${advice}`, exitCode);
+const fail = (cause, advice) =>
+  refuse(`The Workers runtime (workerd) could not start: ${cause.trim().replace(/\.$/, "")}.\n${advice}`);
 
 /** @param {string} text */
 const firstLine = (text) => text.trim().split("\n")[0];
 
 /**
  * Ends the command unless the runtime's binary runs here. Miniflare would hang, or report a broken pipe.
- *
- * @param {number} exitCode
  */
-export function checkRuntime(exitCode) {
+export function checkRuntime() {
   let binary;
   try {
     binary = process.env.MINIFLARE_WORKERD_PATH ?? createRequire(import.meta.resolve("miniflare"))("workerd").default;
   } catch (error) {
-    fail(firstLine(/** @type {Error} */ (error).message), `${REINSTALL} ${PLATFORMS}`, exitCode);
+    fail(firstLine(/** @type {Error} */ (error).message), `${REINSTALL} ${PLATFORMS}`);
   }
   const { error, status, signal, stderr } = spawnSync(binary, ["--version"], { encoding: "utf8", windowsHide: true });
-  if (error) fail(error.message, `${REINSTALL} ${PLATFORMS}`, exitCode);
-  if (status !== 0) fail(firstLine(stderr) || `it ended with ${signal ?? `code ${status}`}`, PLATFORMS, exitCode);
+  if (error) fail(error.message, `${REINSTALL} ${PLATFORMS}`);
+  if (status !== 0) fail(firstLine(stderr) || `it ended with ${signal ?? `code ${status}`}`, PLATFORMS);
 }
 
 /**
@@ -41,13 +38,12 @@ export function checkRuntime(exitCode) {
  *
  * @param {Error & { code?: string }} error Miniflare's error
  * @param {number} port
- * @param {number} exitCode
  */
-export function refuseStart(error, port, exitCode) {
+export function refuseStart(error, port) {
   const otherPort = "Choose another with --port, or use --port 0 for any free port.";
-  if (error.code === "ERR_ADDRESS_IN_USE") refuse(`Port ${port} is in use. ${otherPort}`, exitCode);
+  if (error.code === "ERR_ADDRESS_IN_USE") refuse(`Port ${port} is in use. ${otherPort}`);
   // The runtime's own error follows Miniflare's generic sentence.
   const cause = firstLine(error.message.split("Runtime stderr:").at(-1) ?? "");
-  if (/bind\(.*Permission denied/.test(cause)) refuse(`You may not listen on port ${port}. ${otherPort}`, exitCode);
-  fail(cause, "Check the free memory, disk space and limit on open files, then try again.", exitCode);
+  if (/bind\(.*Permission denied/.test(cause)) refuse(`You may not listen on port ${port}. ${otherPort}`);
+  fail(cause, "Check the free memory, disk space and limit on open files, then try again.");
 }

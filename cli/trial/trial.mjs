@@ -28,8 +28,6 @@ const STUCK_AFTER_MS = 20_000;
 /** Many programs wait half a minute for an answer. */
 const SILENT_AFTER_MS = 35_000;
 
-const fail = (why) => refuse(why, EXIT.error);
-
 const ABOUT = `Usage: fencepost trial TASK -- COMMAND
 
 Runs your client under injected faults and checks the result. The tasks are:
@@ -54,14 +52,14 @@ async function playground(asked, version, folder, accessCode) {
   if (asked) {
     const address = asked.replace(/\/+$/, "");
     const missing = `No Fencepost server responded at ${address}. Set --at to the URL of its home page.`;
-    const health = await healthOf(address).catch((error) => fail(`${missing}\n${error.message}`));
-    if (!health.version) fail(missing);
+    const health = await healthOf(address).catch((error) => refuse(`${missing}\n${error.message}`));
+    if (!health.version) refuse(missing);
     return { address, end: async () => {} };
   }
   const health = await healthOf(USUAL).catch(() => null);
   if (health?.version === version && (accessCode || !health.needs_access_code)) return { address: USUAL, end: async () => {} };
   const { start } = await import("../serve.mjs");
-  const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true, errorCode: 3 });
+  const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true });
   return { address: url, end, isOwn: true };
 }
 
@@ -137,23 +135,23 @@ async function* inOrder(items, work, nAtOnce) {
 
 /** Names what is wrong with the request itself. */
 function check(name, { only, seed }, command) {
-  if (!Object.hasOwn(TASKS, name)) fail(`Unknown task "${name}". Use one of: ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
-  if (command.length === 0) fail(`Missing the command that starts your client. For example: trial ${name} -- python3 worker.py`);
+  if (!Object.hasOwn(TASKS, name)) refuse(`Unknown task "${name}". Use one of: ${Object.keys(TASKS).join(", ")}.\n\n${ABOUT}`);
+  if (command.length === 0) refuse(`Missing the command that starts your client. For example: trial ${name} -- python3 worker.py`);
   const cases = casesOf(name, seed);
   const one = only === undefined ? undefined : cases.find(({ id }) => id === only);
-  if (only !== undefined && !one) fail(`Unknown case "${only}". Use one of: ${cases.map(({ id }) => id).join(", ")}.`);
+  if (only !== undefined && !one) refuse(`Unknown case "${only}". Use one of: ${cases.map(({ id }) => id).join(", ")}.`);
   return { cases, one };
 }
 
 /** @param {string} version ours, to know a Fencepost of the same */
 export async function trial([name, ...more], options, command, version) {
-  if (!name && command.length > 0) fail(`Missing the task.\n\n${ABOUT}`);
+  if (!name && command.length > 0) refuse(`Missing the task.\n\n${ABOUT}`);
   if (!name) return console.log(ABOUT);
-  if (more.length > 0) fail(`Unexpected argument "${more.join(" ")}". Put your client's command after --.`);
+  if (more.length > 0) refuse(`Unexpected argument "${more.join(" ")}". Put your client's command after --.`);
   const { cases, one } = check(name, options, command);
   const startMs = Number(options["start-timeout"] ?? START_TIMEOUT_SECONDS) * 1000;
-  if (!(startMs > 0)) fail(`Invalid --start-timeout "${options["start-timeout"]}". Use a positive number of seconds.`);
-  const accessCode = takeAccessCode(options["access-code"], 3);
+  if (!(startMs > 0)) refuse(`Invalid --start-timeout "${options["start-timeout"]}". Use a positive number of seconds.`);
+  const accessCode = takeAccessCode(options["access-code"]);
   const replay = (failed) => replayCommand(name, failed, options, command);
   const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -175,16 +173,16 @@ export async function trial([name, ...more], options, command, version) {
     take(quiet);
     if (quiet.verdict.outcome === "held" && one !== cases[0]) {
       const rest = (one ? [one] : cases.slice(1)).map((next) => fitted(next, session.counts)).filter(Boolean);
-      if (rest.length === 0 && one) fail(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
-      if (rest.length === 0) fail("Your client never acquires or renews a lease, so no fault can be injected.");
+      if (rest.length === 0 && one) refuse(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
+      if (rest.length === 0) refuse("Your client never acquires or renews a lease, so no fault can be injected.");
       for await (const result of inOrder(rest, (next) => session.play(next), AT_ONCE)) take(result);
     }
   } catch (error) {
     if (error instanceof Refusal) throw error;
     const isSpawn = error.syscall?.startsWith("spawn");
-    if (isSpawn && error.code === "ENOENT") fail(`Cannot start ${command[0]}: command not found.`);
-    if (isSpawn && error.code === "EACCES") fail(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
-    fail(`The trial could not continue. ${error.message}`);
+    if (isSpawn && error.code === "ENOENT") refuse(`Cannot start ${command[0]}: command not found.`);
+    if (isSpawn && error.code === "EACCES") refuse(`Cannot start ${command[0]}: permission denied. Check that it is executable (chmod +x).`);
+    refuse(`The trial could not continue. ${error.message}`);
   }
   const seconds = (Date.now() - began) / 1000;
   const worst = ["broke", "proved_nothing"].map((outcome) => results.find(({ verdict }) => verdict.outcome === outcome));
@@ -200,7 +198,7 @@ export async function trial([name, ...more], options, command, version) {
       writeJunit(options.junit, name, results, seconds, replay);
       if (first) console.log(`  Recording  ${writeRecording(options.junit, first)} (open it at /labs on any Fencepost server)`);
     } catch (error) {
-      fail(`Cannot write the report: ${error.message}. Choose another path with --junit.`);
+      refuse(`Cannot write the report: ${error.message}. Choose another path with --junit.`);
     }
   }
   console.log(summary(session.task, results, seconds));
