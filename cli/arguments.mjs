@@ -4,8 +4,8 @@ import { parseArgs } from "node:util";
 
 import { COMMANDS } from "./commands.mjs";
 import { overview } from "./help.mjs";
+import { launcher } from "./launcher.mjs";
 import { refuse } from "./refuse.mjs";
-import { launcher } from "./trial/replay.mjs";
 
 /**
  * Splits off the command's name. Without one, the options are those of `serve`.

@@ -88,7 +88,7 @@ export const COMMANDS = {
   trial: {
     arguments: "TASK -- COMMAND",
     summary: "Test your lock client under injected faults",
-    details: `COMMAND starts your client. Without arguments, it lists the tasks.\n\n${SECRECY}`,
+    details: `COMMAND starts your client. Without arguments, it lists the tasks. The page\n/trial on any Fencepost site has starter clients, such as count.mjs.\n\n${SECRECY}`,
     options: {
       only: { value: "CASE", help: "Run only this case, after the baseline without faults" },
       at: { value: "URL", help: "Use this deployment instead of a local server" },
@@ -97,7 +97,7 @@ export const COMMANDS = {
       "start-timeout": { value: "N", help: "Seconds to wait for the first request (default: 20)" },
       junit: JUNIT,
     },
-    example: "count -- python3 count.py",
+    example: "count -- node count.mjs",
     errorCode: EXIT.error,
   },
   deploy: {

@@ -2,7 +2,7 @@
 
 import { about } from "./about.mjs";
 import { COMMANDS } from "./commands.mjs";
-import { launcher } from "./trial/replay.mjs";
+import { launcher } from "./launcher.mjs";
 
 /** @param {string[][]} rows a term and its description */
 function table(rows) {

@@ -6,6 +6,7 @@ import { join, resolve } from "node:path";
 
 import { refuse } from "./refuse.mjs";
 import { readFiles, scaffold } from "./scaffold.mjs";
+import { NPM } from "./shell.mjs";
 
 const PACKAGED = join(import.meta.dirname, "examples");
 // `cargo xtask init` runs the CLI from the source tree, because it needs no build.
@@ -43,7 +44,9 @@ export function init(args) {
   scaffold(folder, projectFiles(language));
 
   const { title, setup } = LANGUAGES[language];
-  const commands = [...setup, "npm install", "npm test", "npm run dev"].map((command) => `  ${command}\n`).join("");
+  const commands = [...setup, `${NPM} install`, `${NPM} test`, `${NPM} run dev`]
+    .map((command) => `  ${command}\n`)
+    .join("");
   console.log(`Created a ${title} Worker in ${resolve(folder)}\n\nIn that folder, run:\n\n${commands}`);
   console.log("README.md shows how to call and deploy it. Your local API token is in .dev.vars.");
 }

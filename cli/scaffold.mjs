@@ -8,12 +8,13 @@ import {
   readdirSync,
   readFileSync,
   rmdirSync,
-  rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
+import { whyUnwritable } from "./files.mjs";
 import { refuse } from "./refuse.mjs";
 
 /** @typedef {Record<string, string>} Files contents by relative path */
@@ -67,7 +68,7 @@ export function scaffold(folder, files) {
       createFolder(dirname(path));
       // "wx" fails if another process has created the file since the check above.
       const file = openSync(path, "wx");
-      undo.push(() => rmSync(path));
+      undo.push(() => unlinkSync(path));
       try {
         writeFileSync(file, contents);
       } finally {
@@ -76,7 +77,6 @@ export function scaffold(folder, files) {
     }
   } catch (error) {
     for (const step of undo.toReversed()) step();
-    const cause = error instanceof Error ? error.message : error;
-    refuse(`Cannot write to "${folder}": ${cause}. Nothing was changed. Choose another folder.`);
+    refuse(`Cannot write to "${folder}": ${whyUnwritable(error)}. Nothing was changed. Choose another folder.`);
   }
 }

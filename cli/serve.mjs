@@ -10,11 +10,10 @@ import { openBrowser } from "./browser.mjs";
 import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
-import { FolderInUse, lockFolder } from "./serve/lock.mjs";
+import { openDataFolder } from "./serve/data.mjs";
 import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
-import { prepareLocalSite } from "./serve/site.mjs";
+import { siteWorker } from "./serve/site.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
-import { shutDown } from "./shutdown.mjs";
 
 const here = import.meta.dirname;
 
@@ -45,21 +44,16 @@ async function showForRoom(port, publicUrl) {
  * With `site`, the pages offer the CLI as a download, and use `site.origin` if it is known.
  */
 export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false }) {
-  try {
-    lockFolder(data);
-  } catch (error) {
-    if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`);
-    refuse(`Cannot store labs in ${data} (${error.errstr ?? error.code}). Choose another folder with --data.`);
-  }
+  openDataFolder(data);
   checkRuntime();
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = "false";
+  const options = JSON.parse(readFileSync(join(here, "options.json"), "utf8"));
   const [pages, { Miniflare, Log, LogLevel, convertV4MiniflareOptions }] = await Promise.all([
-    site ? prepareLocalSite(data, site) : join(here, "page"),
+    site && siteWorker(options, site),
     import("miniflare"),
   ]);
-  const options = JSON.parse(readFileSync(join(here, "options.json"), "utf8"));
   const miniflare = new Miniflare(
     convertV4MiniflareOptions({
       workers: withCompressedAssets({
@@ -67,10 +61,10 @@ export async function start({ port: asked, host = false, data, vars = {}, site, 
         rootPath: here,
         modulesRoot: join(here, "worker"),
         modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
-        assets: { ...options.assets, directory: pages },
+        assets: { ...options.assets, directory: join(here, "page") },
         // A room's invitation uses ADDRESSES, because attendees cannot reach this computer at 127.0.0.1.
         bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1", ADDRESSES: host ? addresses(asked).join(" ") : "" },
-      }),
+      }, pages),
       host: host ? "0.0.0.0" : "127.0.0.1",
       port: asked,
       cf: false,
@@ -99,16 +93,11 @@ export async function serve(args) {
   const chosen = args.host && asked === 0 ? await freePort() : asked;
   const loopback = chosen === 0 ? undefined : `http://127.0.0.1:${chosen}`;
   const origin = vars.PUBLIC_URL ?? (args.host ? addresses(chosen)[0] : undefined) ?? loopback;
-  const { port, url, end: stop } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
+  const { port, url } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (vars.ACCESS_CODE) console.log(`New labs and rooms need the access code. For an invitation link, enter it at ${url}/status`);
   if (vars.DAILY_BUDGET) console.log(`The daily budget is ${Number(vars.DAILY_BUDGET).toLocaleString("en-US")} requests. It resets at 00:00 UTC.`);
   if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
-  const end = async () => {
-    await stop();
-    shutDown(0);
-  };
-  process.on("SIGINT", end);
-  process.on("SIGTERM", end);
+  // On Ctrl+C, Miniflare stops the runtime and exits.
 }

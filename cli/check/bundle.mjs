@@ -1,12 +1,12 @@
 // Compiles the learner's TypeScript into the module that `runtime/modules.d.ts` describes.
 
-import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { builtinModules, SourceMap } from "node:module";
-import { tmpdir } from "node:os";
 import { basename, join, relative, resolve } from "node:path";
 
 import { build, formatMessages, stop } from "esbuild";
 
+import { createTemporaryFolder } from "../files.mjs";
 import { detectEncoding, readText } from "./encoding.mjs";
 
 /** @import { BuildFailure, BuildOptions, Plugin } from "esbuild" */
@@ -96,7 +96,7 @@ async function compileAnyEncoding(entry) {
     if (!file?.endsWith(".json") || detectEncoding(readFileSync(file)) === "utf-8") throw error;
   }
   const project = join(entry, "../..");
-  const copy = mkdtempSync(join(tmpdir(), "fencepost-source-"));
+  const { path: copy, remove } = createTemporaryFolder("source");
   try {
     const filter = (/** @type {string} */ path) => !/^(\.|node_modules$)/.test(relative(project, path));
     cpSync(project, copy, { recursive: true, dereference: true, filter });
@@ -105,7 +105,7 @@ async function compileAnyEncoding(entry) {
     const options = { absWorkingDir: copy, nodePaths: [join(project, "node_modules")] };
     return await compile(join(copy, relative(project, entry)), options);
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    remove();
   }
 }
 

@@ -1,10 +1,13 @@
 // `fencepost check FOLDER`: compiles the learner's class, searches for a violation, and shows it.
 
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
+import { cleanUp } from "../cleanup.mjs";
+import { deletePath, whyUnwritable } from "../files.mjs";
+import { launcher } from "../launcher.mjs";
+import { quotePath } from "../shell.mjs";
 import { EXIT, signalCode, STOP_SIGNALS } from "../trial/exit.mjs";
-import { launcher, quote } from "../trial/replay.mjs";
 import { bundle } from "./bundle.mjs";
 import { ENTRY, exerciseIn } from "./exercises.mjs";
 import { Reporter, showStatus } from "./reporter.mjs";
@@ -49,7 +52,7 @@ class Check {
     const { name, title, class: className } = this.exercise;
     const entry = join(this.folder, ENTRY);
     const reporter = new Reporter();
-    rmSync(this.scheduleFile, { force: true });
+    cleanUp(() => deletePath(this.scheduleFile));
     const program = await bundle(entry, className);
     console.log(`Checking ${entry} (${title})`);
     const verdict = await search(program, (update) => reporter.update(update), {
@@ -59,7 +62,7 @@ class Check {
     const outcome = reporter.finish(verdict);
     if (verdict.type === "failed") await this.#show({ schedule: 1, exercise: name, title, ...verdict.failure });
     if (verdict.type === "survived") this.viewer?.show(null);
-    const replay = `${launcher()} check ${quote(this.folder)}${this.options.thorough ? " --thorough" : ""}`;
+    const replay = `${launcher()} check ${quotePath(this.folder)}${this.options.thorough ? " --thorough" : ""}`;
     if (this.options.junit) reporter.writeJunit(this.options.junit, name, replay);
     return EXIT[outcome];
   }
@@ -72,7 +75,7 @@ class Check {
       console.log(`  Schedule   ${this.scheduleFile} (open it at /schedule on any Fencepost server)`);
     } catch (error) {
       // A read-only folder does not change the verdict.
-      console.error(`Cannot save the schedule: ${/** @type {Error} */ (error).message}`);
+      console.error(`Cannot save the schedule: ${whyUnwritable(error)}.`);
     }
     const opensBrowser = process.stdout.isTTY && !process.env.CI && !this.options["no-open"];
     if (!opensBrowser && !this.options.watch) return;

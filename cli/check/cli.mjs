@@ -2,9 +2,10 @@
 
 import { join } from "node:path";
 
+import { launcher } from "../launcher.mjs";
 import { scaffold } from "../scaffold.mjs";
 import { checkRuntime } from "../serve/runtime.mjs";
-import { launcher, quote } from "../trial/replay.mjs";
+import { quotePath } from "../shell.mjs";
 import { ENTRY, exercises, findExercise, projectFiles } from "./exercises.mjs";
 
 /**
@@ -25,12 +26,12 @@ export function writeExercise([name, ...rest]) {
   }
   const exercise = findExercise(name);
   const folder = onlyFolder(rest, "exercise NAME FOLDER");
-  scaffold(folder, projectFiles(exercise, launcher(folder)));
+  scaffold(folder, projectFiles(exercise));
   console.log(`${exercise.title}: ${exercise.summary}
 
   Read    ${join(folder, "README.md")}
   Edit    ${join(folder, ENTRY)}
-  Check   ${launcher()} check ${quote(folder)} --watch`);
+  Check   ${launcher()} check ${quotePath(folder)} --watch`);
 }
 
 /**

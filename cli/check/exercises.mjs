@@ -2,6 +2,8 @@
 
 import { join } from "node:path";
 
+import { absoluteLauncher, serveCommand } from "../launcher.mjs";
+import { NPM } from "../shell.mjs";
 import { readText } from "./encoding.mjs";
 import { EXAMPLE, EXERCISES } from "./paths.mjs";
 
@@ -39,11 +41,8 @@ export function exerciseIn(folder) {
   return findExercise(name);
 }
 
-/**
- * @param {Exercise} exercise
- * @param {string} cli the command that starts the CLI in the exercise's folder
- */
-export function projectFiles({ name, title, class: className }, cli) {
+/** @param {Exercise} exercise */
+export function projectFiles({ name, title, class: className }) {
   const { typescript, "@cloudflare/workers-types": types } = JSON.parse(read("package.json", EXAMPLE)).devDependencies;
   const readme = `# ${title}
 
@@ -51,10 +50,10 @@ ${read(`${name}/task.md`)}
 Run the checker in this folder, then edit \`${ENTRY}\`. The checker runs again each time you save.
 
 \`\`\`sh
-${cli} check --watch
+${absoluteLauncher()} check --watch
 \`\`\`
 
-For types in your editor, run \`npm install\`. If you get stuck, read [the hints](HINTS.md). The solution is at \`/exercises/${name}\` on any Fencepost site. To start one, run \`${cli} serve\`.
+For types in your editor, run \`${NPM} install\`. If you get stuck, read [the hints](HINTS.md). The solution is at \`/exercises/${name}\` on any Fencepost site. To start one, run \`${serveCommand()}\`.
 
 ## Contract
 

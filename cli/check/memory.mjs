@@ -10,12 +10,15 @@ import { onRuntimeSpawn } from "../serve/runtime-process.mjs";
 
 /** @import { ChildProcess } from "node:child_process" */
 
-export const MEMORY_LIMIT_MB = 1024;
+const LIMIT_MB = 1024;
+/** More than the runtime needs for a correct solution and its uncollected garbage. */
+const HIGH_MB = 320;
+const ADVICE = "and Cloudflare allows 128 MB. Look for a collection that grows without bound.";
 /** Other systems need a new process for each measurement. */
 const POLL_MS = process.platform === "linux" ? 50 : 500;
 
-/** @type {AsyncLocalStorage<() => void>} */
-const exceededHandler = new AsyncLocalStorage();
+/** @type {AsyncLocalStorage<(child: ChildProcess) => void>} */
+const spawnHandler = new AsyncLocalStorage();
 
 /**
  * @param {number | undefined} pid
@@ -33,31 +36,43 @@ async function residentKilobytes(pid) {
   return Number(row.split('","').at(-1)?.replaceAll(/\D/g, ""));
 }
 
-/**
- * @param {ChildProcess} child
- * @param {() => void} onExceeded
- */
-async function enforceLimit(child, onExceeded) {
-  while (child.exitCode === null && child.signalCode === null) {
-    if ((await residentKilobytes(child.pid).catch(() => NaN)) > MEMORY_LIMIT_MB * 1024) {
-      onExceeded();
-      child.kill("SIGKILL");
-      return;
+/** Watches the memory of one workerd process. */
+export class MemoryMonitor {
+  #peakMb = 0;
+  #exceeded = new AbortController();
+  /** Aborted, with the error to report, when the process exceeds the limit and is killed. */
+  signal = this.#exceeded.signal;
+
+  /**
+   * @template T
+   * @param {() => T} start spawns the process
+   */
+  watch(start) {
+    return spawnHandler.run((child) => void this.#poll(child), start);
+  }
+
+  /**
+   * Describes the memory in use, if it could explain a hang or a crash. Either can come before the limit does: memory
+   * may grow slowly, or the computer may have less of it.
+   */
+  describeHighUse() {
+    if (this.#peakMb < HIGH_MB) return undefined;
+    return `It was running out of memory: the runtime had reached ${Math.round(this.#peakMb)} MB, ${ADVICE}`;
+  }
+
+  /** @param {ChildProcess} child */
+  async #poll(child) {
+    while (child.exitCode === null && child.signalCode === null) {
+      const usedMb = (await residentKilobytes(child.pid).catch(() => NaN)) / 1024;
+      if (usedMb > this.#peakMb) this.#peakMb = usedMb;
+      if (usedMb > LIMIT_MB) {
+        this.#exceeded.abort(new Error(`Your code ran out of memory: the checker allows ${LIMIT_MB} MB, ${ADVICE}`));
+        child.kill("SIGKILL");
+        return;
+      }
+      await sleep(POLL_MS, null, { ref: false });
     }
-    await sleep(POLL_MS, null, { ref: false });
   }
 }
 
-onRuntimeSpawn((child) => {
-  const onExceeded = exceededHandler.getStore();
-  if (onExceeded) void enforceLimit(child, onExceeded);
-});
-
-/**
- * Kills the workerd process that `start` spawns if it ever exceeds the limit.
- *
- * @template T
- * @param {() => T} start
- * @param {() => void} onExceeded
- */
-export const withMemoryLimit = (start, onExceeded) => exceededHandler.run(onExceeded, start);
+onRuntimeSpawn((child) => spawnHandler.getStore()?.(child));

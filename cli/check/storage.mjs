@@ -1,16 +1,17 @@
 // A temporary folder for the runtime's SQLite files.
 
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { accessSync, constants } from "node:fs";
 
-const PREFIX = "fencepost-check-";
+import { createTemporaryFolder } from "../files.mjs";
+
+/** Every commit waits for fsync, so a RAM disk is about three times as fast. */
+const RAM_DISK = "/dev/shm";
 
 export function createStorageFolder() {
   try {
-    // Every commit waits for fsync, so a RAM disk is about three times as fast.
-    return mkdtempSync(join("/dev/shm", PREFIX));
+    accessSync(RAM_DISK, constants.W_OK);
+    return createTemporaryFolder("check", RAM_DISK);
   } catch {
-    return mkdtempSync(join(tmpdir(), PREFIX));
+    return createTemporaryFolder("check");
   }
 }

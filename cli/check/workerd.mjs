@@ -1,12 +1,13 @@
 // Runs one search in its own workerd process.
 
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { convertV4MiniflareOptions, Log, LogLevel, Miniflare } from "miniflare";
 
+import { refuseStart } from "../serve/runtime.mjs";
 import { watchRuntimes } from "../serve/watchdog.mjs";
-import { MEMORY_LIMIT_MB, withMemoryLimit } from "./memory.mjs";
+import { MemoryMonitor } from "./memory.mjs";
 import { CHECKER } from "./paths.mjs";
 import { createStorageFolder } from "./storage.mjs";
 
@@ -15,7 +16,6 @@ import { createStorageFolder } from "./storage.mjs";
 
 const RUNTIME = join(import.meta.dirname, "runtime");
 const HANG_SECONDS = 10;
-const OUT_OF_MEMORY = `Your code ran out of memory: the checker allows ${MEMORY_LIMIT_MB} MB, and Cloudflare allows 128 MB. Look for a collection that grows without bound.`;
 export const COMPATIBILITY_DATE = "2026-12-01";
 
 watchRuntimes();
@@ -53,9 +53,10 @@ function start(code, storage, isThorough) {
 /**
  * @param {Miniflare} runtime
  * @param {Program} program
+ * @param {MemoryMonitor} memory
  * @param {AbortSignal} signal
  */
-async function nextReports(runtime, { locate }, signal) {
+async function nextReports(runtime, { locate }, memory, signal) {
   const hung = new AbortController();
   // Counts ticks rather than elapsed time, so that suspending the process doesn't look like a hang.
   let seconds = 0;
@@ -70,10 +71,13 @@ async function nextReports(runtime, { locate }, signal) {
     return /** @type {Report[]} */ (reports);
   } catch (cause) {
     signal.throwIfAborted();
-    const message = hung.signal.aborted
-      ? `Your code did not yield for ${HANG_SECONDS} seconds. Look for an endless loop. Date.now() does not advance while code runs.`
-      : `The runtime stopped while it ran your code (${cause}). Try again.`;
-    throw new Error(message, { cause });
+    const [symptom, advice] = hung.signal.aborted
+      ? [
+          `Your code did not yield for ${HANG_SECONDS} seconds.`,
+          "Look for an endless loop. Date.now() does not advance while code runs.",
+        ]
+      : [`The runtime stopped while it ran your code (${cause}).`, "Try again."];
+    throw new Error(`${symptom} ${memory.describeHighUse() ?? advice}`, { cause });
   } finally {
     clearInterval(ticker);
   }
@@ -89,18 +93,12 @@ async function nextReports(runtime, { locate }, signal) {
  */
 export async function search(program, onUpdate, { signal = new AbortController().signal, isThorough = false } = {}) {
   const storage = createStorageFolder();
-  const outOfMemory = new AbortController();
-  const runtime = withMemoryLimit(
-    () => start(program.code, storage, isThorough),
-    () => outOfMemory.abort(new Error(OUT_OF_MEMORY)),
-  );
-  const removeStorage = () => rmSync(storage, { recursive: true, force: true, maxRetries: 5 });
-  // Runs after Miniflare's exit handler, which kills the runtime.
-  process.on("exit", removeStorage);
+  const memory = new MemoryMonitor();
+  const runtime = memory.watch(() => start(program.code, storage.path, isThorough));
   try {
-    await runtime.ready;
+    await runtime.ready.catch((error) => refuseStart(error, 0));
     for (;;) {
-      for (const report of await nextReports(runtime, program, AbortSignal.any([signal, outOfMemory.signal]))) {
+      for (const report of await nextReports(runtime, program, memory, AbortSignal.any([signal, memory.signal]))) {
         switch (report.type) {
           case "invalid":
             throw new Error(report.reason);
@@ -114,8 +112,8 @@ export async function search(program, onUpdate, { signal = new AbortController()
       }
     }
   } finally {
-    await runtime.dispose();
-    process.off("exit", removeStorage);
-    removeStorage();
+    // After a failed start, this repeats that error.
+    await runtime.dispose().catch(() => {});
+    storage.remove();
   }
 }

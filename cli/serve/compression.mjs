@@ -8,8 +8,9 @@ import { join } from "node:path";
  *
  * @template {{ name: string, compatibilityDate?: string, assets?: object }} Options
  * @param {Options} worker
+ * @param {{ name: string }} [site] a Worker to put between the two
  */
-export function withCompressedAssets(worker) {
+export function withCompressedAssets(worker, site) {
   if (!worker.assets) return [worker];
   const cache = {
     name: `${worker.name}-compressed-assets`,
@@ -18,7 +19,7 @@ export function withCompressedAssets(worker) {
     rootPath: import.meta.dirname,
     modulesRoot: import.meta.dirname,
     modules: [{ type: "ESModule", path: join(import.meta.dirname, "compression-worker.mjs") }],
-    serviceBindings: { SITE: worker.name },
+    serviceBindings: { SITE: (site ?? worker).name },
   };
-  return [{ ...worker, routes: ["*/api/*"] }, cache];
+  return [{ ...worker, routes: ["*/api/*"] }, cache, ...(site ? [site] : [])];
 }

@@ -3,8 +3,11 @@
 // A process ID proves nothing: IDs are reused, and each container has its own. So this module relies on file locks,
 // which the operating system releases when their holder exits. SQLite is Node's only portable way to take one.
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+
+import { releaseOnExit } from "../cleanup.mjs";
+import { deletePath } from "../files.mjs";
 
 const SQLITE_BUSY = 5;
 /** How long to wait for a server that is still shutting down. */
@@ -28,6 +31,8 @@ export function lockFolder(folder) {
     const holder = existsSync(pidFile) ? ` (process ${readFileSync(pidFile, "utf8")})` : "";
     throw new FolderInUse(`Another Fencepost server${holder} is using ${folder}.`);
   }
+  // This also keeps the lock from being garbage collected.
+  releaseOnExit(() => lock.close());
   // A runtime can outlive the server that started it, so check the runtime's own lock too.
   const database = join(folder, RUNTIME_DATABASE);
   if (existsSync(database)) {
@@ -37,11 +42,7 @@ export function lockFolder(folder) {
     probe.close();
   }
   writeFileSync(pidFile, String(process.pid));
-  // This handler also keeps the lock from being garbage collected.
-  process.on("exit", () => {
-    rmSync(pidFile, { force: true });
-    lock.close();
-  });
+  releaseOnExit(() => deletePath(pidFile));
 }
 
 /**

@@ -1,22 +1,30 @@
-// Prepares the pages of a local server.
+// Completes a local server's pages in memory, so that starting it needs almost no disk space.
 
-import { rmSync } from "node:fs";
-import { resolve } from "node:path";
+import { join } from "node:path";
 
-import { failWith } from "../refuse.mjs";
-import { prepareSite } from "../site/prepare.mjs";
+import { pack } from "../site/archive.mjs";
+
+const PACKAGE = join(import.meta.dirname, "..");
 
 /**
- * Returns a folder that lasts until the process exits. It is inside the data folder, so the next server replaces what
- * a killed one leaves behind.
+ * Returns Miniflare's options for site-worker.mjs.
  *
- * @param {string} data the data folder, which the caller has locked
+ * @param {{ name: string, compatibilityDate: string }} worker the Worker that has the built pages
  * @param {{ origin?: string }} options
  */
-export async function prepareLocalSite(data, options) {
-  const folder = resolve(data, ".fencepost-site");
-  // Runs before the lock is released.
-  process.prependListener("exit", () => rmSync(folder, { recursive: true, force: true }));
-  await prepareSite(folder, options).catch(failWith(`Cannot prepare the pages in ${folder}.`));
-  return folder;
+export async function siteWorker({ name, compatibilityDate }, { origin }) {
+  const { bytes, ...download } = await pack(PACKAGE);
+  return {
+    name: `${name}-site`,
+    compatibilityDate,
+    rootPath: PACKAGE,
+    modulesRoot: PACKAGE,
+    modules: ["serve/site-worker.mjs", "site/page.mjs"].map((path) => ({
+      type: "ESModule",
+      path: join(PACKAGE, path),
+    })),
+    bindings: { SITE: { download, ...(origin && { origin }) } },
+    dataBlobBindings: { ARCHIVE: bytes },
+    serviceBindings: { BUILT: name },
+  };
 }

@@ -17,8 +17,17 @@ const EDITABLE = ["README.md", "package.json", "wrangler.toml"];
 
 /**
  * @typedef {{ paths: string[], originals: Record<string, string> }} Contents
- * @typedef {{ name: string, bytes: Buffer, sha256: string }} Archive
+ * @typedef {import("./page.mjs").Download & { bytes: Buffer }} Archive
  */
+
+/**
+ * @param {string} folder
+ * @returns {string[]} the relative path of each file in it, with forward slashes
+ */
+export function listFiles(folder) {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.map((file) => relative(folder, join(file.parentPath, file.name)).replaceAll(sep, "/"));
+}
 
 /**
  * Records which files a newly assembled package has.
@@ -26,11 +35,9 @@ const EDITABLE = ["README.md", "package.json", "wrangler.toml"];
  * @param {string} folder
  */
 export function recordContents(folder) {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const paths = files.map((file) => relative(folder, join(file.parentPath, file.name)).replaceAll(sep, "/"));
   /** @type {Contents} */
   const contents = {
-    paths: [RECORD, ...paths].toSorted(),
+    paths: [RECORD, ...listFiles(folder)].toSorted(),
     originals: Object.fromEntries(EDITABLE.map((path) => [path, readFileSync(join(folder, path), "utf8")])),
   };
   writeFileSync(join(folder, RECORD), JSON.stringify(contents));
@@ -45,7 +52,7 @@ export function recordContents(folder) {
 export async function pack(folder) {
   /** @type {Contents} */
   const { paths, originals } = JSON.parse(readFileSync(join(folder, RECORD), "utf8"));
-  const { name, version, bin } = JSON.parse(originals["package.json"]);
+  const { name, version, bin, engines } = JSON.parse(originals["package.json"]);
   const plain = tar(
     paths.map((path) => ({
       path: `package/${path}`,
@@ -55,5 +62,6 @@ export async function pack(folder) {
   );
   // With smaller chunks, compression would wait for the main thread after each one.
   const bytes = await promisify(gzip)(plain, { chunkSize: plain.length });
-  return { name: `${name}-${version}.tgz`, bytes, sha256: createHash("sha256").update(bytes).digest("hex") };
+  const sha256 = createHash("sha256").update(bytes).digest("hex");
+  return { name: `${name}-${version}.tgz`, bytes, size: bytes.length, sha256, nodeRange: engines.node };
 }

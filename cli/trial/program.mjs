@@ -6,13 +6,12 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 // Unlike Node's spawn, this can start .cmd programs such as npm on Windows.
 import { spawn } from "cross-spawn";
 
-const running = new Set();
-// Whatever ends this command, nothing of it goes on alone.
-process.on("exit", () => running.forEach((program) => program.kill()));
+import { releaseOnExit } from "../cleanup.mjs";
 
 export class Program {
   #child;
-  #output;
+  /** Kills the current process, at most once. */
+  kill;
   #isKilled = false;
 
   /**
@@ -22,7 +21,6 @@ export class Program {
    */
   constructor(command, env, output) {
     Object.assign(this, { command, env, output });
-    this.#output = openSync(output, "a");
     this.#start();
   }
 
@@ -30,23 +28,24 @@ export class Program {
     const [file, ...args] = this.command;
     // Who asks this machine itself needs no proxy, whatever the network has.
     const direct = [process.env.NO_PROXY ?? process.env.no_proxy, "127.0.0.1"].filter(Boolean).join(",");
+    const output = openSync(this.output, "a");
     const child = spawn(file, args, {
       env: { ...process.env, NO_PROXY: direct, no_proxy: direct, ...this.env },
-      stdio: ["ignore", this.#output, this.#output],
+      stdio: ["ignore", output, output],
       // A group of its own, which ends as a whole.
       detached: process.platform !== "win32",
     });
+    closeSync(output);
     this.#child = child;
     this.ended = new Promise((resolve) => {
       child.on("error", (error) => resolve({ error }));
       child.on("exit", (code, signal) => resolve(this.#isKilled ? { code: null, signal: null } : { code, signal }));
     });
-    running.add(this);
+    this.kill = releaseOnExit(() => this.#kill());
   }
 
   /** Ends it from outside, with its children. */
-  kill() {
-    running.delete(this);
+  #kill() {
     const { pid, exitCode } = this.#child;
     if (pid === undefined) return;
     if (process.platform === "win32") {
@@ -77,7 +76,6 @@ export class Program {
       if (end && ended === this.ended) {
         if (end.error) throw end.error;
         this.kill();
-        closeSync(this.#output);
         return end;
       }
       if (!end && isStuck()) {

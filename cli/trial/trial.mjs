@@ -4,11 +4,12 @@
 // Invariant: the exit code is 0 only if every case proved that it did, and 1 only if one proved that it
 // did not. Whatever goes wrong with the trial itself is 3.
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { createTemporaryFolder } from "../files.mjs";
 import { takeAccessCode } from "../flags.mjs";
+import { serveCommand } from "../launcher.mjs";
 import { judgeOf } from "../player/player.js";
 import { Refusal, refuse } from "../refuse.mjs";
 import { shutDown } from "../shutdown.mjs";
@@ -17,7 +18,7 @@ import { Door } from "./door.mjs";
 import { EXIT, STOP_SIGNALS, describeExit, signalCode } from "./exit.mjs";
 import { Lab, call } from "./lab.mjs";
 import { Program } from "./program.mjs";
-import { launcher, replayCommand } from "./replay.mjs";
+import { replayCommand } from "./replay.mjs";
 import { annotation, failure, line, summary, writeJunit, writeRecording } from "./report.mjs";
 import { START_TIMEOUT_SECONDS } from "./watchdog.mjs";
 
@@ -153,8 +154,7 @@ export async function trial([name, ...more], options, command, version) {
   if (!(startMs > 0)) refuse(`Invalid --start-timeout "${options["start-timeout"]}". Use a positive number of seconds.`);
   const accessCode = takeAccessCode(options["access-code"]);
   const replay = (failed) => replayCommand(name, failed, options, command);
-  const folder = mkdtempSync(join(tmpdir(), "fencepost-trial-"));
-  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const folder = createTemporaryFolder("trial").path;
   // Clients have their own process groups, so only the exit handlers can stop them.
   for (const signal of STOP_SIGNALS) {
     process.on(signal, () => process.exit(signalCode(signal)));
@@ -190,7 +190,7 @@ export async function trial([name, ...more], options, command, version) {
   const staysOpen = !place.isOwn || process.stdout.isTTY;
   if (first) {
     const again = replay(first.one);
-    const later = `start \`${launcher()}\` in another terminal, then replay the case to get a link`;
+    const later = `run \`${serveCommand()}\` in another terminal, then replay the case to get a link`;
     console.log(failure(first, again, staysOpen ? undefined : later));
   }
   if (options.junit) {

@@ -76,7 +76,7 @@ fn run(cli: Cli) -> Result<()> {
         Command::Wrangler(rest) => deploy::wrangler(project, &rest.args),
         Command::Trial(rest) => package::run(project, "trial", &rest.args),
         Command::Init(rest) => package::run_from_source(project, "init", &rest.args),
-        Command::Exercise(rest) => package::run_from_source(project, "exercise", &rest.args),
+        Command::Exercise(rest) => package::run(project, "exercise", &rest.args),
         Command::Check(rest) => package::run(project, "check", &rest.args),
         Command::Smoke(options) => smoke::run(project, &options),
         Command::Differential(options) => differential::run(project, &options),

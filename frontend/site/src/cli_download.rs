@@ -1,7 +1,7 @@
 //! Marks the CLI commands in a page, and says where to get the CLI.
 //!
 //! The archive contains these pages, so it doesn't exist yet. `serve` and `deploy` pack it, and
-//! replace the marked commands and the note (`cli/site/prepare.mjs`).
+//! replace the marked commands and the note (`cli/site/page.mjs`).
 
 pub(crate) const ARCHIVE: &str = concat!("fencepost-", env!("CARGO_PKG_VERSION"), ".tgz");
 /// The package is not published, so `npx` needs the path to its archive.
