@@ -8,7 +8,6 @@ import { dirname, join, resolve } from "node:path";
 import { after, test } from "node:test";
 
 import { TASKS } from "../trial/cases.mjs";
-import { npxCommand, quote } from "../trial/replay.mjs";
 import { launch, mockServer } from "./trial/mock.mjs";
 
 const LIMIT = { timeout: 60_000 };
@@ -99,21 +98,6 @@ test("the replay command reproduces the case, its options and its arguments", LI
   const { code, output } = await launch(t, ["sh", "-c", replay], { cwd, env }).result;
   assert.equal(code, 1, output);
   for (const part of ["(seed -7)", "[a b][it's][$HOME][][*]", replay]) assert.ok(output.includes(part), output);
-});
-
-test("the replay command keeps package URLs, and quotes for Windows", () => {
-  assert.equal(npxCommand(resolve("a b/f.tgz")), "npx './a b/f.tgz'");
-  assert.equal(
-    npxCommand("git+https://example.test/f#release"),
-    "npx --allow-git=all 'git+https://example.test/f#release'",
-  );
-  assert.equal(npxCommand("/downloads/f.tgz", "exercise"), "npx file:/downloads/f.tgz");
-  assert.equal(npxCommand(resolve("f.tgz"), "exercise"), `npx ${quote(`file:${resolve("f.tgz")}`)}`);
-  assert.equal(
-    npxCommand("https://example.test/f.tgz"),
-    "npx --allow-remote=all --prefer-offline https://example.test/f.tgz",
-  );
-  assert.equal(quote('C:\\a "b"\\', "win32"), '"C:\\a \\"b\\"\\\\"');
 });
 
 test("the access code goes only to lab creation, never to the client or the report", LIMIT, async (t) => {

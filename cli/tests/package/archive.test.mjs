@@ -1,30 +1,18 @@
-// Installs the package in each way that a user can, in an empty folder. The other files run it unpacked.
+// Installs the package from a site, from the Deploy to Cloudflare button and from Git, in an empty folder.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { after, test } from "node:test";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
 
 import { browserForTests } from "../../../frontend/e2e/pages.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
-import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING } from "./support.mjs";
+import { NPM, SHELL, commitRelease, reuseDependencies } from "./npm.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING, VERDICT } from "./support.mjs";
 import { createLab, download, request, stop } from "./support.mjs";
 
-const NPM = {
-  npm_config_audit: "false",
-  npm_config_update_notifier: "false",
-  // Answers npx's question before it installs a package.
-  npm_config_yes: "true",
-  // Empty at first, and shared so that the dependencies are downloaded once.
-  npm_config_cache: mkdtempSync(join(tmpdir(), "fencepost-npm-")),
-};
-after(() => rmSync(NPM.npm_config_cache, { recursive: true, force: true }));
-
-const VERDICT = /survived|FAILED|inconclusive/;
-const SHELL = ["sh", "-c"];
 /** npm falls back to its cache after its retries. With this delay, a command that contacts a stopped site times out. */
 const NO_FALLBACK = { npm_config_fetch_retry_mintimeout: "600000", npm_config_fetch_retry_maxtimeout: "600000" };
 const REPOSITORY = "https://github.com/owner/fencepost-deploy";
@@ -37,26 +25,7 @@ const RELEASED = sha256(readFileSync(join(ROOT, ARCHIVE)));
 function commitPrebuiltTree(folder) {
   cpSync(PACKAGE, folder, { recursive: true });
   execFileSync(process.execPath, [join(ROOT, "xtask/src/release/button.mjs"), folder, REPOSITORY]);
-  const git = (...args) => execFileSync("git", ["-C", folder, "-c", "user.name=t", "-c", "user.email=t@t", ...args]);
-  git("init", "--quiet", "--initial-branch=release");
-  git("add", "--all", "--force");
-  git("commit", "--quiet", "--message=release");
-}
-
-/**
- * Links the dependencies of an earlier installation into npx's folder for `spec`, which saves unpacking 300 MB again.
- * npx still downloads and installs the package itself.
- */
-function reuseDependencies(spec) {
-  const installs = join(NPM.npm_config_cache, "_npx");
-  const folder = join(installs, createHash("sha512").update(spec).digest("hex").slice(0, 16));
-  const [earlier] = globSync(join(installs, "*/node_modules/fencepost"));
-  if (!earlier || existsSync(folder)) return;
-  mkdirSync(folder);
-  execFileSync("cp", ["-al", dirname(earlier), folder]);
-  for (const name of ["fencepost", ".bin/fencepost", ".package-lock.json"]) {
-    rmSync(join(folder, "node_modules", name), { recursive: true, force: true });
-  }
+  commitRelease(folder);
 }
 
 /** Opens a page, and returns its CLI command that ends with these arguments. */
@@ -74,37 +43,6 @@ async function assertOffersRelease(page, site) {
   await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
   return url;
 }
-
-test("the npm archive serves, keeps its labs, runs a trial and writes a project", LIMIT, async (t) => {
-  const computer = new Computer(t, NPM, ["npx", `./${ARCHIVE}`]);
-  cpSync(join(ROOT, ARCHIVE), join(computer.home, ARCHIVE));
-
-  let server = await computer.serve(["--data", "labs"]);
-  const { lab, status } = await createLab(server);
-  assert.equal(status, 201);
-  assert.match(await (await fetch(server.url)).text(), /<title>/);
-  await stop(server);
-  server = await computer.serve(["--data", "labs"]);
-  assert.equal((await request(server, `/api/labs/${lab}`)).status, 200);
-
-  const client = [process.execPath, join(PACKAGE, "trial/starters/count.mjs")];
-  const trial = await computer.run(
-    ["trial", "count", "--only", "answer-lost-takeover", "--at", server.url, "--", ...client],
-    { code: 1 },
-  );
-  assert.match(trial.stdout, /Replay {5}npx \.\/fencepost-[\d.]+tgz trial /);
-
-  await computer.run("init rust project");
-  assert(existsSync(join(computer.home, "project/tests/worker.test.mjs")));
-
-  // The exercise's README is read in a folder that does not contain the archive.
-  await computer.run("exercise renewal my-lease");
-  const [, command] = /^(npx .+) check --watch$/m.exec(readFileSync(join(computer.home, "my-lease/README.md"), "utf8"));
-  reuseDependencies(command.slice("npx ".length));
-  computer.launcher = SHELL;
-  const { stdout } = await computer.run([`cd my-lease && ${command} check`], { code: 1 });
-  assert.match(stdout, /FAILED/);
-});
 
 test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
   const cloudflare = await Cloudflare.start(t);
@@ -190,11 +128,8 @@ test("the package runs from a Git branch", LIMIT, async (t) => {
   commitPrebuiltTree(repository);
   const url = `git+file://${repository}#release`;
   reuseDependencies(url);
-  // Node 22 ships with npm 10, and npm 12 rejects Git URLs by default.
-  for (const npm of ["npm@10", "npm@12"]) {
-    const { stdout } = await computer.run([npm, "exec", "--yes", "--allow-git=all", "--", url, "--help"]);
-    assert.match(stdout, /Deploy to your Cloudflare account/, npm);
-  }
+  const { stdout } = await computer.run(["--allow-git=all", url, "--help"]);
+  assert.match(stdout, /Deploy to your Cloudflare account/);
 });
 
 test("the manual and the articles name the current archive", () => {

@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { exercises } from "../../check/exercises.mjs";
 import { edited } from "../exercises/variants.mjs";
-import { Computer, LIMIT, PACKAGE } from "./support.mjs";
+import { Computer, LIMIT, PACKAGE, VERDICT } from "./support.mjs";
 
 /** The invariant that each starter violates, and a value that its storage must show. */
 const FAILURES = {
@@ -25,7 +25,6 @@ const FAILURES = {
 };
 const SOURCE = "work/src/index.ts";
 const SCHEDULE = "work/.fencepost/schedule.json";
-const VERDICT = /survived|FAILED|inconclusive/;
 
 const withAcquire = (code) => edited("renewal", ["const active", `${code}; const active`]);
 
@@ -175,6 +174,13 @@ test("running out of memory is reported with the limit", LIMIT, async (t) => {
   assert.match(stderr, /^Your code ran out of memory: the checker allows \d+ MB.*\n$/);
 });
 
+test("a check that stalls below the memory limit names its memory use", LIMIT, async (t) => {
+  const learner = await Learner.of(t, "renewal");
+  learner.save(withAcquire("for (const all = []; ; ) if (all.length < 25) all.push(new Uint8Array(2 ** 24).fill(1))"));
+  const { stderr } = await learner.run("check work", { code: 3 });
+  assert.match(stderr, /It was running out of memory: the runtime had reached \d{3} MB.*\n$/);
+});
+
 test("a violation that does not recur is inconclusive", LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
   learner.save(withAcquire("if (!Math.hasRun) return (Math.hasRun = true)"));
@@ -186,7 +192,7 @@ test("an endless loop or Ctrl+C gives one message and leaves no process", LIMIT,
   learner.save(withAcquire("while (true) {}"));
   const hung = learner.startCheck(t);
   assert.deepEqual(await hung.exited, [3, null]);
-  assert.match(await hung.stderr, /^Your code did not yield for 10 seconds.*\n$/);
+  assert.match(await hung.stderr, /^Your code did not yield for 10 seconds\. Look for an endless loop.*\n$/);
   await processesGone(t, hung.child);
 
   learner.save(edited("renewal"));

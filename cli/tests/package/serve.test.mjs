@@ -29,7 +29,7 @@ test("serve applies its flags, reports one version everywhere, and rejects bad i
     ["--port 99999", /Use an integer from 1 to 65535/],
     ["--port=", /Use an integer from 1 to 65535/],
     [`--port ${new URL(server.url).port}`, /is in use\. Choose another with --port/],
-    ["--port 0 --data file/labs", /Choose another folder with --data/],
+    ["--port 0 --data file/labs", /is not a folder\. Fix that, or choose another folder with --data/],
     ["--port 0 --data labs", /Another Fencepost server \(process \d+\) is using/],
     ["--port 0 --budget 1e3", /Invalid --budget "1e3"/],
     ["--port 0 --access-code=", /Invalid --access-code/],
@@ -110,7 +110,9 @@ test("a runtime that cannot start gives its cause and no stack trace", LIMIT, as
     ["check", oldSystem, 3, /GLIBC_2\.35 not found/],
     ["trial count -- true", oldSystem, 3, /GLIBC_2\.35 not found/],
     ["--port 0", binary("damaged", "", 0o644), 1, /EACCES\.\nReinstall the package/],
-    ["--port 0", binary("starved", failsAtStartup("Too many open files")), 1, /could not start: Too many open files/],
+    ["--port 0", binary("starved", failsAtStartup("Too many open files")), 1, /files are open\.\nRaise the limit/],
+    ["--port 0", binary("full", failsAtStartup("SQLITE_IOERR_SHMSIZE")), 1, /could not start: the disk is full/],
+    ["--port 0", binary("other", failsAtStartup("Unheard of")), 1, /could not start: Unheard of\.\n$/],
     ["--port 80", binary("user", failsAtStartup("bind(fd): Permission denied")), 1, /may not listen on port 80/],
   ]) {
     const { stderr } = await computer.run(args, { code, env });

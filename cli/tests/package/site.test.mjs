@@ -38,8 +38,11 @@ test("every page of a server has its origin in each command and link preview", L
   await body.cancel();
   assert.doesNotMatch(await text("offline.js"), /\.tgz/, "the offline cache");
 
+  const etag = (await fetch(`${server.url}/trial`, { method: "HEAD" })).headers.get("etag");
+  const revalidate = async ({ url }) => (await fetch(`${url}/trial`, { headers: { "if-none-match": etag } })).status;
+  assert.equal(await revalidate(server), 304);
   await stop(server);
-  assert.ok(!existsSync(join(computer.home, "labs/.fencepost-site")));
+  assert.equal(await revalidate(await computer.serve(["--public-url", "https://other.example.test"])), 200);
 });
 
 test("a site whose limit is below the archive's size says where to get it", LIMIT, async (t) => {

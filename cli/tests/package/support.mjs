@@ -1,28 +1,33 @@
 // Runs the package that `cargo xtask test --only deploy` assembles, as a user with no Cloudflare login.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
+
+import { deletePath } from "../../files.mjs";
 
 export const ROOT = resolve(import.meta.dirname, "../../..");
 export const PACKAGE = join(ROOT, ".fencepost/package");
 export const MANIFEST = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
 export const ARCHIVE = `fencepost-${MANIFEST.version}.tgz`;
 export const SERVING = /^Fencepost is on (\S+)/;
+export const VERDICT = /survived|FAILED|inconclusive/;
+export const IS_WINDOWS = process.platform === "win32";
 export const LIMIT = { timeout: 300_000 };
 /** Includes characters that a shell, a URL or a dotenv file would interpret. */
 export const CODE = 'sesame$HOME#"&\\n';
 
 const INHERITED = Object.entries(process.env).filter(([name]) => !/^(CLOUDFLARE|CF|FENCEPOST|WRANGLER)_/.test(name));
 
-/** A user's computer: an empty home folder, and processes that stop when the test ends. */
+/** A user's computer: an empty home folder with a space and an accent, and processes that stop when the test ends. */
 export class Computer {
-  home = mkdtempSync(join(tmpdir(), "fencepost-package-"));
+  home = mkdtempSync(join(tmpdir(), "fencepost é-"));
+  cwd = this.home;
   /** Everything that finished commands have printed. */
   output = "";
   #running = new Set();
@@ -33,7 +38,9 @@ export class Computer {
       ...Object.fromEntries(INHERITED),
       HOME: this.home,
       XDG_CONFIG_HOME: this.home,
+      USERPROFILE: this.home,
       TMPDIR: this.home,
+      TEMP: this.home,
       npm_config_cache: join(this.home, "cache"),
       NODE_OPTIONS: `--import=${import.meta.resolve("./network.mjs")}`,
       // Saves parsing Wrangler and Miniflare on every start.
@@ -43,7 +50,7 @@ export class Computer {
     };
     t.after(async () => {
       await Promise.all([...this.#running].map((child) => stop({ child })));
-      rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
+      deletePath(this.home);
     });
   }
 
@@ -51,9 +58,9 @@ export class Computer {
   #spawn(args, env) {
     const [file, ...rest] = [...this.launcher, ...(Array.isArray(args) ? args : args.split(" "))];
     const child = spawn(file, rest, {
-      cwd: this.home,
+      cwd: this.cwd,
       env: { ...this.env, ...env },
-      detached: true,
+      detached: !IS_WINDOWS,
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#running.add(child);
@@ -103,7 +110,8 @@ export class Computer {
 /** Signals a server's whole process group. */
 export async function stop({ child }, signal = "SIGTERM") {
   const exited = once(child, "exit");
-  process.kill(-child.pid, signal);
+  if (IS_WINDOWS) spawnSync("taskkill", ["/pid", String(child.pid), "/T", "/F"]);
+  else process.kill(-child.pid, signal);
   await exited;
 }
 

@@ -1,0 +1,57 @@
+// Runs the commands that the CLI prints, in a shell and through npm.
+
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, globSync, mkdirSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { after } from "node:test";
+
+import { deletePath } from "../../files.mjs";
+import { IS_WINDOWS } from "./support.mjs";
+
+/** PowerShell gets the policy that it has on a new computer. It exits with 1 for every failure. */
+export const SHELL = IS_WINDOWS
+  ? ["powershell", "-NoProfile", "-ExecutionPolicy", "Restricted", "-Command"]
+  : ["sh", "-c"];
+
+export const NPM = {
+  npm_config_audit: "false",
+  npm_config_update_notifier: "false",
+  // Answers npx's question before it installs a package.
+  npm_config_yes: "true",
+  // Empty at first, and shared so that the dependencies are downloaded once.
+  npm_config_cache: mkdtempSync(join(tmpdir(), "fencepost é-npm-")),
+};
+after(() => deletePath(NPM.npm_config_cache));
+
+/** Installs packages such as `npm@10`, and returns an environment that runs their programs. */
+export function withTools(...packages) {
+  const folder = mkdtempSync(join(NPM.npm_config_cache, "tools-"));
+  execFileSync("npm", ["install", "--silent", "--prefix", folder, ...packages], { env: { ...process.env, ...NPM } });
+  return { ...NPM, PATH: join(folder, "node_modules/.bin") + delimiter + process.env.PATH };
+}
+
+/**
+ * Links the dependencies of an earlier installation into npx's folder for `spec`, which saves unpacking 300 MB again.
+ * npx still downloads and installs the package itself.
+ */
+export function reuseDependencies(spec) {
+  const installs = join(NPM.npm_config_cache, "_npx");
+  const folder = join(installs, createHash("sha512").update(spec).digest("hex").slice(0, 16));
+  const [earlier] = globSync(join(installs, "*/node_modules/fencepost"));
+  if (IS_WINDOWS || !earlier || existsSync(folder)) return;
+  mkdirSync(folder);
+  execFileSync("cp", ["-al", dirname(earlier), folder]);
+  for (const name of ["fencepost", ".bin/fencepost", ".package-lock.json"]) {
+    deletePath(join(folder, "node_modules", name));
+  }
+}
+
+/** Makes a folder a Git repository, with its files on the branch `release`. */
+export function commitRelease(folder) {
+  const git = (...args) => execFileSync("git", ["-C", folder, "-c", "user.name=t", "-c", "user.email=t@t", ...args]);
+  git("init", "--quiet", "--initial-branch=release");
+  git("add", "--all", "--force");
+  git("commit", "--quiet", "--message=release");
+}
