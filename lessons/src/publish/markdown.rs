@@ -81,7 +81,7 @@ const STARTERS: &[(&str, &str)] = &[
 const PANES: [&str; 5] = ["lanes", "requests", "tables", "source", "transcript"];
 
 /// Code blocks in these languages get a Copy button.
-const COPYABLE_LANGUAGES: [&str; 3] = ["sql", "sh", "yaml"];
+const COPYABLE_LANGUAGES: [&str; 4] = ["powershell", "sql", "sh", "yaml"];
 
 /// Copies the code of the enclosing `.sql` block. Shown only if the Clipboard API is available.
 pub(super) const COPY_BUTTON: &str = "<p class=\"copying\">\

@@ -80,7 +80,10 @@ pub(super) fn Quickstart(lab: String) -> impl IntoView {
     let export = format!("export LAB={lab}");
     view! {
         <h1 class="serif">"Quickstart"</h1>
-        <p>"First, save your lab's URL in each terminal that you use."</p>
+        <p>
+            "First, save your lab's URL in each terminal that you use. The commands "
+            <a href="/docs/cli#windows">"differ in PowerShell"</a> "."
+        </p>
         <div class="lab-url"><CodeBlock text=export /></div>
         <p>
             "Run these five requests in order and watch the diagram. Together they make one round \
