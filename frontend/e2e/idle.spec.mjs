@@ -117,3 +117,19 @@ test("votes keep a projector polling, but attendees who only join do not", async
     await pausesAfter(page, 11);
   });
 });
+
+test("a cue that changes by itself does not keep a remote polling", async (t) => {
+  const { code, key } = (await call(server, "POST", "/api/rooms")).body;
+  const projector = await joinRoom(baseURL, code, { key });
+  t.after(projector.close);
+  await projector.go({ aside: questionStop("Ready?") });
+  await withoutWebSockets(t, async (page) => {
+    await page.goto(`/room/${code}/lead#${key}`);
+    await page.getByText("Ready?").first().waitFor();
+    await page.clock.fastForward(80 * MINUTE_MS);
+    const cue = { label: "Next", effect: "An alarm started an animation.", back_reopens: false };
+    projector.send({ project: { visit: projector.room.workshop.visit, projection: { cue } } });
+    await page.getByText(cue.effect).waitFor();
+    await pausesAfter(page, 11);
+  });
+});

@@ -115,3 +115,19 @@ test("a phone follows the projector's page, also when it joins late", () =>
       for (const number of [3, 2, 1]) await inView(phone.getByText(await turnTo(number, "PageUp"), { exact: true }));
     });
   }));
+
+test("a slow download for the previous stop does not blank the remote", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "lesson: the-fence\nlesson: lost-replies");
+    await sees(page, "The fence");
+    const remote = await page.context().newPage();
+    const held = Promise.withResolvers();
+    await remote.route("**/lessons/the-fence.json", (route) => held.promise.then(() => route.continue()));
+    const [request] = await Promise.all([remote.waitForRequest(/the-fence\.json/), remote.goto(`${page.url()}/lead`)]);
+    await remote.getByRole("button", { name: /Lost replies/ }).click();
+    await remote.getByRole("heading", { name: "Introduction" }).waitFor();
+    held.resolve();
+    await (await request.response()).finished();
+    await button(remote, "Start").click();
+    await remote.getByTestId("script").getByRole("heading").filter({ hasNotText: "Introduction" }).waitFor();
+  }));

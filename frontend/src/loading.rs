@@ -32,3 +32,20 @@ pub(crate) fn load_into<T: Send + Sync + 'static>(
         signal.try_set(Some(value));
     });
 }
+
+/// [`load_into`] for an effect. If the effect runs again first, the result is discarded, so that a
+/// slow response cannot replace a newer one.
+pub(crate) fn load_latest<T: Send + Sync + 'static>(
+    signal: Loading<T>,
+    future: impl Future<Output = T> + 'static,
+) {
+    // Each run of an effect disposes of what the previous run created.
+    let this_run = Trigger::new();
+    signal.set(None);
+    spawn_local(async move {
+        let value = future.await;
+        if !this_run.is_disposed() {
+            signal.try_set(Some(value));
+        }
+    });
+}

@@ -74,6 +74,13 @@ pub struct Challenge {
     pub right_fix: String,
 }
 
+impl Challenge {
+    /// The zero-based position of a fix, which is also its answer in a room's vote.
+    pub fn fix_index(&self, id: &str) -> Option<usize> {
+        self.fixes.iter().position(|fix| fix.id == id)
+    }
+}
+
 /// A plausible fix, which may be wrong.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -15,7 +15,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::scroll;
 use crate::explain::excerpt::{Excerpt, excerpt};
-use crate::loading::load_into;
+use crate::loading::load_latest;
 
 thread_local! {
     /// Fetched files by URL. They do not change during the page's lifetime.
@@ -30,16 +30,16 @@ pub fn Source(
     decided_by: Signal<Option<DecidedBy>>,
 ) -> impl IntoView {
     let url = Memo::new(move |_| decided_by.get().map(|decided_by| source_url(&decided_by.file)));
-    let file = RwSignal::new(None);
-    let load = move |url: Option<String>| {
-        if let Some(url) = url {
-            load_into(file, async move {
+    let (file, retry) = (RwSignal::new(None), Trigger::new());
+    Effect::new(move |_| {
+        retry.track();
+        if let Some(url) = url.get() {
+            load_latest(file, async move {
                 let text = fetch(&url).await;
                 (url, text)
             });
         }
-    };
-    Effect::new(move |_| load(url.get()));
+    });
     let panel = NodeRef::<Div>::new();
     Effect::new(move |_| {
         decided_by.track();
@@ -60,14 +60,14 @@ pub fn Source(
                     }
                     .into_any();
                 };
-                // Ignore a late response for a file that is no longer selected.
+                // This can run before the effect has cleared the previous file.
                 let loaded = file.get().filter(|(loaded_url, _)| Some(loaded_url) == url.get().as_ref());
                 match loaded {
                     None => view! { <p class="panel-empty" aria-busy="true">"Loading the source…"</p> }.into_any(),
                     Some((_, Err(error))) => view! {
                         <p class="panel-empty">
                             {format!("Could not load {} ({error}). ", decided_by.file)}
-                            <button type="button" class="link-button" on:click=move |_| load(url.get_untracked())>"Try again"</button>
+                            <button type="button" class="link-button" on:click=move |_| retry.notify()>"Try again"</button>
                         </p>
                     }
                     .into_any(),

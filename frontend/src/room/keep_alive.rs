@@ -14,11 +14,14 @@ const ABANDONED_AFTER_MS: f64 = 90.0 * MINUTE_MS;
 pub(super) fn keep_alive(connection: RoomConnection) {
     Effect::new(move |before: Option<_>| {
         let workshop = connection.workshop.read();
+        let mut presentation = connection.presentation.get();
+        // An alarm starts an animation, which changes the cue without any action.
+        presentation.projection.cue = None;
         let progress = (
             (workshop.visit, workshop.round, workshop.is_revealed),
             connection.presenter_position(),
             connection.poll(),
-            connection.presentation.get(),
+            presentation,
         );
         if before.as_ref() != Some(&progress) {
             idle::record_input();

@@ -71,9 +71,9 @@ pub(crate) fn follow(
     // While the text loads, it may have too few pages. Scrolling to its last must not change `page`.
     let restored_to = StoredValue::new(None);
     let publish = move |text: Option<&Text>| {
-        number.set(text.and_then(Text::page_number));
-        let block = text.and_then(Text::first_block).unwrap_or(0);
-        room.projection.update(|projection| projection.block = block as u32);
+        let (page, block) = text.and_then(Text::open_page).unzip();
+        number.set(page);
+        room.projection.update(|projection| projection.block = block.unwrap_or(0) as u32);
     };
     let restore = move || {
         let Some(page) = page.try_get_untracked() else { return };
@@ -199,16 +199,14 @@ impl Text {
         set_pixels(&self.scroller, "--page-clip-bottom", below.max(0));
     }
 
-    /// The index of the open page's first block.
-    fn first_block(&self) -> Option<usize> {
-        let start = *self.layout.pages().get(self.page_number()?.0.checked_sub(1)?)?;
-        self.block_ends.iter().position(|end| start == 0 || *end > start + breaks::SLACK)
-    }
-
-    fn page_number(&self) -> Option<(usize, usize)> {
+    /// The open page's number and the number of pages, then the index of its first block.
+    fn open_page(&self) -> Option<((usize, usize), usize)> {
         let (pages, position) = (self.layout.pages(), self.scroller.scroll_top());
         let n_started = pages.iter().filter(|start| **start <= position + breaks::SLACK).count();
-        (pages.len() > 1).then_some((n_started, pages.len()))
+        let start = *pages.get(n_started.saturating_sub(1))?;
+        let block =
+            self.block_ends.iter().position(|end| start == 0 || *end > start + breaks::SLACK);
+        (pages.len() > 1).then_some(((n_started, pages.len()), block.unwrap_or(0)))
     }
 }
 

@@ -63,7 +63,7 @@ impl Question {
         Self {
             html: escape_text(&plain(&challenge.fix_prompt)),
             answers: answers.collect(),
-            correct: challenge.fixes.iter().position(|fix| fix.id == challenge.right_fix),
+            correct: challenge.fix_index(&challenge.right_fix),
         }
     }
 

@@ -16,7 +16,9 @@ use crate::loading::{load_into, start_loading};
 use crate::pages::challenge::fixes::diff_html;
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::load;
+use crate::pages::challenge::place::Place;
 use crate::pages::challenge::player::{Slots, player};
+use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
@@ -24,6 +26,11 @@ use crate::room::present_mode::{PresentButton, present_mode};
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};
 use crate::room::widgets::button;
+
+/// The presenter's attempt, as the projector shows it.
+pub(super) fn projected_place(connection: RoomConnection) -> Place {
+    Place::parse(&connection.presentation.read().projection.attempt).unwrap_or_default()
+}
 
 pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
     let slug = StoredValue::new(slug);

@@ -6,7 +6,7 @@ use protocol::room::plan::Content;
 
 use super::course::load_guide;
 use crate::client::api::ApiError;
-use crate::loading::{Loading, load_into};
+use crate::loading::{Loading, load_latest};
 use crate::room::connection::RoomConnection;
 
 /// Renders nothing if the stop has no notes. With `is_projected`, the notes start collapsed.
@@ -16,7 +16,7 @@ pub(super) fn presenter_notes(connection: RoomConnection, is_projected: bool) ->
         // Retry after every reconnect.
         connection.session.track();
         if !matches!(*guide.read_untracked(), Some(Ok(_))) {
-            load_into(guide, load_guide());
+            load_latest(guide, load_guide());
         }
     });
     let notes = Memo::new(move |_| {

@@ -13,8 +13,8 @@ use crate::room::storage::Scope;
 pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<String>> {
     let (connection, slot) = (room.connection, StoredValue::new(slot));
     let followed = Memo::new(move |_| {
-        let fragment = connection.presentation.read().projection.attempt.clone();
-        (Place::parse(&fragment).ok()?.screen != Screen::Attack).then_some(fragment)
+        let place = super::projected_place(connection);
+        (place.screen != Screen::Attack).then(|| place.to_fragment())
     });
     let open = move || {
         // Release 0.2 also saved the screens of "Fix it", which only the presenter opens now.

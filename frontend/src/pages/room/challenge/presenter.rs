@@ -66,7 +66,7 @@ fn position(room: InRoom, game: Game) -> Option<PresenterPosition> {
 
 fn votes_for_fix(connection: RoomConnection, game: Game) -> Option<String> {
     let (screen, poll) = (game.screen.get(), connection.poll()?);
-    let index = game.fixes().iter().position(|fix| screen.fix() == Some(&fix.id))?;
+    let index = game.challenge.read_value().fix_index(screen.fix()?)?;
     let total = count(poll.n_voted as usize, "vote");
     Some(format!("Fix {} got {} of {total}", letter(index), poll.split?.get(index)?))
 }
@@ -80,7 +80,7 @@ fn most_popular_wrong(connection: RoomConnection, game: Game) -> usize {
 
 fn right_fix(game: Game) -> usize {
     let challenge = game.challenge.read_value();
-    challenge.fixes.iter().position(|fix| fix.id == challenge.right_fix).unwrap_or(0)
+    challenge.fix_index(&challenge.right_fix).unwrap_or(0)
 }
 
 fn check_fix(game: Game, index: usize) {

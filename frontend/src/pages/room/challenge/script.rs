@@ -5,6 +5,7 @@ use lessons::challenge::{Challenge, Fix};
 use lessons::estimate::Estimate;
 use search::challenge::{Attempt, Query, Request, Response};
 
+use super::projected_place;
 use super::standings::standings;
 use crate::components::inline_code::with_code;
 use crate::pages::challenge::checker::Checker;
@@ -18,9 +19,7 @@ const VOTE_SCRIPT: &str = "Only one of these fixes holds. Read them out, and all
     to a bound, and reports any attack.";
 
 pub(in crate::pages::room) fn script(connection: RoomConnection, challenge: Challenge) -> AnyView {
-    let place = Memo::new(move |_| {
-        Place::parse(&connection.presentation.read().projection.attempt).unwrap_or_default()
-    });
+    let place = Memo::new(move |_| projected_place(connection));
     let screen = Memo::new(move |_| place.get().screen);
     (move || match screen.get() {
         Screen::Attack => untrack(|| attack(connection, challenge.clone(), place)),
@@ -35,7 +34,7 @@ pub(in crate::pages::room) fn script(connection: RoomConnection, challenge: Chal
 }
 
 fn find_fix<'a>(challenge: &'a Challenge, id: &str) -> Option<(char, &'a Fix)> {
-    (0..).map(letter).zip(&challenge.fixes).find(|(_, fix)| fix.id == id)
+    challenge.fix_index(id).map(|index| (letter(index), &challenge.fixes[index]))
 }
 
 fn verdict(challenge: &Challenge, id: &str) -> Option<AnyView> {

@@ -10,9 +10,8 @@ use protocol::room::plan::{Content, Stop};
 use crate::chunks::lazy_view;
 use crate::client::lesson;
 use crate::components::inline_code::with_code;
-use crate::loading::load_into;
+use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
-use crate::pages::challenge::place::Place;
 use crate::pages::room::challenge;
 use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
@@ -73,7 +72,7 @@ impl CurrentStop {
             if let Some(slug) = slug.get()
                 && !matches!(*source.read_untracked(), Some(Ok(_)))
             {
-                load_into(loaded, load(slug));
+                load_latest(loaded, load(slug));
             }
         });
         let script = Memo::new(move |_| match (stop.get()?.content, &*source.read()) {
@@ -119,8 +118,7 @@ impl CurrentStop {
 
     /// Whether the projector has left the vote on a challenge's fixes for a verdict.
     pub(super) fn shows_verdict(self) -> bool {
-        let place = Place::parse(&self.connection.presentation.read().projection.attempt);
-        place.is_ok_and(|place| place.screen.fix().is_some())
+        challenge::projected_place(self.connection).screen.fix().is_some()
     }
 
     pub(super) fn text(self) -> Option<AnyView> {
