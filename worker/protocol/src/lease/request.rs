@@ -67,7 +67,7 @@ pub struct Renew {
     pub nonce: Option<Label>,
     /// The fencing token of the grant to renew.
     pub token: FencingToken,
-    /// The new TTL, in ms from now.
+    /// The minimum TTL, in ms from now. A renewal never shortens the lease.
     pub ttl_ms: TtlMs,
     /// Idempotency key, used only with `renew_proves_grant` off. Otherwise a renewal keeps its
     /// token, so it is safe to repeat.

@@ -124,8 +124,9 @@ fn describe(operation: Operation) -> Call {
         Operation::Renew => Call {
             id: "renew",
             summary: "Renew a lease",
-            description: "Extends the grant and keeps its token. With `renew_proves_grant` off, \
-             this call behaves like `acquire` and has its outcomes.",
+            description: "Extends the grant and keeps its token. If more than `ttl_ms` remains, \
+             the expiry time does not change. With `renew_proves_grant` off, this call instead \
+             behaves like `acquire` and has its outcomes, so a new grant can expire sooner.",
             outcomes: "granted lost",
             example: json!({ "holder": "A", "token": 1, "ttl_ms": 600_000 }),
         },
