@@ -26,6 +26,8 @@ pub(crate) enum Problem {
     /// The deployment has an access code, and the request has none.
     MissingAccessCode,
     WrongAccessCode,
+    /// The deployment's own access code is unusable. The text says why, and never quotes the code.
+    MisconfiguredAccessCode(&'static str),
     /// The client's address has tried too many wrong access codes.
     TooManyWrongCodes {
         until_ms: u64,
@@ -143,6 +145,15 @@ impl Problem {
                 "Incorrect access code",
                 "The access code is incorrect. Ask the deployment's owner for the current one."
                     .to_owned(),
+            ),
+            Self::MisconfiguredAccessCode(flaw) => (
+                500,
+                "misconfigured",
+                "Access code misconfigured",
+                format!(
+                    "This deployment's `ACCESS_CODE` secret {flaw}. Its owner must set it to 8 to \
+                     128 printable ASCII characters, with no spaces."
+                ),
             ),
             Self::TooManyWrongCodes { .. } => (
                 429,

@@ -1,5 +1,6 @@
 //! Deployment settings, read from the Worker's environment variables.
 
+use protocol::ids::MAX_SAFE_INTEGER;
 use wasm_bindgen::JsValue;
 use worker::Env;
 use worker::js_sys::{self, Reflect};
@@ -16,9 +17,27 @@ const DORMANT_AFTER_MS: u64 = 600_000;
 /// The default for `THROTTLE_MS`. It is short enough that clients see the error before a timeout.
 const THROTTLE_MS: u64 = 3_000;
 
-/// The secret that creating a lab or room requires, if any.
-pub(crate) fn access_code(env: &Env) -> Option<String> {
-    text(env, "ACCESS_CODE").map(|code| code.trim().to_owned())
+/// The secret that creating a lab or room requires, if any. Fails closed: a value that no client
+/// could send is an error, which names its flaw.
+pub(crate) fn access_code(env: &Env) -> Option<Result<String, &'static str>> {
+    let value = Reflect::get(env, &"ACCESS_CODE".into()).unwrap_or(JsValue::NULL);
+    // `fencepost serve` passes an empty string if it has no code.
+    if value.is_undefined() || (value == "" && is_local(env)) {
+        return None;
+    }
+    let is_exact = |n: &f64| n.fract() == 0.0 && (0.0..=MAX_SAFE_INTEGER as f64).contains(n);
+    let digits = value.as_f64().filter(is_exact).map(|number| (number as u64).to_string());
+    Some(match value.as_string().or(digits).as_deref().map(trim_code) {
+        None => Err("is not text"),
+        Some("") => Err("is blank"),
+        Some(code) if code.contains(['\r', '\n', '\0']) => Err("contains a line break or a NUL"),
+        Some(code) => Ok(code.to_owned()),
+    })
+}
+
+/// Strips the whitespace and byte-order mark that a shell or an editor adds to an access code.
+pub(crate) fn trim_code(code: &str) -> &str {
+    code.trim_start_matches('\u{feff}').trim()
 }
 
 /// The requests, or seconds of active time, per UTC day after which no lab or room is created.

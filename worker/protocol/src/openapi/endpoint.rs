@@ -202,7 +202,7 @@ fn meaning(status: u16) -> &'static str {
         422 => "The Lease, the patch or an option failed validation.",
         426 => "The path requires a WebSocket upgrade.",
         429 => "The lab is full, or a rate limit, quota, budget or spending limit is reached.",
-        500 => "An internal error. The request may have taken effect.",
+        500 => "An internal error or a misconfiguration. The request may have taken effect.",
         503 => "An injected fault or a platform error. Retry with the same idempotency key.",
         _ => unreachable!("status {status} has no description"),
     }
