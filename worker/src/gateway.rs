@@ -42,7 +42,7 @@ pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Respons
     let response = dispatch(&request, env).await?;
     if response.status() == 429 {
         let mut delay_ms = settings::throttle_ms(env);
-        if request_target(&request.url()) == "/api/labs" {
+        if path_and_query(&request_target(&request.url())).0 == "/api/labs" {
             delay_ms = delay_ms.min(CREATE_THROTTLE_MS);
         }
         Delay::from(Duration::from_millis(delay_ms)).await;
@@ -52,24 +52,28 @@ pub(crate) async fn serve(request: Request, env: &Env) -> worker::Result<Respons
 
 async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     let (method, url) = (request.method(), request.url());
-    let target = request_target(&url);
+    // The runtime drops the body of a response to HEAD.
+    let is_head = method == "HEAD";
+    let method = if is_head { "GET" } else { &method };
+    let target = &*request_target(&url);
     let (path, query) = path_and_query(target);
-    let route = route(&method, path);
+    let route = route(method, path);
     let socket = match route {
         Ok(Route::Lab { lab, action: LabAction::Socket }) => Some((bindings::LABS, lab)),
         Ok(Route::Room { code, action: RoomAction::Socket }) => Some((bindings::ROOMS, code)),
         _ => None,
     };
     if let Some(object) = socket
+        && !is_head
         && is_upgrade(request)?
     {
         return open_socket(request, env, object).await;
     }
     if let Ok(Route::Kubernetes { lab, path }) = route {
-        let call = Call { request, env, lab, method: &method, url: &url, path, query };
+        let call = Call { request, env, lab, method, url: &url, path, query };
         return Ok(kubernetes::serve(&call).await?.into());
     }
-    let response = match (route, ApiRequest::read(request, &method, target).await) {
+    let response = match (route, ApiRequest::read(request, method, target).await) {
         (Ok(Route::Gateway(GatewayAction::Preflight)), _) => return Ok(preflight()?.into()),
         (Err(problem), _) | (_, Err(problem)) => Err(problem),
         (Ok(Route::Lab { lab, .. }), Ok(incoming)) => {
@@ -97,7 +101,8 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     Ok(respond(response)?.into())
 }
 
-/// Whether the request is a WebSocket upgrade.
+/// Whether the request is a WebSocket upgrade. The runtime cannot complete a handshake that
+/// offers a list of protocols, so that gets a 426.
 fn is_upgrade(request: &Request) -> worker::Result<bool> {
     let to = request.headers().get("upgrade")?;
     Ok(to.is_some_and(|to| to.eq_ignore_ascii_case("websocket")))

@@ -2,6 +2,7 @@
 
 pub(crate) mod body;
 pub(crate) mod client_trace;
+pub(crate) mod fields;
 pub(crate) mod origin;
 pub(crate) mod request;
 pub(crate) mod response;

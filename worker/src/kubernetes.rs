@@ -13,6 +13,7 @@ use protocol::object::Request as ObjectRequest;
 use worker::worker_sys::web_sys::Request;
 use worker::{Env, Response};
 
+use crate::http::fields::media_type;
 use crate::http::origin::client_origin;
 use crate::http::request::{header, read_body};
 use crate::http::response::ApiResponse;
@@ -180,6 +181,10 @@ impl Call<'_> {
             let headers = respond(ApiResponse::ok(""), JSON)?.headers().clone();
             // Compression would buffer the events.
             headers.set("content-encoding", "identity")?;
+            // A HEAD response has no body, so polling would only use quota.
+            if self.request.method() == "HEAD" {
+                return Ok(Response::empty()?.with_headers(headers));
+            }
             return Ok(
                 Response::from_stream(lines.map(Ok::<_, worker::Error>))?.with_headers(headers)
             );
@@ -259,7 +264,6 @@ impl Call<'_> {
     }
 
     fn content_type(&self) -> Result<String, Status> {
-        let kind = self.header("content-type")?;
-        Ok(kind.split(';').next().unwrap_or_default().trim().to_owned())
+        Ok(media_type(&self.header("content-type")?))
     }
 }

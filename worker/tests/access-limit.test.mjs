@@ -29,7 +29,7 @@ test("after 20 wrong codes, an address gets the same 429 for a right and a wrong
   const address = "192.0.2.1";
   await reachLimit(address);
   const forged = { cookie: `fencepost-device=${"0".repeat(64)}` };
-  for (const route of ["GET /api/access", "POST /api/labs", "POST /api/rooms"]) {
+  for (const route of ["GET /api/access", "POST /api/labs", "POST /api/rooms", "GET /api/%61ccess?"]) {
     const wrong = await send(address, route, "wrong");
     assert.equal(assertProblem(wrong, 429).type, "urn:fencepost:problem:access-limit");
     assert.ok(Number(wrong.headers.get("retry-after")) <= 600);
@@ -54,6 +54,28 @@ test("a guesser cannot lock out attendees, or browsers that have sent the right 
   assert.equal(room.status, 201);
   assert.equal((await send(address, "POST /api/labs", "old", { "fencepost-room-token": room.body.code })).status, 201);
   for (const code of ["", "wrong"]) assertProblem(await check(address, code, known), 401);
+});
+
+test("an invitation link that is first opened during a lockout fails, but a room code works", async () => {
+  const address = "192.0.2.8";
+  const room = await send(address, "POST /api/rooms", CODE);
+  await reachLimit(address);
+  // The page checks a link's code with this request.
+  for (const method of ["GET", "HEAD"]) {
+    const { status, headers } = await send(address, `${method} /api/access`, CODE);
+    assert.deepEqual([status, headers.get("set-cookie")], [429, null]);
+  }
+  assert.equal((await send(address, "POST /api/labs", CODE, { "fencepost-room-token": room.body.code })).status, 201);
+  const [cookie] = (await check("192.0.2.9", CODE)).headers.get("set-cookie").split(";");
+  assert.equal((await check(address, CODE, { cookie })).status, 200, "a cookie from another network is valid here");
+});
+
+test("the device cookie may be quoted, repeated or in a second header", async () => {
+  const address = "192.0.2.10";
+  const [name, value] = (await check(address, CODE)).headers.get("set-cookie").split(/[=;]/);
+  await reachLimit(address);
+  for (const cookie of [`${name}="${value}"`, `${name}=old;${name}=${value}`, `other=1, ${name}=${value}`])
+    assert.equal((await check(address, CODE, { cookie })).status, 200, cookie);
 });
 
 test("a classroom with the right code, an old code or none does not reach the limit", async () => {

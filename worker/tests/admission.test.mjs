@@ -30,6 +30,7 @@ test("a missing or wrong access code gets 401 and creates nothing", async () => 
     for (const response of [
       await create(locked, "labs", headers),
       await create(locked, "rooms", headers),
+      await create(locked, "%6Cabs", headers),
       await call(locked.server, "GET", "/api/access", undefined, headers),
     ]) {
       assert.equal(assertProblem(response, 401).type, "urn:fencepost:problem:access-code");
@@ -81,7 +82,7 @@ test("the daily budget stops new labs and rooms with a delayed 429, also after a
   await until(async () => (await usage()).requests === 10);
   await server.restart();
   assert.equal((await usage()).budget, 10);
-  for (const what of ["labs", "rooms"]) {
+  for (const what of ["labs", "rooms", "%6Cabs?"]) {
     const startMs = Date.now();
     const response = await create(budgeted, what);
     assert.ok(Date.now() - startMs >= THROTTLE_MS);

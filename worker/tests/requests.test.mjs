@@ -180,12 +180,12 @@ test("unknown paths are 404, known paths with another method 405 with Allow", as
   }
   for (const [method, path, allow] of [
     ["GET", "/leases/orders/acquire", "POST, OPTIONS"],
-    ["DELETE", "/leases/orders", "GET, OPTIONS"],
-    ["POST", "", "GET, DELETE, OPTIONS"],
-    ["PUT", "/events", "GET, POST, OPTIONS"],
+    ["DELETE", "/leases/orders", "GET, HEAD, OPTIONS"],
+    ["POST", "", "GET, HEAD, DELETE, OPTIONS"],
+    ["PUT", "/events", "GET, HEAD, POST, OPTIONS"],
     ["GET", "/objects/lease/orders/crash", "PUT, POST, OPTIONS"],
-    ["POST", "/socket", "GET, OPTIONS"],
-    ["PATCH", "/objects/lease/orders/tables", "GET, OPTIONS"],
+    ["POST", "/socket", "GET, HEAD, OPTIONS"],
+    ["PATCH", "/objects/lease/orders/tables", "GET, HEAD, OPTIONS"],
   ]) {
     const answer = await lab.call(method, path);
     assertProblem(answer, 405);

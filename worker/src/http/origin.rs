@@ -3,15 +3,16 @@
 //! Any client can send these headers. That is safe, because the result only goes back to the same
 //! client, in a response that is never cached.
 
+use crate::http::fields;
+
 /// Prefers `Forwarded` (RFC 7239), then `X-Forwarded-*`, then the URL. Skips invalid values.
 pub(crate) fn client_origin(url: &str, header: &dyn Fn(&str) -> Option<String>) -> String {
     // Each proxy appends its own entry, so the first one describes the client's request.
-    let first_hop = |name: &str| Some(header(name)?.split(',').next()?.trim().to_ascii_lowercase());
+    let first_hop =
+        |name: &str| Some(fields::split(&header(name)?, ',').first()?.to_ascii_lowercase());
     let forwarded = first_hop("forwarded").unwrap_or_default();
     let find = |name: &str, is_valid: fn(&str) -> bool| {
-        let standard = forwarded.split(';').find_map(|pair| {
-            Some(pair.trim().strip_prefix(name)?.strip_prefix('=')?.trim_matches('"').to_owned())
-        });
+        let standard = fields::parameter(&forwarded, name);
         let candidates = [standard, first_hop(&format!("x-forwarded-{name}"))];
         candidates.into_iter().flatten().find(|value| is_valid(value))
     };

@@ -43,7 +43,7 @@ impl ApiRequest {
     pub(crate) async fn from_legacy_fetch(mut request: worker::Request) -> Result<Self, Problem> {
         let body = request.text().await?;
         let request = request.inner();
-        Self::with_body(request, &request.method(), request_target(&request.url()), body)
+        Self::with_body(request, &request.method(), &request_target(&request.url()), body)
     }
 
     fn with_body(

@@ -5,6 +5,7 @@
 //! instantiates a Durable Object.
 
 use core::ops::RangeInclusive;
+use std::borrow::Cow;
 
 use protocol::control::{ControlKind, OutboxAction};
 use protocol::ids::{MAX_SAFE_INTEGER, Name, ObjectKind};
@@ -162,12 +163,12 @@ fn require_method(method: &str, allowed: &'static [&'static str]) -> Result<(), 
         return Ok(());
     }
     Err(Problem::WrongMethod(match allowed {
-        ["GET"] => "GET, OPTIONS",
+        ["GET"] => "GET, HEAD, OPTIONS",
         ["POST"] => "POST, OPTIONS",
         ["PUT", "POST"] => "PUT, POST, OPTIONS",
-        ["GET", "POST"] => "GET, POST, OPTIONS",
-        ["GET", "POST", "DELETE"] => "GET, POST, DELETE, OPTIONS",
-        _ => "GET, DELETE, OPTIONS",
+        ["GET", "POST"] => "GET, HEAD, POST, OPTIONS",
+        ["GET", "POST", "DELETE"] => "GET, HEAD, POST, DELETE, OPTIONS",
+        _ => "GET, HEAD, DELETE, OPTIONS",
     }))
 }
 
@@ -246,11 +247,29 @@ fn find_kind(
     found.ok_or(Problem::UnknownRoute)
 }
 
-/// The path and query string of an absolute URL.
-pub(crate) fn request_target(url: &str) -> &str {
+/// The path and query string of an absolute URL. Equivalent spellings give the same result, so
+/// they reach the same route, checks and Durable Object.
+pub(crate) fn request_target(url: &str) -> Cow<'_, str> {
     let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
     let target = after_scheme.find('/').and_then(|start| after_scheme.get(start..)).unwrap_or("/");
-    target.split_once('#').map_or(target, |(target, _)| target)
+    decode_unreserved(target.split_once('#').map_or(target, |(target, _)| target))
+}
+
+/// Decodes percent-encoded unreserved characters (RFC 3986, 2.3). Delimiters and `%` stay encoded,
+/// so decoding cannot add a path segment or a query parameter.
+fn decode_unreserved(target: &str) -> Cow<'_, str> {
+    let mut parts = target.split('%');
+    let mut decoded = Cow::Borrowed(parts.next().unwrap_or_default());
+    for part in parts {
+        let unreserved = part.split_at_checked(2).and_then(|(hex, rest)| {
+            let byte = u8::from_str_radix(hex, 16).ok()?;
+            (byte.is_ascii_alphanumeric() || b"-._~".contains(&byte)).then_some((byte, rest))
+        });
+        let (byte, rest) = unreserved.unwrap_or((b'%', part));
+        decoded.to_mut().push(byte.into());
+        decoded.to_mut().push_str(rest);
+    }
+    decoded
 }
 
 /// Splits a request target into its path and query string.
@@ -359,6 +378,14 @@ mod tests {
         assert_eq!(request_target("http://h"), "/");
         assert_eq!(path_and_query("/api/x?a=1"), ("/api/x", "a=1"));
         assert_eq!(path_and_query("/"), ("/", ""));
+    }
+
+    #[test]
+    fn only_unreserved_characters_are_decoded() {
+        assert_eq!(request_target("http://h/%61%2D%2e%5F%7e?%41=%31"), "/a-._~?A=1");
+        for target in ["/%2F%3F%23%26%3D%20", "/%2561", "/%C3%BC", "/%", "/%6", "/%+6", "/%6ü"] {
+            assert_eq!(request_target(&format!("http://h{target}")), target);
+        }
     }
 
     #[test]

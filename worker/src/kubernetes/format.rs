@@ -1,5 +1,7 @@
 //! Content negotiation: a response is JSON, as either Leases or a `Table`.
 
+use core::cmp::Reverse;
+
 use protocol::apiserver::Lease;
 use serde_json::Value as Json;
 
@@ -7,6 +9,10 @@ use super::options::Query;
 use super::status::Status;
 use super::table::IncludeObject;
 use super::{lease_object, table};
+use crate::http::fields;
+
+/// The media ranges that include JSON, most specific first.
+const JSON_RANGES: [&str; 3] = ["application/json", "application/*", "*/*"];
 
 #[derive(Clone, Copy)]
 pub(super) enum Format {
@@ -15,20 +21,17 @@ pub(super) enum Format {
 }
 
 impl Format {
-    /// Picks the first supported media type in an `Accept` header. Only a read can return a table.
+    /// Picks the format that an `Accept` header prefers. Only a read can return a table.
     pub(super) fn negotiate(accept: &str, query: &Query, is_read: bool) -> Result<Self, Status> {
-        for range in accept.split(',') {
-            let mut parts = range.split(';').map(str::trim);
-            if !matches!(parts.next(), Some("" | "*/*" | "application/*" | "application/json")) {
-                continue;
-            }
-            match parts.find_map(|part| part.strip_prefix("as=")) {
-                None => return Ok(Self::Plain),
-                Some("Table") if is_read => return IncludeObject::parse(query).map(Self::Table),
-                Some(_) => {}
-            }
+        let ranges = fields::split(accept, ',');
+        let plain = preference(&ranges, None);
+        if is_read && preference(&ranges, Some("Table")) > plain {
+            IncludeObject::parse(query).map(Self::Table)
+        } else if plain.is_some() || ranges.is_empty() {
+            Ok(Self::Plain)
+        } else {
+            Err(Status::not_acceptable())
         }
-        Err(Status::not_acceptable())
     }
 
     pub(super) fn one(self, lease: &Lease) -> Json {
@@ -44,4 +47,16 @@ impl Format {
             Self::Table(include) => table::of(version, leases, include),
         }
     }
+}
+
+/// Ranks JSON with this `as` parameter by its weight, then by its position. The most specific range
+/// decides (RFC 9110, 12.5.1). Returns `None` if the client does not accept it.
+fn preference(ranges: &[&str], kind: Option<&str>) -> Option<(u64, Reverse<usize>)> {
+    let (position, range) = JSON_RANGES.iter().find_map(|json| {
+        ranges.iter().enumerate().find(|(_, range)| {
+            fields::media_type(range) == *json && fields::parameter(range, "as").as_deref() == kind
+        })
+    })?;
+    let weight = fields::weight(range);
+    (weight > 0).then_some((weight, Reverse(position)))
 }

@@ -47,7 +47,8 @@ impl LabObject {
     /// Handles a WebSocket upgrade, or a request from a release that predates RPC.
     pub(crate) async fn fetch(&self, request: Request) -> worker::Result<Response> {
         let url = request.inner().url();
-        let (path, query) = path_and_query(request_target(&url));
+        let target = request_target(&url);
+        let (path, query) = path_and_query(&target);
         let Ok(Route::Lab { lab, action: LabAction::Socket }) = route("GET", path) else {
             return respond(match ApiRequest::from_legacy_fetch(request).await {
                 Ok(request) => self.handle(request).await,

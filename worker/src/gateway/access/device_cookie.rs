@@ -42,9 +42,14 @@ pub(super) async fn issue(env: &Env, code: &str) -> Option<String> {
 
 pub(super) async fn is_valid(request: &Request, env: &Env, code: &str) -> Result<bool, Problem> {
     let cookies = header(request, "cookie")?.unwrap_or_default();
-    let given = cookies.split(';').find_map(|cookie| cookie.trim().strip_prefix(PREFIX));
-    let Some(given) = given else { return Ok(false) };
-    Ok(value(env, code).await.is_some_and(|expected| constant_time_eq(given, &expected)))
+    if !cookies.contains(PREFIX) {
+        return Ok(false);
+    }
+    let Some(expected) = value(env, code).await else { return Ok(false) };
+    // The runtime joins repeated headers with commas. A name can repeat, with one cookie per path.
+    let mut given =
+        cookies.split([';', ',']).filter_map(|cookie| cookie.trim().strip_prefix(PREFIX));
+    Ok(given.any(|given| constant_time_eq(given.trim_matches('"'), &expected)))
 }
 
 async fn value(env: &Env, code: &str) -> Option<String> {
