@@ -5,10 +5,11 @@
 import { renderUnicodeCompact } from "uqr";
 
 import { about } from "./about.mjs";
-import { Account, bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
-import { prepareAssets } from "./deploy/assets.mjs";
+import { Account, bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
+import { checkTemporaryLimit, prepareAssets } from "./deploy/assets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
+import { NO_SUBDOMAIN, chooseSubdomain } from "./deploy/subdomain.mjs";
 import { TemporaryAccount } from "./deploy/temporary.mjs";
 import { verify } from "./deploy/verify.mjs";
 import { upload } from "./deploy/wrangler.mjs";
@@ -29,6 +30,7 @@ export async function deploy(flags) {
   const name = flags.name === undefined ? undefined : parseName(flags.name);
   const changes = parseChanges(flags);
   if (flags.temporary && changes.domain) refuse("A temporary account has no domains. Omit --domain or --temporary.");
+  if (flags.temporary) checkTemporaryLimit();
   if (flags["dry-run"]) return dryRun(name, changes, flags.temporary).catch(failUnchanged);
 
   const account = await (flags.temporary ? TemporaryAccount.create() : logIn()).catch(failUnchanged);
@@ -42,6 +44,7 @@ export async function deploy(flags) {
   if (planned.worker?.wasEditedElsewhere) {
     console.log("It was last changed outside this command. Its settings are kept, and its code is replaced.");
   }
+  if (planned.needsSubdomain && account instanceof Account) await chooseSubdomain(account).catch(failUnchanged);
   const targets = await publish(account, planned).catch(failWith("Deployment failed."));
   const url = await finish(account, planned, targets).catch(
     failWith("The new version is deployed, but a later step failed."),
@@ -67,6 +70,7 @@ async function dryRun(name, changes, isTemporary) {
   if (!account) console.log("Not logged in to Cloudflare, so this dry run assumes an empty account.");
   const planned = await plan(account, name, changes);
   console.log(`Would ${planned.worker ? "upgrade" : "create"} deployment "${planned.name}".\n${planned.summary}`);
+  if (planned.needsSubdomain) console.log(`${NO_SUBDOMAIN} In a terminal, deploy would ask you to choose one.`);
   if (!upload(planned.config, undefined, ["--dry-run"])) throw new Error("See Wrangler's output above.");
   console.log("Dry run: nothing was changed.");
 }
@@ -84,7 +88,7 @@ async function plan(account, requestedName, changes) {
   if (!database && databases.some((other) => other.name === name)) {
     throw new Error(
       `Your account has a database "${name}" but ${worker ? "this deployment does not use it" : "no such deployment"}. ` +
-        `Choose another name with --name. If an interrupted deploy left the database behind, delete it first: npx wrangler d1 delete ${name}`,
+        `Choose another name with --name.\n${leftoverDatabaseAdvice(name)}`,
     );
   }
   const current = settingsOf(worker);
@@ -98,7 +102,8 @@ async function plan(account, requestedName, changes) {
   }
   config.assets.directory = await prepareAssets(account, name, settings.domains);
   const summary = describe(worker && current, settings, changes);
-  return { name, worker, changes, settings, newDomain, config, summary };
+  const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
+  return { name, worker, changes, settings, newDomain, needsSubdomain, config, summary };
 }
 
 /** @param {Account} account */
@@ -160,8 +165,10 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
       if (!settings.domains.includes(domain.hostname)) await account.detachDomain(domain);
     }
     // Wrangler reports success even if it could not update this setting.
-    if (changes.logs !== undefined && settingsOf(await account.worker(name)).logs !== changes.logs) {
-      throw new Error(`Logs are still ${changes.logs ? "off" : "on"}. Run this command again.`);
+    if (changes.logs !== undefined) {
+      const { logs, traces } = settingsOf(await account.worker(name));
+      if (logs !== changes.logs) throw new Error(`Logs are still ${logs ? "on" : "off"}. Run this command again.`);
+      if (traces && !settings.traces) throw new Error("Traces are still on. Run this command again.");
     }
   }
   const custom = settings.domains.map((domain) => `https://${domain}`).at(0);

@@ -1,6 +1,6 @@
 // `fencepost remove`: deletes a deployment, and only the resources that belong to it alone.
 
-import { bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
+import { bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
 import { logIn } from "./deploy/login.mjs";
 import { confirm } from "./deploy/prompt.mjs";
 import { parseName } from "./flags.mjs";
@@ -27,13 +27,16 @@ async function plan(name) {
   const worker = await findDeployment(account, name);
   const others = await account.deployments();
   others.delete(name);
+  const databases = await account.databases();
+  const unshared = databases.filter((database) => ![...others.values()].some((other) => databaseOf(other, [database])));
   if (!worker) {
     const advice = others.size > 0 ? ` Choose one with --name: ${[...others.keys()].join(", ")}.` : "";
-    throw new Error(`Your account has no deployment named "${name}".${advice}`);
+    const leftover = unshared.some((database) => database.name === name) ? `\n${leftoverDatabaseAdvice(name)}` : "";
+    throw new Error(`Your account has no deployment named "${name}".${advice}${leftover}`);
   }
-  const database = databaseOf(worker, await account.databases());
+  const database = databaseOf(worker, databases);
   // Plain `wrangler deploy --name` binds every Worker to the database "fencepost", even if it is already in use.
-  const ownsDatabase = database?.name === name && ![...others.values()].some((other) => databaseOf(other, [database]));
+  const ownsDatabase = database?.name === name && unshared.includes(database);
   const bucket = bindingOf(worker, "FILES")?.bucket_name;
   const lines = [
     `  Delete  Worker "${name}", with all its labs, rooms and settings`,

@@ -6,7 +6,8 @@ import { ApiError } from "./api.mjs";
  * @typedef {{ name: string, type: string } & Record<string, any>} Binding
  * @typedef {{ id: string, hostname: string, service: string }} Domain
  * @typedef {{ uuid: string, name: string }} Database
- * @typedef {{ enabled?: boolean, logs?: { enabled?: boolean } }} Observability the fields that `--logs` sets
+ * @typedef {{ enabled?: boolean }} Toggle
+ * @typedef {Toggle & { logs?: Toggle, traces?: Toggle }} Observability the fields that `--no-logs` sets
  *
  * @typedef {object} Worker
  * @property {Binding[]} bindings
@@ -17,8 +18,8 @@ import { ApiError } from "./api.mjs";
  */
 
 export const NO_SUCH_WORKER = 10007;
-/** The account has no workers.dev subdomain, or the token may not read it. */
-const NO_SUBDOMAIN = [10007, 10000];
+const NO_SUCH_SUBDOMAIN = 10007;
+const UNAUTHORIZED = 10000;
 
 /**
  * @param {Worker | undefined} worker
@@ -50,9 +51,14 @@ export async function findDeployment(account, name) {
   const worker = await account.worker(name);
   if (!worker || isFencepost(worker)) return worker;
   throw new Error(
-    `The Worker "${name}" in your account is not a Fencepost deployment. Choose another name with --name.`,
+    `The Worker "${name}" in your account is not a Fencepost deployment. Choose another name with --name.\n` +
+      `If a failed Deploy to Cloudflare button left it as a "Hello world" Worker, delete it: npx wrangler delete --name ${name}`,
   );
 }
+
+/** @param {string} name a database that no deployment of this name uses */
+export const leftoverDatabaseAdvice = (name) =>
+  `If a failed deploy or Deploy to Cloudflare button left the database "${name}" behind, delete it: npx wrangler d1 delete ${name}`;
 
 export class Account {
   #api;
@@ -99,10 +105,24 @@ export class Account {
    * @param {string} name
    */
   async workersDevHost(name) {
-    const result = await this.#api.call("GET", `${this.#path}/workers/subdomain`).catch((error) => {
-      if (!(error instanceof ApiError && NO_SUBDOMAIN.includes(error.code))) throw error;
-    });
-    return result?.subdomain ? `${name}.${result.subdomain}.workers.dev` : undefined;
+    const subdomain = await this.subdomain();
+    return subdomain ? `${name}.${subdomain}.workers.dev` : undefined;
+  }
+
+  /** @returns {Promise<string | null | undefined>} null if there is none, or undefined if the token may not read it */
+  async subdomain() {
+    try {
+      return (await this.#api.call("GET", `${this.#path}/workers/subdomain`))?.subdomain;
+    } catch (error) {
+      if (error instanceof ApiError && error.code === NO_SUCH_SUBDOMAIN) return null;
+      if (error instanceof ApiError && error.code === UNAUTHORIZED) return undefined;
+      throw error;
+    }
+  }
+
+  /** @param {string} subdomain */
+  async registerSubdomain(subdomain) {
+    await this.#api.call("PUT", `${this.#path}/workers/subdomain`, { subdomain });
   }
 
   /** All Fencepost deployments, by name. */

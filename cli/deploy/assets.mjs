@@ -1,14 +1,27 @@
 // Prepares the static assets for one upload.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { refuse } from "../refuse.mjs";
 import { prepareSite } from "../site/prepare.mjs";
 import { Account } from "./account.mjs";
 
 /** https://developers.cloudflare.com/workers/platform/claim-deployments/ */
 const TEMPORARY_ASSET_BYTES_MAX = 5 * 2 ** 20;
+const TEMPORARY_ASSETS_MAX = 1000;
+
+/** Ends the command if the site has too many files for a temporary account. */
+export function checkTemporaryLimit() {
+  // An upper bound: Wrangler leaves out `_headers` and `_redirects`, and the CLI's download adds at most two files.
+  const entries = readdirSync(join(import.meta.dirname, "../page"), { recursive: true, withFileTypes: true });
+  const files = entries.filter((entry) => entry.isFile()).length;
+  if (files <= TEMPORARY_ASSETS_MAX) return;
+  refuse(
+    `The site has ${files} files, and a temporary account allows ${TEMPORARY_ASSETS_MAX}. Omit --temporary to use your own free account.`,
+  );
+}
 
 /**
  * Returns a folder that lasts until the process exits.

@@ -26,6 +26,10 @@ export async function logIn() {
 /** Returns the user's account, or undefined if they are not logged in. */
 export async function currentAccount() {
   const token = process.env.CLOUDFLARE_API_TOKEN;
+  // `fetch` strips surrounding whitespace. It rejects an invalid header with an error that quotes the token.
+  if (token && !/^[ \t]*[!-~]+[ \t\r\n]*$/.test(token)) {
+    refuse("Invalid CLOUDFLARE_API_TOKEN: it has a space, a line break or a non-ASCII character. Copy it again.");
+  }
   const login = token ? { token } : query(["auth", "token"]).json;
   if (!login) return undefined;
   const api = new Api(

@@ -8,7 +8,7 @@ import { release } from "../about.mjs";
 import { parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
 import { refuse } from "../refuse.mjs";
 import { bindingOf } from "./account.mjs";
-import { keepUnmanaged, withoutNulls } from "./unmanaged.mjs";
+import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unmanaged.mjs";
 
 /**
  * @typedef {import("./account.mjs").Worker} Worker
@@ -21,8 +21,9 @@ import { keepUnmanaged, withoutNulls } from "./unmanaged.mjs";
  * @property {boolean} hasAccessCode
  * @property {{ bucket_name: string, jurisdiction?: string } | undefined} bucket
  * @property {boolean} logs
- * @property {import("./account.mjs").Observability} observability kept whole, unless `logs` changes
- * @property {object} unmanaged the Wrangler configuration that keeps all other settings
+ * @property {boolean} traces
+ * @property {import("./account.mjs").Observability} observability kept whole, unless `logs` or `traces` changes
+ * @property {Record<string, any>} unmanaged the Wrangler configuration that keeps all other settings
  * @property {Record<string, any>} vars the Worker's variables, including its budget and release
  */
 
@@ -69,7 +70,10 @@ export function parseChanges(flags) {
 const hasLogs = ({ enabled, logs }) => Boolean(logs?.enabled ?? enabled);
 
 /** @param {Settings} settings */
-function observabilityOf({ observability, logs }) {
+function observabilityOf({ observability: current, logs, traces }) {
+  const observability = current.traces?.enabled
+    ? { ...current, traces: { ...current.traces, enabled: traces } }
+    : current;
   // Wrangler rejects an object without any `enabled`.
   if (logs === hasLogs(observability)) return { enabled: logs, ...observability };
   return { ...observability, enabled: logs, logs: observability.logs && { ...observability.logs, enabled: logs } };
@@ -91,6 +95,7 @@ export function settingsOf(worker) {
     hasAccessCode: Boolean(bindingOf(worker, "ACCESS_CODE")),
     bucket: bucket && { bucket_name: bucket.bucket_name, jurisdiction: bucket.jurisdiction },
     logs: hasLogs(observability),
+    traces: Boolean(observability.traces?.enabled),
     observability,
     unmanaged: keepUnmanaged(worker, MANAGED_BINDINGS),
     vars: Object.fromEntries(vars.map(({ name, text, json }) => [name, text ?? json])),
@@ -110,6 +115,8 @@ export function applyChanges(current, { domain, accessCode, budget, bucket, logs
     vars,
     bucket: current.bucket ?? BASE.r2_buckets?.[0],
     logs: logs ?? (current.logs && Boolean(BASE.observability?.enabled)),
+    // Traces contain URLs too. `--logs` does not turn them on, because they are off by default.
+    traces: current.traces && logs !== false,
   };
   if (domain === null) {
     next.domains = [];
@@ -119,8 +126,9 @@ export function applyChanges(current, { domain, accessCode, budget, bucket, logs
   }
   if (accessCode !== undefined) {
     next.hasAccessCode = accessCode !== null;
-    // The owner may have entered the old code in the dashboard as a plain variable.
+    // The owner may have entered the old code in the dashboard as a plain variable or another kind of binding.
     delete vars.ACCESS_CODE;
+    next.unmanaged = withoutBinding(current.unmanaged, "ACCESS_CODE");
   }
   if (budget !== undefined) vars.DAILY_BUDGET = budget ?? undefined;
   if (bucket !== undefined && bucket !== next.bucket?.bucket_name) {
@@ -150,7 +158,7 @@ export function describe(current, next, changes) {
  * @param {Settings} settings
  * @returns {Record<string, string>}
  */
-function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, vars }) {
+function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, traces, unmanaged, vars }) {
   /** @param {unknown} limit */
   const requests = (limit) => (Number(limit) > 0 ? String(limit) : "none");
   return {
@@ -162,6 +170,8 @@ function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, vars }) {
     "Hourly limit": requests(vars.LAB_REQUESTS_PER_HOUR),
     "R2 bucket": bucket?.bucket_name ?? "none",
     Logs: logs ? "on" : "off",
+    Traces: traces ? "on" : "off",
+    "Log exports": logExports(unmanaged).join(", ") || "none",
   };
 }
 

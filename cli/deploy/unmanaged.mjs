@@ -38,3 +38,21 @@ export function keepUnmanaged(worker, managedBindings) {
     ...(metadata.length + bindings.length > 0 && { unsafe: { bindings, metadata: Object.fromEntries(metadata) } }),
   });
 }
+
+/**
+ * @param {{ unsafe?: { bindings: { name: string }[] } }} config from `keepUnmanaged`
+ * @param {string} name
+ */
+export function withoutBinding({ unsafe, ...rest }, name) {
+  if (!unsafe) return rest;
+  return { ...rest, unsafe: { ...unsafe, bindings: unsafe.bindings.filter((binding) => binding.name !== name) } };
+}
+
+/**
+ * Names what receives request URLs even if logs and traces are off.
+ *
+ * @param {{ logpush?: boolean, tail_consumers?: { service: string }[] }} config from `keepUnmanaged`
+ */
+export function logExports({ logpush, tail_consumers: tails = [] }) {
+  return [...(logpush ? ["Logpush"] : []), ...tails.map(({ service }) => `Tail Worker ${service}`)];
+}

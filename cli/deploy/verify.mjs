@@ -93,6 +93,11 @@ async function findMismatch(url, { needsCode, code }) {
  */
 async function smokeTest(url, { needsCode, code }) {
   if (needsCode && !code) {
+    const { type, detail } = await probe(`${url}/api/access`);
+    if (type === "urn:fencepost:problem:misconfigured") {
+      console.log(`Smoke test skipped: ${detail} Set FENCEPOST_ACCESS_CODE and deploy again.`);
+      return;
+    }
     console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
     return;
   }

@@ -44,6 +44,8 @@ export class Cloudflare {
   /** Custom domains by hostname. The account's only zone is example.test. */
   domains = new Map();
   dnsRecords = new Set();
+  /** The workers.dev subdomain. A new account has none. */
+  subdomain = "ours";
   /** The method and URL of every request, including those to a deployed Worker. */
   requests = [];
   /** API requests that match this pattern fail. */
@@ -153,7 +155,7 @@ export class Cloudflare {
       // Not part of Cloudflare's API: package/network.mjs uses this in place of DNS.
       "GET /resolve": async () => {
         const { hostname } = new URL(query.get("url"));
-        const name = hostname.replace(".ours.workers.dev", "");
+        const name = hostname.replace(`.${this.subdomain}.workers.dev`, "");
         return (await this.runtime(this.workers.get(name)?.hasWorkersDev ? name : this.domains.get(hostname)?.service))
           .url;
       },
@@ -171,7 +173,13 @@ export class Cloudflare {
         account: { ...ACCOUNT, apiToken: "temporary", expiresAt },
         claim: { url: "https://dash.example.test/claim", expiresAt },
       }),
-      "GET /workers/subdomain": () => ({ subdomain: "ours" }),
+      "GET /workers/subdomain": () => ({ subdomain: this.subdomain ?? reject(404, 10007, "No subdomain") }),
+      [`GET /workers/subdomains/${id}`]: () => reject(404, 10032, "The subdomain is available"),
+      "PUT /workers/subdomain": async () => {
+        const { subdomain } = await body.json();
+        this.subdomain = subdomain === "taken" ? reject(409, 10031, "The subdomain is unavailable") : subdomain;
+        return { subdomain };
+      },
       "GET /workers/durable_objects/namespaces": () => {
         const all = [...this.workers].flatMap(([script, { bindings }]) =>
           bindings.map((binding) => ({ script, class: binding.class_name })),
@@ -182,6 +190,8 @@ export class Cloudflare {
         );
       },
       "POST /workers/assets/upload": async () => this.assets.upload(await body.formData()),
+      [`GET /workers/tails/by-consumer/${id}`]: () => [],
+      "GET /storage/kv/namespaces": () => [],
       "GET /d1/database": () => page([...this.databases.values()], query),
       "POST /d1/database": async () => this.addDatabase((await body.json()).name),
       [`GET /d1/database/${id}`]: database,
@@ -230,6 +240,7 @@ export class Cloudflare {
         });
         return { id: name, deployment_id: randomUUID() };
       },
+      "GET /references": () => ({}),
       "DELETE /": () => worker() && this.workers.delete(name),
       "POST /assets-upload-session": async () => this.assets.startUpload(name, (await body.json()).manifest),
       "POST /versions": async () => {

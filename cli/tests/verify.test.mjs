@@ -69,6 +69,15 @@ test("a deployment that is rate limiting access codes from this address says so"
   assert.match(stdout, /could not be checked\. Too many incorrect access codes/);
 });
 
+test("a kept access code that is misconfigured is reported", async (t) => {
+  const problem = { type: "urn:fencepost:problem:misconfigured", detail: "The secret is blank." };
+  const { url } = await listen(t, (request, response) => {
+    if (request.url === "/api/health") response.end(HEALTH);
+    else response.writeHead(500).end(JSON.stringify(problem));
+  });
+  assert.match((await verify(url)).stdout, /The secret is blank\. Set FENCEPOST_ACCESS_CODE/);
+});
+
 test("a new URL gets time to appear, and an existing one that is down fails with its status", async (t) => {
   let requests = 0;
   const { url } = await listen(t, (_, response) => {

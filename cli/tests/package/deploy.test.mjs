@@ -1,7 +1,7 @@
 // `fencepost deploy` and `remove`, with the real Wrangler and a mock Cloudflare account.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -9,7 +9,7 @@ import { Cloudflare } from "../cloudflare.mjs";
 import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
 // The Worker that the `deploy` command of that release left in the mock account.
 import released from "./deployed-e3e6d91.json" with { type: "json" };
-import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, ROOT, createLab, request } from "./support.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request } from "./support.mjs";
 
 const LOGGED_OUT = { CLOUDFLARE_API_TOKEN: undefined };
 
@@ -187,17 +187,21 @@ test(
     assert.deepEqual(events, stored.log);
 
     cloudflare.failing = null;
+    upgraded.bindings.push({ name: "ACCESS_CODE", type: "secrets_store_secret" });
     cloudflare.dnsRecords.add("www.example.test");
     await computer.fails(
-      "deploy --domain www.example.test --no-logs",
+      "deploy --domain www.example.test --no-logs --no-access-code",
       /new version is deployed, but[^]*already has DNS records/,
     );
+    assert.ok(!cloudflare.workers.get("fencepost").bindings.some(({ name }) => name === "ACCESS_CODE"));
     const { observability } = dashboard;
     assert.deepEqual(cloudflare.workers.get("fencepost").observability, {
       ...observability,
       enabled: false,
       logs: { ...observability.logs, enabled: false },
+      traces: { ...observability.traces, enabled: false },
     });
+    assert.match(computer.output, /Logs +on -> off\n +Traces +on -> off\n +Log exports +Logpush, Tail Worker audit\n/);
     assert.deepEqual([...cloudflare.domains.keys()], ["old.example.test"]);
   },
 );
@@ -239,6 +243,22 @@ test("deploy and remove leave an unrelated Worker or database alone", LIMIT, asy
   assert.deepEqual([...cloudflare.workers.keys(), ...cloudflare.databases.keys()], ["shop", ...unrelated]);
 });
 
+test("the errors for a failed button's Worker and database give commands that delete them", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  cloudflare.workers.set("fencepost", { bindings: [] });
+  cloudflare.addDatabase("fencepost");
+  const env = { ...cloudflare.env, WRANGLER_SEND_METRICS: "false", WRANGLER_HIDE_BANNER: "true" };
+  const wrangler = new Computer(t, env, [join(ROOT, "node_modules/.bin/wrangler")]);
+  const advice = /Deploy to Cloudflare button.*npx wrangler (.*)/;
+  for (const leftovers of [cloudflare.workers, cloudflare.databases]) {
+    await computer.fails("remove", advice);
+    const [, command] = advice.exec(await computer.fails("deploy", advice));
+    assert.equal(leftovers.size, 1);
+    await wrangler.run(command);
+    assert.equal(leftovers.size, 0);
+  }
+});
+
 test("invalid settings and credentials are rejected before any upload", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   const invalid = {
@@ -256,10 +276,14 @@ test("invalid settings and credentials are rejected before any upload", LIMIT, a
   await computer.failsInOneLine("deploy --budget 5 --no-budget", /--budget and --no-budget conflict/);
   await computer.failsInOneLine("deploy --temporary", /you already have an account\. Omit --temporary/);
   await computer.failsInOneLine("deploy", /set CLOUDFLARE_API_TOKEN/, LOGGED_OUT);
+  for (const token of ["open\nsesame", "sesame\u200b"])
+    await computer.failsInOneLine("deploy", /^Invalid CLOUDFLARE_API_TOKEN/, { CLOUDFLARE_API_TOKEN: token });
+  assert.doesNotMatch(computer.output, /sesame/);
   assert.deepEqual(cloudflare.requests, []);
 
   for (const [token, message] of [
     ["expired", /If it is invalid or expired, create a token from the template/],
+    ["no-d1\n", /denied access/],
     ["no-d1", /nothing was changed[^]*denied access\. Set CLOUDFLARE_API_TOKEN to a token from the template/],
   ]) {
     await computer.fails("deploy", message, { CLOUDFLARE_API_TOKEN: token });
@@ -272,7 +296,42 @@ test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) =
   const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
   assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
   assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
+  const files = Object.keys(cloudflare.assets.manifests.get("fencepost")).length;
+  assert.ok(files <= 1000, `the site has ${files} files, which is too many for a temporary account`);
   const fits = statSync(join(ROOT, ARCHIVE)).size <= 5 * 2 ** 20;
   assert.equal(`/${ARCHIVE}` in cloudflare.assets.manifests.get("fencepost"), fits);
   assert.equal(stdout.includes("will not offer the CLI as a download"), !fits);
+});
+
+test("a site with too many files is rejected before a temporary account is created", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  const copy = join(computer.home, "package");
+  cpSync(PACKAGE, copy, { recursive: true });
+  symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
+  for (let n = 0; n < 1000; n += 1) writeFileSync(join(copy, `page/${n}.txt`), "");
+  computer.launcher = [process.execPath, join(copy, "fencepost.mjs")];
+  for (const args of ["deploy --temporary --dry-run", "deploy --temporary"])
+    await computer.fails(args, /has \d+ files, and a temporary account allows 1000\. Omit --temporary/, LOGGED_OUT);
+  assert.deepEqual(cloudflare.requests, []);
+});
+
+test("an account gets only a workers.dev subdomain that its owner entered", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  cloudflare.subdomain = undefined;
+  // Wrangler detects a coding agent by this variable.
+  const env = { CLAUDECODE: "1" };
+  await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/, env);
+  assert.deepEqual(cloudflare.writes, []);
+
+  const terminal = `
+    import { PassThrough } from "node:stream";
+    const [stdin, answers] = [Object.assign(new PassThrough(), { isTTY: true }), ["taken", "chosen"]];
+    Object.defineProperty(process, "stdin", { value: stdin });
+    stdin.on("resume", () => stdin.write(answers.shift() + "\\n"));`;
+  computer.launcher.splice(1, 0, `--import=data:text/javascript,${encodeURIComponent(terminal)}`);
+  // Other tests cover the upload.
+  cloudflare.failing = /^POST/;
+  await computer.fails("deploy", /Injected failure/, env);
+  assert.match(computer.output, /"taken" is unavailable/);
+  assert.equal(cloudflare.subdomain, "chosen");
 });
