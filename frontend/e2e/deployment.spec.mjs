@@ -36,6 +36,11 @@ test("a visitor gets the simulated course until they enter the access code", () 
     await input.press("Enter");
     await page.getByText("That access code is incorrect").waitFor();
     await assertAccessible(page, "the dialog");
+    const misconfigured = { status: 500, json: { detail: "The secret is not printable ASCII." } };
+    await page.route("**/api/access", (route) => route.fulfill(misconfigured), { times: 1 });
+    await input.fill("sesame-ü");
+    await input.press("Enter");
+    await page.getByText(misconfigured.json.detail).waitFor();
     await input.fill(` ${CODE} `);
     await input.press("Enter");
     await badge(page, "live");

@@ -56,10 +56,15 @@ test("a code that is padded, short, numeric or not ASCII still admits a client t
   }
 });
 
+test("an empty secret means no code, and the deployment says so", async () => {
+  assert.equal((await send("", "", "GET /api/health")).body.needs_access_code ?? false, false);
+  assert.equal((await send("", "", "POST /api/labs")).status, 201);
+});
+
 test("an unusable code is reported as misconfigured, admits no caller and locks no caller out", async () => {
   for (const [flaw, secrets] of [
     [/is not text/, [true, false, null, { code: "sesame" }, ["sesame"], 1.5, -1, 1e30]],
-    [/is blank/, ["", " \n"]],
+    [/is only whitespace/, [" \n"]],
     [/line break or a NUL/, ["open\nsesame", "sesame\0"]],
     [/not printable ASCII/, ["sesame-ü", "sesame\u200b"]],
   ]) {

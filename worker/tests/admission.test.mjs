@@ -15,7 +15,7 @@ const CODE = "correct-horse";
 const WITH_CODE = { "fencepost-access-token": CODE };
 const THROTTLE_MS = 200;
 
-const locked = serverForTests({ ACCESS_CODE: CODE, PUBLIC_URL: "https://course.test/" });
+const locked = serverForTests({ ACCESS_CODE: CODE, PUBLIC_URL: "https://course.test/", DAILY_BUDGET: "50,000" });
 // These are numbers, as in a wrangler.toml without quotes.
 const budgeted = serverForTests({ DAILY_BUDGET: 10, THROTTLE_MS });
 
@@ -125,4 +125,9 @@ test("a budget that cannot be read from D1 gets 503 and creates nothing", async 
   for (const what of ["labs", "rooms"]) assertProblem(await create(budgeted, what), 503, /budget could not be checked/);
   assert.deepEqual(databases(budgeted), before);
   assert.equal(await usage(), null);
+});
+
+test("a setting that is not a number is reported in the log", async () => {
+  assert.equal((await create(locked, "labs", WITH_CODE)).status, 201);
+  await until(() => locked.server.log().includes('DAILY_BUDGET is ignored, because "50,000"'));
 });

@@ -2,7 +2,7 @@
 
 use protocol::ids::MAX_SAFE_INTEGER;
 use wasm_bindgen::JsValue;
-use worker::Env;
+use worker::{Env, console_warn};
 use worker::js_sys::{self, Reflect};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -21,15 +21,15 @@ const THROTTLE_MS: u64 = 3_000;
 /// could send is an error, which names its flaw.
 pub(crate) fn access_code(env: &Env) -> Option<Result<String, &'static str>> {
     let value = Reflect::get(env, &"ACCESS_CODE".into()).unwrap_or(JsValue::NULL);
-    // `fencepost serve` passes an empty string if it has no code.
-    if value.is_undefined() || (value == "" && is_local(env)) {
+    // An empty string means no code. `fencepost serve` passes one.
+    if value.is_undefined() || value == "" {
         return None;
     }
     let is_exact = |n: &f64| n.fract() == 0.0 && (0.0..=MAX_SAFE_INTEGER as f64).contains(n);
     let digits = value.as_f64().filter(is_exact).map(|number| (number as u64).to_string());
     Some(match value.as_string().or(digits).as_deref().map(trim_code) {
         None => Err("is not text"),
-        Some("") => Err("is blank"),
+        Some("") => Err("is only whitespace"),
         Some(code) if code.contains(['\r', '\n', '\0']) => Err("contains a line break or a NUL"),
         Some(code) => Ok(code.to_owned()),
     })
@@ -103,7 +103,11 @@ pub(crate) fn touch_every_ms(env: &Env) -> u64 {
 }
 
 fn setting(env: &Env, name: &str, default: u64) -> u64 {
-    let setting = text(env, name).and_then(|text| text.trim().parse().ok());
+    let Some(text) = text(env, name) else { return default };
+    let setting = text.trim().parse().ok();
+    if setting.is_none() {
+        console_warn!("{name} is ignored, because \"{text}\" is not a whole number in digits");
+    }
     setting.filter(|number| *number > 0).unwrap_or(default)
 }
 

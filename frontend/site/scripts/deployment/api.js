@@ -57,11 +57,11 @@ export async function request(method, path, { body, code } = {}) {
 
 /** @param {string} code */
 export async function isAccepted(code) {
-  // A header cannot carry other characters.
-  if (!/^[ -~]+$/.test(code)) return false;
+  // A header cannot carry other characters. Without a code, the server still reports a misconfigured secret.
+  const canSend = /^[ -~]+$/.test(code);
   try {
-    await request("GET", "access", { code });
-    return true;
+    await request("GET", "access", { code: canSend ? code : null });
+    return canSend;
   } catch (error) {
     if (error instanceof HttpError && error.status === 401) return false;
     throw error;
