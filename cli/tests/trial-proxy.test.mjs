@@ -33,6 +33,14 @@ test("requests with a query string are counted and forwarded unchanged", LIMIT, 
   );
 });
 
+test("a percent-encoded path or an uppercase media type does not escape the faults", LIMIT, async (t) => {
+  const { door, send } = await proxy(t);
+  await send("%72esources/ledger/writ%65");
+  await send("resources/ledger%2Fwrite");
+  await send(LEASES, { headers: { "content-type": "application/vnd.kubernetes.Protobuf" } });
+  assert.deepEqual(Object.fromEntries(door.counts), { write: 1, acquire: 1 });
+});
+
 test("a patch is an election only if it acquires or extends the lease", LIMIT, async (t) => {
   const { door, send } = await proxy(t);
   for (const [query, body, counts] of [

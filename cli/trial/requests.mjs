@@ -26,7 +26,12 @@ export const API_SERVER = "apiserver/kubernetes";
 /** @param {string} url */
 function split(url) {
   const [path] = url.split("?");
-  return { path, query: new URLSearchParams(url.slice(path.length)) };
+  // Like the Worker, this decodes only unreserved characters (RFC 3986, 2.3).
+  const decoded = path.replace(/%([\da-f]{2})/gi, (escape, hex) => {
+    const character = String.fromCharCode(parseInt(hex, 16));
+    return /[\w.~-]/.test(character) ? character : escape;
+  });
+  return { path: decoded, query: new URLSearchParams(url.slice(path.length)) };
 }
 
 /**
@@ -44,7 +49,8 @@ export function classify({ method, url, headers, body }, isLeader) {
   if (!isLease || !["POST", "PUT", "PATCH"].includes(method) || query.get("dryRun")) return undefined;
   // Creating a vacant lease or patching a label is not an election. Protobuf has no field names to match.
   const isElection =
-    headers["content-type"]?.includes("protobuf") || (isLeader ? EXTENDS_LEASE : SETS_HOLDER).test(body.toString());
+    headers["content-type"]?.toLowerCase().includes("protobuf") ||
+    (isLeader ? EXTENDS_LEASE : SETS_HOLDER).test(body.toString());
   return isElection ? { to: API_SERVER, name: lease, operation: isLeader ? "renew" : "acquire" } : undefined;
 }
 
