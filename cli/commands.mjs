@@ -102,7 +102,7 @@ export const COMMANDS = {
   },
   deploy: {
     summary: "Deploy to your Cloudflare account, or upgrade",
-    details: `An upgrade keeps the labs, and every setting that you don't name.\n\n${USAGE_CONTROLS}`,
+    details: `An upgrade keeps the labs, and every setting that you don't name.\n--no-logs also turns off traces.\n\n${USAGE_CONTROLS}`,
     options: {
       name: { value: "NAME", help: "Name of the Worker (default: yours, or fencepost)" },
       domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },

@@ -5,6 +5,7 @@ import { logIn } from "./deploy/login.mjs";
 import { confirm } from "./deploy/prompt.mjs";
 import { parseName } from "./flags.mjs";
 import { failWith, refuse } from "./refuse.mjs";
+import { NPX } from "./shell.mjs";
 
 /** @param {{ name: string, "dry-run"?: boolean }} flags */
 export async function remove(flags) {
@@ -15,7 +16,7 @@ export async function remove(flags) {
   if (!(await confirm("This cannot be undone. Continue?"))) refuse("Canceled. Nothing was deleted.");
   await account.deleteWorker(name).catch(failWith(`Could not delete deployment "${name}".`));
   if (database) {
-    const outcome = `The Worker was deleted, but its database was not. To delete it, run: npx wrangler d1 delete ${name}`;
+    const outcome = `The Worker was deleted, but its database was not. To delete it, run: ${NPX} wrangler d1 delete ${name}`;
     await account.deleteDatabase(database).catch(failWith(outcome));
   }
   console.log(`Removed deployment "${name}".`);

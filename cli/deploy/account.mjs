@@ -1,5 +1,6 @@
 // The Workers, databases and custom domains in a Cloudflare account.
 
+import { NPX } from "../shell.mjs";
 import { ApiError } from "./api.mjs";
 
 /**
@@ -52,13 +53,13 @@ export async function findDeployment(account, name) {
   if (!worker || isFencepost(worker)) return worker;
   throw new Error(
     `The Worker "${name}" in your account is not a Fencepost deployment. Choose another name with --name.\n` +
-      `If a failed Deploy to Cloudflare button left it as a "Hello world" Worker, delete it: npx wrangler delete --name ${name}`,
+      `If a failed Deploy to Cloudflare button left it as a "Hello world" Worker, delete it: ${NPX} wrangler delete --name ${name}`,
   );
 }
 
 /** @param {string} name a database that no deployment of this name uses */
 export const leftoverDatabaseAdvice = (name) =>
-  `If a failed deploy or Deploy to Cloudflare button left the database "${name}" behind, delete it: npx wrangler d1 delete ${name}`;
+  `If a failed deploy or Deploy to Cloudflare button left the database "${name}" behind, delete it: ${NPX} wrangler d1 delete ${name}`;
 
 export class Account {
   #api;

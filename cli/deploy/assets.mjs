@@ -1,10 +1,10 @@
 // Prepares the static assets for one upload.
 
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { createTemporaryFolder } from "../files.mjs";
 import { refuse } from "../refuse.mjs";
+import { listFiles } from "../site/archive.mjs";
 import { prepareSite } from "../site/prepare.mjs";
 import { Account } from "./account.mjs";
 
@@ -15,8 +15,7 @@ const TEMPORARY_ASSETS_MAX = 1000;
 /** Ends the command if the site has too many files for a temporary account. */
 export function checkTemporaryLimit() {
   // An upper bound: Wrangler leaves out `_headers` and `_redirects`, and the CLI's download adds at most two files.
-  const entries = readdirSync(join(import.meta.dirname, "../page"), { recursive: true, withFileTypes: true });
-  const files = entries.filter((entry) => entry.isFile()).length;
+  const files = listFiles(join(import.meta.dirname, "../page")).length;
   if (files <= TEMPORARY_ASSETS_MAX) return;
   refuse(
     `The site has ${files} files, and a temporary account allows ${TEMPORARY_ASSETS_MAX}. Omit --temporary to use your own free account.`,
@@ -33,8 +32,7 @@ export function checkTemporaryLimit() {
 export async function prepareAssets(account, name, [domain]) {
   const isTemporary = account && !(account instanceof Account);
   const host = domain ?? (account instanceof Account ? await account.workersDevHost(name) : undefined);
-  const folder = mkdtempSync(join(tmpdir(), "fencepost-assets-"));
-  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const folder = createTemporaryFolder("assets").path;
   await prepareSite(folder, {
     origin: host && `https://${host}`,
     assetBytesMax: isTemporary ? TEMPORARY_ASSET_BYTES_MAX : undefined,

@@ -1,6 +1,7 @@
 // Logs in to Cloudflare and selects an account.
 
 import { refuse } from "../refuse.mjs";
+import { NPX } from "../shell.mjs";
 import { Account } from "./account.mjs";
 import { Api, ApiError, TOKEN_ADVICE } from "./api.mjs";
 import { prompt } from "./prompt.mjs";
@@ -18,7 +19,7 @@ export async function logIn() {
     (await currentAccount()) ??
     refuse(
       "Cloudflare login failed. To create a free account, visit https://dash.cloudflare.com/sign-up\n" +
-        "If no browser opened, log in from another device first: npx wrangler login --device",
+        `If no browser opened, log in from another device first: ${NPX} wrangler login --device`,
     )
   );
 }

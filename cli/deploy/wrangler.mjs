@@ -1,15 +1,16 @@
 // Runs Wrangler in a private temporary folder, where it cannot pick up another project's `.env` or cached account.
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
+import { cleanUp } from "../cleanup.mjs";
+import { createTemporaryFolder, deletePath } from "../files.mjs";
+
 const CLI = fileURLToPath(import.meta.resolve("wrangler"));
 
-const folder = mkdtempSync(join(tmpdir(), "fencepost-deploy-"));
-process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+const folder = createTemporaryFolder("deploy").path;
 // By default a signal skips exit handlers, which would leave the secrets file behind.
 for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 })) {
   process.on(signal, () => process.exit(code));
@@ -75,7 +76,7 @@ export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
     WRANGLER_DISABLE_EXPERIMENTAL_WARNING: "true",
   };
   const { ok } = wrangler(args, { env, canPrompt: !wasEditedElsewhere });
-  rmSync(secrets, { force: true });
+  cleanUp(() => deletePath(secrets));
   if (!ok) return undefined;
   const lines = readFileSync(report, "utf8").trim().split("\n");
   return lines.map((line) => JSON.parse(line)).find(({ type }) => type === "deploy") ?? {};

@@ -62,7 +62,7 @@ test("--junit creates missing folders", LIMIT, async (t) => {
 for (const [args, message, env] of [
   ["count --only quiet --junit .", /Cannot write the report: EISDIR/],
   ["count --start-timeout soon", /Invalid --start-timeout "soon"/],
-  ["count", /could not continue.*mkdtemp/, { TMPDIR: join(cwd, "missing") }],
+  ["count", /Cannot write to the temporary folder/, { TMPDIR: join(cli, "fencepost.mjs/tmp") }],
   ["count --access-code short", /Invalid --access-code/],
   ["constructor", /Unknown task/],
   ["--only quiet", /Missing the task/],
@@ -160,7 +160,7 @@ for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGQUIT:
 }
 
 test("the manual lists every case", () => {
-  const manual = readFileSync(join(root, "docs/cli.md"), "utf8");
+  const manual = readFileSync(join(root, "docs/cli.md"), "utf8").split("### Cases")[1];
   const rows = Object.entries(TASKS).flatMap(([task, { cases }]) =>
     cases.slice(1).map(({ id, says }) => `| \`${task}\` | \`${id}\` | ${says} |`),
   );

@@ -318,9 +318,7 @@ test("a site with too many files is rejected before a temporary account is creat
 test("an account gets only a workers.dev subdomain that its owner entered", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   cloudflare.subdomain = undefined;
-  // Wrangler detects a coding agent by this variable.
-  const env = { CLAUDECODE: "1" };
-  await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/, env);
+  await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/);
   assert.deepEqual(cloudflare.writes, []);
 
   const terminal = `
@@ -331,7 +329,7 @@ test("an account gets only a workers.dev subdomain that its owner entered", LIMI
   computer.launcher.splice(1, 0, `--import=data:text/javascript,${encodeURIComponent(terminal)}`);
   // Other tests cover the upload.
   cloudflare.failing = /^POST/;
-  await computer.fails("deploy", /Injected failure/, env);
+  await computer.fails("deploy", /Injected failure/);
   assert.match(computer.output, /"taken" is unavailable/);
   assert.equal(cloudflare.subdomain, "chosen");
 });

@@ -113,7 +113,7 @@ fn contents(notes: &Notes, material: &Material) -> AnyView {
             <ul>
                 <li><a href="/">"The full course"</a></li>
                 <li><a href="/in-our-system">"Production recipes"</a> ", with code to copy"</li>
-                <li><a href="/docs/deployment">"Run Fencepost on your own computer"</a></li>
+                <li><a href="/docs/deployment#run-locally">"Run Fencepost on your own computer"</a></li>
             </ul>
             <p class="soft">"The links work for as long as you can reach the workshop's server."</p>
         </div>
