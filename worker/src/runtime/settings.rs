@@ -2,8 +2,8 @@
 
 use protocol::ids::MAX_SAFE_INTEGER;
 use wasm_bindgen::JsValue;
-use worker::{Env, console_warn};
 use worker::js_sys::{self, Reflect};
+use worker::{Env, console_warn};
 
 const HOUR_MS: u64 = 3_600_000;
 
