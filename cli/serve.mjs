@@ -44,7 +44,6 @@ async function showForRoom(port, publicUrl) {
  * With `site`, the pages offer the CLI as a download, and use `site.origin` if it is known.
  */
 export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false }) {
-  openDataFolder(data);
   checkRuntime();
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
@@ -89,6 +88,7 @@ export async function serve(args) {
     DAILY_BUDGET: args.budget === undefined ? "" : parseBudget(args.budget),
     ...(args["public-url"] !== undefined && { PUBLIC_URL: parsePublicUrl(args["public-url"]) }),
   };
+  openDataFolder(args.data);
   // With --host, the Worker needs to know its port before it starts.
   const chosen = args.host && asked === 0 ? await freePort() : asked;
   const loopback = chosen === 0 ? undefined : `http://127.0.0.1:${chosen}`;

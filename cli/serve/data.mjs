@@ -3,12 +3,15 @@
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-import { whyUnwritable } from "../files.mjs";
+import { cleanUp } from "../cleanup.mjs";
+import { deletePath, whyUnwritable } from "../files.mjs";
 import { refuse } from "../refuse.mjs";
 import { FolderInUse, lockFolder } from "./lock.mjs";
 
 /** What a server writes. The folder may have other files, which don't matter. */
 const ENTRIES = ["lock", "in-use", "do", "d1", "r2"];
+/** A killed server of version 0.2.0 can leave a copy of the pages here. */
+const LEGACY_SITE = ".fencepost-site";
 const READ_WRITE = constants.R_OK | constants.W_OK;
 
 /**
@@ -26,6 +29,7 @@ export function openDataFolder(folder) {
     if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`);
     refuse(`Cannot store labs in ${folder}: ${whyUnwritable(error)}. Fix that, or choose another folder with --data.`);
   }
+  cleanUp(() => deletePath(join(folder, LEGACY_SITE)));
 }
 
 /** @param {string} path checked with all that it contains, if it exists */

@@ -33,9 +33,7 @@ const fail = (cause, advice = "") =>
 /** @param {string} text */
 const firstLine = (text) => text.trim().split("\n")[0];
 
-/**
- * Ends the command unless the runtime can run here. Miniflare would hang, or report a broken pipe.
- */
+/** Ends the command unless the runtime can run here. Miniflare would hang, or report a broken pipe. */
 export function checkRuntime() {
   // Miniflare needs a temporary folder, and would report only an error code.
   createTemporaryFolder("probe").remove();
