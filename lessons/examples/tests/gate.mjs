@@ -5,7 +5,15 @@ import { env } from "cloudflare:workers";
 
 import * as worker from "./index.js";
 
-export { default } from "./index.js";
+let variables = {};
+
+// The Rust Worker exports a class, and the TypeScript Worker exports an object.
+export default {
+  fetch(request, bindings, ctx) {
+    const [Entrypoint, changed] = [worker.default, { ...bindings, ...variables }];
+    return Entrypoint.fetch ? Entrypoint.fetch(request, changed, ctx) : new Entrypoint(ctx, changed).fetch(request);
+  },
+};
 
 const CONTROLS = {
   async dump(storage) {
@@ -24,6 +32,11 @@ const CONTROLS = {
     for (const row of requests) storage.sql.exec("INSERT INTO requests VALUES (?, ?, ?, ?)", ...row);
     for (const [key, value] of Object.entries(kv)) storage.kv.put(key, value);
     if (alarm) await storage.setAlarm(Date.now());
+  },
+
+  /** Overrides the router's variables, which is much faster than a restart. */
+  setVariables(_storage, overrides) {
+    variables = overrides;
   },
 
   async skipToAlarm(storage) {

@@ -1,10 +1,11 @@
 // Tests authentication, input validation and error responses.
 
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { after, describe, test } from "node:test";
+import { gzipSync } from "node:zlib";
 
 import { API_TOKEN, Server } from "./server.mjs";
-import { expect, HOUR, leg, LIMIT, MAX_AMOUNT, range, server, transfer } from "./support.mjs";
+import { expect, HOUR, leg, LIMIT, MAX_AMOUNT, open, range, server, transfer } from "./support.mjs";
 
 async function rejects(path, body, field) {
   const response = await server.fetch(path, { body });
@@ -22,6 +23,10 @@ describe("HTTP API", LIMIT, () => {
       undefined,
       "Bearer",
       API_TOKEN,
+      `Bearer${API_TOKEN}`,
+      `Bearer\t${API_TOKEN}`,
+      `Basic ${API_TOKEN}`,
+      `Bearer ${API_TOKEN} x`,
       `Bearer ${API_TOKEN}x`,
       `Bearer ${API_TOKEN.toUpperCase()}`,
     ]) {
@@ -44,6 +49,7 @@ describe("HTTP API", LIMIT, () => {
   test("rejects unknown routes and methods", async () => {
     for (const path of ["", "locks/a/read", "accounts/a", "accounts/a/read/more", "transactions/a/alarm"]) {
       assert.equal((await server.fetch(path)).status, 404, path);
+      assert.equal((await server.fetch(path, { body: "{" })).status, 404, path);
     }
     assert.equal((await server.fetch("accounts/a/read", { method: "GET" })).status, 405);
   });
@@ -164,5 +170,93 @@ describe("HTTP API", LIMIT, () => {
     await other.crash({ API_TOKEN, RETENTION_MS: 1000 });
     assert.equal((await other.call("shards/0/apply", operation)).outcome, "applied");
     assert.equal((await other.call("shards/0/apply", operation)).outcome, "expired");
+  });
+});
+
+describe("HTTP spellings", LIMIT, () => {
+  const send = (headers, body = '{"key":"k"}') =>
+    server.fetch("shards/7/read", {
+      headers: { Authorization: `Bearer ${API_TOKEN}`, ...headers },
+      body,
+      duplex: "half",
+    });
+
+  test("the scheme can have any case, and several spaces after it", async () => {
+    for (const scheme of ["bearer ", "BEARER ", "Bearer    "]) {
+      assert.equal((await send({ Authorization: scheme + API_TOKEN })).status, 200, scheme);
+    }
+  });
+
+  test("equivalent URLs reach the same Durable Object", async () => {
+    await open("a-Z_0");
+    for (const path of ["accounts/%61%2d%5A%5f%30/read", "%61ccounts/a-Z_0/re%61d", "accounts/a-Z_0/read?"]) {
+      await expect(path, {}, { balance: 100 });
+    }
+    await expect("transactions/%74/status", { txnId: "t" }, { outcome: "unknown" });
+  });
+
+  test("only unreserved characters are decoded, and only once", async () => {
+    for (const name of ["a%2Fb", "%2561", "%%361", "a%", "%6", "%zz", "%+a", "%FF", "%C3%A9", "%7E"]) {
+      await rejects(`accounts/${name}/read`, "", "name");
+    }
+    await rejects("shards/%307/seal", "", "leading zeros");
+    for (const path of ["accounts%2Fa/read", "accounts/a/read%3F", "accounts/a/re%2561d"]) {
+      assert.equal((await server.fetch(path)).status, 404, path);
+    }
+  });
+
+  test("plain JSON is accepted whatever its labels", async () => {
+    for (const headers of [
+      { "Content-Type": 'Application/JSON ; Charset="UTF-8"' },
+      { "Content-Type": "application/x-www-form-urlencoded" },
+      { "Content-Encoding": "identity" },
+      { "Content-Encoding": "utf-8" },
+    ]) {
+      assert.equal((await send(headers)).status, 200, JSON.stringify(headers));
+    }
+  });
+
+  test("a body can be chunked, even inside its byte order mark", async () => {
+    const chunks = Array.from(Buffer.from('\uFEFF{"key":"k"}'), (byte) => Uint8Array.of(byte));
+    assert.equal((await send({}, ReadableStream.from(chunks))).status, 200);
+  });
+
+  test("a compressed body gets a 415 that names its encoding", async () => {
+    const response = await send({ "Content-Encoding": "gzip" }, gzipSync('{"key":"k"}'));
+    assert.deepEqual([response.status, response.headers.get("Accept-Encoding")], [415, "identity"]);
+    assert.equal((await response.json()).error, "Content-Encoding `gzip` is not supported. Send uncompressed JSON.");
+    assert.equal((await send({ "Content-Encoding": "Identity" }, "{")).status, 400);
+  });
+});
+
+describe("API_TOKEN", LIMIT, () => {
+  const setSecret = (secret) => server.control("shards/0", "setVariables", { API_TOKEN: secret });
+  // Node writes each character of a header as one byte, so this sends UTF-8.
+  const send = (token) =>
+    server.fetch("accounts/a/read", { headers: { Authorization: Buffer.from(`Bearer ${token}`).toString("latin1") } });
+  after(() => setSecret(API_TOKEN));
+
+  test("can be anything that a header can carry", async () => {
+    for (const secret of ["a+/b==", 'a b\t"c",d', "  leading", "\tleading", "é密\u2028\u00A0", 12_345]) {
+      await setSecret(secret);
+      assert.deepEqual([(await send(secret)).status, (await send("")).status], [200, 401], String(secret));
+    }
+  });
+
+  test("is reported as misconfigured, without its value", async () => {
+    for (const [problem, secrets] of [
+      ["is not set, or is empty", ["", null]],
+      ["is not a string", [{ value: "secret" }, ["secret"], true]],
+      ["contains a line break or NUL, which a header cannot carry", ["secret\n", "secret\r", "sec\nret", "sec\0ret"]],
+      ["ends with a space or tab, which a header cannot carry", ["secret ", "secret\t", " "]],
+    ]) {
+      const error = `API_TOKEN ${problem}. Run \`npx wrangler secret put API_TOKEN\`.`;
+      for (const secret of secrets) {
+        await setSecret(secret);
+        for (const response of [await send("secret"), await send("[object Object]")]) {
+          assert.deepEqual([response.status, await response.json()], [500, { error }], JSON.stringify(secret));
+        }
+      }
+    }
   });
 });

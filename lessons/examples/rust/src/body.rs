@@ -21,6 +21,16 @@ pub async fn read(request: &mut Request) -> Result<Map<String, Value>> {
             }
         }
     }
+
+    // The header counts only if parsing fails, because a client may mislabel plain JSON, for
+    // example as `utf-8`.
+    let encoding = request.headers().get("Content-Encoding")?;
+    let encoding =
+        encoding.filter(|name| !name.is_empty() && !name.eq_ignore_ascii_case("identity"));
+    parse(&bytes).map_err(|error| encoding.map_or(error, Error::UnsupportedEncoding))
+}
+
+fn parse(bytes: &[u8]) -> Result<Map<String, Value>> {
     if bytes.len() > MAX_BODY_BYTES {
         return Err(Error::InvalidInput(format!("body must be at most {MAX_BODY_BYTES} bytes.")));
     }
@@ -28,7 +38,7 @@ pub async fn read(request: &mut Request) -> Result<Map<String, Value>> {
         return Ok(Map::new());
     }
 
-    let text = str::from_utf8(&bytes).map_err(invalid)?;
+    let text = str::from_utf8(bytes).map_err(invalid)?;
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     // This check comes first, because JavaScript would turn a number such as 1e999 into null.
     serde_json::from_str::<Map<_, _>>(text).map_err(invalid)?;

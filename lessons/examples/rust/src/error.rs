@@ -13,7 +13,9 @@ pub enum Error {
     Unauthorized,
     UnknownRoute,
     NotPost,
-    MissingToken,
+    UnsupportedEncoding(String),
+    /// What is wrong with `API_TOKEN`. Unauthenticated clients see it, so it never quotes the secret.
+    InvalidSecret(&'static str),
     Runtime(worker::Error),
 }
 
@@ -33,8 +35,16 @@ impl Error {
             }
             Self::UnknownRoute => failure(404, "Unknown route. API.md lists the routes.", &[]),
             Self::NotPost => failure(405, "Use POST.", &[("Allow", "POST")]),
-            Self::MissingToken => {
-                failure(500, "API_TOKEN is not set. Run `npx wrangler secret put API_TOKEN`.", &[])
+            Self::UnsupportedEncoding(encoding) => {
+                let message = format!(
+                    "Content-Encoding `{encoding}` is not supported. Send uncompressed JSON."
+                );
+                failure(415, &message, &[("Accept-Encoding", "identity")])
+            }
+            Self::InvalidSecret(problem) => {
+                let message =
+                    format!("API_TOKEN {problem}. Run `npx wrangler secret put API_TOKEN`.");
+                failure(500, &message, &[])
             }
             Self::Runtime(error) => runtime_failure(&error),
         }

@@ -11,6 +11,7 @@ mod resource;
 mod rpc;
 mod shard;
 mod storage;
+mod token;
 mod transaction;
 mod validate;
 
@@ -31,16 +32,16 @@ async fn route(mut request: Request, env: &Env) -> Result<Response> {
     if request.method() != Method::Post {
         return Err(Error::NotPost);
     }
-    let path = request.path();
+    let path = decode_unreserved(&request.path());
     let ["", kind, name, method] = path.split('/').collect::<Vec<_>>()[..] else {
         return Err(Error::UnknownRoute);
     };
-    let binding = match kind {
-        "shards" => "SHARD",
-        "leases" => "LEASE",
-        "resources" => "RESOURCE",
-        "accounts" => "ACCOUNT",
-        "transactions" => "COORDINATOR",
+    let binding = match (kind, method) {
+        ("shards", "apply" | "read" | "seal") => "SHARD",
+        ("leases", "acquire" | "renew" | "release") => "LEASE",
+        ("resources", "claim" | "read" | "write") => "RESOURCE",
+        ("accounts", "open" | "read" | "prepare" | "commit" | "abort") => "ACCOUNT",
+        ("transactions", "run" | "status") => "COORDINATOR",
         _ => return Err(Error::UnknownRoute),
     };
 
@@ -71,15 +72,29 @@ async fn route(mut request: Request, env: &Env) -> Result<Response> {
 }
 
 fn authorize(request: &Request, env: &Env) -> Result<()> {
-    let token = env.secret("API_TOKEN").map(|secret| secret.to_string()).unwrap_or_default();
-    if token.is_empty() {
-        return Err(Error::MissingToken);
-    }
-    let given = request.headers().get("Authorization")?.unwrap_or_default();
+    let token = token::configured(env)?;
+    let header = request.headers().get("Authorization")?.unwrap_or_default();
+    let given = token::bearer(&header).ok_or(Error::Unauthorized)?;
     // Constant-time comparison: response times must not reveal how much of a guess is right.
     // Digests all have the same length, so the comparison does not reveal the token's length either.
-    let matches = Sha256::digest(given).ct_eq(&Sha256::digest(format!("Bearer {token}")));
+    let matches = Sha256::digest(given).ct_eq(&Sha256::digest(token));
     if matches.into() { Ok(()) } else { Err(Error::Unauthorized) }
+}
+
+/// `%61` and `a` name the same resource (RFC 3986, section 2.3), but `%2F` and `/` do not.
+fn decode_unreserved(path: &str) -> String {
+    let mut parts = path.split('%');
+    let mut decoded = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.get(..2).and_then(|hex| u8::from_str_radix(hex, 16).ok()) {
+            Some(byte) if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) => {
+                decoded.push(byte.into());
+                decoded.push_str(&part[2..]);
+            }
+            _ => decoded.extend(["%", part]),
+        }
+    }
+    decoded
 }
 
 fn is_canonical_number(name: &str) -> bool {

@@ -4,10 +4,25 @@ export class InvalidInput extends Error {
   override name = "InvalidInput";
 }
 
+/** A misconfigured API_TOKEN. Unauthenticated clients see the message, so it must never quote the secret. */
+export class InvalidSecret extends Error {
+  constructor(problem: string) {
+    super(`API_TOKEN ${problem}. Run \`npx wrangler secret put API_TOKEN\`.`);
+  }
+}
+
+export class UnsupportedEncoding extends Error {
+  constructor(encoding: string) {
+    super(`Content-Encoding \`${encoding}\` is not supported. Send uncompressed JSON.`);
+  }
+}
+
 /** The runtime sets these flags on the errors of calls to a Durable Object. */
 type CallError = Error & { overloaded?: boolean; retryable?: boolean; durableObjectReset?: boolean };
 
 export function errorResponse(thrown: unknown): Response {
+  if (thrown instanceof InvalidSecret) return failure(500, thrown.message);
+  if (thrown instanceof UnsupportedEncoding) return failure(415, thrown.message, { "Accept-Encoding": "identity" });
   const error: CallError = thrown instanceof Error ? thrown : new Error(String(thrown));
   // An error keeps its name across RPC, but not its class.
   if (error.name === "InvalidInput") return failure(400, error.message);
