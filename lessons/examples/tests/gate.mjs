@@ -1,5 +1,5 @@
 // Runs inside workerd. Wraps the built Worker, so that a test can delay or drop messages to an account,
-// and can read or write the storage of any Durable Object.
+// set the clock, and read or write the storage of any Durable Object.
 
 import { env } from "cloudflare:workers";
 
@@ -14,6 +14,8 @@ export default {
     return Entrypoint.fetch ? Entrypoint.fetch(request, changed, ctx) : new Entrypoint(ctx, changed).fetch(request);
   },
 };
+
+const RealDate = Date;
 
 const CONTROLS = {
   async dump(storage) {
@@ -39,6 +41,22 @@ const CONTROLS = {
     variables = overrides;
   },
 
+  /** Stops every Durable Object's clock at `time`. The runtime still fires alarms by the real clock. */
+  setClock(_storage, time) {
+    globalThis.Date = class extends RealDate {
+      static now = () => time;
+      constructor(value = time) {
+        super(value);
+      }
+    };
+  },
+
+  async runDueAlarm(storage, _body, object) {
+    if (((await storage.getAlarm()) ?? Infinity) > Date.now()) return;
+    await storage.deleteAlarm();
+    await object.alarm();
+  },
+
   async skipToAlarm(storage) {
     if (await storage.getAlarm()) await storage.setAlarm(Date.now());
   },
@@ -54,7 +72,7 @@ const withControls = (Class) =>
     async fetch(request) {
       const control = CONTROLS[new URL(request.url).searchParams.get("control")];
       if (!control) return super.fetch(request);
-      return Response.json((await control(this.context.storage, await request.json())) ?? null);
+      return Response.json((await control(this.context.storage, await request.json(), this)) ?? null);
     }
   };
 

@@ -65,6 +65,9 @@ describe("HTTP API", LIMIT, () => {
       ["resources/invalid/write", write, "value", [7, "é".repeat(4097)]],
       ["resources/invalid/write", write, "ifVersion", [-1, "0", 0.5]],
       ["resources/invalid/write", write, "notAfterMs", [5000, "soon"]],
+      ["transactions/invalid/run", transfer("a", "b", 1), "notAfterMs", [5000, "soon"]],
+      ["transactions/invalid/status", { createdAt: Date.now() }, "notAfterMs", [5000, "soon"]],
+      ["transactions/invalid/status", { notAfterMs: Date.now() - HOUR }, "createdAt", [undefined, null, 5000]],
       ["accounts/invalid/open", {}, "balance", [-1, MAX_AMOUNT + 1]],
       ["accounts/invalid/prepare", { txnId: "t" }, "delta", ["-500", 0.1]],
       ["transactions/invalid/run", {}, "legs", [undefined, [], range(17).map((n) => leg(`a${n}`, 0))]],
@@ -127,6 +130,8 @@ describe("HTTP API", LIMIT, () => {
       ["accounts/unused/prepare", { txnId: "t", delta: 1 }],
       ["accounts/unused/commit", { txnId: "t" }],
       ["transactions/unused/status", {}],
+      ["transactions/unused/status", { createdAt: Date.now() + HOUR, notAfterMs: Date.now() + HOUR }],
+      ["transactions/unused/status", { createdAt: Date.now() - HOUR, notAfterMs: Date.now() - HOUR }],
     ]) {
       await server.call(path, body);
       await assertEmpty(path);

@@ -1,16 +1,20 @@
 // Runs a random workload with concurrent clients, duplicates, late retries and kill -9, and checks it against a model.
+// Then makes payments over a lossy network, and checks that none is paid twice.
 //
 // SEED picks the workload, and ROUNDS sets its length. The order in which concurrent requests arrive varies by run.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { clock } from "./clock.mjs";
 import { LEASE, nextStates, RESOURCE, SHARD } from "./model.mjs";
+import { Network, pay, PAYEE, PAYER } from "./payment.mjs";
 import { eventually } from "./server.mjs";
 import { expect, HOUR, MAX_AMOUNT, open, range, server, settled, transfer } from "./support.mjs";
 
 const SEED = Number(process.env.SEED ?? 1);
 const ROUNDS = Number(process.env.ROUNDS ?? 25);
+const LIMIT = { timeout: 120_000 + 2000 * ROUNDS };
 const CLIENTS = 5;
 const ROUNDS_PER_KILL = 10;
 const ACCOUNTS = ["a", "b", "c"];
@@ -79,7 +83,7 @@ function newTransfer() {
   return [`txn${++ids}`, transfer(ACCOUNTS[from], ACCOUNTS[(from + 1 + below(2)) % 3], 1 + below(90))];
 }
 
-test(`a random workload matches the model (seed ${SEED})`, { timeout: 120_000 + 2000 * ROUNDS }, async () => {
+test(`a random workload matches the model (seed ${SEED})`, LIMIT, async () => {
   await open(...ACCOUNTS);
   const objects = Object.entries(OBJECTS).map(([path, object]) => ({
     ...object,
@@ -126,4 +130,39 @@ test(`a random workload matches the model (seed ${SEED})`, { timeout: 120_000 + 
     await settled(account, balance);
   }
   assert.deepEqual(new Set(outcomes.map(([, outcome]) => outcome)), new Set(["committed", "aborted"]));
+});
+
+// This test stops the clock, so it comes last.
+test(`a client that follows API.md never pays twice (seed ${SEED})`, LIMIT, async () => {
+  seed = SEED;
+  await clock.advance(0);
+  await server.call(`accounts/${PAYER}/open`, { balance: MAX_AMOUNT });
+  await server.call(`accounts/${PAYEE}/open`, { balance: 0 });
+  const events = new Set([
+    ...["committed", "aborted", "timeout", "expired"].flatMap((outcome) => [`run: ${outcome}`, `status: ${outcome}`]),
+    "status: unknown",
+    "committed after unknown",
+    "lost request",
+    "delayed request",
+    "lost response",
+    "pruned",
+    "tombstone",
+  ]);
+  const seen = new Set();
+  let total = 0;
+
+  // Some seeds need more rounds until every event has occurred.
+  for (let round = 1; round <= ROUNDS || (!events.isSubsetOf(seen) && round <= 500); round++) {
+    const network = new Network(pick, seen);
+    const outcome = await pay(network, `payment${round}`);
+    await network.flush();
+    const paid = (await server.call(`accounts/${PAYEE}/read`)).balance - total;
+    assert(
+      paid === 1 || (paid === 0 && outcome === "expired"),
+      `Payment ${round} is ${outcome}, and was paid ${paid} times.`,
+    );
+    total += paid;
+  }
+  await settled(PAYER, MAX_AMOUNT - total);
+  assert.deepEqual(events.difference(seen), new Set());
 });

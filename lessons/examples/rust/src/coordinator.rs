@@ -1,22 +1,21 @@
 //! Runs two-phase commit for one transaction. Always address it with `get_by_name(txn_id)`.
 
-use std::pin::pin;
 use std::time::Duration;
 
-use futures_util::future::{Either, join_all, select, try_join_all};
+use futures_util::future::{join_all, try_join_all};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use worker::{Delay, DurableObject, Env, Request, Response, Result, State};
+use worker::{DurableObject, Env, Request, Response, Result, State};
 use worker::{console_error, console_warn, durable_object};
 
 use crate::account::{Decision, Hold, Settle, Settlement, Vote};
 use crate::error::Error;
-use crate::idempotency::retention_ms;
 use crate::legs::Leg;
-use crate::rpc::{call_for_result, parse, reply, serve};
-use crate::storage::{Store, now};
+use crate::retention::{Retention, Timing};
+use crate::rpc::{call_for_result, parse, reply, serve, with_timeout};
+use crate::storage::Store;
 use crate::transaction::{Cause, Mismatch, Outcome, Run, Transaction};
-use crate::validate::{Id, NoFields};
+use crate::validate::Id;
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(3);
 const RECOVERY: Duration = Duration::from_secs(5);
@@ -26,19 +25,21 @@ const NO_RESPONSE: &str = "no-response";
 #[durable_object(alarm)]
 pub struct TransactionCoordinator {
     store: Store,
+    retention: Retention,
     state: State,
     env: Env,
 }
 
 impl DurableObject for TransactionCoordinator {
     fn new(state: State, env: Env) -> Self {
-        Self { store: Store::new(&state), state, env }
+        let retention = Retention::new(&state, env.clone());
+        Self { store: Store::new(&state), retention, state, env }
     }
 
     async fn fetch(&self, request: Request) -> Result<Response> {
         serve(request, async |method, body| match method {
             "run" => reply(self.run(parse(body)?).await),
-            "status" => parse(body).and_then(|NoFields {}| reply(self.status())),
+            "status" => reply(self.status(parse::<Timing>(body)?.require_age()?).await),
             _ => Err(Error::UnknownRoute),
         })
         .await
@@ -48,7 +49,7 @@ impl DurableObject for TransactionCoordinator {
         match self.load()? {
             Some(txn) if txn.pending.is_empty() => self.prune(&txn).await?,
             Some(txn) => self.recover(txn).await?,
-            None => {}
+            None => self.retention.prune_tombstone().await?,
         }
         Response::empty()
     }
@@ -56,14 +57,15 @@ impl DurableObject for TransactionCoordinator {
 
 impl TransactionCoordinator {
     async fn run(&self, run: Run) -> Result<Outcome> {
-        let cutoff = now() - retention_ms(&self.env)?;
+        let timing = Timing { created_at: run.created_at, not_after_ms: run.not_after_ms };
         let txn = match self.load()? {
             Some(txn) => txn,
-            // Reject old transactions: this one may have finished and been pruned.
-            None if run.created_at.is_some_and(|time| time.get() < cutoff) => {
-                return Ok(Outcome::Expired);
-            }
-            None => self.begin(run.clone()).await?,
+            // Reject old transactions: this one may have finished and been pruned, or its client
+            // may have given up.
+            None => match self.retention.reject_if_late(timing).await? {
+                Some(too_late) => return Ok(too_late),
+                None => self.begin(run.clone()).await?,
+            },
         };
         // Compare the legs: otherwise a reused ID would report success for a transfer that never ran.
         if txn.run.txn_id != run.txn_id || txn.run.legs != run.legs {
@@ -82,11 +84,15 @@ impl TransactionCoordinator {
             )?;
         }
         self.finish().await?;
-        self.status()
+        self.status(Timing { created_at: txn.run.created_at, not_after_ms: None }).await
     }
 
-    fn status(&self) -> Result<Outcome> {
-        Ok(self.load()?.map_or(Outcome::Unknown { pending: Vec::new() }, Transaction::into_outcome))
+    async fn status(&self, timing: Timing) -> Result<Outcome> {
+        if let Some(txn) = self.load()? {
+            return Ok(txn.into_outcome());
+        }
+        let too_late = self.retention.reject_if_late(timing).await?;
+        Ok(too_late.unwrap_or(Outcome::Unknown { pending: Vec::new() }))
     }
 
     // Alarm before PREPARE: without it, a crash would leave the participants in doubt forever.
@@ -167,26 +173,21 @@ impl TransactionCoordinator {
         method: &str,
         body: &impl Serialize,
     ) -> Option<T> {
-        let response = pin!(async {
+        let response = async {
             let stub = self.env.durable_object("ACCOUNT")?.get_by_name(account.as_str())?;
             call_for_result(&stub, method, body).await
-        });
-        let result = match select(response, pin!(Delay::from(CALL_TIMEOUT))).await {
-            Either::Left((result, _)) => result,
-            Either::Right(_) => Err(format!("No response in {CALL_TIMEOUT:?}.").into()),
         };
+        let result = with_timeout(CALL_TIMEOUT, response).await;
         result.inspect_err(|error| console_warn!("A call to {account} failed. {error}")).ok()
     }
 
     // Prune late: a retry that found no record would start again. `run` rejects it after one
     // retention period, and the second period is a margin for clock skew.
     async fn prune(&self, txn: &Transaction) -> Result<()> {
-        let (Some(created_at), []) = (txn.run.created_at, &txn.mismatches[..]) else {
-            return Ok(());
-        };
-        let wait_ms = created_at.get() + 2 * retention_ms(&self.env)? - now();
-        let storage = self.state.storage();
-        if wait_ms > 0 { storage.set_alarm(wait_ms).await } else { storage.delete_all().await }
+        if txn.mismatches.is_empty() {
+            self.retention.prune(txn.run.created_at).await?;
+        }
+        Ok(())
     }
 
     fn load(&self) -> Result<Option<Transaction>> {

@@ -8,6 +8,7 @@ mod idempotency;
 mod lease;
 mod legs;
 mod resource;
+mod retention;
 mod rpc;
 mod shard;
 mod storage;

@@ -1,8 +1,12 @@
 //! Calls a Durable Object's methods over `fetch`, as `POST /{method}` with a JSON body.
 
+use std::pin::pin;
+use std::time::Duration;
+
+use futures_util::future::{Either, select};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use worker::{Method, Request, RequestInit, Response, Stub};
+use worker::{Delay, Method, Request, RequestInit, Response, Stub};
 
 use crate::error::{Error, Result};
 
@@ -23,6 +27,17 @@ pub async fn call_for_result<T: DeserializeOwned>(
     match response.status_code() {
         200 => response.json().await,
         _ => Err(response.text().await?.into()),
+    }
+}
+
+/// Stops waiting after `limit`. The call may still take effect.
+pub async fn with_timeout<T>(
+    limit: Duration,
+    call: impl Future<Output = worker::Result<T>>,
+) -> worker::Result<T> {
+    match select(pin!(call), pin!(Delay::from(limit))).await {
+        Either::Left((result, _)) => result,
+        Either::Right(_) => Err(format!("No response in {limit:?}.").into()),
     }
 }
 

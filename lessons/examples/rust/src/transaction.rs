@@ -12,6 +12,10 @@ pub struct Run {
     pub txn_id: Id,
     pub legs: Legs,
     pub created_at: Option<Timestamp>,
+    /// A deadline for starting. A transaction that has started can commit after it, so it is not
+    /// stored.
+    #[serde(skip_serializing)]
+    pub not_after_ms: Option<Timestamp>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -60,7 +64,10 @@ pub enum Outcome {
         mismatches: Vec<Mismatch>,
     },
     Conflict,
+    /// The transaction is too old to tell whether it ran.
     Expired,
+    /// The transaction never started and never will.
+    Timeout,
 }
 
 #[derive(Serialize)]

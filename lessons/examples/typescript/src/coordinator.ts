@@ -2,15 +2,17 @@ import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
 import type { Decision, NoReason, Settlement, TxnRequest } from "./account";
-import { retentionMs, type Unrepeatable } from "./idempotency";
+import { InvalidInput } from "./errors";
+import type { Deadline, Unrepeatable } from "./idempotency";
 import { checkLegs, isSameTransfer, type Leg } from "./legs";
+import { Retention, type Timing, type TooLate } from "./retention";
 import { checkId, checkTime, rejectUnknown } from "./validate";
 
 const CALL_TIMEOUT_MS = 3000;
 const RECOVERY_MS = 5000;
 const MAX_BACKOFF_MS = 60_000;
 
-export type RunRequest = TxnRequest & { legs: Leg[] };
+export type RunRequest = TxnRequest & { legs: Leg[] } & Deadline;
 /** Why a transaction aborted. `interrupted` means that the alarm found it undecided. */
 type Cause = { account: string; reason: NoReason | "no-response" } | { reason: "interrupted" };
 /** A participant's final response that does not confirm the decision. */
@@ -20,7 +22,8 @@ export type Status = { pending: string[]; account?: string; reason?: Cause["reas
   { outcome: Decision | "preparing" | "unknown" } | { outcome: "mixed"; decision: Decision; mismatches: Mismatch[] }
 );
 
-interface Transaction extends RunRequest {
+interface Transaction extends TxnRequest {
+  legs: Leg[];
   decision?: Decision;
   cause?: Cause;
   pending: string[];
@@ -35,17 +38,21 @@ export class TransactionCoordinator extends DurableObject<Env> {
     retryable(this.prototype.run, this.prototype.status);
   }
 
-  async run({ txnId, legs, createdAt, ...unknown }: RunRequest): Promise<Status | Unrepeatable> {
+  readonly #retention = new Retention(this.ctx.storage, this.env);
+
+  /** `notAfterMs` is a deadline for starting. A transaction that has started can commit after it. */
+  async run({ txnId, legs, createdAt, notAfterMs, ...unknown }: RunRequest): Promise<Status | Unrepeatable | TooLate> {
     rejectUnknown(unknown);
     checkId("txnId", txnId);
     checkTime("createdAt", createdAt);
+    checkTime("notAfterMs", notAfterMs);
     checkLegs(legs);
-    const cutoff = Date.now() - retentionMs(this.env);
 
     let txn = this.#load();
     if (!txn) {
-      // Reject old transactions: this one may have finished and been pruned.
-      if (createdAt !== undefined && createdAt < cutoff) return { outcome: "expired" };
+      // Reject old transactions: this one may have finished and been pruned, or its client may have given up.
+      const tooLate = this.#retention.rejectIfLate({ createdAt, notAfterMs });
+      if (tooLate) return tooLate;
       // Alarm before PREPARE: without it, a crash would leave the participants in doubt forever.
       // The record and the alarm commit together, because nothing is awaited between them.
       txn = { txnId, legs, createdAt, pending: legs.map((leg) => leg.account), retries: 0 };
@@ -62,13 +69,22 @@ export class TransactionCoordinator extends DurableObject<Env> {
       this.#decide(cause ? "aborted" : "committed", cause);
     }
     await this.#finish();
-    return this.status();
+    return this.status({ createdAt: txn.createdAt });
   }
 
-  status(unknown = {}): Status {
+  status({ createdAt, notAfterMs, ...unknown }: Timing = {}): Status | TooLate {
     rejectUnknown(unknown);
+    checkTime("createdAt", createdAt);
+    checkTime("notAfterMs", notAfterMs);
+    // Require the age: without it, a transfer that was paid and pruned looks like one that missed its deadline.
+    if (notAfterMs !== undefined && createdAt === undefined) {
+      throw new InvalidInput(
+        "createdAt is required with notAfterMs. Repeat the createdAt of `run`. If it had none, resend `run` instead.",
+      );
+    }
+
     const txn = this.#load();
-    if (!txn) return { outcome: "unknown", pending: [] };
+    if (!txn) return this.#retention.rejectIfLate({ createdAt, notAfterMs }) ?? { outcome: "unknown", pending: [] };
     const { decision, cause, pending, mismatches } = txn;
     if (decision && mismatches) return { outcome: "mixed", decision, ...cause, pending, mismatches };
     return { outcome: decision ?? "preparing", ...cause, pending };
@@ -76,7 +92,7 @@ export class TransactionCoordinator extends DurableObject<Env> {
 
   override async alarm(): Promise<void> {
     const txn = this.#load();
-    if (!txn) return;
+    if (!txn) return this.#retention.pruneTombstone();
     if (txn.pending.length === 0) return this.#prune(txn);
 
     // Set the next alarm first: the runtime retries a failed alarm only six times, and an outage can last longer.
@@ -125,9 +141,7 @@ export class TransactionCoordinator extends DurableObject<Env> {
   // Prune late: a retry that found no record would start again. `run` rejects it after
   // one retention period, and the second period is a margin for clock skew.
   async #prune({ createdAt, mismatches }: Transaction): Promise<void> {
-    if (createdAt === undefined || mismatches) return;
-    const pruneAt = createdAt + 2 * retentionMs(this.env);
-    await (Date.now() < pruneAt ? this.ctx.storage.setAlarm(pruneAt) : this.ctx.storage.deleteAll());
+    if (!mismatches) await this.#retention.prune(createdAt);
   }
 
   #load(): Transaction | undefined {
