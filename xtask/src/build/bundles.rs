@@ -156,6 +156,8 @@ fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Resu
     // Higher levels take longer and compress no better, and the linker's order keeps similar functions
     // together. The stack grows down toward address 0, so only an overflow reaches the first KiB.
     command.args(["-O1", "--low-memory-unused"]).arg(input).arg("-o").arg(output);
+    // Browsers ignore these sections, and every chunk has a copy.
+    command.args(["--strip-producers", "--strip-target-features"]);
     progress::run(project, &format!("{label}: wasm-opt"), &mut command)?;
     Ok(())
 }
