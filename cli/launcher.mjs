@@ -1,4 +1,4 @@
-// Works out the command that starts this copy of the CLI again.
+// Works out the command that starts this installation of the CLI again.
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
@@ -42,7 +42,7 @@ function pathInside(folder, file) {
   return isAbsolute(path) || path.split(sep)[0] === ".." ? undefined : path;
 }
 
-/** @returns {string} the URL or absolute path from which npx installed this copy; empty if npx did not install it */
+/** @returns {string} the URL or absolute path from which npx installed the CLI; empty if npx did not install it */
 function npxSource() {
   const installation = join(import.meta.dirname, "../..");
   if (basename(dirname(installation)) !== "_npx") return "";

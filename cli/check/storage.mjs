@@ -9,6 +9,7 @@ const RAM_DISK = "/dev/shm";
 
 export function createStorageFolder() {
   try {
+    // Without this check, a missing RAM disk would be created as an ordinary folder.
     accessSync(RAM_DISK, constants.W_OK);
     return createTemporaryFolder("check", RAM_DISK);
   } catch {
