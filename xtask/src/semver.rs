@@ -9,7 +9,7 @@ use crate::project::Project;
 use crate::setup::tools::SEMVER_CHECKS;
 
 /// The commit of the last release.
-const BASELINE: &str = "6ff03a06";
+const BASELINE: &str = "ac394cdc";
 
 /// The crates whose public items are a stable interface.
 const PACKAGES: [&str; 3] = ["protocol", "lessons", "search"];
