@@ -43,6 +43,8 @@ pub struct Client {
     beliefs: BTreeMap<Name, Belief>,
     /// The last observed state of each Kubernetes-style lease.
     elections: BTreeMap<Name, ObservedLease>,
+    /// The fencing token of each term as leader that the client has not seen end.
+    terms: BTreeMap<Name, FencingToken>,
     tokens: BTreeMap<Name, FencingToken>,
     last_lease: Option<Name>,
     /// When the client sent the request that won its latest grant of each lease.
@@ -165,6 +167,7 @@ impl Client {
             local_seq: boot_ms * 1_000,
             beliefs: BTreeMap::new(),
             elections: BTreeMap::new(),
+            terms: BTreeMap::new(),
             tokens: BTreeMap::new(),
             last_lease: None,
             requested_at_ms: BTreeMap::new(),

@@ -93,9 +93,12 @@ impl Client {
         reply: &ApiserverReply,
     ) {
         match reply {
-            ApiserverReply::Missing | ApiserverReply::Deleted => drop(self.elections.remove(name)),
+            ApiserverReply::Missing | ApiserverReply::Deleted => self.observe_absence(name),
             ApiserverReply::Found { lease } => self.observe(now_ms, name, lease),
-            ApiserverReply::Stored { lease, .. } => {
+            ApiserverReply::Stored { lease, is_new } => {
+                if *is_new {
+                    self.observe_absence(name);
+                }
                 self.observe(now_ms, name, lease);
                 self.record_leadership(now_ms, name, sent_at_ms, lease);
             }
@@ -108,7 +111,16 @@ impl Client {
         self.elections.remove(name);
     }
 
+    /// Records that the lease was deleted, which ends any term.
+    pub(super) fn observe_absence(&mut self, name: &Name) {
+        self.elections.remove(name);
+        self.terms.remove(name);
+    }
+
     pub(super) fn observe(&mut self, now_ms: u64, name: &Name, lease: &Lease) {
+        if !self.is_holder(lease) {
+            self.terms.remove(name);
+        }
         let is_unchanged = |observed: &ObservedLease| observed.lease.version == lease.version;
         if !self.elections.get(name).is_some_and(is_unchanged) {
             let observed = ObservedLease { lease: lease.clone(), changed_at_ms: now_ms };
@@ -127,15 +139,16 @@ impl Client {
     }
 
     /// Records leadership after a successful write. The fencing token is the lease's version at the
-    /// start of the term, so a renewal keeps it.
+    /// start of the term, so a renewal keeps it and a new term gets a higher one.
     fn record_leadership(&mut self, now_ms: u64, name: &Name, sent_at_ms: u64, lease: &Lease) {
-        let current_token = self.beliefs.get(name).map(|belief| belief.token);
+        let current_token = self.terms.get(name).copied();
         let token = current_token.or_else(|| FencingToken::try_from(lease.version).ok());
         let Some(token) = token.filter(|_| self.is_holder(lease)) else { return };
         let steady_until_ms = sent_at_ms + lease.duration_ms();
         let until_ms = self.clock_ms(steady_until_ms);
         let kind = ObjectKind::Apiserver;
         self.beliefs.insert(name.clone(), Belief { kind, token, until_ms, steady_until_ms });
+        self.terms.insert(name.clone(), token);
         self.tokens.insert(name.clone(), token);
         self.last_lease = Some(name.clone());
         let lease = NodeId::Object(kind, name.clone());

@@ -38,6 +38,9 @@ impl Client {
                 let (kind, token, until_ms) = (*kind, *token, *until_ms);
                 let belief = Belief { kind, token, until_ms, steady_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
+                if kind == ObjectKind::Apiserver {
+                    self.terms.insert(lease.clone(), token);
+                }
                 self.tokens.insert(lease.clone(), token);
                 self.last_lease = Some(lease.clone());
             }
@@ -68,9 +71,8 @@ impl Client {
                             self.observe(event.at_ms, name, lease);
                         }
                     }
-                    (ObjectKind::Apiserver, "missing" | "deleted" | "conflict") => {
-                        self.forget_election(name)
-                    }
+                    (ObjectKind::Apiserver, "missing" | "deleted") => self.observe_absence(name),
+                    (ObjectKind::Apiserver, "conflict") => self.forget_election(name),
                     (_, "value" | "sealed" | "storage_lost") => {
                         self.replay_response(event, from, log, sent)
                     }
