@@ -1,11 +1,12 @@
 //! Runs commands that are not in the script as one step of their own.
 //!
 //! Invariant: an experiment's marker is logged before its effects, so every view of the lab can tell
-//! where the script's events end.
+//! where the script's events end, and which outcome the experiment sets out to show.
 
 use protocol::trace::TraceKind;
 
-use super::{RunError, Runner};
+use super::{RunError, Runner, recording};
+use crate::client::Outcome;
 use crate::driver::Driver;
 use crate::script::Command;
 
@@ -19,6 +20,18 @@ pub fn is_experiment(step: &str) -> bool {
     step == OFF_SCRIPT_STEP || step.starts_with(RECORDED_PREFIX)
 }
 
+/// Whether the step with this ID is an experiment or a manual command.
+pub fn is_user_action(step: &str) -> bool {
+    is_experiment(step) || step.starts_with(recording::STEP_ID_PREFIX)
+}
+
+/// The marker of a step in a script. A recorded experiment is named after its outcome, as in
+/// `experiment-crash-1`, so that a replay logs the same marker.
+pub(super) fn step_marker(step: &str) -> TraceKind {
+    let name = step.strip_prefix(RECORDED_PREFIX).and_then(|name| name.rsplit_once('-'));
+    TraceKind::step_begun_with_outcome(step, name.map(|(outcome, _)| outcome))
+}
+
 impl<D: Driver + 'static> Runner<D> {
     /// Runs `commands` until one fails or its control is rejected. While recording, those that
     /// succeed become one step with this title.
@@ -29,28 +42,37 @@ impl<D: Driver + 'static> Runner<D> {
         title: &str,
         commands: Vec<Command>,
     ) -> Result<(), RunError> {
+        let commands = commands.into_iter().map(|command| (command, None)).collect();
+        self.run_experiment_for(None, title, commands).await
+    }
+
+    /// Like [`Self::run_experiment`], and logs the keyword of the `outcome` that it sets out to show.
+    ///
+    /// A request can come with the response that the later commands depend on, such as `granted`.
+    /// Its client retries once if no response arrives. After any other response, the experiment stops.
+    pub async fn run_experiment_for(
+        &mut self,
+        outcome: Option<&str>,
+        title: &str,
+        commands: Vec<(Command, Option<&str>)>,
+    ) -> Result<(), RunError> {
         self.ensure_set_up().await?;
-        let Some(first) = commands.first().cloned() else { return Ok(()) };
+        let Some((first, _)) = commands.first().cloned() else { return Ok(()) };
         let recorded = match self.recording {
             Some(recording) => {
                 let waits = self.waits_before(&first, recording).await?;
-                Some((self.begin_step(RECORDED_PREFIX, title.to_owned()), waits))
+                let name = outcome.map_or(String::new(), |outcome| format!("{outcome}-"));
+                let prefix = format!("{RECORDED_PREFIX}{name}");
+                Some((self.begin_step(&prefix, title.to_owned()), waits))
             }
             None => {
-                self.queue_lab_event(TraceKind::step_begun(OFF_SCRIPT_STEP));
+                self.queue_lab_event(TraceKind::step_begun_with_outcome(OFF_SCRIPT_STEP, outcome));
                 None
             }
         };
-        let (mut done, mut result) = (Vec::new(), Ok(()));
+        let mut done = Vec::new();
         self.scaler.is_suspended = true;
-        for command in commands {
-            result =
-                self.perform_manual(command.clone()).await.and_then(|report| report.accepted());
-            if result.is_err() {
-                break;
-            }
-            done.push(command);
-        }
+        let result = self.perform_while_expected(commands, &mut done).await;
         self.scaler.is_suspended = false;
         match recorded {
             Some((index, waits)) => self.append_to_step(index, waits, done, &first).await?,
@@ -59,5 +81,28 @@ impl<D: Driver + 'static> Runner<D> {
             None => {}
         }
         result
+    }
+
+    /// Adds each command that ran to `done`.
+    async fn perform_while_expected(
+        &mut self,
+        commands: Vec<(Command, Option<&str>)>,
+        done: &mut Vec<Command>,
+    ) -> Result<(), RunError> {
+        for (command, expected) in commands {
+            let mut may_retry = expected.is_some();
+            let outcome = loop {
+                let report = self.perform_manual(command.clone()).await?;
+                report.accepted()?;
+                done.push(command.clone());
+                if report.outcome != Some(Outcome::Silence) || !std::mem::take(&mut may_retry) {
+                    break report.outcome;
+                }
+            };
+            if expected.is_some() && outcome.map(|outcome| outcome.word()) != expected {
+                break;
+            }
+        }
+        Ok(())
     }
 }

@@ -11,6 +11,7 @@ use protocol::rules::RulesUpdate;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Runner;
+use super::experiment::step_marker;
 use super::expiry::EXPIRY_MARGIN_MS;
 use super::report::{CommandReport, RunError};
 use super::step_title::step_title;
@@ -148,7 +149,7 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) fn begin_step(&mut self, id_prefix: &str, title: String) -> usize {
         let is_new = |id: &String| self.script.steps.iter().all(|step| step.id != *id);
         let id = (1_u32..).map(|n| format!("{id_prefix}{n}")).find(is_new).unwrap_or_default();
-        self.queue_lab_event(TraceKind::step_begun(&id));
+        self.queue_lab_event(step_marker(&id));
         let step = Step {
             number: 0,
             id,
@@ -217,7 +218,7 @@ fn is_change(event: &TraceEvent) -> bool {
 }
 
 /// The ID prefix of recorded steps.
-const STEP_ID_PREFIX: &str = "hand-";
+pub(super) const STEP_ID_PREFIX: &str = "hand-";
 
 /// Whether the line has a visible result, so that the next command starts a new step.
 fn ends_step(line: &Line) -> bool {

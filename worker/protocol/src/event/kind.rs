@@ -685,7 +685,8 @@ pub enum TraceKind {
         /// The ID of the script variant being run.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         variant: Option<String>,
-        /// The result of a client's local check, such as `valid` or `no_route`.
+        /// The result of a client's local check, such as `valid` or `no_route`. With `step`, the
+        /// outcome that an experiment sets out to show, such as `stale_write`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         outcome: Option<String>,
         /// The start or exit of a program under test.

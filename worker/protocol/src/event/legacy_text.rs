@@ -28,8 +28,13 @@ pub enum Annotation<'a> {
 impl TraceKind {
     /// The annotation that marks the start of a script step.
     pub fn step_begun(id: &str) -> Self {
-        let text = format!("{STEP}{id}");
-        Self::Noted { text, step: Some(id.to_owned()), variant: None, outcome: None, program: None }
+        Self::step_begun_with_outcome(id, None)
+    }
+
+    /// Like [`Self::step_begun`], with the keyword of the outcome that an experiment sets out to show.
+    pub fn step_begun_with_outcome(id: &str, outcome: Option<&str>) -> Self {
+        let (text, step) = (format!("{STEP}{id}"), Some(id.to_owned()));
+        Self::Noted { text, step, variant: None, outcome: outcome.map(Into::into), program: None }
     }
 
     /// The annotation that names the variant being run.
@@ -71,13 +76,19 @@ impl TraceKind {
         if let Some(Annotation::Step(id)) = self.annotation() { Some(id) } else { None }
     }
 
+    /// The outcome that the experiment which starts at this event sets out to show.
+    pub fn step_outcome(&self) -> Option<&str> {
+        let Self::Noted { step: Some(_), outcome, .. } = self else { return None };
+        outcome.as_deref()
+    }
+
     /// The outcome that a client determined locally, as its script keyword.
     pub fn conclusion(&self) -> Option<&str> {
         match self {
             Self::ClientRefrained { .. } => Some("expired"),
             Self::MajorityGained { .. } => Some("majority"),
             Self::MajorityMissed { .. } => Some("no_majority"),
-            Self::Noted { outcome: Some(outcome), .. } => Some(outcome),
+            Self::Noted { outcome: Some(outcome), step: None, .. } => Some(outcome),
             Self::Noted { text, .. } if text.starts_with("by its ") => Some("valid"),
             Self::Noted { text, .. } if text.starts_with("there is no way ") => Some("no_route"),
             _ => None,
