@@ -70,7 +70,7 @@ test("added accounts are funded, so a coordinator can be crashed from an empty s
     await run(page, "Crash the coordinator before Bob");
     await caption(page, /Bob voted yes/);
     await run(page, "Restart");
-    await caption(page, /The transfer is complete/);
+    await caption(page, /Transfer tx-1 is complete/);
     assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
   }));
 

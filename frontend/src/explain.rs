@@ -18,14 +18,16 @@ use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
 mod action;
-mod aftermath;
 mod arrow;
+mod caption;
 mod cause;
 mod detail;
 mod draft;
+mod evidence;
 pub mod excerpt;
 mod history;
 mod mark;
+mod outcome;
 pub mod summary;
 mod transaction_arrow;
 mod transaction_cause;

@@ -2,15 +2,18 @@
 //!
 //! An experiment is a sequence of script commands. It sets up what it needs and injects one fault,
 //! or continues from an earlier fault. Its description says what it does, and never predicts what
-//! the objects' rules decide.
+//! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
+//! outcome as a [`Promise`](crate::playback::verdict::Promise).
 //!
 //! Invariant: an experiment waits at most [`WAIT_MAX_MS`] for a TTL, and never moves a clock or
 //! revokes a lease to shorten that wait.
 
+mod commit;
 mod election;
 mod experiment;
 mod lab;
 mod lease;
+mod ledger;
 mod protected;
 mod recovery;
 mod redlock;
@@ -38,7 +41,7 @@ pub(crate) fn list(lab: &Lab<'_>) -> FaultList {
     let mut follow_ups = recovery::follow_ups(lab);
     follow_ups.truncate(FOLLOW_UPS_MAX);
     let mut by_kind =
-        [redlock::faults, election::faults, lease::faults, transfer::faults, shard::faults]
+        [redlock::faults, election::faults, lease::faults, commit::faults, shard::faults]
             .map(|faults| faults(lab));
     // Each kind lists its most typical faults first, and the longest list gives way.
     while by_kind.iter().map(Vec::len).sum::<usize>() + follow_ups.len() > ENTRIES_MAX {

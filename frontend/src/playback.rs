@@ -33,9 +33,10 @@ mod status;
 mod steps;
 pub mod summary;
 pub mod tracks;
+pub mod transfer;
+pub mod verdict;
 
-pub use client::{Activity, Client, ReadValue};
-pub use consequences::severity;
+pub use client::{Activity, Client};
 pub use emphasis::{Consequence, Tone};
 pub use host_state::{HostState, is_partition};
 pub use message::{Message, Phase};
@@ -50,6 +51,7 @@ use entry::Entry;
 use rejection::rejection_outcome;
 use steps::StepSpan;
 use tracks::Tracks;
+use verdict::Findings;
 
 /// The number of events between checkpoints.
 pub const CHECKPOINT_EVERY: usize = 64;
@@ -68,6 +70,7 @@ pub struct Playback {
     /// show only the diagram do not load that code.
     observe: Option<Observe>,
     checkers: Checkers,
+    findings: Findings,
     consequences: Consequences,
     relevant_invariants: Vec<(Invariant, usize)>,
 }
@@ -95,6 +98,7 @@ impl Playback {
             steps: Vec::new(),
             observe: None,
             checkers: Checkers::new(),
+            findings: Findings::default(),
             consequences: Consequences::default(),
             relevant_invariants: Vec::new(),
         }
@@ -197,7 +201,8 @@ impl Playback {
         let n_earlier = self.checkers.violations().len();
         self.checkers.observe(event);
         let violations = &self.checkers.violations()[n_earlier..];
-        self.consequences.observe(position, event, violations, &self.latest);
+        self.findings.observe(position, event, violations, &self.latest);
+        self.consequences.observe(position, event, self.findings.all(), &self.latest);
         for invariant in self.checkers.relevant() {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
                 let index =
@@ -239,7 +244,10 @@ impl Playback {
         let seq = snapshot.spotlight.as_ref().map(|event| event.seq);
         let violations = self.violations().iter().filter(|violation| Some(violation.seq) == seq);
         snapshot.violations = violations.map(|violation| violation.sentence.clone()).collect();
-        snapshot.emphasis.consequences = self.consequences.at(cursor);
+        let verdict = self.verdict(cursor);
+        snapshot.emphasis.consequences = self.consequences(&verdict);
+        snapshot.emphasis.verdict_start = verdict.events.start;
+        snapshot.emphasis.unbalanced_earlier = self.unbalanced_earlier(&verdict);
         snapshot
     }
 

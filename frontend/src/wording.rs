@@ -44,6 +44,11 @@ pub(crate) fn signed_dollars(delta: i64) -> String {
     format!("{}${}", if delta < 0 { "-" } else { "+" }, delta.unsigned_abs())
 }
 
+/// What happened to money by which a total is too low, if `surplus` is negative, or too high.
+pub(crate) fn lost_or_created(surplus: i64) -> &'static str {
+    if surplus < 0 { "lost" } else { "created" }
+}
+
 /// Whether the values of a resource's key are dollars.
 pub(crate) fn is_money(key: &str) -> bool {
     matches!(key, "balance" | "price" | "ticket")

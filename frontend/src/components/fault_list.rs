@@ -30,16 +30,19 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             || session.mode.get() == Mode::Starting
             || matches!(*session.lab_error.read(), Some(LabError::OtherTab | LabError::Expired))
     });
+    let replan = Trigger::new();
     // The entries keep their places while the lab is changing.
     let list = Memo::new(move |shown: Option<&FaultList>| match shown {
         Some(shown) if is_busy.get() => shown.clone(),
         _ => {
             is_busy.track();
+            replan.track();
             plan()
         }
     });
     let run = Callback::new(move |title: String| {
-        // A lease may have expired since the list was drawn.
+        // A lease may have expired since the list was drawn, and the entry may no longer be possible.
+        replan.notify();
         let FaultList { follow_ups, faults } = untrack(plan);
         if let Some(experiment) =
             follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)

@@ -13,9 +13,9 @@ use crate::playback::{Playback, Snapshot, Status, Tone};
 struct Chip {
     invariant: Invariant,
     status: Status,
-    /// The event index and description of the first violation.
+    /// The event index and description of the verdict's violation, or else of the first one.
     violation: Option<(usize, String)>,
-    /// Whether it has a violation in the current scenario.
+    /// Whether the verdict has a violation of it. Otherwise any violation is an earlier one.
     is_current: bool,
 }
 
@@ -38,7 +38,7 @@ const DEFAULTS: [Invariant; 8] = [
 ];
 
 /// A chip per invariant: green if it holds, red if it is violated, amber while it is blocked,
-/// and gray until it is checked.
+/// and gray until it is checked or if its violation is an earlier one.
 /// Shows those in the context's [`Focus`], and a button that reveals the rest. Beside damage or a
 /// warning it shows no green chip, which would seem to deny it.
 #[component]
@@ -54,18 +54,23 @@ pub fn InvariantStrip(
 ) -> impl IntoView {
     let open = RwSignal::new(None::<Invariant>);
     let chips = Memo::new(move |_| {
-        let (cursor, since) = snapshot.with(|shown| (shown.cursor, shown.emphasis.scenario_start));
+        let (cursor, start) = snapshot.with(|shown| (shown.cursor, shown.emphasis.verdict_start));
         playback.with(|log| {
-            let all = log.relevant_invariants().into_iter();
-            all.map(|(invariant, _)| Chip {
-                invariant,
-                status: log.status(invariant, cursor),
-                violation: first_violation(log, invariant, cursor),
-                is_current: log
-                    .violations_in(since..cursor)
-                    .any(|(_, one)| one.invariant == invariant),
-            })
-            .collect::<Vec<_>>()
+            let (all, verdict) = (log.relevant_invariants(), log.verdict_on(start..cursor));
+            all.into_iter()
+                .map(|(invariant, _)| {
+                    let current = verdict.findings().find(|one| one.invariant == invariant);
+                    let earlier = verdict.earlier().find(|one| one.invariant == invariant);
+                    Chip {
+                        invariant,
+                        status: log.status(invariant, cursor),
+                        violation: current
+                            .or(earlier)
+                            .map(|one| (one.violated_at, one.sentence.clone())),
+                        is_current: current.is_some(),
+                    }
+                })
+                .collect::<Vec<_>>()
         })
     });
     let featured = use_context::<Focus>().map(|focus| focus.invariants).unwrap_or_default();
@@ -166,18 +171,18 @@ fn rest_label(follows_chips: bool, rest: &[Chip], has_trouble: bool) -> String {
     counted(rest.len()).replacen(' ', if follows_chips { " more " } else { " " }, 1) + verb
 }
 
-fn first_violation(log: &Playback, invariant: Invariant, cursor: usize) -> Option<(usize, String)> {
-    let (index, violation) = log.violations_before(invariant, cursor).next()?;
-    Some((index, violation.sentence.clone()))
-}
-
 /// A chip's icon, the visible suffix of its label, and the suffix for screen readers.
-fn chip_text(invariant: Invariant, status: Status) -> (&'static str, &'static str, &'static str) {
+fn chip_text(
+    invariant: Invariant,
+    status: Status,
+    is_current: bool,
+) -> (&'static str, &'static str, &'static str) {
     match status {
         Status::NotChecked => ("–", "", ": not checked yet"),
         Status::Holds => ("✓", "", ": holds"),
         Status::Blocked => ("…", ": blocked", ""),
         Status::Resolved => ("✓", ": resolved", ""),
+        Status::Violated if !is_current => ("✕", ": violated earlier", ""),
         Status::Violated if invariant == Invariant::NobodyStuck => ("✕", ": blocked", ", violated"),
         Status::Violated => ("✕", ": violated", ""),
     }
@@ -194,7 +199,7 @@ fn status_note(status: Status) -> Option<impl IntoView> {
     Some(view! { <p class=class>{text}</p> })
 }
 
-/// What an invariant means, and its first violation.
+/// What an invariant means, and its violation.
 fn details(chip: Chip, on_seek: Callback<usize>) -> impl IntoView {
     view! {
         <div class="invariant-card" role="note">
@@ -224,7 +229,8 @@ fn ChipView(
         })
     };
     let status = Memo::new(move |_| chip.get().map_or(Status::NotChecked, |chip| chip.status));
-    let text = move || chip_text(invariant, status.get());
+    let is_broken = move || chip.read().as_ref().is_some_and(Chip::is_violated_now);
+    let text = move || chip_text(invariant, status.get(), is_broken());
     let is_open = move || open.get() == Some(invariant);
     let on_click = move |_| {
         open.update(|open| *open = if *open == Some(invariant) { None } else { Some(invariant) });
@@ -240,7 +246,8 @@ fn ChipView(
             <button
                 type="button"
                 class="invariant"
-                class:broken=move || status.get() == Status::Violated
+                class:broken=is_broken
+                class:earlier=move || status.get() == Status::Violated && !is_broken()
                 class:unchecked=move || status.get() == Status::NotChecked
                 class:blocked=move || status.get() == Status::Blocked
                 aria-expanded=move || is_open().to_string()

@@ -5,7 +5,7 @@ use lessons::focus::Focus;
 use protocol::invariant::Invariant;
 
 use crate::playback::{Money, Snapshot};
-use crate::wording::{dollars, signed_dollars};
+use crate::wording::{dollars, lost_or_created, signed_dollars};
 
 /// A summary line below the diagram. Renders nothing if the lab has no accounts. A lesson that is
 /// about other invariants shows the line only once money is lost or created.
@@ -46,7 +46,7 @@ fn verdict(money: &Money) -> (&'static str, String) {
             _ => ("under-way", format!("… {pending}")),
         };
     }
-    let verb = if surplus < 0 { "lost" } else { "created" };
+    let verb = lost_or_created(surplus);
     let source = match money.unbalanced.as_slice() {
         [] => String::new(),
         names => format!(" in {}", names.join(" and ")),

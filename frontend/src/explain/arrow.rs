@@ -109,7 +109,7 @@ pub(super) fn actor(node: &NodeId) -> String {
 }
 
 /// `$95`, or `route = 0` for a key that does not hold money.
-fn value_of(key: &Label, value: i64) -> String {
+pub(super) fn value_of(key: &Label, value: i64) -> String {
     if is_money(key.as_str()) { dollars(value) } else { format!("{key} = {value}") }
 }
 
@@ -308,6 +308,11 @@ fn at_lock(kind: &TraceKind, sent: &Sent<'_>) -> Option<Draft> {
         TraceKind::LockRefused { .. } => Draft::new("lock rejected".to_owned(), weight::DECISIVE)
             .saying(format!("{} rejects {who}: its lock is taken.", capitalize(&named(&sent.to)))),
         TraceKind::Unlocked { .. } => Draft::new("unlock".to_owned(), weight::TRAILING),
+        TraceKind::ElectionStored { holder: Some(_), version, since, .. } if version != since => {
+            Draft::new(format!("renew · version {version}"), weight::REQUEST)
+                .or("renew".to_owned())
+                .saying(format!("{who} renews the Lease at version {version}."))
+        }
         TraceKind::ElectionStored { holder: Some(_), version, .. } => {
             Draft::new(format!("elected · version {version}"), weight::EFFECT)
                 .or("elected".to_owned())

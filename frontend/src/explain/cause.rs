@@ -186,7 +186,7 @@ fn pair(history: History<'_>, earlier: Option<usize>, index: usize) -> Events {
 }
 
 /// The client behind an event. A participant's event belongs to the client that began the transfer.
-fn client_of(history: History<'_>, index: usize) -> Option<NodeId> {
+pub(super) fn client_of(history: History<'_>, index: usize) -> Option<NodeId> {
     let from = history.sent(index)?.from;
     if from.is_client() {
         return Some(from);
@@ -198,7 +198,7 @@ fn client_of(history: History<'_>, index: usize) -> Option<NodeId> {
 }
 
 /// The last event before `end` that gave `client` a lock.
-fn grant_of(history: History<'_>, end: usize, client: &str) -> Option<usize> {
+pub(super) fn grant_of(history: History<'_>, end: usize, client: &str) -> Option<usize> {
     history.last(end, &|event| match &event.kind {
         TraceKind::LeaseGranted { holder, .. } => holder.as_str() == client,
         TraceKind::MajorityGained { .. } => event.node.name() == client,
@@ -372,7 +372,7 @@ fn is_grant(kind: &TraceKind) -> bool {
 }
 
 /// The fencing token that an object issued or accepted.
-fn token_of(kind: &TraceKind) -> Option<FencingToken> {
+pub(super) fn token_of(kind: &TraceKind) -> Option<FencingToken> {
     match kind {
         TraceKind::LeaseGranted { token, .. }
         | TraceKind::Claimed { token, .. }
@@ -398,7 +398,7 @@ fn data_key(kind: &TraceKind) -> Option<&str> {
     resource_key(kind).or(shard_key(kind))
 }
 
-fn resource_key(kind: &TraceKind) -> Option<&str> {
+pub(super) fn resource_key(kind: &TraceKind) -> Option<&str> {
     match kind {
         TraceKind::ValueRead { key, .. }
         | TraceKind::WriteApplied { key, .. }

@@ -1,6 +1,6 @@
 //! Searches a log backward from an event, within a fixed distance.
 
-use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::ids::NodeId;
 use protocol::invariant::Invariant;
 use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
 
@@ -112,25 +112,6 @@ pub(super) fn is_from(event: &TraceEvent, client: &str) -> bool {
 /// Whether `event` is the arrival of a message with this operation.
 pub(super) fn delivers(event: &TraceEvent, operation: &str) -> bool {
     matches!(&event.kind, TraceKind::MessageDelivered { operation: own, .. } if own == operation)
-}
-
-/// The transaction that an event is about.
-pub(super) fn transaction_of(event: &TraceEvent) -> Option<&Name> {
-    match (&event.kind, &event.node) {
-        (_, NodeId::Object(ObjectKind::Transaction, transaction))
-        | (
-            TraceKind::Prepared { transaction, .. }
-            | TraceKind::PrepareRefused { transaction, .. }
-            | TraceKind::HoldCommitted { transaction, .. }
-            | TraceKind::HoldAborted { transaction, .. }
-            | TraceKind::HoldResolved { transaction, .. }
-            | TraceKind::TombstoneLeft { transaction }
-            | TraceKind::DecisionRefused { transaction, .. }
-            | TraceKind::DecidedAlone { transaction, .. },
-            _,
-        ) => Some(transaction),
-        _ => None,
-    }
 }
 
 /// Whether an event is a pause, a crash, a clock jump, or a message that went wrong.

@@ -114,7 +114,9 @@ fn partition(history: History<'_>, index: usize) -> Option<Draft> {
     if is_healed && !was_before {
         return Some(Draft::new("network heals".to_owned(), weight::DETAIL));
     }
-    (is_now != was_before).then(|| Draft::new(label.to_owned(), weight::DETAIL))
+    let change = if is_now { "cuts off" } else { "no longer cuts off" };
+    let sentence = format!("A partition {change} {}.", named(&event.node));
+    (is_now != was_before).then(|| Draft::new(label.to_owned(), weight::DETAIL).saying(sentence))
 }
 
 /// What happens at one node, whether or not a message led to it.

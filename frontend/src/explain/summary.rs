@@ -4,15 +4,16 @@
 //! events in log order. Any other step shows its main actions.
 
 use protocol::ids::ObjectKind;
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
 
 use super::history::{Events, History};
-use super::{action, aftermath, cause, detail, mark, transaction_cause};
-use crate::narration;
+use super::outcome::Outcome;
+use super::{action, caption, cause, detail, mark, transaction_cause};
 use crate::playback::rejection::is_past_fence;
 use crate::playback::summary::{Mark, Scope, Style, Summary, weight, without_epoch};
-use crate::playback::{Playback, Tone, severity};
+use crate::playback::verdict::Finding;
+use crate::playback::{Playback, Tone};
 
 const CAUSES_MIN: usize = 2;
 const CAUSES_MAX: usize = 5;
@@ -21,13 +22,27 @@ const CAUSES_MAX: usize = 5;
 struct Problem<'a> {
     events: Events,
     is_damage: bool,
-    violation: Option<&'a Violation>,
+    finding: Option<&'a Finding>,
     rejection: Option<usize>,
 }
 
-impl Problem<'_> {
+impl<'a> Problem<'a> {
+    /// Returns `None` if the experiment left nothing to explain.
+    fn of_outcome(history: History<'_>, outcome: &Outcome<'a>) -> Option<Self> {
+        let is_shown = |index: &usize| *index == outcome.fault || is_foreground(history, *index);
+        let events: Events = outcome.evidence.iter().map(|event| event.filter(is_shown)).collect();
+        let finding = outcome.verdict.headline();
+        let rejection = outcome.rejection(history.log).filter(|_| finding.is_none());
+        (!events.is_empty()).then_some(Self {
+            events,
+            is_damage: finding.is_some(),
+            finding,
+            rejection,
+        })
+    }
+
     fn is_stuck(&self) -> bool {
-        let invariant = self.violation.map(|violation| violation.invariant);
+        let invariant = self.finding.map(|finding| finding.invariant);
         matches!(invariant, Some(Invariant::NobodyStuck | Invariant::NothingLeftPrepared))
     }
 }
@@ -39,13 +54,22 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
     }
     let history = History { log, start: scope.scenario_start };
     let events = scope.events.start..scope.events.end.min(log.len());
+    let outcome = Outcome::of(log, events.end);
+    let start = events.start;
+    let events = outcome.as_ref().map_or(start, |outcome| outcome.start)..events.end;
     let scope = Scope { events, ..scope.clone() };
     let mut candidates = action::candidates(history, &scope);
     let is_shown = |index: &usize| {
         !(scope.hides_clocks && matches!(history.at(*index).kind, TraceKind::ClockSet { .. }))
     };
     candidates.retain(|mark| is_shown(&mark.index));
-    let mut problem = problem(history, &scope, &candidates);
+    let mut problem = match &outcome {
+        Some(outcome) => {
+            candidates.retain(|mark| outcome.includes(log, mark.index));
+            Problem::of_outcome(history, outcome)
+        }
+        None => problem(history, &scope, &candidates),
+    };
     for event in problem.iter_mut().flat_map(|problem| &mut problem.events) {
         *event = event.filter(is_shown);
     }
@@ -57,6 +81,9 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
         keep_beside_cause(&mut candidates, &marks, problem, &scope);
         weight_min = weight::EFFECT;
     }
+    let fault = outcome.as_ref().and_then(|outcome| mark::of(history, outcome.fault, false));
+    let is_drawn = |fault: &Mark| marks.iter().any(|mark| mark.index == fault.index);
+    marks.extend(fault.filter(|fault| fault.weight != weight::ON_CARD && !is_drawn(fault)));
     action::add_heaviest(&mut marks, &candidates, weight_min);
     let mut sorted: Vec<Mark> = Vec::new();
     for mark in marks {
@@ -87,18 +114,18 @@ pub fn summarize(log: &Playback, scope: &Scope) -> Option<Summary> {
         }
     }
     detail::name_other_coordinators(&mut sorted);
-    let caption = match problem.and_then(|problem| problem.violation) {
-        Some(violation) => violation.sentence.clone(),
-        None if rejection.is_none() && log.experiment_at(end).is_some() => {
-            aftermath::caption(log, scope.events.clone(), caption(log, None, &sorted)?)
-        }
-        None => caption(log, rejection, &sorted)?,
+    let mut caption = match (&outcome, problem.and_then(|problem| problem.finding)) {
+        (Some(outcome), _) => caption::of_outcome(log, outcome),
+        (None, Some(finding)) => caption::of_finding(finding),
+        (None, None) => caption::of_event(log, rejection.or(sorted.last().map(|mark| mark.index))?),
     };
+    if outcome.is_none() && log.experiment_at(end).is_some_and(|(span, _)| span.promise.is_some()) {
+        caption += " The experiment has not reached its result.";
+    }
+    caption = caption::with_earlier_damage(log, &log.verdict(end), caption);
     let rejection = rejection.and_then(|index| log.shared_event(index));
     // A lock server's verdict would cover the arrows below it.
     let rejection = rejection.filter(|event| !matches!(event.kind, TraceKind::LockRefused { .. }));
-    let start = scope.events.start;
-
     Some(Summary { marks: sorted, caption, rejection, mark_history, start, end })
 }
 
@@ -138,30 +165,18 @@ fn is_sibling(mark: &Mark, cause: &Mark) -> bool {
     mark.node == cause.node && (is_count || mark.is_same_phase(cause))
 }
 
-/// The sentence of the rejection, or else of the last mark.
-fn caption(log: &Playback, rejection: Option<usize>, marks: &[Mark]) -> Option<String> {
-    let index = rejection.or(marks.last().map(|mark| mark.index))?;
-    let sentence = narration::sentence_with_code(log.event(index)?);
-    Some(match narration::explain_late_write(log, index) {
-        Some(reason) => format!("{sentence} {reason}"),
-        None => sentence,
-    })
-}
-
 /// The scope's worst damage, or else its last rejection, or else a participant that it leaves stuck.
 fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<Problem<'a>> {
     let (log, range) = (history.log, scope.events.clone());
-    let explained = |events| Problem { events, is_damage: false, violation: None, rejection: None };
+    let explained = |events| Problem { events, is_damage: false, finding: None, rejection: None };
     let is_in_scope = |events: &Events| events.iter().flatten().any(|index| range.contains(index));
     if let Some(node) = &scope.damaged {
         let events = cause::of_damage(history, node, range.end);
         return is_in_scope(&events).then(|| Problem { is_damage: true, ..explained(events) });
     }
-    let worst =
-        log.violations_in(range.clone()).max_by_key(|(_, violation)| severity(violation.invariant));
-    if let Some((index, violation)) = worst {
-        let events = cause::of_violation(history, index, violation.invariant);
-        return Some(Problem { is_damage: true, violation: Some(violation), ..explained(events) });
+    if let Some(finding) = log.verdict_on(range.clone()).headline() {
+        let events = cause::of_violation(history, finding.violated_at, finding.invariant);
+        return Some(Problem { is_damage: true, finding: Some(finding), ..explained(events) });
     }
     // An author's choice replaces any cause but that of damage.
     if !scope.arrows.is_empty() {
@@ -193,16 +208,21 @@ fn problem<'a>(history: History<'a>, scope: &Scope, actions: &[Mark]) -> Option<
         object.kind == ObjectKind::Account
             && (is_silent || shown.is_some_and(|shown| shown.tone == Tone::Warning))
     });
-    let is_foreground = |index: &usize| {
-        mark::of(history, *index, false).is_some_and(|mark| !action::is_background(history, &mark))
-    };
     let doubts = stuck.map(|account| {
         let events = transaction_cause::of_doubt(history, &account.node, range.end);
-        events.into_iter().map(|index| index.filter(is_foreground)).collect::<Events>()
+        events
+            .into_iter()
+            .map(|index| index.filter(|index| is_foreground(history, *index)))
+            .collect::<Events>()
     });
     let mut doubts = doubts.filter(|events| events.iter().any(Option::is_some)).peekable();
     let first = doubts.peek().filter(|_| is_silent).cloned();
     doubts.find(is_in_scope).or(first).map(explained)
+}
+
+/// Whether the event can be drawn, and is not one of the inquiries that a timer keeps sending.
+fn is_foreground(history: History<'_>, index: usize) -> bool {
+    mark::of(history, index, false).is_some_and(|mark| !action::is_background(history, &mark))
 }
 
 fn is_version_conflict(history: History<'_>, rejection: Option<usize>) -> bool {

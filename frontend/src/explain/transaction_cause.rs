@@ -4,8 +4,10 @@ use protocol::ids::{Name, NodeId};
 use protocol::invariant::Invariant;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
+use protocol::transaction::account::Account;
 
-use super::history::{Events, History, delivers, is_fault, transaction_of};
+use super::history::{Events, History, delivers, is_fault};
+use crate::playback::verdict::transaction_of;
 
 /// How many repeats of one fault [`Transaction::faults`] looks past.
 const RETRIES_MAX: usize = 20;
@@ -239,10 +241,9 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
                             || matches!(other.kind, TraceKind::AccountOpened { .. }))
                 })
             };
-            match open_vote(history, &event.node, index) {
-                Some(vote) => events.extend(of_vote(history, vote, index)),
-                None => events.push(last_change()),
-            }
+            events.extend(
+                of_unavailable_funds(history, index).unwrap_or_else(|| vec![last_change()]),
+            );
         }
         TraceKind::RunRefused { .. } => {
             events.extend(earlier.faults(None));
@@ -259,9 +260,35 @@ pub(super) fn of_rejection(history: History<'_>, index: usize) -> Events {
     events
 }
 
+/// The vote that keeps money from the no vote at `index`, if that money would have been enough.
+pub(super) fn of_unavailable_funds(history: History<'_>, index: usize) -> Option<Events> {
+    let event = history.at(index);
+    let TraceKind::PrepareRefused { delta, available, .. } = event.kind else { return None };
+    let snapshot = history.log.snapshot_at(index);
+    let holds = snapshot.object(&event.node)?.record_of::<Account>()?.in_doubt();
+    let in_doubt: i64 = holds.map(|(_, hold)| hold.delta.abs()).sum();
+    let vote =
+        open_vote(history, &event.node, index).filter(|_| available + in_doubt + delta >= 0)?;
+    Some(of_vote(history, vote, index))
+}
+
 /// Why `account` is in doubt at the cursor `end`, with its latest attempt to get the decision.
 pub(super) fn of_doubt(history: History<'_>, account: &NodeId, end: usize) -> Events {
-    let Some(vote) = open_vote(history, account, end) else { return Vec::new() };
+    let vote = open_vote(history, account, end);
+    let name = vote.and_then(|vote| transaction_of(history.at(vote)));
+    name.map(|name| of_doubt_in(history, name, account, end)).unwrap_or_default()
+}
+
+/// Like [`of_doubt`], for one transaction.
+pub(super) fn of_doubt_in(
+    history: History<'_>,
+    name: &Name,
+    account: &NodeId,
+    end: usize,
+) -> Events {
+    let Some(vote) = (Transaction { history, name, end }).vote_of(account) else {
+        return Vec::new();
+    };
     let mut events = of_vote(history, vote, end);
     let attempt = history.last_in(vote, end, &|event| {
         event.node == *account && (is_fault(&event.kind) || delivers(event, "status"))

@@ -1,59 +1,72 @@
 //! The faults of a Kubernetes leader election: a paused leader, and a deleted Lease.
 
+use protocol::apiserver::ApiServer;
 use protocol::ids::ObjectKind;
 
-use super::lease::{sends, token_of};
+use super::lease::token_of;
 use super::protected::Protected;
 use super::{Experiment, Lab};
 use crate::playback::Client;
+use crate::playback::verdict::Promise;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     plan(lab).unwrap_or_default()
 }
 
 fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
-    let server = &lab.healthy(ObjectKind::Apiserver).next()?.node;
+    let object = lab.healthy(ObjectKind::Apiserver).next()?;
+    let (server, record) = (&object.node, object.record_of::<ApiServer>());
     let believers = || lab.clients().filter(|client| token_of(client, server).is_some());
     let current = believers().max_by_key(|client| token_of(client, server));
     let leader = current.map(|client| client.node.clone()).or(lab.client(None))?;
     let candidate = lab.client(Some(&leader))?;
-    let protected = Protected::find(lab);
+    let protected = Protected::find(lab, server, record.map_or(0, |record| record.version) + 1);
     let (name, old, new) = (server.name(), leader.name(), candidate.name());
     let elect = |ttl: &str| format!("elect {name} ttl={ttl}");
-    let take_over = |mut experiment: Experiment| {
-        experiment.send(&candidate, elect("1h"));
+    let lead = |ttl: &str| {
+        let mut experiment = lab.begin();
+        experiment.require(&leader, elect(ttl), "stored");
         if let Some(protected) = &protected {
-            protected.update(lab, &mut experiment, &candidate, server)?;
+            protected.begin(&mut experiment, &leader);
+        }
+        experiment
+    };
+    let take_over = |mut experiment: Experiment| {
+        experiment.require(&candidate, elect("1h"), "stored");
+        if let Some(protected) = &protected {
+            protected.update(&mut experiment, &candidate)?;
         }
         Some(experiment)
     };
+    let work = protected.as_ref().map_or(String::new(), |work| format!(" and {}", work.work()));
+    let is_paused = current.is_some_and(Client::is_paused);
     let mut faults = Vec::new();
 
-    if !current.is_some_and(Client::is_paused) {
-        let mut pause = lab.begin();
-        pause.send(&leader, elect("1s"));
+    if !is_paused {
+        let mut pause = lead("1s");
         pause.pause(&leader);
         // A candidate counts the duration from when it first sees the Lease.
         pause.send(&candidate, elect("1h"));
         pause.push("wait 1100ms".to_owned());
         let description =
-            format!("{old} leads with a 1-second Lease and pauses. {new} takes over.");
-        faults.push(take_over(pause)?.titled(format!("Pause leader {old}"), description));
+            format!("{old} leads with a 1-second Lease and pauses. {new} takes over{work}.");
+        let title = format!("Pause leader {old}");
+        faults.push(take_over(pause)?.promising(Promise::Pause, title, description));
     }
 
-    if let Some((stale, protected)) =
-        believers().find(|client| client.node != leader).zip(protected.as_ref())
+    if let Some(protected) = &protected
+        && let Some(stale) =
+            believers().find(|client| client.node != leader && protected.has_begun(&client.node))
     {
-        let description = format!("{} the token of its old term.", sends(stale));
-        faults.extend(protected.update_late(lab, lab.begin(), &stale.node, server, description));
+        faults.extend(protected.finish_late(lab.begin(), &stale.node, String::new()));
     }
 
-    let mut delete = lab.begin();
-    if current.is_none() {
-        delete.send(&leader, elect("1h"));
+    let mut delete = if is_paused { lab.begin() } else { lead("1h") };
+    delete.require(&candidate, format!("delete {name} name={name}"), "deleted");
+    let description = format!("{new} deletes it, then takes over{work}. {old} is not told.");
+    if !is_paused || record.is_some_and(|record| !record.leases.is_empty()) {
+        let delete = take_over(delete)?;
+        faults.push(delete.promising(Promise::DeleteLease, "Delete the Lease", description));
     }
-    delete.send(&candidate, format!("delete {name} name={name}"));
-    let description = format!("{new} deletes it and runs for leader. {old} is not told.");
-    faults.push(take_over(delete)?.titled("Delete the Lease", description));
     Some(faults)
 }

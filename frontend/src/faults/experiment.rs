@@ -6,6 +6,7 @@ use lessons::script::parse_command;
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 
+use crate::playback::verdict::Promise;
 use crate::wording::plain;
 
 /// A fault with its setup, as script commands.
@@ -14,19 +15,24 @@ pub(crate) struct Experiment {
     /// An imperative, with objects' names in backticks.
     pub(crate) title: String,
     pub(crate) description: String,
-    pub(crate) commands: Vec<String>,
+    /// `None` if the commands inject no fault.
+    pub(super) promise: Option<Promise>,
+    /// Each command, with the response that the later ones depend on.
+    pub(super) commands: Vec<(String, Option<&'static str>)>,
     /// The clients and objects that the script may not declare yet.
     pub(super) nodes: Vec<NodeId>,
     /// The coordinators that the commands so far have used.
     pub(super) coordinators: Vec<String>,
     /// The clients that are paused after the commands so far.
     pub(super) paused: Vec<NodeId>,
+    /// Whether the commands so far have given the ledger its first value.
+    pub(super) has_opened_ledger: bool,
 }
 
 impl Experiment {
     /// Appends a command.
     pub(super) fn push(&mut self, command: String) {
-        self.commands.push(command);
+        self.commands.push((command, None));
     }
 
     /// Appends a client's request. A paused client resumes first.
@@ -34,6 +40,14 @@ impl Experiment {
         self.resume(client);
         self.nodes.push(client.clone());
         self.push(format!("{} {request}", client.name()));
+    }
+
+    /// Appends a request without whose `response` the client would not continue.
+    pub(super) fn require(&mut self, client: &NodeId, request: String, response: &'static str) {
+        self.send(client, request);
+        if let Some((_, expected)) = self.commands.last_mut() {
+            *expected = Some(response);
+        }
     }
 
     /// Appends a request whose response is lost, and its retry.
@@ -62,8 +76,19 @@ impl Experiment {
         self.push("wait 300ms".to_owned());
     }
 
-    pub(super) fn titled(self, title: impl Into<String>, description: impl Into<String>) -> Self {
-        Self { title: title.into(), description: description.into(), ..self }
+    /// Names the outcome that the commands lead to, and the entry's text.
+    pub(super) fn promising(
+        self,
+        promise: Promise,
+        title: impl Into<String>,
+        description: impl Into<String>,
+    ) -> Self {
+        Self {
+            promise: Some(promise),
+            title: title.into(),
+            description: description.into(),
+            ..self
+        }
     }
 
     /// Declares the missing nodes, and runs the commands as one step.
@@ -77,8 +102,11 @@ impl Experiment {
                 runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
             }
         }
-        let commands = self.commands.iter().map(|text| parse_command(&runner.script().cast, text));
-        let commands = commands.collect::<Result<_, _>>().map_err(|error| failed(error.problem))?;
-        runner.run_experiment(&plain(&self.title), commands).await
+        let mut commands = Vec::new();
+        for (text, expected) in &self.commands {
+            let command = parse_command(&runner.script().cast, text);
+            commands.push((command.map_err(|error| failed(error.problem))?, *expected));
+        }
+        runner.run_experiment_for(self.promise.map(Into::into), &plain(&self.title), commands).await
     }
 }

@@ -6,6 +6,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::Experiment;
+use crate::playback::verdict::Promise;
 use crate::playback::{Client, Object, Playback, Snapshot};
 use crate::wording::named;
 
@@ -116,12 +117,20 @@ impl<'a> Lab<'a> {
         mode == Some(DeliveryMode::Manual)
     }
 
+    /// Switches manual delivery off, which sends the messages that it holds.
+    pub(super) fn deliver_held_messages(&self, experiment: &mut Experiment) {
+        if self.is_delivery_manual() {
+            experiment.push("delivery auto".to_owned());
+            experiment.settle();
+        }
+    }
+
     /// Crashes an object, which stays down.
     pub(super) fn crash(&self, object: &Object) -> Experiment {
         let mut experiment = self.begin();
         experiment.push(format!("crash {} at now and stay down", object.node.name()));
         let title = format!("Crash {}", named(&object.node));
-        experiment.titled(title, "It keeps its storage and loses its memory.")
+        experiment.promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
     }
 }
 

@@ -3,8 +3,9 @@
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::protected::{Protected, Write};
+use super::protected::Protected;
 use super::{Experiment, Lab, WAIT_MAX_MS};
+use crate::playback::verdict::Promise;
 use crate::playback::{Client, Lease, Object, State};
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -31,7 +32,7 @@ struct Situation<'a> {
     is_held: bool,
     /// Whether `holder` can get a grant, or has one whose token it knows.
     is_available: bool,
-    /// `None` if a fault affects it.
+    /// `None` if a holder could not work on it.
     protected: Option<Protected<'a>>,
 }
 
@@ -53,7 +54,8 @@ impl<'a> Situation<'a> {
         let believer = lab.clients().find(|client| token_of(client, node) == Some(lease.token));
         let holder = current.or(believer.map(|client| client.node.clone())).or(lab.client(None))?;
         let successor = lab.client(Some(&holder))?;
-        let protected = Protected::find(lab);
+        let next_token = if authority.is_on("keep_token") { lease.token + 1 } else { 1 };
+        let protected = Protected::find(lab, node, next_token);
         Some(Self { lab, node, lease, holder, successor, is_held, is_available, protected })
     }
 
@@ -62,99 +64,99 @@ impl<'a> Situation<'a> {
         holder.is_some_and(|holder| holder.is_paused() && token_of(holder, self.node).is_some())
     }
 
-    /// Lets the lease expire while its holder is paused, and hands it to the successor. Returns
-    /// the experiment, and how the holder comes to be paused.
-    fn takeover(&self) -> Option<(Experiment, &'static str)> {
+    /// Gives `client` a new grant. If the lease is held, `client` must be its holder.
+    fn acquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
+        let name = self.node.name();
+        if self.is_held {
+            experiment.send(client, format!("release {name}"));
+        }
+        experiment.require(client, format!("acquire {name} ttl={ttl}"), "granted");
+    }
+
+    /// Lets the lease expire while its holder is paused in the middle of its work, and hands it to
+    /// the successor. Returns the experiment and its description.
+    fn takeover(&self) -> Option<(Experiment, String)> {
         if !self.is_available {
             return None;
         }
         let (mut experiment, name) = (self.lab.begin(), self.node.name());
         let is_long = self.lease.ttl_ms > WAIT_MAX_MS
             || self.lease.expires_at_ms > self.lab.now_ms + WAIT_MAX_MS;
-        let keeps_grant = self.holder_is_paused() && !(self.is_held && is_long);
-        let how = match (keeps_grant, self.is_held) {
-            (true, _) => "stays paused",
-            (false, true) => "releases its lease, takes a 1-second one and pauses",
-            (false, false) => "takes a 1-second lease and pauses",
-        };
+        let keeps_grant = self.holder_is_paused()
+            && !(self.is_held && is_long)
+            && self.protected.as_ref().is_none_or(|protected| protected.has_begun(&self.holder));
         if !keeps_grant {
-            if self.is_held {
-                experiment.send(&self.holder, format!("release {name}"));
+            self.acquire(&mut experiment, &self.holder, "1s");
+            if let Some(protected) = &self.protected {
+                protected.begin(&mut experiment, &self.holder);
             }
-            experiment.send(&self.holder, format!("acquire {name} ttl=1s"));
             experiment.pause(&self.holder);
         }
         if !keeps_grant || self.is_held {
             experiment.push(format!("wait until {name} expires"));
         }
-        experiment.send(&self.successor, format!("acquire {name} ttl=1h"));
+        experiment.require(&self.successor, format!("acquire {name} ttl=1h"), "granted");
+        let mut work = String::new();
         if let Some(protected) = &self.protected {
-            protected.update(self.lab, &mut experiment, &self.successor, self.node)?;
+            protected.update(&mut experiment, &self.successor)?;
+            work = format!(" and {}", protected.work());
         }
-        Some((experiment, how))
+        let how = match (keeps_grant, &self.protected) {
+            (true, _) => "stays paused",
+            (false, Some(Protected::Ledger(_))) => "takes a 1-second lease, reads and pauses",
+            (false, _) => "takes a 1-second lease and pauses",
+        };
+        let (holder, successor) = (self.holder.name(), self.successor.name());
+        Some((experiment, format!("{holder} {how}. {successor} takes over{work}.")))
     }
 
     fn pause(&self) -> Option<Experiment> {
-        let (experiment, how) = self.takeover().filter(|_| !self.holder_is_paused())?;
-        let (holder, successor) = (self.holder.name(), self.successor.name());
-        let description =
-            format!("{holder} {how}. The lease expires, and {successor} takes over the work.");
-        Some(experiment.titled(format!("Pause {holder}"), description))
+        let (experiment, description) = self.takeover().filter(|_| !self.holder_is_paused())?;
+        Some(experiment.promising(
+            Promise::Pause,
+            format!("Pause {}", self.holder.name()),
+            description,
+        ))
     }
 
     fn stale_token(&self) -> Option<Experiment> {
-        let (protected, latest) = (self.protected.as_ref()?, self.lease.token);
-        let stale = self.lab.clients().find_map(|client| {
-            Some((client, token_of(client, self.node).filter(|token| *token < latest)?))
+        let protected = self.protected.as_ref()?;
+        let stale = self.lab.clients().find(|client| {
+            token_of(client, self.node).is_some_and(|token| token < self.lease.token)
+                && protected.has_begun(&client.node)
         });
-        // A ledger that is yet to be added has seen no newer token.
-        let stale = stale.filter(|_| !matches!(protected, Protected::Resource(_, None)));
-        let (experiment, writer, description) = match stale {
-            Some((client, token)) => {
-                let text =
-                    format!("{} token {token}. The lease is at token {latest}.", sends(client));
-                (self.lab.begin(), &client.node, text)
-            }
-            None => {
-                let (experiment, how) = self.takeover()?;
-                let (holder, successor) = (self.holder.name(), self.successor.name());
-                let text = format!(
-                    "{holder} {how}. {successor} takes over. Then {holder} resumes and sends its old token."
-                );
-                (experiment, &self.holder, text)
-            }
-        };
-        protected.update_late(self.lab, experiment, writer, self.node, description)
+        if let Some(client) = stale {
+            return protected.finish_late(self.lab.begin(), &client.node, String::new());
+        }
+        let (experiment, description) = self.takeover()?;
+        protected.finish_late(experiment, &self.holder, description + " ")
     }
 
     fn lost_response(&self) -> Option<Experiment> {
-        let protected = self.protected.as_ref().filter(|_| self.is_available)?;
-        let Protected::Resource(node, state) = protected else { return None };
+        let Protected::Ledger(ledger) = self.protected.as_ref()? else { return None };
+        if !self.is_available || ledger.opening_spends_token() {
+            return None;
+        }
         let mut experiment = self.lab.begin();
         let writer = match self.is_held {
             true => self.holder.clone(),
             false => self.lab.client(None)?,
         };
-        if !self.is_held {
-            experiment.send(&writer, format!("acquire {} ttl=1h", self.node.name()));
+        if !self.is_held || !ledger.admits(self.lease.token) {
+            self.acquire(&mut experiment, &writer, "1h");
         }
-        let write = Write::new(self.lab, node, *state, self.node);
-        write.prepare(self.lab, &mut experiment, &writer);
-        experiment.send_and_retry(&writer, format!("{} id={}", write.fresh(), self.lab.new_key()));
+        ledger.read(&mut experiment, &writer);
+        let write = format!("{} id={}", ledger.deposit(&writer), self.lab.new_key());
+        experiment.send_and_retry(&writer, write);
         let description = format!(
             "{} writes, gets no response, and retries with the same idempotency key.",
             writer.name()
         );
-        Some(experiment.titled("Lose a response", description))
+        Some(experiment.promising(Promise::LostResponse, "Lose a response", description))
     }
 }
 
 /// The token with which `client` believes that it holds `lease`.
 pub(super) fn token_of(client: &Client, lease: &NodeId) -> Option<u64> {
     client.beliefs.iter().find(|belief| belief.lease == *lease).map(|belief| belief.token.get())
-}
-
-/// The start of a sentence about a stale client's request.
-pub(super) fn sends(client: &Client) -> String {
-    format!("{} {}sends", client.node.name(), if client.is_paused() { "resumes and " } else { "" })
 }

@@ -1,152 +1,93 @@
-//! The work that a holder does under a lease: a write to a resource, or else a transfer.
+//! The work that a holder does under a lease: an update of a resource, or else a transfer.
 
-use protocol::fence::Guard;
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::lab::is_healthy;
+use super::ledger::Ledger;
 use super::transfer::Transfer;
 use super::{Experiment, Lab};
-use crate::playback::{ReadValue, Resource, State};
-use crate::wording::is_money;
-
-/// Stands in for the value of a key that has none.
-const INITIAL_VALUE: i64 = 100;
+use crate::playback::verdict::Promise;
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {
-    /// A resource has no state if the experiment must add it.
-    Resource(NodeId, Option<&'a Resource>),
-    Accounts(Transfer<'a>),
+    Ledger(Ledger<'a>),
+    Accounts(Transfer<'a>, &'a NodeId),
 }
 
 impl<'a> Protected<'a> {
-    /// Returns `None` if a fault affects the resource.
-    pub(super) fn find(lab: &'a Lab<'a>) -> Option<Self> {
+    /// Returns `None` if the holder of the next grant, which has `next_token`, could not work.
+    pub(super) fn find(lab: &'a Lab<'a>, lease: &'a NodeId, next_token: u64) -> Option<Self> {
         if let Some(object) = lab.placed(ObjectKind::Resource).next() {
-            let State::Resource(state) = &object.state else { return None };
-            return is_healthy(object).then(|| Self::Resource(object.node.clone(), Some(state)));
+            let ledger = Ledger::existing(lab, object, lease)?;
+            return ledger.admits(next_token).then_some(Self::Ledger(ledger));
         }
-        if lab.placed(ObjectKind::Account).nth(1).is_some() {
-            return Transfer::new(lab).map(Self::Accounts);
+        match lab.placed(ObjectKind::Account).nth(1) {
+            Some(_) => Some(Self::Accounts(Transfer::new(lab)?, lease)),
+            None => Ledger::added(lab, lease).map(Self::Ledger),
         }
-        let names = ["ledger", "store", "books"].map(String::from);
-        Some(Self::Resource(lab.new_object(ObjectKind::Resource, names)?, None))
     }
 
-    /// Has the current holder of `lease` do its work.
-    pub(super) fn update(
-        &self,
-        lab: &Lab<'_>,
-        experiment: &mut Experiment,
-        holder: &NodeId,
-        lease: &NodeId,
-    ) -> Option<()> {
+    /// Has the holder do the part of its work that comes before its write.
+    pub(super) fn begin(&self, experiment: &mut Experiment, holder: &NodeId) {
+        if let Self::Ledger(ledger) = self {
+            ledger.read(experiment, holder);
+        }
+    }
+
+    /// Whether `client` has begun its work, and not finished it.
+    pub(super) fn has_begun(&self, client: &NodeId) -> bool {
         match self {
-            Self::Resource(node, state) => {
-                let write = Write::new(lab, node, *state, lease);
-                write.prepare(lab, experiment, holder);
-                experiment.send(holder, write.fresh());
-                Some(())
-            }
-            Self::Accounts(transfer) => transfer.run_under(experiment, holder, lease),
+            Self::Ledger(ledger) => ledger.pending_read(client).is_some(),
+            Self::Accounts(..) => true,
         }
     }
 
-    /// Ends `experiment` with the work of a client that has lost `lease`.
-    pub(super) fn update_late(
+    /// Has the holder do all of its work.
+    pub(super) fn update(&self, experiment: &mut Experiment, holder: &NodeId) -> Option<()> {
+        self.begin(experiment, holder);
+        match self {
+            Self::Ledger(ledger) => experiment.require(holder, ledger.deposit(holder), "applied"),
+            Self::Accounts(transfer, lease) => transfer.run_under(experiment, holder, lease)?,
+        }
+        Some(())
+    }
+
+    /// What [`Self::update`] does, as the end of a sentence about the holder.
+    pub(super) fn work(&self) -> &'static str {
+        match self {
+            Self::Ledger(_) => "writes",
+            Self::Accounts(..) => "runs a new transfer",
+        }
+    }
+
+    /// Ends `experiment` with the rest of the work that `client` began before it lost the lease.
+    /// `lead` describes the commands so far, and is empty if there are none.
+    pub(super) fn finish_late(
         &self,
-        lab: &Lab<'_>,
         mut experiment: Experiment,
         client: &NodeId,
-        lease: &NodeId,
-        description: String,
+        lead: String,
     ) -> Option<Experiment> {
-        let title = match self {
-            Self::Resource(node, state) => {
-                experiment.send(client, Write::new(lab, node, *state, lease).stale(lab, client));
-                "Write with a stale token"
+        let name = client.name();
+        let subject = match experiment.paused.contains(client) {
+            true => format!("{lead}{name} resumes, and"),
+            false => format!("{lead}{name}"),
+        };
+        Some(match self {
+            Self::Ledger(ledger) => {
+                let read = ledger.pending_read(client).filter(|_| experiment.commands.is_empty());
+                experiment.send(client, ledger.late_debit(client, read));
+                let description = format!("{subject} writes with its old token.");
+                experiment.promising(Promise::StaleWrite, "Write with a stale token", description)
             }
-            Self::Accounts(transfer) => {
+            Self::Accounts(transfer, lease) => {
                 transfer.run_under(&mut experiment, client, lease)?;
-                "Transfer with a stale token"
+                let description = format!("{subject} runs a new transfer with its old token.");
+                experiment.promising(
+                    Promise::StaleTransfer,
+                    "Transfer with a stale token",
+                    description,
+                )
             }
-        };
-        Some(experiment.titled(title, description))
-    }
-}
-
-/// A write to the key that the resource's card shows.
-pub(super) struct Write<'a> {
-    node: &'a NodeId,
-    state: Option<&'a Resource>,
-    key: &'a str,
-    value: i64,
-    /// Names the lease, if the script has several.
-    lease_option: String,
-}
-
-impl<'a> Write<'a> {
-    pub(super) fn new(
-        lab: &Lab<'_>,
-        node: &'a NodeId,
-        state: Option<&'a Resource>,
-        lease: &NodeId,
-    ) -> Self {
-        let key =
-            state.and_then(|state| state.last_write.as_ref()).map_or("balance", |(key, _)| key);
-        let stored = state.and_then(|state| state.values.iter().find(|stored| stored.key == key));
-        let lease_option = match lab.script.cast.only_lease() {
-            Some(_) => String::new(),
-            None => format!(" lease={}", lease.name()),
-        };
-        Self {
-            node,
-            state,
-            key,
-            value: stored.map_or(INITIAL_VALUE, |stored| stored.value),
-            lease_option,
-        }
-    }
-
-    /// Does what a correct holder does before it writes.
-    pub(super) fn prepare(&self, lab: &Lab<'_>, experiment: &mut Experiment, holder: &NodeId) {
-        let Self { node, key, lease_option, .. } = self;
-        let name = node.name();
-        match self.state {
-            None => {
-                experiment.nodes.push((*node).clone());
-                experiment
-                    .commands
-                    .insert(0, format!("rules {name} repaired guard=at_least fence_reads=off"));
-            }
-            Some(state) if state.guard == Guard::Claimed => {
-                experiment.send(holder, format!("claim {name}{lease_option}"));
-            }
-            Some(_) => {}
-        }
-        // After an old read, a write without a new one would be a lost update.
-        if self.last_read(lab, holder).is_some() {
-            experiment.send(holder, format!("read {name} {key}{lease_option}"));
-        }
-    }
-
-    fn last_read<'b>(&self, lab: &'b Lab<'_>, client: &NodeId) -> Option<&'b ReadValue> {
-        let mut reads = lab.state.client(client)?.reads.iter();
-        reads.find(|read| read.resource == *self.node && read.key == self.key)
-    }
-
-    /// The current holder's request.
-    pub(super) fn fresh(&self) -> String {
-        self.request(self.value + if is_money(self.key) { 20 } else { 1 })
-    }
-
-    /// A stale holder's request, which is based on an older value.
-    fn stale(&self, lab: &Lab<'_>, client: &NodeId) -> String {
-        let old = self.last_read(lab, client).and_then(|read| read.value);
-        self.request((old.unwrap_or(self.value.min(INITIAL_VALUE)) - 5).max(0))
-    }
-
-    fn request(&self, value: i64) -> String {
-        format!("write {} {}={value}{}", self.node.name(), self.key, self.lease_option)
+        })
     }
 }

@@ -2,9 +2,11 @@
 
 use protocol::ids::ObjectKind;
 
+use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
-use super::transfer::{coordinator_of, owner, record, spend_reserved};
+use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
+use crate::playback::verdict::Promise;
 use crate::playback::{Object, State};
 use crate::wording::named;
 
@@ -24,7 +26,7 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
         let (mut experiment, name) = (lab.begin(), client.node.name());
         experiment.resume(&client.node);
         let description = format!("{name} continues, unaware that time has passed.");
-        entries.push(experiment.titled(format!("Resume {name}"), description));
+        entries.push(experiment.promising(Promise::Resume, format!("Resume {name}"), description));
     }
     let blocked = || {
         lab.shown()
@@ -52,7 +54,7 @@ fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
         }
         _ => "It starts again from its storage.",
     };
-    experiment.titled(format!("Restart {}", named(&object.node)), description)
+    experiment.promising(Promise::Restart, format!("Restart {}", named(&object.node)), description)
 }
 
 fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
@@ -63,7 +65,8 @@ fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
         experiment.settle();
     }
     let fault = if object.host.is_partitioned() { "partition" } else { "network" };
-    experiment.titled(
+    experiment.promising(
+        Promise::Heal,
         format!("Heal the {fault} at {}", named(&object.node)),
         "Messages get through again.",
     )
@@ -92,5 +95,5 @@ fn time_out(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
         experiment.settle();
     }
     let description = format!("{name} tries to finish the transfer without the coordinator.");
-    Some(experiment.titled(format!("Let {name} time out"), description))
+    Some(experiment.promising(Promise::Timeout, format!("Let {name} time out"), description))
 }

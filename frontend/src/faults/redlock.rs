@@ -1,8 +1,12 @@
 //! A lock server's faults, each of which frees its lock while the holder still counts on it.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::server::LockServer;
 
-use super::{Experiment, Lab};
+use super::lab::is_healthy;
+use super::{Experiment, Lab, WAIT_MAX_MS};
+use crate::playback::Object;
+use crate::playback::verdict::Promise;
 use crate::wording::named;
 
 /// Longer than any TTL.
@@ -13,24 +17,15 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
 }
 
 fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
-    let server = lab.healthy(ObjectKind::Server).last()?;
-    let current = lab.clients().find(|client| {
-        client
-            .majority
-            .as_ref()
-            .is_some_and(|majority| lab.state.has_majority(majority, lab.now_ms))
-    });
-    let holder = current.map(|client| client.node.clone()).or(lab.client(None))?;
+    let (setup, holder, server) = held_lock(lab).or_else(|| new_lock(lab))?;
     let contender = lab.client(Some(&holder))?;
     let with_fault = |fault: String, title: String, effect: &str| {
-        let mut experiment = lab.begin();
-        if current.is_none() {
-            experiment.send(&holder, "redlock ttl=1h".to_owned());
-        }
+        let mut experiment = setup.clone();
         experiment.push(fault);
         experiment.send(&contender, "redlock ttl=1h".to_owned());
         let (holder, contender) = (holder.name(), contender.name());
-        experiment.titled(
+        experiment.promising(
+            Promise::LostLock,
             title,
             format!("{holder}'s lock there {effect}. Then {contender} requests the lock."),
         )
@@ -49,4 +44,42 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
             "is lost with the server's storage",
         ),
     ])
+}
+
+fn servers<'a>(lab: &'a Lab<'_>) -> impl Iterator<Item = &'a Object> {
+    lab.shown().filter(|object| object.kind == ObjectKind::Server)
+}
+
+/// The value of a server's lock, and the time that it has left.
+fn lock_at<'a>(lab: &Lab<'_>, server: &'a Object) -> Option<(&'a Label, u64)> {
+    let clock_ms = lab.now_ms.saturating_add_signed(server.host.clock_offset_ms);
+    let held = server.record_of::<LockServer>()?.held_at(clock_ms)?;
+    Some((&held.value, held.expires_at_ms - clock_ms))
+}
+
+/// The last client to gain a majority, and a server at which its lock will last through an experiment.
+fn held_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
+    let majorities = lab.clients().filter_map(|client| Some((client, client.majority.as_ref()?)));
+    let (holder, majority) = majorities.max_by_key(|(_, majority)| majority.index)?;
+    let locked = servers(lab).filter(|server| {
+        !server.host.is_down()
+            && lock_at(lab, server)
+                .is_some_and(|(value, left_ms)| *value == majority.value && left_ms > WAIT_MAX_MS)
+    });
+    Some((lab.begin(), holder.node.clone(), locked.max_by_key(|server| is_healthy(server))?))
+}
+
+/// Has a client take the lock, if a majority of the servers is free or soon will be.
+fn new_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
+    let left_ms = |server: &Object| lock_at(lab, server).map_or(0, |(_, left_ms)| left_ms);
+    let free: Vec<_> = servers(lab)
+        .filter(|server| is_healthy(server) && left_ms(server) <= WAIT_MAX_MS)
+        .collect();
+    let server = *free.last().filter(|_| free.len() * 2 > servers(lab).count())?;
+    let (mut setup, holder) = (lab.begin(), lab.client(None)?);
+    if let Some(wait_ms @ 1..) = free.iter().map(|server| left_ms(server)).max() {
+        setup.push(format!("wait {}ms", wait_ms.next_multiple_of(100) + 100));
+    }
+    setup.require(&holder, "redlock ttl=1h".to_owned(), "majority");
+    Some((setup, holder, server))
 }

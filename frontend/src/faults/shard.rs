@@ -4,6 +4,7 @@ use protocol::ids::ObjectKind;
 
 use super::{Experiment, Lab};
 use crate::playback::State;
+use crate::playback::verdict::Promise;
 use crate::wording::named;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -29,15 +30,24 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let mut crash = ready.clone();
     crash.push(format!("crash {name} at before_persist on apply"));
     crash.send(&client, request.clone());
-    let crash = crash.titled(
+    let crash = crash.promising(
+        Promise::Crash,
         format!("Crash `{name}` during a write"),
         format!("{sender} adds 1, and the Durable Object crashes before that is durable."),
     );
     if lab.shows_anatomy {
         ready.push(format!("crash {name} at now"));
-        return vec![ready.titled(format!("Crash `{name}`"), lab.crash(object).description), crash];
+        return vec![
+            ready.promising(
+                Promise::Crash,
+                format!("Crash `{name}`"),
+                lab.crash(object).description,
+            ),
+            crash,
+        ];
     }
     ready.send_and_retry(&client, format!("{request} id={}", lab.new_key()));
     let description = format!("{sender} adds 1, gets no response, and retries with the same ID.");
-    vec![ready.titled(format!("Lose a response from {}", named(&object.node)), description), crash]
+    let title = format!("Lose a response from {}", named(&object.node));
+    vec![ready.promising(Promise::LostResponse, title, description), crash]
 }

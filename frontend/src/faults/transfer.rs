@@ -1,4 +1,4 @@
-//! Faults of a commit protocol. Each starts a transfer with a coordinator of its own.
+//! A new transfer with a coordinator of its own, and what it needs before it can run.
 
 use lessons::script::{ClientCommand, Command};
 use protocol::ids::{Name, NodeId, ObjectKind};
@@ -7,83 +7,11 @@ use protocol::transaction::account::{Account, AccountRecord};
 use super::lab::is_healthy;
 use super::{Experiment, Lab};
 use crate::playback::Object;
-use crate::wording::{capitalize, dollars, named};
+use crate::playback::transfer::awaited_legs;
+use crate::wording::{capitalize, dollars};
 
 const AMOUNT: i64 = 30;
-const OPENING_BALANCE: i64 = 100;
-
-pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
-    let Some(transfer) = Transfer::new(lab) else { return Vec::new() };
-    let (payer, payee) = (owner(transfer.payer), owner(transfer.payee));
-    let (account, sends) = (transfer.payee.node.name(), transfer.sentence());
-    let crash = |point: &str| format!("crash @ at {point} and stay down");
-    let mut entries = vec![
-        (
-            "Crash the coordinator before it decides".to_owned(),
-            format!("{sends} Both vote, and no decision is logged."),
-            vec![crash("before_decision")],
-        ),
-        (
-            "Crash the coordinator before it tells anyone".to_owned(),
-            format!("{sends} The decision is logged, but not sent."),
-            vec![crash("after_decision")],
-        ),
-        (
-            format!("Crash the coordinator before {payee} is told"),
-            format!("{sends} The COMMIT reaches {payer}, and {payee}'s is lost."),
-            vec![format!("drop @ commit to={account} times=1"), crash("after_nth_ack n=1")],
-        ),
-        (
-            format!("Partition {payee}"),
-            format!("{sends} {payee} votes, and is then cut off from the coordinator."),
-            vec![format!("unreachable {account} commit"), format!("drop {account} inquire")],
-        ),
-    ];
-    // A second crash could cost the majority, and the client would wait for the vote timeout.
-    if let Some(acceptor) = lab.healthy(ObjectKind::Acceptor).nth(2) {
-        entries.insert(
-            0,
-            (
-                format!("Crash {}", named(&acceptor.node)),
-                format!("It stays down, and then {sends}"),
-                vec![format!("crash {} at now and stay down", acceptor.node.name())],
-            ),
-        );
-    }
-    let mut faults: Vec<_> = entries
-        .into_iter()
-        .filter_map(|(title, text, faults)| {
-            Some(transfer.with_faults(&faults)?.titled(title, text))
-        })
-        .collect();
-    // Under manual delivery, the learner has picked the point in the protocol.
-    let mut coordinators = lab.healthy(ObjectKind::Transaction);
-    if let Some(active) =
-        coordinators.find(|object| object.record().is_some() && !object.is_finished())
-        && lab.is_delivery_manual()
-    {
-        let crash = lab.crash(active);
-        faults.insert(0, Experiment { title: format!("{} now", crash.title), ..crash });
-    }
-    faults
-}
-
-/// Tries to spend the money that `account` has reserved.
-pub(super) fn spend_reserved(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
-    let record = record(account).filter(|record| record.reserved() > 0 && is_healthy(account))?;
-    let amount = record.balance.filter(|balance| *balance > 0)?;
-    let payee =
-        lab.healthy(ObjectKind::Account).filter(|other| other.node != account.node).last()?;
-    let title =
-        format!("Try to spend {}'s reserved {}", owner(account), dollars(record.reserved()));
-    let description =
-        format!("A second transfer asks for the whole balance of {}.", dollars(amount));
-    Some(
-        Transfer { lab, payer: account, payee, amount }
-            .with_faults(&[])?
-            .titled(title, description),
-    )
-}
+pub(super) const OPENING_BALANCE: i64 = 100;
 
 /// Adds an account, and opens it.
 pub(crate) fn open_account(lab: &Lab<'_>, account: NodeId) -> Option<Experiment> {
@@ -91,25 +19,26 @@ pub(crate) fn open_account(lab: &Lab<'_>, account: NodeId) -> Option<Experiment>
     experiment.send(&lab.client(None)?, open_request(&account));
     let title = format!("Open account `{}` with {}", account.name(), dollars(OPENING_BALANCE));
     experiment.nodes.push(account);
-    Some(experiment.titled(title, ""))
+    Some(Experiment { title, ..experiment })
 }
 
 fn open_request(account: &NodeId) -> String {
     format!("open {} balance={OPENING_BALANCE}", account.name())
 }
 
-/// A transfer that its payer can afford.
 pub(super) struct Transfer<'a> {
-    lab: &'a Lab<'a>,
-    payer: &'a Object,
-    payee: &'a Object,
-    amount: i64,
+    pub(super) lab: &'a Lab<'a>,
+    pub(super) payer: &'a Object,
+    pub(super) payee: &'a Object,
+    pub(super) amount: i64,
 }
 
 impl<'a> Transfer<'a> {
+    /// A transfer that its payer can afford, however the transfers in progress end.
     pub(super) fn new(lab: &'a Lab<'a>) -> Option<Self> {
         let affordable = |account: &Object| {
-            record(account).map_or(OPENING_BALANCE, AccountRecord::available).min(AMOUNT)
+            let debits: i64 = awaited_legs(&lab.state, account).map(|(_, leg)| leg.min(0)).sum();
+            (record(account).map_or(OPENING_BALANCE, AccountRecord::available) + debits).min(AMOUNT)
         };
         // An overdrawn account votes no even on a credit.
         let accounts =
@@ -120,12 +49,8 @@ impl<'a> Transfer<'a> {
         (amount > 0).then_some(Self { lab, payer, payee, amount })
     }
 
-    fn sentence(&self) -> String {
-        format!("{} pays {} {}.", owner(self.payer), owner(self.payee), dollars(self.amount))
-    }
-
     /// Runs the transfer after the commands in `faults`, where `@` stands for the coordinator.
-    fn with_faults(&self, faults: &[String]) -> Option<Experiment> {
+    pub(super) fn with_faults(&self, faults: &[String]) -> Option<Experiment> {
         let (mut experiment, client) = (self.lab.begin(), self.lab.client(None)?);
         let coordinator = self.prepare(&mut experiment, &client)?;
         faults.iter().for_each(|fault| experiment.push(fault.replace('@', &coordinator)));
@@ -151,10 +76,7 @@ impl<'a> Transfer<'a> {
     fn prepare(&self, experiment: &mut Experiment, client: &NodeId) -> Option<String> {
         let lab = self.lab;
         if experiment.coordinators.is_empty() {
-            if lab.is_delivery_manual() {
-                experiment.push("delivery auto".to_owned());
-                experiment.settle();
-            }
+            lab.deliver_held_messages(experiment);
             for account in [self.payer, self.payee] {
                 // A fault with a count may still be waiting for its message.
                 if !account.host.faults.is_empty() {
@@ -178,7 +100,9 @@ impl<'a> Transfer<'a> {
             None => {
                 let names = (1_u32..).map(|n| format!("tx-{n}")).filter(|name| is_free(name));
                 let node = lab.new_object(ObjectKind::Transaction, names)?;
-                experiment.commands.extend(self.copy_rules(&node));
+                if let Some(rules) = self.copy_rules(&node) {
+                    experiment.push(rules);
+                }
                 node
             }
         };

@@ -36,7 +36,7 @@ use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::playback::{Playback, Snapshot, Tone};
+use crate::playback::{Playback, Snapshot};
 use crate::sharing::recording::Recording;
 
 /// Scales the delay between events relative to a lesson, to keep up with a real client.
@@ -236,8 +236,9 @@ fn LabViewer(
 fn latest_cause(lab_view: LabView, snapshot: Memo<Snapshot>) -> Resting {
     let scope = Memo::new(move |_| {
         let (log, snapshot) = (lab_view.playback.read(), snapshot.read());
-        let harms = snapshot.emphasis.consequences.iter().filter(|shown| shown.tone == Tone::Harm);
-        let harm = harms.map(|shown| shown.since).max().filter(|_| snapshot.cursor == log.len());
+        let causes = snapshot.emphasis.consequences.iter().filter_map(|shown| shown.since);
+        let harms = causes.filter(|index| log.verdict_on(*index..index + 1).headline().is_some());
+        let harm = harms.max().filter(|_| snapshot.cursor == log.len());
         let current = snapshot.cursor.checked_sub(1).filter(|index| log.is_decisive(*index));
         current.or(harm).map(|index| (index..index + 1).into())
     });

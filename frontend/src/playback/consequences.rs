@@ -1,16 +1,18 @@
-//! Derives from the log what each object suffered, risks or prevented.
+//! Chooses each node's label: what it suffered, risks or prevented.
 //!
-//! Harm comes only from the invariant checkers' violations, and lasts until the object next changes
-//! cleanly. A protection lasts until the step ends or the object gets another request.
+//! Harm comes only from the verdict's findings, and lasts until the object next changes cleanly. A
+//! protection lasts until the step ends or the object gets another request.
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::Invariant;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::account::Account;
 
+use super::Playback;
 use super::emphasis::{Consequence, Tone};
 use super::object::{Object, State};
 use super::snapshot::Snapshot;
+use super::verdict::{Finding, Verdict};
 use crate::wording::dollars;
 
 mod harm;
@@ -19,56 +21,87 @@ mod protection;
 /// Bounds every list here, so that a long log costs constant time per event.
 const REMEMBERED_MAX: usize = 64;
 
-/// The consequences at every position of a log.
+/// What can be shown at one position of a log.
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Standing {
+    /// The positions of the findings whose damage is still there.
+    findings: Vec<usize>,
+    /// At most one per node.
+    protections: Vec<Consequence>,
+    /// The participants that cannot get their decision.
+    stuck: Vec<Consequence>,
+}
+
+/// What can be shown at every position of a log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Consequences {
-    /// The lasting consequences, each with the invariant that was violated, if any.
-    current: Vec<(Consequence, Option<Invariant>)>,
-    /// Each change to what is shown, with the index of its event.
-    history: Vec<(usize, Vec<Consequence>)>,
-    effects: harm::Effects,
+    /// Each change, with the index of its event.
+    history: Vec<(usize, Standing)>,
     /// The coordinators that have reported an outcome.
     reported: Vec<NodeId>,
 }
 
-impl Consequences {
-    /// The consequences after the first `cursor` events.
-    pub(super) fn at(&self, cursor: usize) -> Vec<Consequence> {
-        let n_before = self.history.partition_point(|(index, _)| *index < cursor);
-        self.history[..n_before].last().map(|(_, shown)| shown.clone()).unwrap_or_default()
+impl Playback {
+    /// One label per node at the end of `verdict`. Its own damage comes first, so that a rejection
+    /// never hides it. Earlier damage comes last, so that it never hides the latest result.
+    pub(super) fn consequences(&self, verdict: &Verdict<'_>) -> Vec<Consequence> {
+        let (history, events) = (&self.consequences.history, &verdict.events);
+        let n_before = history.partition_point(|(index, _)| *index < events.end);
+        let Some((_, standing)) = history[..n_before].last() else { return Vec::new() };
+        let mut findings: Vec<_> = standing
+            .findings
+            .iter()
+            .rev()
+            .map(|position| &self.findings.all()[*position])
+            .collect();
+        findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity()));
+        let (earlier, current): (Vec<_>, Vec<_>) =
+            findings.into_iter().partition(|finding| verdict.is_earlier(finding));
+        let protections =
+            standing.protections.iter().filter(|shown| shown.since >= Some(events.start));
+        let imbalances = self.imbalances(events.end).into_iter();
+        let ranked = (current.into_iter().map(harm::current))
+            .chain(protections.chain(&standing.stuck).cloned())
+            .chain(imbalances.map(|(resource, surplus)| harm::imbalance(resource, surplus)))
+            .chain(earlier.into_iter().filter_map(harm::earlier));
+        let mut shown: Vec<Consequence> = Vec::new();
+        for consequence in ranked {
+            if shown.iter().all(|other| other.node != consequence.node) {
+                shown.push(consequence);
+            }
+        }
+        shown
     }
+}
 
-    /// Observes the event at `index` and its `violations`. `snapshot` already includes the event.
+impl Consequences {
+    /// Observes the event at `index`. `findings` and `snapshot` already include it.
     pub(super) fn observe(
         &mut self,
         index: usize,
         event: &TraceEvent,
-        violations: &[Violation],
+        findings: &[Finding],
         snapshot: &Snapshot,
     ) {
-        self.current.retain(|(consequence, cause)| !is_ended_by(consequence, *cause, event));
-        let is_repeat = self.is_repeated_outcome(event) && !self.has_harmed_leg(event, snapshot);
-        if let Some(consequence) = protection::of(event, snapshot, is_repeat) {
-            self.add(Consequence { since: index, ..consequence }, None);
+        let before = self.history.last().map(|(_, standing)| standing.clone()).unwrap_or_default();
+        let mut now = before.clone();
+        now.findings.retain(|position| !ends_damage(event, &findings[*position]));
+        now.protections.retain(|shown| !ends_protection(event, &shown.node));
+        let mut damaged = now.findings.iter().map(|position| &findings[*position].node);
+        // Repeating a decision protects nothing if one of its participants is damaged.
+        let is_repeat = self.is_repeated_outcome(event)
+            && !damaged.any(|node| is_participant(node, &event.node, snapshot));
+        if let Some(shown) = protection::of(event, snapshot, is_repeat) {
+            now.protections.retain(|other| other.node != shown.node);
+            remember(&mut now.protections, Consequence { since: Some(index), ..shown });
         }
-        for violation in violations {
-            let consequence = self.effects.harm(violation.invariant, event, snapshot);
-            let stranded = harm::stranded(violation.invariant, event, snapshot);
-            for consequence in [consequence].into_iter().chain(stranded) {
-                self.add(Consequence { since: index, ..consequence }, Some(violation.invariant));
-            }
+        for position in findings.partition_point(|finding| finding.index < index)..findings.len() {
+            remember(&mut now.findings, position);
         }
-        if let Some(consequence) = self.effects.observe(event, violations) {
-            self.add(Consequence { since: index, ..consequence }, Some(Invariant::NoOlderEffect));
-        }
-        let mut shown: Vec<_> = self.current.iter().map(|(shown, _)| shown.clone()).collect();
-        for account in snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Account) {
-            if shown.iter().all(|other| other.node != account.node) {
-                shown.extend(stuck_in_doubt(account, snapshot));
-            }
-        }
-        if self.history.last().map_or(!shown.is_empty(), |(_, last)| *last != shown) {
-            self.history.push((index, shown));
+        let accounts = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Account);
+        now.stuck = accounts.filter_map(|account| stuck_in_doubt(account, snapshot)).collect();
+        if now != before {
+            self.history.push((index, now));
         }
     }
 
@@ -80,28 +113,6 @@ impl Consequences {
         remember(&mut self.reported, event.node.clone());
         is_repeat
     }
-
-    /// Whether a participant of the event's transaction shows harm. Repeating the decision then
-    /// protects nothing.
-    fn has_harmed_leg(&self, event: &TraceEvent, snapshot: &Snapshot) -> bool {
-        let state = snapshot.object(&event.node).map(|object| &object.state);
-        let Some(State::Transaction(transaction)) = state else { return false };
-        self.current.iter().any(|(shown, _)| {
-            shown.tone == Tone::Harm
-                && transaction.legs.iter().any(|leg| leg.account.as_str() == shown.node.name())
-        })
-    }
-
-    /// Replaces the node's consequence, unless that one says more.
-    fn add(&mut self, consequence: Consequence, cause: Option<Invariant>) {
-        let outranks = |(other, other_cause): &(Consequence, Option<Invariant>)| {
-            other.node == consequence.node && rank(*other_cause) > rank(cause)
-        };
-        if !self.current.iter().any(outranks) {
-            self.current.retain(|(other, _)| other.node != consequence.node);
-            remember(&mut self.current, (consequence, cause));
-        }
-    }
 }
 
 fn remember<T>(list: &mut Vec<T>, item: T) {
@@ -111,40 +122,43 @@ fn remember<T>(list: &mut Vec<T>, item: T) {
     list.push(item);
 }
 
-/// Harm outranks a protection, so that a rejection never hides damage that is still there.
-fn rank(cause: Option<Invariant>) -> u8 {
-    cause.map_or(0, severity)
+fn is_participant(node: &NodeId, coordinator: &NodeId, snapshot: &Snapshot) -> bool {
+    let state = snapshot.object(coordinator).map(|object| &object.state);
+    let Some(State::Transaction(transaction)) = state else { return false };
+    transaction.legs.iter().any(|leg| leg.account.as_str() == node.name())
 }
 
-/// One event can violate several invariants. The most concrete damage is the most severe.
-pub fn severity(invariant: Invariant) -> u8 {
-    match invariant {
-        Invariant::NoOlderEffect | Invariant::Agreement | Invariant::OneShardPerKey => 1,
-        Invariant::MoneyConserved | Invariant::Stability | Invariant::OneEffectPerWriteId => 3,
-        _ => 2,
+fn ends_protection(event: &TraceEvent, node: &NodeId) -> bool {
+    match &event.kind {
+        TraceKind::RequestSent { to, .. } => to == node,
+        kind => kind.step().is_some() || changes_state(event, node),
     }
 }
 
-fn is_ended_by(consequence: &Consequence, cause: Option<Invariant>, event: &TraceEvent) -> bool {
-    match &event.kind {
-        kind if kind.step().is_some() => cause.is_none(),
-        TraceKind::RequestSent { to, .. } => cause.is_none() && *to == consequence.node,
-        // Redlock's harm is on a client, and lasts until a client next tries to lock.
-        TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => {
-            consequence.node.is_client()
+fn ends_damage(event: &TraceEvent, finding: &Finding) -> bool {
+    use Invariant::*;
+    let is_repaired = match event.kind {
+        TraceKind::HoldCommitted { .. } => finding.invariant == NothingLeftPrepared,
+        TraceKind::HoldAborted { .. } => {
+            matches!(finding.invariant, NothingLeftPrepared | NoOlderEffect)
         }
-        _ if event.node != consequence.node => false,
+        TraceKind::Restarted { .. } => finding.invariant == NobodyStuck,
+        _ => false,
+    };
+    is_repaired && event.node == finding.node || changes_state(event, &finding.node)
+}
+
+/// Whether `event` gives `node` a new state, which its label no longer describes.
+fn changes_state(event: &TraceEvent, node: &NodeId) -> bool {
+    match event.kind {
+        // Redlock's harm is on a client, and lasts until a client next tries to lock.
+        TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => node.is_client(),
         TraceKind::WriteApplied { .. }
         | TraceKind::OperationApplied { .. }
         | TraceKind::LeaseGranted { .. }
         | TraceKind::ElectionStored { .. }
         | TraceKind::PreparingRecorded { .. }
-        | TraceKind::Prepared { .. } => true,
-        TraceKind::HoldCommitted { .. } => cause == Some(Invariant::NothingLeftPrepared),
-        TraceKind::HoldAborted { .. } => {
-            matches!(cause, Some(Invariant::NothingLeftPrepared | Invariant::NoOlderEffect))
-        }
-        TraceKind::Restarted { .. } => cause == Some(Invariant::NobodyStuck),
+        | TraceKind::Prepared { .. } => event.node == *node,
         _ => false,
     }
 }

@@ -1,6 +1,6 @@
 //! What the diagram stresses in a snapshot: the nodes in focus, and what happened to them.
 
-use protocol::ids::NodeId;
+use protocol::ids::{Name, NodeId};
 
 /// The presentation of a snapshot. The default leaves the focus to the current event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +23,10 @@ pub struct Emphasis {
     pub mark_history: Option<(NodeId, String)>,
     /// The index of the first event of the current scenario. Earlier damage is not shown.
     pub scenario_start: usize,
+    /// The index of the first event that the verdict covers. Damage before it is marked as earlier.
+    pub verdict_start: usize,
+    /// The transactions that lost or created money before the user's latest action.
+    pub unbalanced_earlier: Vec<Name>,
 }
 
 impl Emphasis {
@@ -58,24 +62,26 @@ pub struct Consequence {
     pub short_label: &'static str,
     /// The value that the object lost, such as `was $120, from B`.
     pub lost: Option<String>,
-    /// The index of the event that caused it, or 0 if no single event did.
-    pub since: usize,
+    /// The index of the event that caused it, if a single event did.
+    pub since: Option<usize>,
     /// Whether a resource's other checks decided it, so that its fence gets no credit.
     pub is_past_fence: bool,
 }
 
 impl Consequence {
     pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
-        Self { node, tone, label, short_label, lost: None, since: 0, is_past_fence: false }
+        Self { node, tone, label, short_label, lost: None, since: None, is_past_fence: false }
     }
 }
 
 /// How a consequence is colored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// An invariant was violated, or the lesson names damage that no invariant detects.
+    /// A violation did damage, or the lesson names damage that no invariant detects.
     Harm,
-    /// No invariant was violated, but valid work is blocked.
+    /// Damage from before the user's latest action.
+    Earlier,
+    /// Valid work is blocked, or a violation has left the balance correct.
     Warning,
     /// A safeguard prevented harm.
     Protection,
@@ -86,6 +92,7 @@ impl Tone {
     pub fn class(self) -> &'static str {
         match self {
             Self::Harm => "harm",
+            Self::Earlier => "earlier",
             Self::Warning => "warning",
             Self::Protection => "protection",
         }

@@ -18,7 +18,7 @@ pub struct Money {
     pub pending: i64,
     /// The transactions that have lost or created money.
     pub unbalanced: Vec<String>,
-    /// Whether all of those belong to an earlier scenario.
+    /// Whether all of those belong to an earlier scenario, or came before the user's latest action.
     pub is_earlier: bool,
 }
 
@@ -65,8 +65,10 @@ impl Snapshot {
                 HoldState::Aborted
                     if is_applied() && !money.unbalanced.contains(&name.to_string()) =>
                 {
-                    money.is_earlier = self.is_earlier_transaction(name)
-                        && (money.is_earlier || money.unbalanced.is_empty());
+                    let is_earlier = self.is_earlier_transaction(name)
+                        || self.emphasis.unbalanced_earlier.contains(name);
+                    money.is_earlier =
+                        is_earlier && (money.is_earlier || money.unbalanced.is_empty());
                     money.unbalanced.push(name.to_string());
                 }
                 _ => {}

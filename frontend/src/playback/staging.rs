@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
 use super::summary::{Scope, without_epoch};
-use super::{Phase, Playback, Snapshot, Tone};
+use super::{Consequence, Phase, Playback, Snapshot};
 
 impl Playback {
     /// Focuses `snapshot` on the step with the ID `step`, or on no step. An experiment at the
@@ -117,7 +117,10 @@ fn scenario_at(scripted: &[StepFocus], position: usize) -> &[StepFocus] {
 fn forget_before(snapshot: &mut Snapshot, end: usize, scenario: &[StepFocus]) {
     let is_used = |node: &NodeId| scenario.iter().any(|step| step.nodes.contains(node));
     snapshot.emphasis.scenario_start = end;
-    snapshot.emphasis.consequences.retain(|shown| shown.tone != Tone::Harm || shown.since >= end);
+    snapshot.emphasis.verdict_start = end.max(snapshot.emphasis.verdict_start);
+    // A participant that is stuck has no single event, and stays stuck.
+    let is_current = |shown: &Consequence| shown.since.is_none_or(|since| since >= end);
+    snapshot.emphasis.consequences.retain(is_current);
     if snapshot.cursor <= end + 1 {
         snapshot.spotlight = None;
         snapshot.violations.clear();

@@ -3,11 +3,12 @@
 use std::ops::Range;
 
 use lessons::focus::{add_involved, is_command, is_timer};
-use lessons::runner::experiment::{OFF_SCRIPT_STEP, is_experiment};
+use lessons::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Playback;
+use super::verdict::Promise;
 
 /// How far [`Playback::latest_action`] looks back.
 const ACTION_EVENTS_MAX: usize = 200;
@@ -20,11 +21,20 @@ pub struct StepSpan {
     pub start: usize,
     /// The nodes that act in the step.
     pub involved: Vec<NodeId>,
+    /// What an experiment sets out to show.
+    pub promise: Option<Promise>,
+    /// The index of the request that starts the promised transfer. Earlier events are setup.
+    pub transfer_start: Option<usize>,
 }
 
 impl StepSpan {
     pub fn is_off_script(&self) -> bool {
         self.id == OFF_SCRIPT_STEP
+    }
+
+    /// Whether the step is an experiment or a manual command.
+    pub fn is_user_action(&self) -> bool {
+        is_user_action(&self.id)
     }
 }
 
@@ -40,9 +50,16 @@ pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEven
     // An edited request bypasses the runner, so no marker precedes it.
     let leaves_script = is_edited(event) && spans.last().is_none_or(|span| !span.is_off_script());
     if let Some(id) = event.kind.step().or(leaves_script.then_some(OFF_SCRIPT_STEP)) {
-        spans.push(StepSpan { id: id.to_owned(), start: index, involved: Vec::new() });
+        let promise = event.kind.step_outcome().and_then(|keyword| keyword.parse().ok());
+        let (id, involved) = (id.to_owned(), Vec::new());
+        spans.push(StepSpan { id, start: index, involved, promise, transfer_start: None });
     }
     if let Some(span) = spans.last_mut() {
+        let is_transfer =
+            matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == "run");
+        if is_transfer && span.promise.is_some_and(Promise::starts_transfer) {
+            span.transfer_start = Some(index);
+        }
         add_involved(&mut span.involved, event);
     }
 }

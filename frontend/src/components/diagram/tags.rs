@@ -47,7 +47,7 @@ pub(super) fn place(snapshot: &Snapshot, layout: &Layout) -> Vec<Tag> {
         let Some(at) = anchor(snapshot, layout, node) else { continue };
         let icon = match consequence.tone {
             Tone::Harm => "✕ ",
-            Tone::Warning => "",
+            Tone::Earlier | Tone::Warning => "",
             Tone::Protection => "✓ ",
         };
         let is_faded = consequence.tone != Tone::Harm && snapshot.emphasis.is_uninvolved(node);

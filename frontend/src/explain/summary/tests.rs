@@ -32,7 +32,7 @@ fn every_violation_has_a_cause_of_real_events_in_log_order() {
         for (index, violation) in log.violations_in(0..log.len()) {
             let place = format!("{name}: {}", violation.sentence);
             let events = cause::of_violation(history, index, violation.invariant);
-            let problem = Problem { events, is_damage: true, violation: None, rejection: None };
+            let problem = Problem { events, is_damage: true, finding: None, rejection: None };
             assert!(number(history, &problem).len() >= CAUSES_MIN, "{place}");
             assert_is_cause(&log, &summarize(&log, &(index..index + 1).into()).unwrap(), &place);
             n_checked += 1;

@@ -19,8 +19,10 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
         ("the-paused-holder", "unguarded", "wakes", Harm, "B's $20 is lost"),
         ("the-paused-holder", "strict", "wakes", Protection, "stale write blocked: $120 is safe"),
         ("before-the-first-write", "strict", "writes", Harm, "A's $60 debit is lost"),
+        ("the-fencepost", "strict", "gap", Warning, "stale write accepted"),
+        ("the-fence", "per-key", "other-key", Harm, "stale write accepted"),
         ("the-fencepost", "strict", "second", Warning, "current holder rejected"),
-        ("lost-replies", "published", "retry", Harm, "same value written twice"),
+        ("lost-replies", "published", "retry", Warning, "same value written twice"),
         ("lost-replies", "published", "twice", Harm, "+$20 applied twice"),
         ("lost-replies", "repaired", "retry", Protection, "retry not applied twice"),
         ("redlock", "jump", "late", Harm, "B's $20 is lost"),
@@ -87,7 +89,7 @@ fn a_mixed_outcome_stays_in_focus_and_its_retry_is_no_protection() {
 }
 
 #[test]
-fn every_violation_shows_harm_and_nothing_else_does() {
+fn every_violation_has_a_label_and_nothing_else_shows_harm() {
     for (name, log) in all_lessons() {
         let mut has_violation = false;
         for (index, event) in log.events().enumerate() {
@@ -95,7 +97,9 @@ fn every_violation_shows_harm_and_nothing_else_does() {
             let shows_harm = shown.iter().any(|one| one.tone == Tone::Harm);
             let is_violation = log.has_violation_at(event.seq);
             has_violation |= is_violation;
-            assert!(shows_harm || !is_violation, "{name}: no harm at event {index}");
+            let is_labeled =
+                shown.iter().any(|one| one.since == Some(index) && one.tone != Tone::Protection);
+            assert!(shows_harm || is_labeled || !is_violation, "{name}: no label at event {index}");
             assert!(has_violation || !shows_harm, "{name}: harm at event {index}");
         }
     }

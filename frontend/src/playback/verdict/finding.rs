@@ -1,249 +1,229 @@
-//! Names the damage of an invariant violation, and finds the object that suffered it.
+//! Finds the damage of each invariant violation, and the object that suffered it.
 
-use protocol::ids::{Label, Name, NodeId, ObjectKind};
+use std::collections::BTreeMap;
+
+use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
 use protocol::invariant::{Invariant, Violation};
-use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
-use protocol::transaction::account::Account;
+use protocol::transaction::account::{Account, HoldState};
 
-use super::remember;
-use crate::playback::emphasis::{Consequence, Tone};
+use super::ledger::{Ledgers, WriteEffect};
 use crate::playback::{Snapshot, State};
-use crate::wording::{dollars, signed_dollars, stored_value};
 
-/// The recent writes and payments, which say what a violation destroyed or repeated.
+/// What a violation did to one object.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// The index of the event that did the damage.
+    pub index: usize,
+    /// The index of the event that violated the invariant. It differs only for a stale transfer,
+    /// which is a violation when it is prepared, and does its damage when it commits.
+    pub violated_at: usize,
+    pub node: NodeId,
+    pub invariant: Invariant,
+    pub damage: Damage,
+    /// The checker's description of the violation.
+    pub sentence: String,
+}
+
+/// A kind of damage. Amounts are in dollars, and a leg's debit is negative.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Damage {
+    TokenReused(FencingToken),
+    TwoHolders,
+    TwoLeaders,
+    /// A stale write, a lost update or a duplicate. One write can be all three.
+    Write(Box<WriteEffect>),
+    StaleTransfer,
+    /// A stale transfer has committed a leg that the account had already applied.
+    RepeatedLeg(i64),
+    RepeatedOperation,
+    OutOfOrder,
+    TwoWriters,
+    DecidedAlone(Decision),
+    Disagreement,
+    InvalidCommit,
+    ReversedTo(Decision),
+    /// A leg stays prepared after its transaction has ended.
+    StuckLeg(i64),
+    LeftReservation,
+    NoRecovery,
+    OverdrawnBy(i64),
+    /// A participant did not apply its leg of a transaction that another committed.
+    UnmatchedLeg(i64),
+    TotalChanged,
+    TwoOutcomes,
+}
+
+impl Finding {
+    /// One event can violate several invariants. The most concrete damage is the most severe.
+    pub fn severity(&self) -> u8 {
+        use Invariant::*;
+        match self.invariant {
+            NoOlderEffect | Agreement | OneShardPerKey => 1,
+            MoneyConserved | Stability | OneEffectPerWriteId => 3,
+            _ => 2,
+        }
+    }
+}
+
+/// The findings of a log so far.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Effects {
-    writes: Vec<Write>,
-    payments: Vec<Payment>,
+pub struct Findings {
+    all: Vec<Finding>,
+    ledgers: Ledgers,
+    /// The position of the finding for each stale leg, by account and transaction.
+    stale_legs: BTreeMap<(NodeId, Name), usize>,
 }
 
-#[derive(Clone, Debug)]
-struct Write {
-    resource: NodeId,
-    key: Label,
-    writer: Option<Label>,
-    value: i64,
-    /// The change in dollars, if the key holds money and had a value.
-    change: Option<i64>,
+impl Findings {
+    /// All findings, in log order.
+    pub fn all(&self) -> &[Finding] {
+        &self.all
+    }
+
+    pub(super) fn ledgers(&self) -> &Ledgers {
+        &self.ledgers
+    }
+
+    /// Observes the event at `index` and its `violations`. `snapshot` already includes the event.
+    pub fn observe(
+        &mut self,
+        index: usize,
+        event: &TraceEvent,
+        violations: &[Violation],
+        snapshot: &Snapshot,
+    ) {
+        let write = self.ledgers.observe(index, event, violations);
+        for Violation { invariant, sentence, .. } in violations {
+            let mut damaged = match &write {
+                Some(write) => vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))],
+                None => vec![damage(*invariant, event, snapshot)],
+            };
+            damaged.extend(stranded(*invariant, event, snapshot));
+            self.all.extend(damaged.into_iter().map(|(node, damage)| Finding {
+                index,
+                violated_at: index,
+                node,
+                invariant: *invariant,
+                damage,
+                sentence: sentence.clone(),
+            }));
+            if let (Invariant::NoOlderEffect, TraceKind::Prepared { transaction, .. }) =
+                (invariant, &event.kind)
+            {
+                self.stale_legs
+                    .insert((event.node.clone(), transaction.clone()), self.all.len() - 1);
+            }
+        }
+        if let TraceKind::HoldCommitted { transaction, delta, .. } = &event.kind
+            && let Some(position) =
+                self.stale_legs.remove(&(event.node.clone(), transaction.clone()))
+        {
+            let is_repeat = committed_legs(snapshot, &event.node)
+                .any(|(other, other_delta)| other != transaction && other_delta == *delta);
+            let damage =
+                if is_repeat { Damage::RepeatedLeg(*delta) } else { Damage::StaleTransfer };
+            self.all.push(Finding { index, damage, ..self.all[position].clone() });
+        }
+    }
 }
 
-/// One participant's part of a transaction.
-#[derive(Clone, Debug)]
-struct Payment {
-    account: NodeId,
-    transaction: Name,
-    delta: i64,
-    /// Whether it was prepared with a stale fencing token.
-    is_stale: bool,
-    is_committed: bool,
+/// The transaction that an event is about.
+pub fn transaction_of(event: &TraceEvent) -> Option<&Name> {
+    match (&event.kind, &event.node) {
+        (_, NodeId::Object(ObjectKind::Transaction, transaction))
+        | (
+            TraceKind::Prepared { transaction, .. }
+            | TraceKind::PrepareRefused { transaction, .. }
+            | TraceKind::HoldCommitted { transaction, .. }
+            | TraceKind::HoldAborted { transaction, .. }
+            | TraceKind::HoldResolved { transaction, .. }
+            | TraceKind::TombstoneLeft { transaction }
+            | TraceKind::DecisionRefused { transaction, .. }
+            | TraceKind::DecidedAlone { transaction, .. }
+            | TraceKind::OutcomeLearned { transaction: Some(transaction), .. },
+            _,
+        ) => Some(transaction),
+        _ => None,
+    }
 }
 
-fn harm(node: &NodeId, label: Option<String>, short_label: &'static str) -> Consequence {
-    let label = label.unwrap_or_else(|| short_label.to_owned());
-    Consequence::new(node.clone(), Tone::Harm, label, short_label)
+/// The damage of a violation by any event but a write to a resource.
+fn damage(invariant: Invariant, event: &TraceEvent, snapshot: &Snapshot) -> (NodeId, Damage) {
+    use Invariant::*;
+    let damage = match (invariant, &event.kind) {
+        (TokensRise, TraceKind::LeaseGranted { token, .. }) => Damage::TokenReused(*token),
+        (OneHolder, TraceKind::ElectionStored { .. }) => Damage::TwoLeaders,
+        (TokensRise | OneHolder, _) => Damage::TwoHolders,
+        (NoOlderEffect | NoLostUpdate | EffectsInTokenOrder, _) => Damage::StaleTransfer,
+        (OneEffectPerWriteId | OneEffectPerOpId, _) => Damage::RepeatedOperation,
+        (OneOperationPerNumber, _) => Damage::OutOfOrder,
+        (OneShardPerKey, _) => Damage::TwoWriters,
+        (Agreement, TraceKind::HoldCommitted { .. }) => Damage::DecidedAlone(Decision::Commit),
+        (Agreement, TraceKind::HoldAborted { .. } | TraceKind::TombstoneLeft { .. }) => {
+            Damage::DecidedAlone(Decision::Abort)
+        }
+        (
+            Stability,
+            TraceKind::DecisionRecorded { decision, .. } | TraceKind::TransactionDone { decision },
+        ) => Damage::ReversedTo(*decision),
+        (Agreement | Stability, _) => Damage::Disagreement,
+        (Validity, _) => Damage::InvalidCommit,
+        (NothingLeftPrepared, TraceKind::Prepared { delta, .. }) => Damage::StuckLeg(*delta),
+        (NothingLeftPrepared, _) => Damage::LeftReservation,
+        (NobodyStuck, _) => Damage::NoRecovery,
+        (NoOverdraft, TraceKind::HoldCommitted { balance, .. }) => Damage::OverdrawnBy(-balance),
+        (NoOverdraft | MoneyConserved, _) => match unmatched_leg(event, snapshot) {
+            Some(unmatched) => return unmatched,
+            None => Damage::TotalChanged,
+        },
+        (SameOutcomeTold, _) => Damage::TwoOutcomes,
+    };
+    (event.node.clone(), damage)
 }
 
-fn stuck_money(account: &NodeId, delta: i64) -> Consequence {
-    harm(account, Some(dollars(delta.abs()) + " stuck after the end"), "money stuck")
-}
-
-/// The harm to each participant that is still in doubt when `event` ends its transaction.
-pub(super) fn stranded(
+/// The participants that are still in doubt when `event` ends their transaction.
+fn stranded(
     invariant: Invariant,
     event: &TraceEvent,
     snapshot: &Snapshot,
-) -> Vec<Consequence> {
+) -> Vec<(NodeId, Damage)> {
     let is_end = matches!(event.kind, TraceKind::TransactionDone { .. });
     if invariant != Invariant::NothingLeftPrepared || !is_end {
         return Vec::new();
     }
-    let harmed = snapshot.objects.iter().filter_map(|object| {
+    let stranded = snapshot.objects.iter().filter_map(|object| {
         let mut holds = object.record_of::<Account>()?.in_doubt();
         let (_, hold) = holds.find(|(name, _)| name.as_str() == event.node.name())?;
-        Some(stuck_money(&object.node, hold.delta))
+        Some((object.node.clone(), Damage::StuckLeg(hold.delta)))
     });
-    harmed.collect()
+    stranded.collect()
 }
 
-impl Effects {
-    /// Records a write or a payment. Returns the harm if a stale payment has just committed.
-    pub(super) fn observe(
-        &mut self,
-        event: &TraceEvent,
-        violations: &[Violation],
-    ) -> Option<Consequence> {
-        match &event.kind {
-            TraceKind::WriteApplied { .. } => {
-                let write = self.write_of(event)?;
-                remember(&mut self.writes, write);
-            }
-            TraceKind::Prepared { transaction, delta, .. } => {
-                let payment = Payment {
-                    account: event.node.clone(),
-                    transaction: transaction.clone(),
-                    delta: *delta,
-                    is_stale: violations
-                        .iter()
-                        .any(|one| one.invariant == Invariant::NoOlderEffect),
-                    is_committed: false,
-                };
-                remember(&mut self.payments, payment);
-            }
-            TraceKind::HoldCommitted { transaction, delta, .. } => {
-                let own = |payment: &Payment| payment.account == event.node;
-                let mut earlier = self.payments.iter().filter(|payment| payment.is_committed);
-                let is_repeat = earlier.any(|payment| own(payment) && payment.delta == *delta);
-                let mut latest = self.payments.iter_mut().rev();
-                let payment = latest.find(|one| own(one) && one.transaction == *transaction)?;
-                payment.is_committed = true;
-                let label = match (is_repeat, *delta > 0) {
-                    (true, true) => "paid twice",
-                    (true, false) => "charged twice",
-                    (false, _) => "stale transfer",
-                };
-                return payment.is_stale.then(|| harm(&event.node, None, label));
-            }
-            _ => {}
-        }
-        None
-    }
+/// Each transaction that `account` has committed and still remembers, with its leg.
+fn committed_legs<'a>(
+    snapshot: &'a Snapshot,
+    account: &NodeId,
+) -> impl Iterator<Item = (&'a Name, i64)> {
+    let record = snapshot.object(account).and_then(|object| object.record_of::<Account>());
+    let holds = record.into_iter().flat_map(|record| &record.holds);
+    holds
+        .filter(|(_, hold)| hold.state == HoldState::Committed)
+        .map(|(name, hold)| (name, hold.delta))
+}
 
-    /// Describes a violation by `event`, which must not have been observed yet.
-    pub(super) fn harm(
-        &self,
-        invariant: Invariant,
-        event: &TraceEvent,
-        snapshot: &Snapshot,
-    ) -> Consequence {
-        use Invariant::*;
-        let (label, short_label) = match (invariant, &event.kind) {
-            (TokensRise, TraceKind::LeaseGranted { token, .. }) => {
-                (Some(format!("token {token} issued again")), "token reused")
-            }
-            (OneHolder, TraceKind::ElectionStored { .. }) => (None, "two leaders"),
-            (TokensRise | OneHolder, _) => (None, "two holders"),
-            (NoOlderEffect, TraceKind::Prepared { .. }) => (None, "stale transfer"),
-            (NoOlderEffect, _) => (Some("stale write accepted".to_owned()), "stale write"),
-            (NoLostUpdate | EffectsInTokenOrder, _) => (self.lost_write(event), "update lost"),
-            (OneEffectPerWriteId | OneEffectPerOpId, _) => {
-                let change = self.write_of(event).and_then(|write| write.change);
-                let label = change.map(|change| match change {
-                    0 => "same value written twice".to_owned(),
-                    _ => signed_dollars(change) + " applied twice",
-                });
-                (label, "applied twice")
-            }
-            (OneOperationPerNumber, _) => (Some("applied out of order".to_owned()), "out of order"),
-            (OneShardPerKey, _) => (Some("two writers for one key".to_owned()), "two writers"),
-            (Agreement, TraceKind::HoldCommitted { .. }) => (None, "committed alone"),
-            (Agreement, TraceKind::HoldAborted { .. } | TraceKind::TombstoneLeft { .. }) => {
-                (None, "aborted alone")
-            }
-            (Agreement, _) => (Some("participants disagree".to_owned()), "disagreement"),
-            (Validity, _) => (None, "invalid commit"),
-            (Stability, TraceKind::DecisionRecorded { decision, .. }) => (
-                Some(
-                    "decision reversed to ".to_owned() + &decision.to_string().to_ascii_uppercase(),
-                ),
-                "reversed",
-            ),
-            (Stability, _) => (Some("decision reversed".to_owned()), "reversed"),
-            (NothingLeftPrepared, TraceKind::Prepared { delta, .. }) => {
-                return stuck_money(&event.node, *delta);
-            }
-            (NothingLeftPrepared, _) => (Some("left a reservation".to_owned()), "money stuck"),
-            (NobodyStuck, _) => (Some("no alarm, no recovery".to_owned()), "no recovery"),
-            (NoOverdraft, TraceKind::HoldCommitted { balance, .. }) => {
-                (Some(format!("overdrawn by {}", dollars(-balance))), "overdrawn")
-            }
-            (NoOverdraft, _) => (None, "overdrawn"),
-            (MoneyConserved, _) => match self.unmatched_leg(event, snapshot) {
-                Some(consequence) => return consequence,
-                None => (None, "total changed"),
-            },
-            (SameOutcomeTold, _) => (Some("gave opposite outcomes".to_owned()), "two outcomes"),
-        };
-        Consequence {
-            lost: self.lost_value(invariant, event),
-            ..harm(&event.node, label, short_label)
-        }
-    }
-
-    /// The value that `event` replaced.
-    fn lost_value(&self, invariant: Invariant, event: &TraceEvent) -> Option<String> {
-        match (&event.kind, invariant) {
-            (TraceKind::WriteApplied { key, .. }, _) => {
-                let lost = self.last_write(&event.node, key)?;
-                let writer =
-                    lost.writer.as_ref().map_or(String::new(), |name| format!(", from {name}"));
-                Some(format!("was {}{writer}", stored_value(key.as_str(), lost.value)))
-            }
-            (
-                TraceKind::DecisionRecorded { decision, .. }
-                | TraceKind::TransactionDone { decision },
-                Invariant::Stability,
-            ) => Some(
-                if *decision == Decision::Abort { "was COMMIT" } else { "was ABORT" }.to_owned(),
-            ),
-            _ => None,
-        }
-    }
-
-    fn last_write(&self, resource: &NodeId, key: &Label) -> Option<&Write> {
-        self.writes.iter().rev().find(|write| write.resource == *resource && write.key == *key)
-    }
-
-    fn write_of(&self, event: &TraceEvent) -> Option<Write> {
-        let TraceKind::WriteApplied { key, value, .. } = &event.kind else { return None };
-        // Only a change to a balance is a credit or a debit.
-        let previous = self.last_write(&event.node, key).filter(|_| key.as_str() == "balance");
-        Some(Write {
-            resource: event.node.clone(),
-            key: key.clone(),
-            writer: event.request.as_ref().and_then(sender_of),
-            value: *value,
-            change: previous.map(|previous| value - previous.value),
-        })
-    }
-
-    /// Names the write that `event` overwrote.
-    fn lost_write(&self, event: &TraceEvent) -> Option<String> {
-        let TraceKind::WriteApplied { key, .. } = &event.kind else { return None };
-        let lost = self.last_write(&event.node, key)?;
-        let what = match lost.change.unwrap_or(0) {
-            0 => "write".to_owned(),
-            change @ 1.. => dollars(change),
-            change => dollars(-change) + " debit",
-        };
-        Some(format!("{}'s {what} is lost", lost.writer.as_ref()?))
-    }
-
-    /// Finds the participant that did not apply its part of a transaction that others committed.
-    fn unmatched_leg(&self, event: &TraceEvent, snapshot: &Snapshot) -> Option<Consequence> {
-        let (name, committing) = match (&event.kind, &event.node) {
-            (TraceKind::HoldCommitted { transaction, .. }, node) => (transaction, Some(node)),
-            (TraceKind::HoldAborted { transaction, .. }, _)
-            | (TraceKind::TombstoneLeft { transaction }, _)
-            | (_, NodeId::Object(_, transaction)) => (transaction, None),
-            _ => return None,
-        };
-        let coordinator =
-            snapshot.object(&NodeId::Object(ObjectKind::Transaction, name.clone()))?;
-        let State::Transaction(transaction) = &coordinator.state else { return None };
-        transaction.legs.iter().find_map(|leg| {
-            let account = NodeId::Object(ObjectKind::Account, leg.account.clone());
-            let is_applied = |payment: &Payment| {
-                payment.is_committed && payment.account == account && payment.transaction == *name
-            };
-            if committing == Some(&account) || self.payments.iter().any(is_applied) {
-                return None;
-            }
-            let amount = dollars(leg.delta.abs());
-            Some(match leg.delta > 0 {
-                true => harm(&account, Some(amount + " never credited"), "never paid"),
-                false => harm(&account, Some(amount + " never debited"), "never debited"),
-            })
-        })
-    }
+/// Finds the participant that did not apply its part of a transaction that others committed.
+fn unmatched_leg(event: &TraceEvent, snapshot: &Snapshot) -> Option<(NodeId, Damage)> {
+    let name = transaction_of(event)?;
+    let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, name.clone()))?;
+    let State::Transaction(transaction) = &coordinator.state else { return None };
+    transaction.legs.iter().find_map(|leg| {
+        let account = NodeId::Object(ObjectKind::Account, leg.account.clone());
+        // The record that shows a commit can come with a later event.
+        let is_applied = event.node == account
+            && matches!(event.kind, TraceKind::HoldCommitted { .. })
+            || committed_legs(snapshot, &account).any(|(other, _)| other == name);
+        (!is_applied).then_some((account, Damage::UnmatchedLeg(leg.delta)))
+    })
 }

@@ -71,19 +71,19 @@ fn draw_resource(card: ResourceCard) -> impl IntoView {
         card;
     let frame = post.frame;
     let (half_w, half_h) = (frame.width / 2.0, frame.height / 2.0);
-    let values = match is_down {
-        true => placeholder("down · memory lost", "detail fault"),
-        false => values(&resource, is_new, frame),
-    };
+    let values = values(&resource, is_new, frame);
     let title = measure::fit(&title, TITLE, frame.width - 16.0);
-    let footer = lost.unwrap_or_else(|| footer(&resource));
+    let (footer, footer_class) = match is_down {
+        true => ("down · storage kept".to_owned(), "detail fault"),
+        false => (lost.unwrap_or_else(|| footer(&resource)), "detail"),
+    };
     view! {
         <g class="resource" class:down=is_down class:fence-idle=is_fence_idle>
             <rect class="halo" x=-half_w - 4.0 y=-half_h - 4.0 width=frame.width + 8.0 height=frame.height + 8.0 rx="15" />
             <rect class="box" x=-half_w y=-half_h width=frame.width height=frame.height rx="12" />
             <text class="title" y=-half_h + 22.0 text-anchor="middle">{title}</text>
             {values}
-            <text class="detail" y=half_h - 13.0 text-anchor="middle">
+            <text class=footer_class y=half_h - 13.0 text-anchor="middle">
                 {measure::fit(&footer, TEXT, frame.width - 8.0)}
             </text>
             {fence(&post, fences_reads)}
@@ -91,8 +91,8 @@ fn draw_resource(card: ResourceCard) -> impl IntoView {
     }
 }
 
-fn placeholder(text: &'static str, class: &'static str) -> AnyView {
-    view! { <text class=class y="6" text-anchor="middle">{text}</text> }.into_any()
+fn placeholder(text: &'static str) -> AnyView {
+    view! { <text class="detail" y="6" text-anchor="middle">{text}</text> }.into_any()
 }
 
 /// Draws as many stored values as fit, or a placeholder if there are none.
@@ -101,8 +101,8 @@ fn values(resource: &Resource, is_new: bool, frame: Frame) -> AnyView {
     let changed = resource.last_write.as_ref().filter(|_| is_new).map(|(key, _)| key.as_str());
     match resource.values.as_slice() {
         // The footer shows a claim, which is stored too.
-        [] if !footer(resource).is_empty() => placeholder("not written yet", "detail"),
-        [] => placeholder(NOTHING_STORED, "detail"),
+        [] if !footer(resource).is_empty() => placeholder("not written yet"),
+        [] => placeholder(NOTHING_STORED),
         [only] => {
             let text = stored_value(&only.key, only.value);
             let width = measure::mono(&text, 26.0) + 20.0;

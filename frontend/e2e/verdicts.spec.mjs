@@ -1,0 +1,129 @@
+// What the page says after chains of faults on Durable Objects. The native oracle covers many more
+// chains in the simulator.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { entries, openAllControls } from "./faults.mjs";
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+
+const browser = browserForTests();
+const STALE = "Write with a stale token";
+
+const stage = (page) => page.locator("#stage");
+const causes = (page) => page.getByRole("list", { name: "Cause" });
+const card = (page, name) => stage(page).getByRole("button", { name });
+const invariants = (page) => page.getByRole("list", { name: "Invariants" });
+
+/** Opens a lesson after one of its steps, or a sandbox example. */
+async function open(page, path, example) {
+  const lesson = new LessonPage(page);
+  await page.goto(path);
+  await lesson.ready();
+  if (example) await page.getByRole("button", { name: example }).click();
+  await lesson.ready();
+  if (await lesson.isAsked()) await lesson.answer(/./);
+  if (await lesson.waitsForHand()) await lesson.next.click();
+  await lesson.settled();
+}
+
+/** Runs an entry live, and waits for its caption. */
+async function choose(page, title, caption) {
+  if (!(await page.getByTestId("faults").isVisible()))
+    await page.getByRole("button", { name: "Inject faults" }).click();
+  await entries(page, title).click();
+  await stage(page).locator(".stage-caption").getByText(caption).waitFor();
+  await new LessonPage(page).settled();
+  assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
+}
+
+test("a fence that rejects three stale writes loses no money", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lab");
+    for (const [token, balance] of [
+      [1, 120],
+      [3, 140],
+      [5, 160],
+    ]) {
+      await choose(page, STALE, `with token ${token} is rejected`);
+      await card(page, `stale write blocked: $${balance} is safe`).waitFor();
+    }
+    assert.doesNotMatch(await stage(page).innerText(), /is lost|was lost|violated/);
+  }));
+
+test("each lost update is reported once, and a later crash is not blamed for it", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lessons/the-paused-holder?rules=unguarded&step=works");
+    await choose(page, STALE, "B's $20 is lost. The balance should be $115.");
+    await page.getByRole("button", { name: /invariants violated/ }).click();
+    await invariants(page).getByText("no lost updates: violated").waitFor();
+    await choose(page, STALE, "A's $20 is lost. The balance should be $130. $20 was lost earlier.");
+    await choose(page, "Crash resource", "its storage survives");
+    await card(page, "$40 was lost earlier").waitFor();
+    await stage(page).getByText("$90", { exact: true }).waitFor();
+    await invariants(page).getByText("no lost updates: violated earlier").waitFor();
+    await assertAccessible(page, "earlier damage");
+  }));
+
+test("a fence that is turned on after damage gets its credit, also after a reload", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lab");
+    const controls = await openAllControls(page);
+    await controls.getByRole("button", { name: "No check" }).click();
+    await choose(page, STALE, "B's $20 is lost");
+    await controls.getByRole("button", { name: "Token ≥ high-water mark" }).click();
+    await choose(page, STALE, /is rejected.*\$20 was lost earlier/);
+    await card(page, "stale write blocked: $115 is safe").waitFor();
+    await page.waitForURL(/step=4/);
+    await page.reload();
+    await card(page, "stale write blocked: $115 is safe").waitFor();
+    await page.getByRole("button", { name: "3 invariants violated earlier" }).waitFor();
+  }));
+
+test("a reelected leader gets a new token, and a deleted Lease makes two leaders", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lab", /^Kubernetes leader election/);
+    await choose(page, "Pause leader A", "Client B takes over with token 3, and writes $120.");
+    await choose(page, "Pause leader B", "Client A takes over with token 5, and writes $140.");
+    await choose(page, "Delete the Lease", "There are now two leaders.");
+  }));
+
+test("a clock jumps only at a server that has the lock", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lessons/redlock?rules=jump&step=taken");
+    await choose(page, "Jump the clock of server three", "Client B locked a majority");
+    await choose(page, "Jump the clock of server three", "short of a majority");
+    assert.doesNotMatch(await causes(page).innerText(), /rejects/);
+    assert.equal(await entries(page, "Jump the clock of server three").count(), 0);
+  }));
+
+test("the requested crash is the headline, not a no vote during its setup", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lab", /^Two transfers from one account/);
+    await choose(page, "Crash the coordinator before it tells anyone", /^Coordinator tx-3 crashes/);
+    assert.doesNotMatch(await causes(page).innerText(), /tx-2/);
+  }));
+
+test("a restarted Paxos coordinator shows the majority that it learned from", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lessons/where-consensus-is-the-answer?rules=paxos&step=same-cut");
+    await choose(page, "Restart coordinator", "It learns COMMIT from a majority");
+    assert.equal(await causes(page).getByText("gets ACCEPTED").count(), 2);
+  }));
+
+test("a lesson's own violation is marked as earlier", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lessons/a-transfer-under-a-lease?rules=bare&step=again");
+    await choose(page, "Pause B", "B is paused");
+    await choose(page, "Pause A", "A is paused");
+    await page.getByRole("button", { name: "1 invariant violated earlier" }).waitFor();
+  }));
+
+test("Partition Bob acts on the transfer on screen, and Bob can vote no", () =>
+  browser.visit({}, async (page) => {
+    await open(page, "/lessons/two-accounts-one-decision?rules=repaired&step=tell");
+    await choose(page, "Partition Bob", "Bob voted yes, and can't commit or abort alone.");
+    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$100/);
+    await choose(page, "Heal", "Transfer tx-1 is complete.");
+    await choose(page, "Bob votes no", /bob votes no.*moves no money/);
+  }));

@@ -1,0 +1,267 @@
+//! Finds what an experiment promised in its events, what came of it, and the events that show it.
+//!
+//! An experiment's other events are its setup. None of them is ever its outcome.
+
+use std::ops::Range;
+
+use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::{TraceEvent, TraceKind};
+
+use super::history::{Events, History};
+use super::{evidence, transaction_cause};
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::transfer::{Progress, open_transfer};
+use crate::playback::verdict::{Promise, Verdict, transaction_of};
+use crate::playback::{Playback, is_partition};
+
+/// An experiment's verdict, with the events that it rests on.
+pub(super) struct Outcome<'a> {
+    pub(super) promise: Promise,
+    pub(super) verdict: Verdict<'a>,
+    /// The index of the promised event.
+    pub(super) fault: usize,
+    pub(super) effect: Effect,
+    /// The index at which the setup has ended.
+    pub(super) start: usize,
+    /// The events that explain damage, a rejection or doubt, most important first.
+    pub(super) evidence: Events,
+}
+
+/// What came of the promised event. The numbers are indexes of events.
+pub(super) enum Effect {
+    None,
+    /// Another client got the lease with this event, and may have made a write.
+    Takeover {
+        grant: usize,
+        write: Option<usize>,
+    },
+    /// How the request that followed the fault ended.
+    Response(usize),
+    /// The state of a transfer, and the event after the fault that decided it or brought its decision.
+    Transfer {
+        progress: Progress,
+        turn: Option<usize>,
+    },
+}
+
+/// The events of one experiment.
+struct Search<'a> {
+    history: History<'a>,
+    events: Range<usize>,
+}
+
+impl Search<'_> {
+    fn first(&self, matches: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
+        self.events.clone().find(|index| matches(self.history.at(*index)))
+    }
+
+    fn last(&self, matches: impl Fn(&TraceKind) -> bool) -> Option<usize> {
+        self.events.clone().rfind(|index| matches(&self.history.at(*index).kind))
+    }
+
+    fn from(&self, start: usize) -> Self {
+        Self { history: self.history, events: start..self.events.end }
+    }
+
+    /// The promised event. `transfer` is the transaction that the experiment is about, if it started one.
+    fn fault(&self, promise: Promise, transfer: Option<&Name>) -> Option<usize> {
+        use TraceKind::*;
+        let is_in_transfer = |event: &TraceEvent| transaction_of(event) == transfer;
+        let is_crash = |event: &TraceEvent| matches!(event.kind, Crashed { .. });
+        match promise {
+            Promise::Pause => self.last(|kind| *kind == ClientPaused),
+            Promise::DeleteLease => self.last(|kind| matches!(kind, ElectionDeleted { .. })),
+            Promise::LostResponse => self
+                .last(|kind| matches!(kind, ReplyDropped { .. }))
+                .filter(|dropped| self.history.in_same_request(*dropped, &is_applied).is_some()),
+            Promise::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
+            Promise::StaleWrite => {
+                let write = self.last(|kind| matches!(kind, RequestSent { .. }))?;
+                self.from(write).first(|event| is_write_result(&event.kind))
+            }
+            Promise::StaleTransfer | Promise::Overspend => {
+                let vote = |matches: fn(&TraceKind) -> bool| {
+                    self.first(|event| is_in_transfer(event) && matches(&event.kind))
+                };
+                vote(|kind| matches!(kind, PrepareRefused { .. }))
+                    .or_else(|| vote(|kind| matches!(kind, Prepared { delta: ..0, .. })))
+            }
+            Promise::Crash => self.first(is_crash),
+            Promise::CoordinatorCrash => {
+                self.first(|event| is_crash(event) && is_in_transfer(event))
+            }
+            Promise::AcceptorCrash => self.first(|event| {
+                is_crash(event) && event.node.object_kind() == Some(ObjectKind::Acceptor)
+            }),
+            // The partition is set up in advance, and begins with the message that it stops.
+            Promise::NewPartition => self.first(|event| {
+                is_in_transfer(event)
+                    && matches!(&event.kind, MessageFailed { reason, .. } if reason == "unreachable")
+            }),
+            Promise::Partition => self.first(|event| {
+                event.kind.faults_in_force().is_some_and(|all| all.iter().any(is_partition))
+            }),
+            Promise::Timeout => self.first(|event| event.kind == AlarmFired { forced: true }),
+            Promise::Restart => self.first(|event| matches!(event.kind, Restarted { .. })),
+            Promise::Resume => self.first(|event| matches!(event.kind, ClientResumed { .. })),
+            Promise::Heal => self.first(|event| matches!(event.kind, FaultsSet { .. })),
+        }
+    }
+
+    /// The effect of a fault that concerns no transfer. The events start with the fault.
+    fn effect(&self, promise: Promise) -> Option<Effect> {
+        use TraceKind::*;
+        Some(match promise {
+            Promise::Pause | Promise::DeleteLease => {
+                let grant = self.last(|kind| match kind {
+                    ElectionStored { version, since, .. } => version == since,
+                    _ => matches!(kind, LeaseGranted { .. }),
+                })?;
+                let write = self.from(grant).last(|kind| matches!(kind, WriteApplied { .. }));
+                Effect::Takeover { grant, write }
+            }
+            Promise::LostResponse => {
+                Effect::Response(self.first(|event| is_write_result(&event.kind))?)
+            }
+            Promise::LostLock => Effect::Response(
+                self.last(|kind| matches!(kind, MajorityGained { .. } | MajorityMissed { .. }))?,
+            ),
+            Promise::Crash => self
+                .last(|kind| matches!(kind, ReplyFailed { .. }))
+                .map_or(Effect::None, Effect::Response),
+            _ => Effect::None,
+        })
+    }
+
+    /// The event that decided `transaction`, or else the first that applied its decision.
+    fn turn(&self, transaction: &Name) -> Option<usize> {
+        use TraceKind::*;
+        let find = |matches: fn(&TraceKind) -> bool| {
+            self.first(|event| transaction_of(event) == Some(transaction) && matches(&event.kind))
+        };
+        find(|kind| matches!(kind, OutcomeLearned { .. } | DecidedAlone { .. }))
+            .or_else(|| find(|kind| matches!(kind, DecisionRecorded { .. })))
+            .or_else(|| find(|kind| matches!(kind, HoldCommitted { .. } | HoldAborted { .. })))
+    }
+}
+
+/// Whether a resource or a shard applied a write.
+fn is_applied(kind: &TraceKind) -> bool {
+    matches!(kind, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
+}
+
+fn is_write_result(kind: &TraceKind) -> bool {
+    use TraceKind::*;
+    is_applied(kind)
+        || matches!(kind, WriteRefused { .. } | WriteRepeated { .. } | OperationRepeated { .. })
+}
+
+impl<'a> Outcome<'a> {
+    /// The outcome of the experiment that `end` is in. `None` if that names none, or if it stopped
+    /// before its promised event.
+    pub(super) fn of(log: &'a Playback, end: usize) -> Option<Self> {
+        let (span, _) = log.experiment_at(end)?;
+        let (promise, verdict) = (span.promise?, log.verdict(end));
+        let history = History { log, start: 0 };
+        let search = Search { history, events: span.start..end };
+        let started = span.transfer_start.and_then(|index| history.sent(index));
+        let started = started.and_then(|sent| Name::try_from(sent.to.name()).ok());
+        if promise.starts_transfer() && started.is_none() {
+            return None;
+        }
+        let fault = search.fault(promise, started.as_ref())?;
+        let transfer = started.or_else(|| match &history.at(fault).node {
+            NodeId::Object(ObjectKind::Transaction, name) => Some(name.clone()),
+            node => open_transfer(&log.snapshot_at(span.start), node),
+        });
+        let mut start = span.transfer_start.unwrap_or(fault);
+        let effect = match transfer {
+            Some(name) => {
+                let turn = search.from(start.max(fault)).turn(&name);
+                // A ballot that a later one replaced is no part of the outcome.
+                let ballots = Search { history, events: start..turn.unwrap_or(start) };
+                start = ballots
+                    .last(|kind| matches!(kind, TraceKind::BallotBegun { .. }))
+                    .unwrap_or(start);
+                Effect::Transfer { progress: Progress::of(&log.snapshot_at(end), name), turn }
+            }
+            None => search.from(fault).effect(promise)?,
+        };
+        let mut outcome = Self { promise, verdict, fault, effect, start, evidence: Vec::new() };
+        outcome.evidence = outcome.find_evidence(history);
+        Some(outcome)
+    }
+
+    /// The node that suffered the fault.
+    pub(super) fn subject<'b>(&self, log: &'b Playback) -> Option<&'b NodeId> {
+        let event = log.event(self.fault)?;
+        Some(if let TraceKind::MessageFailed { to, .. } = &event.kind { to } else { &event.node })
+    }
+
+    /// Whether the event at `index` is a part of the outcome, and not a rejection on the way to it or
+    /// the cleanup after it.
+    pub(super) fn includes(&self, log: &Playback, index: usize) -> bool {
+        let is_rejection =
+            log.event(index).is_some_and(|event| rejection_outcome(&event.kind).is_some());
+        let is_cleanup = matches!(self.effect, Effect::Response(last) if index > last);
+        !is_cleanup && (!is_rejection || self.rejection(log) == Some(index))
+    }
+
+    /// The rejection that the experiment set out to provoke, if it came.
+    pub(super) fn rejection(&self, log: &Playback) -> Option<usize> {
+        let index = if let Effect::Response(index) = self.effect { index } else { self.fault };
+        rejection_outcome(&log.event(index)?.kind).map(|_| index)
+    }
+
+    fn find_evidence(&self, history: History<'_>) -> Events {
+        let fault = Some(self.fault);
+        if let Some(finding) = self.verdict.headline() {
+            return evidence::of_finding(history, finding, self.fault);
+        }
+        match (self.promise, &self.effect) {
+            (Promise::StaleWrite | Promise::StaleTransfer, _) => {
+                evidence::of_stale_request(history, self.fault)
+            }
+            (Promise::Overspend, _) => {
+                let doubt = transaction_cause::of_unavailable_funds(history, self.fault);
+                [vec![fault], doubt.unwrap_or_default()].concat()
+            }
+            (Promise::LostResponse, Effect::Response(retry)) => {
+                vec![Some(*retry), fault, history.in_same_request(self.fault, &is_applied)]
+            }
+            (Promise::LostLock, Effect::Response(attempt)) => {
+                let majority = history.last(self.fault, &|event| {
+                    matches!(event.kind, TraceKind::MajorityGained { .. })
+                });
+                vec![Some(*attempt), fault, majority]
+            }
+            (_, Effect::Transfer { progress, turn }) => {
+                self.transfer_evidence(history, progress, *turn)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn transfer_evidence(
+        &self,
+        history: History<'_>,
+        progress: &Progress,
+        turn: Option<usize>,
+    ) -> Events {
+        let is_recovery =
+            matches!(self.promise, Promise::Restart | Promise::Heal | Promise::Timeout);
+        if let Some(turn) = turn.filter(|_| is_recovery) {
+            return evidence::of_learned_outcome(history, self.start..turn);
+        }
+        let subject = self.subject(history.log);
+        let Some(account) =
+            progress.in_doubt.iter().max_by_key(|account| Some(*account) == subject)
+        else {
+            return Vec::new();
+        };
+        let end = self.verdict.events.end;
+        let doubt = transaction_cause::of_doubt_in(history, &progress.name, account, end);
+        // A recovery that did not help is no cause of the doubt.
+        [vec![Some(self.fault).filter(|_| !is_recovery)], doubt].concat()
+    }
+}
