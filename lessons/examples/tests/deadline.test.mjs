@@ -39,6 +39,14 @@ describe("a deadline", LIMIT, () => {
     await both("committed");
   });
 
+  test("from a slow clock is met only if it allows for the skew", async () => {
+    const slowClock = clock.now - 60_000;
+    const { run: tight } = await setUp("tight", { createdAt: undefined, notAfterMs: slowClock + 30_000 });
+    await tight("timeout");
+    const { run: generous } = await setUp("generous", { createdAt: undefined, notAfterMs: slowClock + 300_000 });
+    await generous("committed");
+  });
+
   for (const method of ["run", "status"]) {
     test(`is final once ${method} reports timeout, despite a later deadline or an earlier clock`, async () => {
       const txn = await setUp(method);

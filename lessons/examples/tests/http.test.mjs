@@ -63,6 +63,7 @@ describe("HTTP API", LIMIT, () => {
       ["leases/invalid/acquire", acquire, "createdAt", [Math.floor(Date.now() / 1000), Date.now() * 1000]],
       ["resources/invalid/claim", {}, "token", [undefined, null, "9", 5.5, 0, 2 ** 53]],
       ["resources/invalid/write", write, "value", [7, "é".repeat(4097)]],
+      ["resources/invalid/write", write, "operation", [7, "", { refund: 20 }, "é".repeat(4097)]],
       ["resources/invalid/write", write, "ifVersion", [-1, "0", 0.5]],
       ["resources/invalid/write", write, "notAfterMs", [5000, "soon"]],
       ["transactions/invalid/run", transfer("a", "b", 1), "notAfterMs", [5000, "soon"]],

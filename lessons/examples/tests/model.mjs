@@ -58,19 +58,18 @@ export const RESOURCE = {
     return { outcome: "claimed" };
   },
   write(state, request) {
-    const { token, writeId, key, value, ifVersion } = request;
-    const args = [key, value, ifVersion];
+    const { token, writeId, key, value, operation, ifVersion } = request;
+    const args = operation === undefined ? [key, value, ifVersion] : [key, operation];
     const early = precheck(state.records[writeId], args, request, (version) => ({ outcome: "duplicate", version }));
     if (early) return early;
     if (token < state.token) return { outcome: "fenced", highWaterMark: state.token };
     const { version } = RESOURCE.read(state, { key });
-    const rejection = state.unclaimed[`${writeId} ${token}`];
-    if (rejection && !isDeepStrictEqual(rejection.args, args)) return { outcome: "conflict" };
+    const attempt = JSON.stringify([writeId, token, key, value, ifVersion]);
     if (token > state.token) {
-      state.unclaimed[`${writeId} ${token}`] ??= { args, version };
+      state.unclaimed[attempt] ??= version;
       return { outcome: "unclaimed" };
     }
-    if ((ifVersion ?? rejection?.version ?? version) !== version) return { outcome: "changed", version };
+    if ((ifVersion ?? state.unclaimed[attempt] ?? version) !== version) return { outcome: "changed", version };
     state.entries[key] = { value, version: version + 1 };
     state.records[writeId] = { args, result: version + 1 };
     return { outcome: "applied", version: version + 1 };

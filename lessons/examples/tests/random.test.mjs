@@ -1,5 +1,5 @@
 // Runs a random workload with concurrent clients, duplicates, late retries and kill -9, and checks it against a model.
-// Then makes payments over a lossy network, and checks that none is paid twice.
+// Then makes payments and refunds over a lossy network, and checks that none is paid twice or dropped.
 //
 // SEED picks the workload, and ROUNDS sets its length. The order in which concurrent requests arrive varies by run.
 
@@ -9,6 +9,7 @@ import { test } from "node:test";
 import { clock } from "./clock.mjs";
 import { LEASE, nextStates, RESOURCE, SHARD } from "./model.mjs";
 import { Network, pay, PAYEE, PAYER } from "./payment.mjs";
+import { Queue } from "./refund.mjs";
 import { eventually } from "./server.mjs";
 import { expect, HOUR, MAX_AMOUNT, open, range, server, settled, transfer } from "./support.mjs";
 
@@ -53,7 +54,8 @@ const OBJECTS = {
     generate(state) {
       const [token, key] = [near(state.token, 1), pick("x", "y")];
       const ifVersion = pick(undefined, RESOURCE.read(state, { key }).version, below(3));
-      const write = ["write", { token, writeId: id(), key, value: `v${ids}`, ifVersion, notAfterMs: deadline() }];
+      const change = { key, value: `v${below(3)}`, operation: pick(undefined, undefined, "refund", "charge") };
+      const write = ["write", { token, writeId: id(), ...change, ifVersion, notAfterMs: deadline() }];
       return pick(write, write, write, ["claim", { token }], ["read", { key }]);
     },
   },
@@ -132,7 +134,7 @@ test(`a random workload matches the model (seed ${SEED})`, LIMIT, async () => {
   assert.deepEqual(new Set(outcomes.map(([, outcome]) => outcome)), new Set(["committed", "aborted"]));
 });
 
-// This test stops the clock, so it comes last.
+// The remaining tests stop the clock, so they come last.
 test(`a client that follows API.md never pays twice (seed ${SEED})`, LIMIT, async () => {
   seed = SEED;
   await clock.advance(0);
@@ -164,5 +166,30 @@ test(`a client that follows API.md never pays twice (seed ${SEED})`, LIMIT, asyn
     total += paid;
   }
   await settled(PAYER, MAX_AMOUNT - total);
+  assert.deepEqual(events.difference(seen), new Set());
+});
+
+test(`a redelivered job that follows API.md applies its refund exactly once (seed ${SEED})`, LIMIT, async () => {
+  seed = SEED;
+  await clock.advance(0);
+  const events = new Set([
+    "applied",
+    "duplicate",
+    "duplicate with another value",
+    "changed",
+    "unclaimed",
+    "fenced",
+    "lost request",
+    "delayed request",
+    "lost response",
+  ]);
+  const seen = new Set();
+
+  for (let round = 1; round <= ROUNDS || (!events.isSubsetOf(seen) && round <= 500); round++) {
+    // Each digit of the balance counts how often one refund was applied.
+    const jobs = [1, 10, 100].map((amount) => ({ id: `refund-${amount}`, amount, createdAt: clock.now }));
+    await new Queue(`refunds${round}`, pick, seen).run(jobs);
+    await expect(`resources/refunds${round}/read`, { key: "balance" }, { value: "111", version: jobs.length });
+  }
   assert.deepEqual(events.difference(seen), new Set());
 });

@@ -51,6 +51,17 @@ describe("a late duplicate of a rejected request", LIMIT, () => {
     await expect("resources/newer/read", { key: "k" }, { value: "new" });
   });
 
+  test("does not overwrite a newer value after its client has recomputed it", async () => {
+    for (const [name, operation] of [["recomputed"], ["recomputed-operation", "refund 20"]]) {
+      const write = (value, writeId = "w") => ({ token: 1, writeId, key: "k", value, operation });
+      const path = `resources/${name}/write`;
+      for (const value of ["120", "115"]) await expect(path, write(value), { outcome: "unclaimed" });
+      await server.call(`resources/${name}/claim`, { token: 1 });
+      await expect(path, write("new", "other"), { outcome: "applied" });
+      for (const value of ["120", "115"]) await expect(path, write(value), { outcome: "changed" });
+    }
+  });
+
   test("is a poll before its deadline, and learns of its grant after it", async () => {
     for (const [lease, notAfterMs] of [["poll"], ["poll-until", Date.now() + HOUR]]) {
       const path = `leases/${lease}/acquire`;
@@ -106,6 +117,53 @@ describe("a retry", LIMIT, () => {
   });
 });
 
+describe("a refund that is computed again", LIMIT, () => {
+  /** Opens a balance of $100 under token 1. Returns a function that writes to it, and checks the result. */
+  async function ledger(name) {
+    const write = (body, expected) => expect(`resources/${name}/write`, { token: 1, key: "k", ...body }, expected);
+    await server.call(`resources/${name}/claim`, { token: 1 });
+    await write({ writeId: "open", value: "100" }, { outcome: "applied" });
+    return write;
+  }
+  const refund = { writeId: "refund-7", operation: "refund 20" };
+  const charge = { writeId: "charge-3", value: "95" };
+
+  test("applies after `changed`, and is a duplicate when its job is redelivered", async () => {
+    const write = await ledger("redelivered");
+    await write(charge, { outcome: "applied" });
+    await write({ ...refund, value: "120", ifVersion: 1 }, { outcome: "changed" });
+    await write({ ...refund, value: "115", ifVersion: 2 }, { outcome: "applied", version: 3 });
+    await write({ ...refund, value: "135", ifVersion: 3 }, { outcome: "duplicate", version: 3 });
+    await expect("resources/redelivered/read", { key: "k" }, { value: "115" });
+  });
+
+  test("applies after `unclaimed`, with or without an operation or a version", async () => {
+    const variants = [undefined, refund.operation].flatMap((operation) => [[operation], [operation, 1, 2]]);
+    for (const [index, [operation, before, after]] of variants.entries()) {
+      const write = await ledger(`early${index}`);
+      const body = { ...refund, operation, token: 2 };
+      await write({ ...body, value: "120", ifVersion: before }, { outcome: "unclaimed" });
+      await write(charge, { outcome: "applied" });
+      await server.call(`resources/early${index}/claim`, { token: 2 });
+      await write({ ...body, value: "115", ifVersion: after }, { outcome: "applied" });
+    }
+  });
+
+  test("is a conflict if it names another operation or key, or only one attempt names an operation", async () => {
+    const write = await ledger("reused");
+    await write({ ...refund, value: "120" }, { outcome: "applied" });
+    for (const change of [
+      { operation: "refund 30" },
+      { key: "other" },
+      { operation: undefined },
+      { operation: undefined, value: refund.operation },
+      { writeId: "open", value: "100", operation: "100" },
+    ]) {
+      await write({ ...refund, value: "120", ...change }, { outcome: "conflict" });
+    }
+  });
+});
+
 describe("stored records", LIMIT, () => {
   test("hold a digest of a large value, which tells it from other values", async () => {
     const write = { token: 1, writeId: "w", key: "k", value: "x".repeat(8192) };
@@ -115,6 +173,19 @@ describe("stored records", LIMIT, () => {
     await expect("resources/large/write", { ...write, value: `${"x".repeat(8191)}y` }, { outcome: "conflict" });
     const { requests } = await server.control("resources/large", "dump");
     assert.match(JSON.stringify(requests), /^\[\["w","[0-9a-f]{64}","1",null\]\]$/);
+  });
+
+  test("of an unclaimed write still apply if their ID has no digest", async () => {
+    const write = (writeId, value) => ({ token: 1, writeId, key: "k", value });
+    await expect("resources/draft/write", write("w", "old"), { outcome: "unclaimed" });
+    const dump = await server.control("resources/draft", "dump");
+    dump.requests[0][0] = "w:unclaimed:1";
+    await server.control("resources/upgraded", "restore", dump);
+
+    await server.call("resources/upgraded/claim", { token: 1 });
+    await expect("resources/upgraded/write", write("other", "new"), { outcome: "applied" });
+    await expect("resources/upgraded/write", write("w", "old"), { outcome: "changed" });
+    await expect("resources/upgraded/write", write("w", "recomputed"), { outcome: "applied" });
   });
 
   // stored.json holds dumps of what the first release of each Worker stored for the requests below.

@@ -45,11 +45,14 @@ pub struct Attempt<'a> {
 }
 
 impl Attempt<'_> {
-    /// The arguments as JSON, and the SHA-256 digest of that text. A record holds either one.
+    /// The SHA-256 digest of the arguments as JSON.
+    pub fn digest(&self) -> String {
+        format!("{:x}", Sha256::digest(self.args.to_string()))
+    }
+
+    /// The arguments as JSON, and their digest. A record holds either one.
     fn fingerprints(&self) -> [String; 2] {
-        let json = self.args.to_string();
-        let digest = format!("{:x}", Sha256::digest(&json));
-        [json, digest]
+        [self.args.to_string(), self.digest()]
     }
 }
 

@@ -9,7 +9,7 @@ use crate::error::Error;
 use crate::idempotency::{Attempt, IdempotencyLog, Lookup};
 use crate::rpc::{parse, reply, serve};
 use crate::storage::Store;
-use crate::validate::{Id, Integer, MAX_SAFE_INTEGER, Text, Timestamp, Token};
+use crate::validate::{Id, Integer, MAX_SAFE_INTEGER, NonEmptyText, Text, Timestamp, Token};
 
 type Value = Text<8192>;
 
@@ -32,6 +32,9 @@ struct Write {
     write_id: Id,
     key: Id,
     value: Value,
+    /// What the write does, such as `refund 20`. A retry repeats this instead of `value` and
+    /// `if_version`.
+    operation: Option<NonEmptyText<8192>>,
     /// Applies the write only if the key has this version.
     if_version: Option<Integer<0, MAX_SAFE_INTEGER>>,
     created_at: Option<Timestamp>,
@@ -99,10 +102,19 @@ impl FencedResource {
     }
 
     fn write(&self, request: Write) -> Result<Outcome> {
-        let Write { token, write_id, key, value, if_version, created_at, not_after_ms } = request;
-        let args = match if_version {
+        let Write { token, write_id, key, value, operation, if_version, created_at, not_after_ms } =
+            request;
+        let by_value = match if_version {
             Some(version) => json!([key, value, version]),
             None => json!([key, value]),
+        };
+
+        // Compare the operation: a job that runs again reads a newer value, and computes another
+        // one from it. Its write would get `conflict`, which the job cannot tell from a key that
+        // was reused by mistake.
+        let args = match operation {
+            Some(operation) => json!([key, { "operation": operation }]),
+            None => by_value.clone(),
         };
 
         // Idempotency key: a retry would be applied twice. This check comes before the fence and
@@ -128,8 +140,9 @@ impl FencedResource {
         // overwrite a newer value. From now on, it applies only while the key has the version that
         // it has now.
         let current = self.read(&key)?.version;
-        let id = format!("{write_id}:unclaimed:{}", token.get());
-        let unclaimed = Attempt { id: &id, args: attempt.args.clone(), ..attempt };
+        let by_value = Attempt { args: by_value, ..attempt };
+        let id = self.unclaimed_id(&by_value, token)?;
+        let unclaimed = Attempt { id: &id, ..by_value };
         let rejected_at = match self.writes.find(&unclaimed)? {
             Lookup::New => None,
             Lookup::Duplicate(version) => Some(version),
@@ -158,6 +171,18 @@ impl FencedResource {
             self.writes.record(&attempt, &entry.version)
         })?;
         Ok(Outcome::Applied { version: entry.version })
+    }
+
+    // One record per value: a rejected write has not used up its key, so the client may send a
+    // recomputed value.
+    fn unclaimed_id(&self, by_value: &Attempt<'_>, token: Token) -> Result<String> {
+        // A stored record's ID may lack the digest.
+        let id = format!("{}:unclaimed:{}", by_value.id, token.get());
+        let plain = Attempt { id: &id, args: by_value.args.clone(), ..*by_value };
+        Ok(match self.writes.find::<i64>(&plain)? {
+            Lookup::Duplicate(_) => id,
+            _ => format!("{id}:{}", by_value.digest()),
+        })
     }
 
     // One fence for all keys: with one per key, a stale holder could write any key that its

@@ -82,3 +82,15 @@ impl<const MAX_BYTES: usize> TryFrom<String> for Text<MAX_BYTES> {
         Ok(Self(text))
     }
 }
+
+#[derive(Serialize, Deserialize)]
+#[serde(try_from = "Text<MAX_BYTES>")]
+pub struct NonEmptyText<const MAX_BYTES: usize>(String);
+
+impl<const MAX_BYTES: usize> TryFrom<Text<MAX_BYTES>> for NonEmptyText<MAX_BYTES> {
+    type Error = &'static str;
+
+    fn try_from(Text(text): Text<MAX_BYTES>) -> Result<Self, Self::Error> {
+        if text.is_empty() { Err("must not be empty.") } else { Ok(Self(text)) }
+    }
+}

@@ -27,7 +27,7 @@ export interface Attempt extends Retryable, Deadline {
   /** The idempotency key. */
   id: string;
   /** The arguments that a retry must repeat. */
-  args: (string | number)[];
+  args: (string | number | { operation: string })[];
   /** The SHA-256 digest of `args` as JSON. It is stored in their place, so pass it if they can be large. */
   digest?: string;
 }

@@ -2,6 +2,7 @@ import { retryable } from "cloudflare:durable-objects";
 import { DurableObject } from "cloudflare:workers";
 
 import { sha256 } from "./digest";
+import { InvalidInput } from "./errors";
 import {
   type Attempt,
   type Deadline,
@@ -23,6 +24,8 @@ export interface WriteRequest extends Retryable, Deadline {
   writeId: string;
   key: string;
   value: string;
+  /** What the write does, such as `refund 20`. A retry repeats this instead of `value` and `ifVersion`. */
+  operation?: string;
   /** Applies the write only if the key has this version. */
   ifVersion?: number;
 }
@@ -61,24 +64,32 @@ export class FencedResource extends DurableObject<Env> {
   }
 
   async write(request: WriteRequest): Promise<WriteResult> {
-    const { token, writeId, key, value, ifVersion, createdAt, notAfterMs, ...unknown } = request;
+    const { token, writeId, key, value, operation, ifVersion, createdAt, notAfterMs, ...unknown } = request;
     rejectUnknown(unknown);
     checkInteger("token", token, 1);
     checkId("writeId", writeId);
     checkId("key", key);
     checkText("value", value, MAX_VALUE_BYTES);
+    if (operation !== undefined) checkText("operation", operation, MAX_VALUE_BYTES);
+    if (operation === "") throw new InvalidInput("operation must not be empty.");
     if (ifVersion !== undefined) checkInteger("ifVersion", ifVersion, 0);
     checkTime("createdAt", createdAt);
     checkTime("notAfterMs", notAfterMs);
 
     // Hash before reading storage: only awaits on storage are guaranteed to keep other requests out.
-    // Everything after this await is synchronous.
-    const args = ifVersion === undefined ? [key, value] : [key, value, ifVersion];
-    const digest = await sha256(JSON.stringify(args));
-    return this.#write(request, { id: writeId, args, digest, createdAt, notAfterMs });
+    // Everything after these awaits is synchronous.
+    const hash = async (args: Attempt["args"]): Promise<Attempt> => {
+      return { id: writeId, args, digest: await sha256(JSON.stringify(args)), createdAt, notAfterMs };
+    };
+    const byValue = await hash(ifVersion === undefined ? [key, value] : [key, value, ifVersion]);
+
+    // Compare the operation: a job that runs again reads a newer value, and computes another one from it.
+    // Its write would get `conflict`, which the job cannot tell from a key that was reused by mistake.
+    const attempt = operation === undefined ? byValue : await hash([key, { operation }]);
+    return this.#write(request, attempt, byValue);
   }
 
-  #write({ token, key, value, ifVersion }: WriteRequest, attempt: Attempt): WriteResult {
+  #write({ token, key, value, ifVersion }: WriteRequest, attempt: Attempt, byValue: Attempt): WriteResult {
     // Idempotency key: a retry would be applied twice. This check comes before the fence and ignores
     // the token, so a client that has since lost its lease still learns that its write was applied.
     const earlier = this.#writes.find(attempt);
@@ -92,7 +103,7 @@ export class FencedResource extends DurableObject<Env> {
     // Remember an unclaimed write: after the claim, its late duplicate would pass the fence and overwrite
     // a newer value. From now on, it applies only while the key has the version that it has now.
     const current = this.read({ key }).version;
-    const unclaimed = { ...attempt, id: `${attempt.id}:unclaimed:${token}` };
+    const unclaimed = this.#unclaimed(byValue, token);
     const rejection = this.#writes.find(unclaimed);
     if (rejection && rejection.outcome !== "duplicate") return rejection;
     if (token > highWaterMark) {
@@ -111,6 +122,14 @@ export class FencedResource extends DurableObject<Env> {
       this.#writes.record(attempt, version);
     });
     return { outcome: "applied", version };
+  }
+
+  // One record per value: a rejected write has not used up its key, so the client may send a recomputed value.
+  #unclaimed(byValue: Attempt, token: number): Attempt {
+    // A stored record's ID may lack the digest.
+    const plain = { ...byValue, id: `${byValue.id}:unclaimed:${token}` };
+    if (this.#writes.find(plain)?.outcome === "duplicate") return plain;
+    return { ...plain, id: `${plain.id}:${byValue.digest}` };
   }
 
   // One fence for all keys: with one per key, a stale holder could write any key that its successor has not touched.
