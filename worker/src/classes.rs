@@ -79,7 +79,7 @@ object!(
 );
 object!(
     /// Stores values and checks the fencing token of each write.
-    FencedResource, protocol::fence::FencedResource
+    FencedResource, protocol::fence::HostedResource
 );
 object!(
     /// The single writer of one shard.

@@ -34,7 +34,39 @@ for (const store of ["own", "table", "bucket"]) {
     await assertOutcome(lab, "resources/r/write", write, changes, "conflict");
     await assertOutcome(lab, "resources/r/write", write, [{}, { token: 2 }, { token: 2, seq: 3 }], "duplicate");
   });
+
+  test(`a restarted job that names its operation gets duplicate (${store})`, async () => {
+    const lab = await labWithResource(store);
+    const refund = { ...WRITE, value: 120, operation: "refund 20" };
+    await assertOutcome(lab, "resources/r/write", refund, [{}], "applied");
+    await evictAll(lab);
+    const { version } = await lab.ask("resources/r/read", { key: "k" });
+    await assertOutcome(lab, "resources/r/write", refund, [{ value: 140, if_version: version }], "duplicate");
+    await assertOutcome(
+      lab,
+      "resources/r/write",
+      refund,
+      [{ operation: "refund 30" }, { operation: null }],
+      "conflict",
+    );
+    assert.equal((await lab.ask("resources/r/read", { key: "k" })).value, 120);
+  });
 }
+
+test("an invalid operation is rejected, and nothing is written", async () => {
+  const lab = await labWithResource("own");
+  for (const [change, detail] of [
+    [{ operation: "refund 20", write_id: null }, /`operation` needs `write_id`/],
+    [{ operation: "" }, /`operation`: 0 characters: use 1 to 200/],
+    [{ operation: "x".repeat(201) }, /`operation`: 201 characters/],
+    [{ operation: 20 }, /`operation` is 20: use a string \(1 to 200 characters\)/],
+  ]) {
+    const response = await lab.call("POST", "/resources/r/write", { ...WRITE, ...change });
+    assertProblem(response, 400);
+    assert.match(response.body.detail, detail);
+  }
+  assert.equal((await lab.ask("resources/r/read", { key: "k" })).value, null);
+});
 
 for (const store of ["table", "bucket"]) {
   test(`a slow write that its retry overtook is not applied (${store})`, async () => {

@@ -60,6 +60,7 @@ test("a full lab rejects new work and answers retries, with and without eviction
     ["leases/l/acquire", { ...ACQUIRE, request_id: "r" }, "granted"],
     ["resources/r/claim", grant, "claimed"],
     ["resources/r/write", { ...write, write_id: "w" }, "duplicate"],
+    ["resources/r/write", { ...write, write_id: "refund", operation: "refund 20" }, "duplicate"],
     ["shards/s/apply", { ...ADD, op_id: "o" }, "duplicate"],
     ["accounts/a/open", { balance: 100 }, "already"],
   ];

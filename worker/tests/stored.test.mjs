@@ -68,6 +68,10 @@ for (const format of formats) {
         const owned = await lab.inspect("kubernetes/apis/coordination.k8s.io/v1/namespaces/default/leases/owned");
         assert.equal(owned.metadata.ownerReferences[0].name, "a");
       }
+      if (Number(format.slice("format-".length)) >= 10) {
+        const refund = { ...write, key: "credit", value: 40, write_id: "refund-7", operation: "refund 20" };
+        assert.equal((await lab.ask("resources/ledger/write", refund)).outcome, "duplicate");
+      }
       const { rules, clock_offset_ms } = await lab.inspect("leases/published");
       assert.deepEqual([rules.fifo_queue, rules.keep_token, clock_offset_ms], [false, true, -5_000]);
 

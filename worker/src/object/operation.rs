@@ -32,10 +32,11 @@ impl<M: Addressed + 'static> MachineObject<M> {
         operation: Operation,
         incoming: &ApiRequest,
     ) -> Result<ApiResponse, Problem> {
-        let request = body::parse_request(operation, incoming.json()?)?;
+        let body = body::parse_request(operation, incoming.json()?)?;
+        let request = body.request().clone();
         let (trace, from) = (incoming.trace.as_deref(), incoming.from.as_deref());
         let mut envelope = parse_envelope(trace, from, &request)?;
-        let input = M::input(request.clone()).ok_or(Problem::UnknownRoute)?;
+        let input = M::body_input(body).ok_or(Problem::UnknownRoute)?;
         self.load_or_create(lab, node, Origin::Client).await?;
         self.mark_active()?;
         if let Some(reply) = self.replay_at_limit(&request, &input)? {
@@ -62,7 +63,9 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let key = stored.host.replay_archive_key(input);
             let archived = stored.read_known_id(&self.state, key)?;
             stored.touch(&self.state)?;
-            stored.host.replay(now_ms(), request, archived.as_deref()).map(Some).ok_or(limit)
+            let (operation, archived) = (request.operation(), archived.as_deref());
+            let reply = stored.host.replay_input(now_ms(), operation, input.clone(), archived);
+            reply.map(Some).ok_or(limit)
         })
     }
 

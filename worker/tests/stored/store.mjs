@@ -76,6 +76,10 @@ assert.equal((await lab.call("DELETE", `${leases}/deleted`)).status, 200);
 const job = { key: "jobs", n: 2, each_ms: 1, op_id: "j1" };
 await until(async () => (await lab.ask("shards/eu/work", job)).outcome === "duplicate", "the job to finish");
 
+// A write that names its operation.
+const refund = { lease: "orders", token, key: "credit", value: 20, write_id: "refund-7", operation: "refund 20" };
+assert.equal((await lab.ask("resources/ledger/write", refund)).outcome, "applied");
+
 const log = await lab.log();
 await server.stop();
 

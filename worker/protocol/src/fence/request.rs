@@ -39,7 +39,8 @@ pub struct Write {
     /// The value to store.
     pub value: Value,
     /// Idempotency key: a retry with the same ID is not applied again. Without it, retrying after a
-    /// lost response can apply the write twice. Use a new ID for each new write.
+    /// lost response can apply the write twice. Derive it from the ID of the work, and keep it
+    /// after a rejection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_id: Option<Label>,
     /// The write's sequence number within this grant, starting at 1.

@@ -36,6 +36,17 @@ impl<M: Addressed> Host<M> {
     /// The response to `request` if its work is already done, found by stepping a copy of the state
     /// machine. `archived` is the entry that [`Host::replay_archive_key`] names.
     pub fn replay(&self, now_ms: u64, request: &Request, archived: Option<&str>) -> Option<Reply> {
+        self.replay_input(now_ms, request.operation(), M::input(request.clone())?, archived)
+    }
+
+    /// Like [`Host::replay`], for a request that is already converted to an input.
+    pub fn replay_input(
+        &self,
+        now_ms: u64,
+        operation: Operation,
+        input: M::Input,
+        archived: Option<&str>,
+    ) -> Option<Reply> {
         if self.record.down {
             return None;
         }
@@ -44,7 +55,7 @@ impl<M: Addressed> Host<M> {
             copy.fetch(entry);
         }
         let mut effects = Effects::<M>::new();
-        copy.step(self.clock_ms(now_ms), M::input(request.clone())?, &mut effects);
+        copy.step(self.clock_ms(now_ms), input, &mut effects);
         let (mut reply, mut has_changes) = (None, false);
         for effect in effects {
             match effect {
@@ -53,7 +64,7 @@ impl<M: Addressed> Host<M> {
                 _ => has_changes = true,
             }
         }
-        reply.filter(|reply| match request.operation() {
+        reply.filter(|reply| match operation {
             // `run` responds immediately only with a logged decision. It may also start to resend
             // that decision, which the alarm does anyway.
             Operation::Run => matches!(reply.outcome(), "committed" | "aborted"),

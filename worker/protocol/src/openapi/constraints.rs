@@ -129,6 +129,7 @@ fn names(schemas: &mut Schemas) {
 fn requests(schemas: &mut Schemas) {
     let needs = |field, other| implies(has(field), has(other));
     schemas["Acquire"]["allOf"] = json!([needs("wait_ms", "request_id")]);
+    schemas["Write"]["allOf"] = json!([needs("operation", "write_id")]);
     schemas["Apply"]["allOf"] = json!([needs("client", "seq"), needs("seq", "client")]);
     let grant = json!({ "allOf": [needs("lease", "token"), needs("token", "lease")] });
     constrain(schemas, &["Read", "Run"], &grant);

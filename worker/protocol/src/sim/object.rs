@@ -15,7 +15,7 @@ use crate::host::{
 use crate::idempotency::Fingerprints;
 use crate::ids::NodeId;
 use crate::machine::Machine;
-use crate::object::{Addressed, Request};
+use crate::object::{Addressed, Request, RequestBody};
 use crate::rules::{Preset, Rules};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent};
@@ -51,7 +51,7 @@ pub(super) trait SimObject {
         now_ms: u64,
         envelope: &Envelope,
         ticket: Ticket,
-        request: Request,
+        body: RequestBody,
     ) -> TurnResult;
     fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> TurnResult;
     /// When the next waiting caller times out.
@@ -204,10 +204,11 @@ impl<M: Addressed> SimObject for Sim<M> {
         now_ms: u64,
         envelope: &Envelope,
         ticket: Ticket,
-        request: Request,
+        body: RequestBody,
     ) -> TurnResult {
+        let request = &body.request;
         let (operation, timeout_ms) = (request.operation().as_str(), request.response_timeout_ms());
-        let Some(input) = M::input(request) else {
+        let Some(input) = M::body_input(body) else {
             let answer = Some(Answer::Unavailable(Unavailable::Unreachable));
             return TurnResult { answer, ..TurnResult::default() };
         };

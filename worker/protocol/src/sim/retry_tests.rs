@@ -6,13 +6,13 @@ use serde_json::{Value as Json, json};
 use super::{Answer, Ticket, World};
 use crate::control::Control;
 use crate::fence::outside::Memory;
-use crate::fence::{FenceInput, FenceRules, FencedResource, Store};
+use crate::fence::{FenceInput, FenceRules, FencedResource, HostedResource, Store};
 use crate::host::{Envelope, Host, HostRecord};
 use crate::ids::NodeId;
 use crate::invariant::{self, Invariant};
-use crate::machine::Machine as _;
 use crate::machine::scripted::restore_and_step;
-use crate::object::{Addressed as _, Operation};
+use crate::machine::{Effect, Machine as _};
+use crate::object::{Addressed as _, Operation, RequestBody};
 use crate::rules::{Preset, Rules as _};
 use crate::shard::{ShardCoordinator, ShardRules};
 use crate::trace::TraceKind;
@@ -46,7 +46,8 @@ impl Object {
 
     fn start(&mut self, operation: &str, body: Json) -> Ticket {
         let operation = Operation::find(self.node.object_kind().unwrap(), operation).unwrap();
-        self.world.submit(&self.node, &Envelope::default(), operation.deserialize(body).unwrap())
+        let body = RequestBody::seed(operation).deserialize(body).unwrap();
+        self.world.submit_body(&self.node, &Envelope::default(), body)
     }
 
     fn finish(&mut self, ticket: Ticket) -> &'static str {
@@ -69,6 +70,10 @@ impl Object {
         json!(self.world.record(&self.node))["shard"]["state"].take()
     }
 
+    fn stored_value(&self) -> Json {
+        json!(self.world.record(&self.node))["resource"]["values"]["k"]["value"].take()
+    }
+
     fn violated(&self) -> Vec<Invariant> {
         invariant::check(self.world.log()).iter().map(|violation| violation.invariant).collect()
     }
@@ -81,6 +86,14 @@ fn with(mut body: Json, changes: Json) -> Json {
 
 fn write(changes: Json) -> Json {
     with(json!({ "lease": "l", "token": 1, "key": "k", "value": 5, "write_id": "w" }), changes)
+}
+
+/// A refund of $20, computed from the balance that was read.
+fn refund(balance: i64, changes: Json) -> Json {
+    with(
+        write(json!({ "write_id": "refund-7", "operation": "refund 20", "value": balance + 20 })),
+        changes,
+    )
 }
 
 fn work(changes: Json) -> Json {
@@ -112,6 +125,83 @@ fn a_reused_write_id_conflicts_in_every_store_whether_recent_or_archived() {
             assert_eq!(resource.call("write", write(json!({ "token": 2, "seq": 1 }))), "duplicate");
         }
         assert_eq!(resource.violated(), []);
+    }
+}
+
+#[test]
+fn a_recomputed_operation_is_a_duplicate_in_every_store_whether_recent_or_archived() {
+    for store in ["own", "table", "bucket"] {
+        let mut resource = Object::resource(store);
+        resource.call("write", write(json!({ "value": 95 })));
+        assert_eq!(resource.call("write", refund(100, json!({ "if_version": 999 }))), "changed");
+        assert_eq!(resource.call("write", refund(95, json!({}))), "applied");
+        for n_later_writes in [0, 70] {
+            for n in 0..n_later_writes {
+                resource.call("write", write(json!({ "write_id": format!("w{n}"), "key": "j" })));
+            }
+            resource.world.advance(IDLE_MS);
+            for change in [json!({}), json!({ "if_version": 2, "seq": 2 }), json!({ "token": 2 })] {
+                assert_eq!(resource.call("write", refund(115, change)), "duplicate", "{store}");
+            }
+            for change in [
+                json!({ "operation": "refund 30" }),
+                json!({ "operation": null }),
+                json!({ "key": "j" }),
+                json!({ "lease": "m" }),
+                json!({ "write_id": "w", "value": 95 }),
+            ] {
+                assert_eq!(resource.call("write", refund(95, change)), "conflict", "{store}");
+            }
+        }
+        assert_eq!((resource.stored_value(), resource.violated()), (json!(115), vec![]));
+    }
+}
+
+#[test]
+fn an_operation_survives_a_delayed_request_and_a_deferred_store() {
+    let mut resource = Object::resource("own");
+    let rules = serde_json::from_value(json!({ "set": { "atomic_write": false } })).unwrap();
+    resource.world.control(&resource.node, Control::Rules(rules)).unwrap();
+    resource.fault(json!({ "message": "write", "action": "delay", "delay_ms": 500, "times": 1 }));
+    assert_eq!(resource.call("write", refund(100, json!({}))), "applied");
+    assert_eq!(resource.call("write", refund(120, json!({}))), "duplicate");
+}
+
+#[test]
+fn a_recomputed_operation_applies_once_if_the_first_attempt_has_an_unknown_outcome() {
+    for store in [Store::Table, Store::Bucket] {
+        for (first_arrives, outcome) in [(true, "duplicate"), (false, "applied")] {
+            let rules = FenceRules { store, ..FenceRules::repaired() };
+            let (mut resource, mut memory) =
+                (HostedResource::restore(None, rules), Memory::default());
+            let mut step = |input| {
+                let mut effects = Vec::new();
+                resource.step(0, input, &mut effects);
+                effects
+            };
+            // Runs a write, and returns its outcome unless the store's response is lost.
+            let mut send = |body: Json, arrives: bool, responds: bool| {
+                let body = RequestBody::seed(Operation::Write).deserialize(body).unwrap();
+                let Some(Effect::Defer(input)) = step(HostedResource::body_input(body)?).pop()
+                else {
+                    panic!("the write never reached the store");
+                };
+                let statement = HostedResource::asks_store(&input).filter(|_| arrives)?;
+                let response = Some(memory.perform("r", statement)).filter(|_| responds)?;
+                step(HostedResource::hears_store(input, response)).iter().find_map(|effect| {
+                    match effect {
+                        Effect::Reply(reply) => Some(json!(reply)),
+                        _ => None,
+                    }
+                })
+            };
+            let version =
+                send(write(json!({ "value": 100 })), true, true).unwrap()["version"].take();
+            send(refund(100, json!({ "if_version": version })), first_arrives, false);
+            let balance = if first_arrives { 120 } else { 100 };
+            assert_eq!(send(refund(balance, json!({})), true, true).unwrap()["outcome"], outcome);
+            assert_eq!(resource.record().values["k"].value, 120);
+        }
     }
 }
 
