@@ -11,7 +11,7 @@ use protocol::trace::DecidedBy;
 /// the call, the rule, and text on the deciding line in the same file.
 const DECIDED_ELSEWHERE: &[(&str, &str, &str)] = &[
     ("store", "guard", "match self.rules.guard"),
-    ("deduplicate", "remember_write_ids", "original.key != write.key"),
+    ("deduplicate", "remember_write_ids", "if !self.is_retry("),
     ("grant", "tokens_rise", "self.record.token + 1"),
     ("expire", "expiry", "let due ="),
     ("renew", "renew_proves_grant", "is_current && self.is_from_holder"),
