@@ -22,6 +22,8 @@ mod tests;
 const NEW_LAB: &str =
     "Nothing was stored: this object has reached a limit. Create a new lab: POST /api/labs.";
 const START_OVER: &str = "Acquire the lease with a new `request_id`, then claim, read and write.";
+/// A restarted job sends the original ID, so it would repeat a write applied under a new one.
+const KEEP_ID: &str = " Keep the `write_id`.";
 
 /// The state of the responding object.
 #[derive(Debug)]
@@ -189,6 +191,8 @@ fn resource_detail(
     reply: &FenceReply,
     responder: &ResponderState<'_>,
 ) -> Option<String> {
+    let has_id = matches!(request, Request::Write(Write { write_id: Some(_), .. }));
+    let keep_id = if has_id { KEEP_ID } else { "" };
     Some(match reply {
         FenceReply::Claimed { token } if responder.has_unknown_grant => format!(
             "The claim succeeded, but no lease with this name has a record of token {token}. \
@@ -206,7 +210,7 @@ fn resource_detail(
                     format!("{unknown} Send a `write_id` with each write to detect duplicates.")
                 }
                 Request::Write(_) => {
-                    format!("No write with this `write_id` is recorded. {START_OVER}")
+                    format!("No write with this `write_id` is recorded. {START_OVER}{KEEP_ID}")
                 }
                 _ => format!("Nothing was changed. {START_OVER}"),
             };
@@ -217,19 +221,21 @@ fn resource_detail(
         }
         FenceReply::NotClaimed { presented, .. } => format!(
             "Nothing was stored. Claim with token {presented} first, then read, then write. A \
-             value that you read before the claim may be stale."
+             value that you read before the claim may be stale.{keep_id}"
         ),
         FenceReply::Gap { expected } => format!(
             "Nothing was stored: the next `seq` for this grant is {expected}. Send that write next."
         ),
-        FenceReply::Changed { .. } if responder.has_bucket() => {
+        FenceReply::Changed { .. } if responder.has_bucket() => format!(
             "Nothing was stored: the file's content does not match the expected version. Read \
-             it again and recompute the value."
-                .to_owned()
-        }
-        FenceReply::Changed { version } => version_mismatch(request, *version),
+             it again and recompute the value.{keep_id}"
+        ),
+        FenceReply::Changed { version } => version_mismatch(request, *version) + keep_id,
         FenceReply::StorageLost { n_losses } => after_loss(*n_losses, "the resource"),
-        FenceReply::Conflict { write_id } => id_conflict("write_id", write_id, "write"),
+        FenceReply::Conflict { write_id } => format!(
+            "{} A job that recomputes its value must send the same `operation` with every attempt.",
+            id_conflict("write_id", write_id, "write")
+        ),
         FenceReply::Full { .. } | FenceReply::TooManyIds { .. } => NEW_LAB.to_owned(),
         FenceReply::NoStore { reason } if matches!(request, Request::Write(_)) => {
             format!("{reason} The write may have been stored, so read the key before you retry.")

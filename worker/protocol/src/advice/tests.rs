@@ -138,3 +138,16 @@ fn a_decision_is_called_final_only_if_it_is_written_once() {
         assert_contains(&run(&reply, &["write_once_decision"]), "can reach a different decision");
     }
 }
+
+#[test]
+fn a_rejected_write_keeps_its_write_id() {
+    for reply in [
+        json!({ "outcome": "fenced", "presented": 1, "high_water_mark": 2 }),
+        json!({ "outcome": "not_claimed", "presented": 1, "claimed": 0 }),
+        json!({ "outcome": "changed", "version": 2 }),
+    ] {
+        assert_contains(&write(1, &reply, &[]), "Keep the `write_id`.");
+    }
+    let conflict = json!({ "outcome": "conflict", "write_id": "w" });
+    assert_contains(&write(1, &conflict, &[]), "send the same `operation`");
+}

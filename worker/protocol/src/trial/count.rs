@@ -198,7 +198,10 @@ fn counted_without_effect(trial: &Trial<'_>, mismatch: &str) -> Verdict {
             "not_claimed" => "Claim the resource with your token first, then read, then write.",
             "changed" => "Don't count this round. Read the counter again and recompute the value.",
             "conflict" => "A `write_id` identifies one write. Use a new one for each round.",
-            _ => "Don't count this round. Start it again with new idempotency keys.",
+            _ => {
+                "Don't count this round. Start it again with a new `request_id` and the same \
+                 `write_id`."
+            }
         };
         return Verdict::failed(sentence, proof, advice);
     }

@@ -192,8 +192,7 @@ fn judge_stop_after_rejection(
             "{who} {exit} after a rejection, before finishing its task. It \
              stored no incorrect data."
         ),
-        "Retry rejected work with new idempotency keys, so that this case can check that it is \
-         applied exactly once.",
+        "Retry rejected work, so that this case can check that it is applied exactly once.",
     );
     Some(verdict)
 }
