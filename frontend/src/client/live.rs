@@ -13,7 +13,7 @@ use lessons::driver::{Answer, Driver, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::Request;
+use protocol::object::{Request, RequestBody};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::TraceEvent;
 
@@ -107,6 +107,19 @@ impl LabDriver {
     pub(crate) fn is_over_quota(&self) -> bool {
         matches!(self, Self::Live(server) if server.is_over_quota.get())
     }
+
+    /// Like [`Driver::send`], with all the fields that the HTTP API accepts.
+    pub(crate) async fn send_body(
+        &self,
+        to: &NodeId,
+        envelope: &Envelope,
+        body: &RequestBody,
+    ) -> Result<Answer, DriverError> {
+        match self {
+            Self::Live(server) => server.send(to, envelope, body).await,
+            Self::Simulated(lab) => lab.send(to, envelope, body).await.map_err(DriverError),
+        }
+    }
 }
 
 impl Driver for LabDriver {
@@ -130,10 +143,7 @@ impl Driver for LabDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        match self {
-            Self::Live(server) => server.send(to, envelope, request).await,
-            Self::Simulated(lab) => lab.send(to, envelope, request).await.map_err(DriverError),
-        }
+        self.send_body(to, envelope, &request.clone().into()).await
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {

@@ -4,7 +4,7 @@ use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::Request;
+use protocol::object::RequestBody;
 use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
@@ -27,12 +27,12 @@ impl Simulator for World {
         self.next_event_ms()
     }
 
-    fn problem(&self, request: &Request) -> Option<String> {
+    fn problem(&self, request: &RequestBody) -> Option<String> {
         request.problem()
     }
 
-    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket {
-        self.submit(to, envelope, request.clone())
+    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &RequestBody) -> Ticket {
+        self.submit_body(to, envelope, request.clone())
     }
 
     fn answer(&self, ticket: Ticket) -> Option<Answer> {

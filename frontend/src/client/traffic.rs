@@ -7,7 +7,7 @@ use std::cell::{Ref, RefCell};
 use leptos::prelude::{ArcTrigger, Notify as _, Track as _};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::Request;
+use protocol::object::RequestBody;
 use protocol::trace::MessageId;
 use serde::{Deserialize, Serialize};
 
@@ -47,12 +47,12 @@ pub(crate) struct Traffic {
 
 impl Traffic {
     /// Records a request, and returns its index for [`Self::finish`].
-    pub(crate) fn start(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> usize {
+    pub(crate) fn start(&self, to: &NodeId, envelope: &Envelope, body: &RequestBody) -> usize {
         self.push(Exchange {
             id: envelope.request.clone(),
             to: to.clone(),
-            operation: request.operation().as_str().to_owned(),
-            body: serde_json::to_string(request).unwrap_or_default(),
+            operation: body.request().operation().as_str().to_owned(),
+            body: serde_json::to_string(body).unwrap_or_default(),
             result: Received::Nothing,
         })
     }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use protocol::host::Envelope;
 use protocol::ids::{Label, NodeId};
-use protocol::object::Request;
+use protocol::object::RequestBody;
 use wasm_bindgen_futures::spawn_local;
 
 use super::body;
@@ -80,7 +80,7 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
 }
 
 /// Sends the request and opens the new call.
-fn send(inspector: Inspector, to: NodeId, request: Request) {
+fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
     let lab_view = inspector.lab_view;
     let Some(driver) = lab_view.driver() else { return };
     let id =
@@ -94,7 +94,7 @@ fn send(inspector: Inspector, to: NodeId, request: Request) {
     };
     spawn_local(async move {
         // The capture records a failure, and the call's details show it.
-        let _ = driver.send(&to, &envelope, &request).await;
+        let _ = driver.send_body(&to, &envelope, &request).await;
         lab_view.catch_up().await;
     });
     if untrack(|| lab_view.is_replay()) {

@@ -133,6 +133,14 @@ fn an_invalid_body_is_explained() {
 }
 
 #[test]
+fn an_edited_write_keeps_its_operation() {
+    let text =
+        r#"{"lease":"a","token":1,"key":"k","value":5,"write_id":"w","operation":"refund 20"}"#;
+    let body = body::parse(Operation::Write, text).expect("a valid write");
+    assert_eq!(serde_json::to_string(&body).expect("JSON"), text);
+}
+
+#[test]
 fn class_names_match_the_wrangler_config() {
     let config = include_str!("../../../worker/wrangler.toml");
     for kind in ObjectKind::ALL {

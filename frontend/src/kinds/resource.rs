@@ -44,8 +44,8 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
         }
         TraceKind::WriteConflicted { write_id, .. } => {
             format!(
-                "Write `{write_id}` is rejected: its idempotency key was already used with a \
-                 different value."
+                "Write `{write_id}` is rejected: its idempotency key was already used for a \
+                 different write."
             )
         }
         TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {

@@ -16,7 +16,7 @@ use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::Request;
+use protocol::object::RequestBody;
 use protocol::rules::Preset;
 use protocol::sim::Ticket;
 use protocol::trace::TraceEvent;
@@ -42,9 +42,9 @@ pub(crate) trait Simulator {
     /// The time of the next scheduled event.
     fn next_event_ms(&self) -> Option<u64>;
     /// Why the Worker would reject this request as invalid, if it would.
-    fn problem(&self, request: &Request) -> Option<String>;
+    fn problem(&self, request: &RequestBody) -> Option<String>;
     /// Submits a request and returns a ticket for polling its response.
-    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket;
+    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &RequestBody) -> Ticket;
     /// The response, if it is ready.
     fn answer(&self, ticket: Ticket) -> Option<Answer>;
     /// Applies a control command to an object.
@@ -198,7 +198,7 @@ impl SimulatedLab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        request: &Request,
+        request: &RequestBody,
     ) -> Result<Answer, String> {
         if let Some(problem) = self.simulator.borrow().problem(request) {
             return Err(problem);

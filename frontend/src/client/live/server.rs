@@ -12,7 +12,7 @@ use lessons::driver::{Answer, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::Request;
+use protocol::object::RequestBody;
 use protocol::rules::RulesUpdate;
 use protocol::trace::TraceEvent;
 
@@ -67,7 +67,7 @@ impl ServerLab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        request: &Request,
+        request: &RequestBody,
     ) -> Result<Answer, DriverError> {
         self.operate_once(to, envelope, request).await.map_err(|error| self.driver_error(error))
     }
@@ -159,7 +159,7 @@ impl ServerLab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        request: &Request,
+        request: &RequestBody,
     ) -> Result<Answer, ApiError> {
         loop {
             match api::operate(&self.lab, to, envelope, request, &self.traffic).await {

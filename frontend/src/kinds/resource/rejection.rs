@@ -24,7 +24,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
             (fact("token", presented), fact("high-water mark", high_water_mark))
         }
         TraceKind::WriteConflicted { write_id, .. } => {
-            (fact("idempotency key", write_id), fact("first used with", "another value"))
+            (fact("idempotency key", write_id), fact("first used with", "another write"))
         }
         _ => return None,
     })
