@@ -159,15 +159,20 @@ export class IdempotentWrite extends DurableObject {
   // Omits: claim(), which stores the mark,
   // and cleanup. One lease per object, one
   // write in flight, globally unique IDs.
-  write({ id, token, key, value }: Write) {
+  write(req: Write) {
+    const { id, token, key, value } = req;
+    const { operation } = req; // "refund 20"
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
-    for (const text of [id, key, value])
+    for (const text of [key, value])
       if (typeof text !== "string")
         throw new TypeError("not a string");
-    if (!id) throw new TypeError("empty ID");
+    for (const text of [id, operation])
+      if (typeof text !== "string" || !text)
+        throw new TypeError("invalid string");
     const { kv } = this.ctx.storage;
-    const args = JSON.stringify([key, value]); // fix
+    const parts = [key, operation]; // fix
+    const args = JSON.stringify(parts); // fix
     const seen = kv.get(`write:${id}`); // fix
     if (seen === args) return "duplicate"; // fix
     if (seen) return "conflict"; // fix
@@ -222,21 +227,58 @@ export class Outbox extends DurableObject<Env> {
     const outbox = [...kv.list({ prefix })];
     if (outbox.length === 0) return;
     await storage.setAlarm(Date.now() + 5000); // fix
-    for (const [id, body] of outbox) {
+    const sends = outbox.map(async (row) => {
+      const [id, body] = row;
       try {
         await this.env.AUDIT.record(id, body);
         kv.delete(id); // fix
       } catch (error) {
         console.error(id, error);
       }
+    });
+    // A hung call would block every alarm.
+    const timeout = scheduler.wait(3000);
+    const sent = Promise.all(sends);
+    await Promise.race([sent, timeout]);
+  }
+}
+
+export class RetryPut extends DurableObject<Env> {
+  // Omits: reading the file's ETag. Pass
+  // null to create the file.
+  async put(
+    key: string,
+    body: string,
+    etag: string | null,
+  ) {
+    const tags = etag === null ? [] : [etag];
+    for (const text of [key, body, ...tags])
+      if (typeof text !== "string" || !text)
+        throw new TypeError("invalid string");
+    const { BUCKET } = this.env;
+    const onlyIf = etag
+      ? { etagMatches: etag }
+      : { etagDoesNotMatch: "*" };
+    for (let tries = 1; ; tries++) {
+      try {
+        const put = BUCKET.put(key, body, {
+          onlyIf,
+        });
+        return (await put) !== null;
+      } catch (e) {
+        // was: throw e;
+        const busy = /\(10058\)/.test(`${e}`); // fix
+        if (!busy || tries === 4) throw e; // fix
+        await scheduler.wait(1000); // fix
+      }
     }
   }
 }
 
-export class ClaimFile extends DurableObject<Env> {
-  // Omits: retrying after "changed".
-  // Each file has its own fence, which is
-  // lost if you delete the file.
+export class ClaimFile extends RetryPut {
+  // Omits: put(), and retrying after
+  // "changed". Each file has its own fence,
+  // which is lost if you delete the file.
   async claim(key: string, token: number) {
     if (!Number.isSafeInteger(token))
       throw new TypeError("invalid token");
@@ -253,19 +295,15 @@ export class ClaimFile extends DurableObject<Env> {
     // was: const next = old;
     const next = { ...old, token }; // fix
     const body = JSON.stringify(next);
-    const onlyIf = file
-      ? { etagMatches: file.etag }
-      : { etagDoesNotMatch: "*" };
-    const put = await BUCKET.put(key, body, {
-      onlyIf,
-    });
-    return put ? next : "changed";
+    const tag = file?.etag ?? null;
+    const ok = await this.put(key, body, tag);
+    return ok ? next : "changed";
   }
 }
 
-export class TokenInFile extends DurableObject<Env> {
+export class TokenInFile extends RetryPut {
   // Omits: claim(), which stores the token,
-  // and idempotency keys for retries.
+  // put(), and idempotency keys for retries.
   // Keep one write in flight.
   async write({ token, key, value }: Write) {
     if (!Number.isSafeInteger(token))
@@ -281,10 +319,9 @@ export class TokenInFile extends DurableObject<Env> {
     if (old.token !== token) return "fenced"; // fix
     const next = { ...old, value }; // fix
     const body = JSON.stringify(next);
-    const put = await BUCKET.put(key, body, {
-      onlyIf: { etagMatches: file.etag },
-    });
-    return put ? "applied" : "changed";
+    const tag = file.etag;
+    const ok = await this.put(key, body, tag);
+    return ok ? "applied" : "changed";
   }
 }
 

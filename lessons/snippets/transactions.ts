@@ -170,11 +170,14 @@ export class LogAbort extends WriteOnce {
     // was: const decision = logged ?? "abort";
     const decision = this.decide("abort"); // fix
     const { ACCOUNT } = this.env;
+    // A hung call would block every alarm.
+    const timeout = scheduler.wait(3000);
     const sends = txn.legs.map((leg) => {
       const { account } = leg;
       const stub = ACCOUNT.getByName(account);
       const ack = stub[decision](txn.id);
-      return ack.catch(() => "lost");
+      const sent = ack.catch(() => "lost");
+      return Promise.race([sent, timeout]);
     });
     // Each ACK is the participant's outcome.
     const acks = await Promise.all(sends);
@@ -199,11 +202,14 @@ export class AlarmFirst extends LogAbort {
     }
     await storage.setAlarm(Date.now() + 5000); // fix
     const { ACCOUNT } = this.env;
-    const votes = legs.map((leg) =>
-      ACCOUNT.getByName(leg.account)
-        .prepare(id, leg.delta)
-        .catch(() => "no"),
-    );
+    const timeout = scheduler.wait(3000);
+    const votes = legs.map((leg) => {
+      const { account, delta } = leg;
+      const vote = ACCOUNT.getByName(account)
+        .prepare(id, delta)
+        .catch(() => "no");
+      return Promise.race([vote, timeout]);
+    });
     const all = await Promise.all(votes);
     const yes = all.every((v) => v === "yes");
     const next = yes ? "commit" : "abort";

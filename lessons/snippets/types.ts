@@ -1,6 +1,6 @@
 // The types of the snippets. Readers don't see this file, so it must contain no behavior.
 
-export type Write = { id: string; lease: string; token: number; key: string; value: string };
+export type Write = { id: string; lease: string; token: number; key: string; value: string; operation: string };
 export type Renewal = { holder: string; token: number; ttlMs: number };
 export type Grant = { holder: string; token: number; until: number };
 export type Stored = { token: number; value: string | null };

@@ -2,7 +2,7 @@
 
 import { DurableObject } from "cloudflare:workers";
 
-import * as snippets from "./snippets.js";
+import { define } from "./snippets.js";
 
 /** Alarms are stored a day late, so that they fire only when a test asks. */
 const ALARM_DELAY_MS = 86_400_000;
@@ -14,11 +14,14 @@ export class Host extends DurableObject {
   #crashing;
   #alarmsSet = 0;
   #hasRealAlarms = false;
+  #hasRealTimers = false;
+  /** By default a timer never fires, so a slow test machine can't cause a timeout. */
+  #snippets = define({ wait: (ms) => (this.#hasRealTimers ? scheduler.wait(ms) : new Promise(() => {})) });
 
   /** Names have the form `VERSION/CLASS+CLASS/ID`. The first class with a method handles it. */
   #method(name) {
     const [version, classes] = this.ctx.id.name.split("/");
-    const type = classes.split("+").map((each, index) => snippets[index === 0 ? version : "fixed"][each]);
+    const type = classes.split("+").map((each, index) => this.#snippets[index === 0 ? version : "fixed"][each]);
     const snippet = new (type.find(({ prototype }) => name in prototype))(this.ctx, this.#bindings());
     snippet.ctx = { id: this.ctx.id, storage: this.#storage() };
     return snippet[name].bind(snippet);
@@ -92,7 +95,7 @@ export class Host extends DurableObject {
       BUCKET: {
         get: (key) => BUCKET.get(`${owner}/${key}`),
         put: this.#effect(async (key, body, options) => {
-          await send("put", body);
+          if ((await send("put", body)) === "rate limited") throw new Error("put: Too many requests. (10058)");
           return BUCKET.put(`${owner}/${key}`, body, options);
         }),
       },
@@ -128,6 +131,10 @@ export class Host extends DurableObject {
   /** Lets the runtime fire alarms, after at most 20 ms. */
   useRealAlarms() {
     this.#hasRealAlarms = true;
+  }
+
+  useRealTimers() {
+    this.#hasRealTimers = true;
   }
 
   seed(rows) {

@@ -6,7 +6,15 @@ import { BAD_INTEGERS, BAD_STRINGS, NON_STRINGS, vary } from "./arguments.mjs";
 
 export const write = (token, value, more) => [
   "write",
-  { id: `write-${value}`, lease: "job", key: "balance", token, value: String(value), ...more },
+  {
+    id: `write-${value}`,
+    lease: "job",
+    key: "balance",
+    token,
+    value: String(value),
+    operation: `set ${value}`,
+    ...more,
+  },
 ];
 export const badWrites = (...names) => [
   ...vary(write(3, 0), "token", BAD_INTEGERS),
@@ -168,7 +176,7 @@ export const ClaimedWrite = {
   },
 };
 
-const refund = (token, key, value) => write(token, value, { id: "refund", key });
+const refund = (token, key, operation) => write(token, 120, { id: "refund", key, operation });
 
 export const IdempotentWrite = {
   with: "Claim",
@@ -179,11 +187,11 @@ export const IdempotentWrite = {
     broken: ["applied", "claimed", "fenced"],
     fixed: ["applied", "claimed", "duplicate"],
   },
-  invalid: badWrites("id"),
+  invalid: badWrites("id", "operation"),
   retry: {
     calls: [refund(3, "a", "b=c"), refund(3, "a=b", "c"), refund(3, "a", "d"), refund(4, "a", "b=c")],
     results: ["applied", "conflict", "conflict", "duplicate"],
-    rows: { "value:a": "b=c" },
+    rows: { "value:a": "120" },
   },
   crash: {
     call: write(3, 110),
@@ -191,6 +199,13 @@ export const IdempotentWrite = {
       const isApplied = (await ledger.get("value:balance")) === "110";
       assert.equal(await ledger.call(...write(3, 110)), isApplied ? "duplicate" : "applied");
       assert.equal(await balanceAfter(ledger, write(3, 130), write(3, 110)), "130");
+    },
+  },
+  more: {
+    async "a restarted job gets duplicate although it computes another balance"(ledger) {
+      const job = (balance) => write(3, balance + 20, { id: "refund", operation: "refund 20" });
+      assert.deepEqual(await ledger.each(job(100), job(120)), ["applied", "duplicate"]);
+      assert.equal(await ledger.get("value:balance"), "120");
     },
   },
 };

@@ -40,6 +40,8 @@ const runtime = new Miniflare(
 after(() => runtime.dispose());
 
 export const UNREACHABLE = "unreachable";
+/** Makes an R2 write fail as it does above the limit for one key, which the local runtime doesn't enforce. */
+export const RATE_LIMITED = "rate limited";
 
 /** Keeps the values that JSON would turn into `null`. */
 const encode = (_, value) =>
@@ -110,6 +112,20 @@ export class Snippet {
       released.resolve();
       return result;
     };
+  }
+
+  /** Runs `action` with real timers, and leaves the messages that `isHung` selects unanswered until it ends. */
+  async whileHung(isHung, action) {
+    const ended = Promise.withResolvers();
+    const { respond } = this;
+    this.respond = (...message) => (isHung(...message) ? ended.promise : respond(...message));
+    await this.host("useRealTimers");
+    try {
+      return await action();
+    } finally {
+      this.respond = respond;
+      ended.resolve(UNREACHABLE);
+    }
   }
 
   async file(key) {

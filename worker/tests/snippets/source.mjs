@@ -16,8 +16,14 @@ export const CLASSES = new Map(
     .map(([, code, name]) => [name, code]),
 );
 
-/** A TypeScript module that exports every class twice. A `broken` class has its own fix reverted, but not its parent's. */
+/**
+ * A TypeScript module whose function defines every class twice, with the given `scheduler`.
+ * A `broken` class has its own fix reverted, but not its parent's.
+ */
 export const MODULE = `import { DurableObject } from "cloudflare:workers";
+export function define(scheduler) {
 ${[...CLASSES.values()].join("\n")}
-export const fixed = { ${[...CLASSES.keys()].join()} };
-export const broken = { ${[...CLASSES].map(([name, code]) => `${name}: ${revert(code)}`).join()} };`;
+const fixed = { ${[...CLASSES.keys()].join()} };
+const broken = { ${[...CLASSES].map(([name, code]) => `${name}: ${revert(code)}`).join()} };
+return { fixed, broken };
+}`;

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 
 import { until } from "../support.mjs";
-import { BAD_INTEGERS, BAD_STRINGS, vary } from "./arguments.mjs";
+import { BAD_INTEGERS, BAD_STRINGS, NON_STRINGS, vary } from "./arguments.mjs";
 import { badWrites, write } from "./leases.mjs";
-import { Snippet, UNREACHABLE } from "./runtime.mjs";
+import { RATE_LIMITED, Snippet, UNREACHABLE } from "./runtime.mjs";
 
 const auditIds = (ledger) => new Set(ledger.sent.map(([, id]) => id));
 const outbox = async (ledger) => Object.keys(await ledger.state()).filter((key) => key.startsWith("outbox:"));
@@ -79,6 +79,16 @@ export const Outbox = {
     },
   },
   more: {
+    async "a call that never returns blocks neither another message nor the next alarm"(ledger) {
+      await ledger.seed({ "outbox:0": {} });
+      await ledger.whileHung(
+        (_, id) => id === "outbox:0",
+        () => ledger.call("alarm"),
+      );
+      assert.deepEqual(await outbox(ledger), ["outbox:0"]);
+      await ledger.drainAlarms();
+      assert.deepEqual(await outbox(ledger), []);
+    },
     async "real alarms retry until the acknowledgment, and then stop"() {
       const ledger = new Snippet("Outbox+AtomicWrite");
       ledger.respond = () => (ledger.sent.length < 3 ? UNREACHABLE : undefined);
@@ -91,6 +101,58 @@ export const Outbox = {
 };
 
 const claim = (token) => ["claim", "balance", token];
+const create = (body) => ["put", "balance", body, null];
+
+/** Rejects the R2 writes that `isLimited` selects by their number, starting at 1. */
+async function limitWrites(client, isLimited) {
+  const before = client.sent.length;
+  client.respond = () => (isLimited(client.sent.length - before) ? RATE_LIMITED : undefined);
+  await client.host("useRealTimers");
+}
+
+export const RetryPut = {
+  failure: {
+    title: "a rate-limited write is retried",
+    async run(client) {
+      await limitWrites(client, (n) => n === 1);
+      return client.call(...create("30")).catch(() => "threw");
+    },
+    broken: "threw",
+    fixed: true,
+  },
+  invalid: [
+    ...vary(create("30"), 0, BAD_STRINGS),
+    ...vary(create("30"), 1, NON_STRINGS),
+    ...vary(create("30"), 2, [undefined, 7, ""]),
+  ],
+  retry: { calls: [create("30"), create("40")], results: [true, false] },
+  crash: {
+    call: create("30"),
+    async recover(client) {
+      await client.call(...create("30"));
+      assert.equal(await client.call(...create("40")), false);
+    },
+  },
+  more: {
+    async "a retry keeps its condition"(client) {
+      await limitWrites(client, (n) => n === 1);
+      await (await client.file("balance")).put("40");
+      assert.deepEqual([await client.call(...create("30")), client.sent.length], [false, 2]);
+    },
+    async "it gives up after four attempts, a second apart"(client) {
+      await limitWrites(client, () => true);
+      const start = Date.now();
+      await assert.rejects(client.call(...create("30")), /10058/);
+      assert.equal(client.sent.length, 4);
+      assert.ok(Date.now() - start >= 2900);
+    },
+    async "another error is not retried, because that write may have been stored"(client) {
+      client.respond = () => UNREACHABLE;
+      await assert.rejects(client.call(...create("30")), /unreachable/);
+      assert.equal(client.sent.length, 1);
+    },
+  },
+};
 
 export const ClaimFile = {
   with: "TokenInFile",
@@ -158,6 +220,10 @@ export const TokenInFile = {
     async "a stale holder that rereads can't overwrite its successor"(client) {
       await client.each(claim(2), write(2, 40));
       assert.deepEqual(await client.each(write(1, 25), claim(2)), ["fenced", { token: 2, value: "40" }]);
+    },
+    async "a claim and the write after it each survive the rate limit"(client) {
+      await limitWrites(client, (n) => n % 2 === 1);
+      assert.deepEqual(await client.each(claim(2), write(2, 40)), [{ token: 2, value: "30" }, "applied"]);
     },
     async "a write keeps the file's other fields"(client) {
       await (await client.file("balance")).put('{"token":1,"value":"30","currency":"USD"}');

@@ -249,6 +249,16 @@ export const AlarmFirst = {
       assert.equal(await coordinator.call(...run(30)), "preparing");
       assert.equal(await coordinator.get("alarm"), alarm);
     },
+    async "a participant that never responds doesn't stop the abort from reaching the others"(coordinator) {
+      const aborts = () => coordinator.sent.filter(([method, to]) => method === "abort" && to === "alice").length;
+      coordinator.respond = (method) => (method === "abort" && aborts() === 1 ? UNREACHABLE : undefined);
+      const results = await coordinator.whileHung(
+        (_, account) => account === "bob",
+        () => coordinator.each(run(30), ["alarm"]),
+      );
+      assert.deepEqual([results, aborts(), await coordinator.get("done")], [["abort", true], 2, undefined]);
+      await assertResolved(coordinator);
+    },
     async "a lost vote aborts"(coordinator) {
       coordinator.respond = (method, account) => (method === "prepare" && account === "bob" ? UNREACHABLE : undefined);
       assert.equal(await coordinator.call(...run(30)), "abort");

@@ -11,7 +11,7 @@ export class FencedResource extends DurableObject {
 
   write({ writeId: id, token, key, value }) {
     const { kv } = this.ctx.storage;
-    const outcome = new IdempotentWrite(this.ctx, this.env).write({ id, token, key, value });
+    const outcome = new IdempotentWrite(this.ctx, this.env).write({ id, token, key, value, operation: `set ${value}` });
     if (outcome === "applied") {
       const version = this.read({ key }).version + 1;
       kv.put(`version:${key}`, version);
