@@ -165,7 +165,8 @@ RETURNING request;
 UPDATE lease
 SET until = now() + interval '1 minute'
 WHERE name = 'orders'
-  AND token = :mine;
+  AND token = :mine
+  AND until > now();
 
 \echo '\n[2.7] A pauses, and its lease expires.'
 UPDATE lease SET until = now() - interval '1 second' WHERE name = 'orders';
@@ -204,7 +205,8 @@ RETURNING request;
 UPDATE lease
 SET until = now() + interval '1 minute'
 WHERE name = 'orders'
-  AND token = :mine;
+  AND token = :mine
+  AND until > now();
 
 \echo '\n[2.12] B writes $140 with token 2.'
 \set mine 2
@@ -443,7 +445,7 @@ UPDATE lease SET
 
 \echo '\n[8.2] B, which held token 2, can no longer renew.'
 UPDATE lease SET until = now() + interval '1 minute'
-WHERE name = 'payday' AND token = :mine;
+WHERE name = 'payday' AND token = :mine AND until > now();
 
 \echo '\n== Done. Rolling back removes the temporary tables. =='
 ROLLBACK;

@@ -157,6 +157,27 @@ fn only_the_holder_can_release_the_lease() {
 }
 
 #[test]
+fn a_late_renewal_does_not_revive_a_released_or_expired_lease() {
+    let sql = Sql::from_page();
+    let (server, mut a, mut late) = setup(&sql);
+    assert_eq!(a.query(sql.acquire), "1 UPDATE 1");
+    assert_eq!(a.query(&sql.release("1")), "UPDATE 1");
+    assert_eq!(late.query(&sql.renew("1")), "UPDATE 0");
+
+    // The renewal starts while the release is uncommitted.
+    assert_eq!(a.query(sql.acquire), "2 UPDATE 1");
+    assert_eq!(a.query(&format!("BEGIN; {}", sql.release("2"))), "BEGIN UPDATE 1");
+    late.send(&sql.renew("2"));
+    server.wait_until_blocked();
+    assert_eq!(a.query("COMMIT;"), "COMMIT");
+    assert_eq!(late.receive(), "UPDATE 0");
+
+    assert_eq!(a.query(sql.acquire), "3 UPDATE 1");
+    server.query(EXPIRE_LEASE);
+    assert_eq!(late.query(&sql.renew("3")), "UPDATE 0");
+}
+
+#[test]
 fn a_reused_key_is_detected_by_its_stored_request() {
     let sql = Sql::from_page();
     let (server, mut a, _) = setup(&sql);

@@ -140,6 +140,7 @@ fn long_job_pays_every_account_once_across_a_takeover() {
 
     // A pauses for longer than its one-minute lease.
     elapse(61);
+    assert_eq!(a.query(&sql.renew("1")), "UPDATE 0", "expired");
     assert_eq!(b.query(sql.acquire), "2 UPDATE 1");
     assert_eq!(a.query(&sql.pay("1", 61)), "UPDATE 0", "fenced before B's first payment");
     assert_eq!(a.query(&sql.confirm_payment(61)), "UPDATE 0");
