@@ -183,7 +183,7 @@ fn at_store(kind: &TraceKind, sent: &Sent<'_>, shows_versions: bool) -> Option<D
         TraceKind::WriteConflicted { write_id: id, .. }
         | TraceKind::OperationConflicted { op_id: id } => {
             Draft::new(format!("new value · key {id}"), weight::DECISIVE)
-                .saying(format!("{who} reuses key `{id}` for a different value, and is rejected."))
+                .saying(format!("{who} reuses key `{id}` for a different write, and is rejected."))
         }
         TraceKind::Claimed { token, .. } => {
             Draft::new(format!("claim · token {token}"), weight::REQUEST)
