@@ -21,6 +21,12 @@ use crate::test_logs::COURSE;
 const CHAIN_LENGTH: usize = 6;
 const CHAINS_PER_SCENARIO: u64 = 24;
 const CHAINS_PER_VARIANT: u64 = 10;
+/// Random chains rarely make a transfer lose money, so these begin with entries that do. Each has a
+/// lesson, a variant, a number of steps and the entries' titles.
+const DIRECTED: [(&str, &str, usize, &[&str]); 2] = [
+    ("overdraft-by-two-honest-votes", "repaired", 5, &["Partition Carol", "Heal"]),
+    ("where-consensus-is-the-answer", "told", 2, &["Let Bob time out"]),
+];
 
 /// Where a chain starts.
 struct Start<'a> {
@@ -195,14 +201,19 @@ fn is_protected(run: &Run) -> bool {
 }
 
 impl Report {
-    fn run_chain(&mut self, start: &Start<'_>, seed: u64) {
+    fn run_chain(&mut self, start: &Start<'_>, first_titles: &[&str], seed: u64) {
         let mut run = Run::at(start.script, start.variant, start.n_steps, seed);
         let step = start.script.steps_of(start.variant).take(start.n_steps).last();
         let step = step.map(|step| step.id.as_str());
         let (next, mut place) = (random(seed), format!("{} (seed {seed})", start.name));
-        for _ in 0..CHAIN_LENGTH {
+        for position in 0..CHAIN_LENGTH {
             let entries = run.entries(start.focus, step);
-            let Some(entry) = entries.get(next() as usize % entries.len().max(1)) else { return };
+            let titled =
+                |title| entries.iter().find(|entry| entry.title.starts_with(title)).expect(title);
+            let sampled = entries.get(next() as usize % entries.len().max(1));
+            let Some(entry) = first_titles.get(position).copied().map(titled).or(sampled) else {
+                return;
+            };
             place += &format!(" > {}", entry.title);
             let (mut before, start_index) = (Totals::of(&run), run.log.len());
             *self.cases.entry("an entry runs").or_default() += 1;
@@ -248,17 +259,25 @@ fn every_verdict_agrees_with_the_books() {
     for script in all_scenarios().map(|text| parse(text).unwrap()) {
         let (name, n_steps) = (format!("{:?}", script.title), script.steps.len());
         let start = Start { name, script: &script, variant: "", focus: &Focus::default(), n_steps };
-        (0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, next()));
+        (0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
     }
     for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
         let script = parse(&lesson.script).unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
-            let n_all = script.steps_of(variant).count();
+            let (slug, n_all) = (&lesson.entry.slug, script.steps_of(variant).count());
+            let after = |n_steps| {
+                let name = format!("{slug} {variant} after {n_steps} steps");
+                Start { name, script: &script, variant, focus, n_steps }
+            };
             for chain in 0..CHAINS_PER_VARIANT {
                 // A lesson's damage is usually in its last step.
                 let n_steps = if chain == 0 { n_all } else { next() as usize % (n_all + 1) };
-                let name = format!("{} {variant} after {n_steps} steps", lesson.entry.slug);
-                report.run_chain(&Start { name, script: &script, variant, focus, n_steps }, next());
+                report.run_chain(&after(n_steps), &[], next());
+            }
+            for (.., n_steps, titles) in
+                DIRECTED.iter().filter(|one| one.0 == slug && one.1 == variant)
+            {
+                report.run_chain(&after(*n_steps), titles, next());
             }
         }
     }
@@ -269,4 +288,5 @@ fn every_verdict_agrees_with_the_books() {
     assert!(report.problems.is_empty(), "{:?}\n{}", report.cases, problems.collect::<String>());
     // The chains must reach every case, or the checks above prove nothing.
     assert_eq!(report.cases.len(), 7, "{:?}", report.cases);
+    assert!(report.cases["a transfer loses or creates money"] >= DIRECTED.len());
 }
