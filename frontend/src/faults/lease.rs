@@ -65,12 +65,19 @@ impl<'a> Situation<'a> {
     }
 
     /// Gives `client` a new grant. If the lease is held, `client` must be its holder.
-    fn acquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
-        let name = self.node.name();
+    fn reacquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
         if self.is_held {
-            experiment.send(client, format!("release {name}"));
+            experiment.send(client, format!("release {}", self.node.name()));
         }
-        experiment.require(client, format!("acquire {name} ttl={ttl}"), "granted");
+        self.acquire(experiment, client, ttl);
+    }
+
+    /// The request has an idempotency key, so that a retry gets the grant whose response was lost.
+    fn acquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
+        let (name, key) = (self.node.name(), self.lab.new_key());
+        let request =
+            format!("acquire {name} ttl={ttl} request={key}-{}", experiment.commands.len());
+        experiment.require(client, request, "granted");
     }
 
     /// Lets the lease expire while its holder is paused in the middle of its work, and hands it to
@@ -86,7 +93,7 @@ impl<'a> Situation<'a> {
             && !(self.is_held && is_long)
             && self.protected.as_ref().is_none_or(|protected| protected.has_begun(&self.holder));
         if !keeps_grant {
-            self.acquire(&mut experiment, &self.holder, "1s");
+            self.reacquire(&mut experiment, &self.holder, "1s");
             if let Some(protected) = &self.protected {
                 protected.begin(&mut experiment, &self.holder);
             }
@@ -95,7 +102,7 @@ impl<'a> Situation<'a> {
         if !keeps_grant || self.is_held {
             experiment.push(format!("wait until {name} expires"));
         }
-        experiment.require(&self.successor, format!("acquire {name} ttl=1h"), "granted");
+        self.acquire(&mut experiment, &self.successor, "1h");
         let mut work = String::new();
         if let Some(protected) = &self.protected {
             protected.update(&mut experiment, &self.successor)?;
@@ -143,7 +150,7 @@ impl<'a> Situation<'a> {
             false => self.lab.client(None)?,
         };
         if !self.is_held || !ledger.admits(self.lease.token) {
-            self.acquire(&mut experiment, &writer, "1h");
+            self.reacquire(&mut experiment, &writer, "1h");
         }
         ledger.read(&mut experiment, &writer);
         let write = format!("{} id={}", ledger.deposit(&writer), self.lab.new_key());

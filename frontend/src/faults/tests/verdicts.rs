@@ -179,6 +179,14 @@ fn a_partition_acts_on_the_transfer_on_screen() {
 }
 
 #[test]
+fn a_client_retries_a_setup_request_whose_response_is_lost() {
+    let mut run = scenario(READY_SCENARIOS[0]);
+    run.enter("drop reply to A");
+    run.enter("drop reply to B");
+    run.choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
+}
+
+#[test]
 fn a_client_whose_read_fails_does_not_write() {
     let mut run = scenario(READY_SCENARIOS[0]);
     run.choose("Lose a response");
