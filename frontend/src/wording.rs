@@ -49,6 +49,11 @@ pub(crate) fn lost_or_created(surplus: i64) -> &'static str {
     if surplus < 0 { "lost" } else { "created" }
 }
 
+/// `$20 was lost earlier`.
+pub(crate) fn earlier_imbalance(surplus: i64) -> String {
+    format!("{} was {} earlier", dollars(surplus.abs()), lost_or_created(surplus))
+}
+
 /// Whether the values of a resource's key are dollars.
 pub(crate) fn is_money(key: &str) -> bool {
     matches!(key, "balance" | "price" | "ticket")

@@ -10,12 +10,11 @@ use crate::narration::{explain_late_write, sentence_with_code};
 use crate::playback::transfer::Progress;
 use crate::playback::verdict::{Damage, Finding, Promise, Verdict, WriteEffect};
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::wording::{capitalize, dollars, lost_or_created, named, signed_dollars};
+use crate::wording::{capitalize, dollars, earlier_imbalance, named, signed_dollars};
 
 /// What the fault was, and what came of it.
 pub(super) fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
     let (fault, headline) = (outcome.fault, outcome.verdict.headline());
-    let snapshot = log.snapshot_at(outcome.verdict.events.end);
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
     let mut sentences = Vec::new();
@@ -25,7 +24,9 @@ pub(super) fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
         Effect::Takeover { grant, write } => {
             sentences
                 .extend(Some(*grant).filter(is_untold).and_then(|_| takeover(log, *grant, *write)));
-            sentences.extend(deposed(&snapshot).filter(|_| headline.is_none()));
+            if headline.is_none() {
+                sentences.extend(deposed(&log.snapshot_at(outcome.verdict.events.end)));
+            }
         }
         Effect::Response(index) => {
             sentences.extend(Some(*index).filter(is_untold).map(|index| of_event(log, index)));
@@ -82,15 +83,18 @@ pub(super) fn with_earlier_damage(
     verdict: &Verdict<'_>,
     caption: String,
 ) -> String {
+    let before = log.imbalances(verdict.events.start);
+    if before.is_empty() {
+        return caption;
+    }
     let (emphasis, now) =
         (log.snapshot_at(verdict.events.end).emphasis, log.imbalances(verdict.events.end));
-    let unlabeled = log.imbalances(verdict.events.start).into_iter().filter(|(resource, _)| {
+    let unlabeled = before.into_iter().filter(|(resource, _)| {
         now.iter().any(|(other, _)| other == resource)
             && emphasis.consequence(resource).is_some_and(|shown| shown.tone != Tone::Earlier)
     });
-    unlabeled.fold(caption, |caption, (_, surplus)| {
-        format!("{caption} {} was {} earlier.", dollars(surplus.abs()), lost_or_created(surplus))
-    })
+    unlabeled
+        .fold(caption, |caption, (_, surplus)| format!("{caption} {}.", earlier_imbalance(surplus)))
 }
 
 fn fault_sentence(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {

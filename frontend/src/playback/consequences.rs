@@ -83,8 +83,7 @@ impl Consequences {
         findings: &[Finding],
         snapshot: &Snapshot,
     ) {
-        let before = self.history.last().map(|(_, standing)| standing.clone()).unwrap_or_default();
-        let mut now = before.clone();
+        let mut now = self.history.last().map(|(_, last)| last.clone()).unwrap_or_default();
         now.findings.retain(|position| !ends_damage(event, &findings[*position]));
         now.protections.retain(|shown| !ends_protection(event, &shown.node));
         let mut damaged = now.findings.iter().map(|position| &findings[*position].node);
@@ -100,7 +99,7 @@ impl Consequences {
         }
         let accounts = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Account);
         now.stuck = accounts.filter_map(|account| stuck_in_doubt(account, snapshot)).collect();
-        if now != before {
+        if now != *self.history.last().map_or(&Standing::default(), |(_, last)| last) {
             self.history.push((index, now));
         }
     }

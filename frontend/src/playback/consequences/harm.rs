@@ -5,7 +5,7 @@ use protocol::transaction::Decision;
 
 use crate::playback::emphasis::{Consequence, Tone};
 use crate::playback::verdict::{Damage, Finding, WriteEffect};
-use crate::wording::{dollars, lost_or_created, signed_dollars, stored_value};
+use crate::wording::{dollars, earlier_imbalance, lost_or_created, signed_dollars, stored_value};
 
 /// The label of a finding of the latest action.
 pub(super) fn current(finding: &Finding) -> Consequence {
@@ -39,8 +39,7 @@ pub(super) fn earlier(finding: &Finding) -> Option<Consequence> {
 
 /// The label of a balance that earlier writes have left wrong by `surplus`.
 pub(super) fn imbalance(resource: NodeId, surplus: i64) -> Consequence {
-    let label = format!("{} was {} earlier", dollars(surplus.abs()), lost_or_created(surplus));
-    Consequence::new(resource, Tone::Earlier, label, "earlier damage")
+    Consequence::new(resource, Tone::Earlier, earlier_imbalance(surplus), "earlier damage")
 }
 
 /// The label, unless it equals the short label, and the short label.
