@@ -8,7 +8,7 @@ import { followTranslations } from "./translation.js";
 followTranslations();
 
 // Runs the app's `main`, which mounts the page.
-await replaceBy(() => init({ module_or_path: "/app.wasm" }));
+const hasStarted = await replaceBy(() => init({ module_or_path: "/app.wasm" }));
 
 /** Downloads what the reader will need next, then everything else for offline use. */
 async function downloadAhead() {
@@ -17,4 +17,4 @@ async function downloadAhead() {
   await navigator.serviceWorker?.register("/offline.js").catch(() => {});
 }
 // The delay leaves the network to the page's own requests.
-if (!navigator.connection?.saveData) setTimeout(downloadAhead, 4000);
+if (hasStarted && !navigator.connection?.saveData) setTimeout(downloadAhead, 4000);

@@ -86,16 +86,22 @@ const change = () =>
     observer.observe(document.body, { subtree: true, childList: true });
   });
 
-/** Starts the program, and lets it take the text's place when it has drawn the same. */
+/**
+ * Starts the program, and lets it take the text's place when it has drawn the same.
+ * Resolves to whether it has started.
+ */
 export async function replaceBy(start) {
   try {
     await start();
   } catch (error) {
-    shell?.setAttribute("data-state", typeof WebAssembly === "object" ? "failed" : "unable");
-    throw error;
+    // On a static page, the experiment that imported the app reports the failure.
+    if (!shell) throw error;
+    shell.dataset.state = typeof WebAssembly === "object" ? "failed" : "unable";
+    console.warn(error);
+    return false;
   }
   // A static page has no shell.
-  if (!shell?.isConnected) return;
+  if (!shell?.isConnected) return true;
   while (!isDrawn()) await change();
   if (page === "lesson") keepTextAvailable();
   // Set by early.js.
@@ -113,4 +119,5 @@ export async function replaceBy(start) {
   } else {
     makeWay();
   }
+  return true;
 }
