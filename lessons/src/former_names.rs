@@ -47,38 +47,9 @@ const REMOVED_STEPS: [(&str, &str, &str); 28] = [
     ("where-consensus-is-the-answer", "cut", "three"),
 ];
 
-/// The steps behind a position that was saved as a number alone: the lesson, its variant (or "" for
-/// all) and their step IDs at that time. A variant that only lost its last steps needs no entry.
-const FORMER_ORDERS: [(&str, &str, &str); 12] = [
-    (
-        "before-the-first-write",
-        "claimed",
-        "works pause begins lands writes unclaimed again premise",
-    ),
-    ("half-a-step", "", "works overtaken lease"),
-    ("lost-replies", "published", "lost-grant asks-again works lost-write retry twice"),
-    (
-        "lost-replies",
-        "repaired",
-        "lost-grant asks-again works lost-write retry reused deposed still",
-    ),
-    ("one-name-one-writer", "published", "works spelling lost again two-maps swapped"),
-    (
-        "one-name-one-writer",
-        "repaired",
-        "works spelling lost again two-maps hand-over old-map swapped in-order",
-    ),
-    ("partition", "", "works cut other-line late two-shops meanwhile merge shares"),
-    (
-        "the-clock-jumps",
-        "fenced",
-        "own takes-over looks writes stopwatch far enough date no-date ahead right put-right",
-    ),
-    ("the-coordinator-dies", "decided", "dies alone second back again lost by-hand"),
-    ("the-fence", "", "works pause crash survives writes stale restart other-key"),
-    ("the-fencepost", "strict", "works second renew pause reads gap"),
-    ("where-consensus-is-the-answer", "told", "three alone cut guess"),
-];
+/// The steps behind a position that was saved as a number alone, as releases up to `6ff03a06` did.
+/// Each line has a lesson, a variant and its step IDs at that time. Editing a lesson never changes it.
+const FORMER_STEPS: &str = include_str!("former_steps.txt");
 
 /// Returns the slug of the lesson that now contains this step.
 pub fn lesson_with<'a>(slug: &'a str, step: &str) -> &'a str {
@@ -92,13 +63,14 @@ pub fn current_step<'a>(slug: &str, step: &'a str) -> &'a str {
     removed.map_or(step, |(_, _, replacement)| replacement)
 }
 
-/// Returns the step IDs that a position refers to, if it was saved without them and they have
-/// changed since.
+/// Returns the step IDs that a position refers to, if it was saved without them. An empty `variant`
+/// means the lesson's first.
 pub fn former_steps(slug: &str, variant: &str) -> Option<Vec<String>> {
-    let (.., steps) = FORMER_ORDERS
-        .iter()
-        .find(|(lesson, only, _)| *lesson == slug && (only.is_empty() || *only == variant))?;
-    Some(steps.split(' ').map(str::to_owned).collect())
+    FORMER_STEPS.lines().find_map(|line| {
+        let mut words = line.split(' ');
+        let is_match = words.next()? == slug && [words.next()?, ""].contains(&variant);
+        is_match.then(|| words.map(str::to_owned).collect())
+    })
 }
 
 /// Converts a position among the `former` steps to one among the `current` steps. Position 0 is the

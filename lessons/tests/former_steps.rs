@@ -7,7 +7,7 @@ use lessons::script::{Script, parse};
 
 /// Each released variant: its lesson, its ID and its steps.
 fn released() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {
-    include_str!("released_steps.txt").lines().map(|line| {
+    include_str!("../src/former_steps.txt").lines().map(|line| {
         let mut words = line.split(' ');
         (words.next().unwrap(), words.next().unwrap(), words.map(str::to_owned).collect())
     })
@@ -53,10 +53,8 @@ fn link_to_a_moved_or_removed_step_opens_its_replacement() {
 fn position_saved_as_a_number_keeps_its_step() {
     for (slug, variant, steps) in released() {
         let current: Vec<_> = script(slug).steps_of(variant).map(|step| step.id.clone()).collect();
-        let convert = |position| match former_steps(slug, variant) {
-            Some(former) => current_position(position, &former, &current),
-            None => position,
-        };
+        let former = former_steps(slug, variant).unwrap();
+        let convert = |position| current_position(position, &former, &current);
         assert_eq!(convert(0), 0);
         for (index, id) in steps.iter().enumerate().filter(|(_, id)| current.contains(id)) {
             assert_eq!(current.get(convert(index + 1) - 1), Some(id), "{slug} {variant}");
