@@ -3,61 +3,58 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { HomePage, LessonPage, assertAccessible, browserForTests, chunksLoaded } from "./pages.mjs";
+import { HomePage, LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, chunksLoaded } from "./pages.mjs";
+import { HOLDER, STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
-for (const colorScheme of ["light", "dark"]) {
-  test(`axe finds nothing on the first page (${colorScheme})`, () =>
-    browser.visit({ colorScheme }, async (page) => {
-      const home = new HomePage(page);
-      await home.open();
-      await home.lesson("The fence").waitFor();
-      await page.getByRole("button", { name: /Pause A/, disabled: false }).waitFor();
-      await assertAccessible(page, "at the beginning");
-      await home.play();
-      await assertAccessible(page, "with a verdict");
-    }));
 
-  test(`axe finds nothing in a lesson (${colorScheme})`, () =>
-    browser.visit({ colorScheme }, async (page) => {
-      const lesson = new LessonPage(page);
-      await lesson.open("the-paused-holder");
-      await assertAccessible(page, "introduction");
-      for (let step = 1; step <= 3; step += 1) await lesson.run();
-      await lesson.ask();
-      await assertAccessible(page, "question");
-      await lesson.answer(/doesn't check incoming writes/);
-      await assertAccessible(page, "verdict");
-      for (const tab of ["Source", "Transcript"]) {
-        await page.getByRole("tab", { name: tab }).click();
-        await assertAccessible(page, tab);
-      }
-      await page.getByTestId("break").click();
-      await assertAccessible(page, "tray");
-      await page.keyboard.press("Escape");
-      await page.getByTestId("more").click();
-      await assertAccessible(page, "menu");
-      await page.getByRole("button", { name: "Shortcuts" }).click();
-      await assertAccessible(page, "keys");
-      await page.keyboard.press("Escape");
-      await lesson.runToEnd();
-      await assertAccessible(page, "debrief");
-      await lesson.back.click();
-      await lesson.compare.getByText("Differences are highlighted").waitFor();
-      await assertAccessible(page, "compare");
-    }));
-}
+test("axe finds nothing on the first page", () =>
+  browser.visit({}, async (page) => {
+    const home = new HomePage(page);
+    await home.open();
+    await home.lesson("The fence").waitFor();
+    await page.getByRole("button", { name: /Pause A/, disabled: false }).waitFor();
+    await assertAccessibleInBothThemes(page, "at the beginning");
+    await home.play();
+    await assertAccessibleInBothThemes(page, "with a verdict");
+  }));
+
+test("axe finds nothing in a lesson", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await assertAccessibleInBothThemes(page, "introduction");
+    await lesson.openAt(STALE_WRITE);
+    await assertAccessibleInBothThemes(page, "question");
+    await lesson.answer(STALE_WRITE.question.right);
+    await assertAccessibleInBothThemes(page, "verdict");
+    for (const tab of ["Source", "Transcript"]) {
+      await page.getByRole("tab", { name: tab }).click();
+      await assertAccessibleInBothThemes(page, tab);
+    }
+    await page.getByTestId("break").click();
+    await assertAccessibleInBothThemes(page, "tray");
+    await page.keyboard.press("Escape");
+    await page.getByTestId("more").click();
+    await assertAccessibleInBothThemes(page, "menu");
+    await page.getByRole("button", { name: "Shortcuts" }).click();
+    await assertAccessibleInBothThemes(page, "keys");
+    await page.keyboard.press("Escape");
+    await lesson.runToEnd();
+    await assertAccessibleInBothThemes(page, "debrief");
+    await lesson.back.click();
+    await lesson.compare.getByText("Differences are highlighted").waitFor();
+    await assertAccessibleInBothThemes(page, "compare");
+  }));
 
 test("a lesson can be taken with the keyboard alone, and the focus is seen", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
-    for (let step = 1; step <= 3; step += 1) {
+    for (const step of HOLDER.steps().slice(0, STALE_WRITE.position)) {
       await page.keyboard.press("ArrowRight");
-      await page.getByText(new RegExp(`Step ${step} of `)).waitFor();
-      await lesson.settled();
+      await lesson.shows(step);
     }
-    await page.keyboard.press("ArrowRight");
     await lesson.prediction.waitFor();
     // Next leads to the question; from there Tab reaches the options.
     await page.keyboard.press("ArrowRight");
@@ -69,7 +66,7 @@ test("a lesson can be taken with the keyboard alone, and the focus is seen", () 
     await lesson.settled();
     await page.locator("[data-testid=prediction][data-state=answered]").waitFor();
     await page.keyboard.press("ArrowLeft");
-    assert.equal(await lesson.step(), 3);
+    assert.equal(await lesson.step(), STALE_WRITE.previous.number);
     await page.keyboard.press("2");
     assert.equal(await lesson.step(), 2);
     await page.keyboard.press("Shift+ArrowLeft");
@@ -93,21 +90,18 @@ test("whoever starts a lesson by keyboard finds the focus at what comes next", (
     await lesson.open("the-paused-holder");
     await page.getByTestId("start").focus();
     await page.keyboard.press("Enter");
-    await page.getByText(/Step 1 of /).waitFor();
-    await lesson.settled();
+    await lesson.shows(HOLDER.first);
     assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "next");
   }));
 
 test("a digit marks an option of the open question, and the key for Next answers with it", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.openAt(STALE_WRITE);
     const second = lesson.prediction.getByRole("radio", { includeHidden: true }).nth(1);
     await page.keyboard.press("2");
     assert.ok(await second.isChecked());
-    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.step(), STALE_WRITE.number);
     // The first presses may scroll to the end of the text, and one leads to the question.
     for (let presses = 0; presses < 12 && (await lesson.isAsked()); presses += 1) {
       await page.keyboard.press("PageDown");
@@ -146,7 +140,7 @@ test("on a phone the order is text, diagram and question, before and after the a
     const top = async (locator) => (await locator.boundingBox()).y;
     const stage = page.getByRole("region", { name: "Diagram" });
     await lesson.open("the-paused-holder");
-    for (let step = 1; step <= 3; step += 1) {
+    for (let step = 1; step < STALE_WRITE.position; step += 1) {
       await lesson.run();
       const heading = await top(page.getByRole("heading", { level: 1 }));
       assert.ok(heading > 0 && heading < (await top(stage)), `step ${step}`);
@@ -158,7 +152,7 @@ test("on a phone the order is text, diagram and question, before and after the a
     };
     assert.ok(await isBelowDiagram(), "the question");
     await assertAccessible(page, "question");
-    await lesson.answer(/doesn't check incoming writes/);
+    await lesson.answer(STALE_WRITE.question.right);
     assert.ok(await isBelowDiagram(), "the verdict");
     await assertAccessible(page, "verdict");
   }));

@@ -8,27 +8,21 @@ import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { PROJECTOR, button, inView, present, sees } from "./presenting.mjs";
+import { publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
 
-/** Finds the variant and the step number of each question in a lesson's script. */
-function questionsOf({ script, variants, steps }) {
-  const lines = [...script.matchAll(/^\s*(?:\[(.+?)\]\s*)?(step|predict) (\S+)/gm)];
-  const places = new Map();
-  for (const { id: variant } of variants.length > 0 ? variants : [{ id: "variant-0" }]) {
-    let [step, hasStep] = [0, false];
-    for (const [, only, keyword, id] of lines) {
-      const applies = !only || only.split("|").includes(variant);
-      if (keyword === "step") [step, hasStep] = [step + Number(applies), applies];
-      else if (applies && hasStep) places.set(id, { variant, step });
-    }
-  }
-  return steps
+/** Each of a lesson's questions, with a step that asks it. */
+async function questionsOf(slug) {
+  const { json: lesson, steps } = await publishedLesson(slug);
+  const all = lesson.variants.flatMap((variant) => steps(variant.id));
+  return lesson.steps
     .flatMap((step) => step.predictions)
     .map(({ id, options, question_html: html }) => {
-      assert.ok(places.has(id), `the script asks ${id}`);
-      return { html, place: { ...places.get(id), question: { id, n_answers: options.length } } };
+      const { variant, position } =
+        all.findLast((step) => step.question?.id === id) ?? assert.fail(`no step asks ${id}`);
+      return { html, place: { variant, step: position, question: { id, n_answers: options.length } } };
     });
 }
 
@@ -72,7 +66,7 @@ async function checkEveryQuestion(phone, projector) {
   let count = 0;
   for (const { slug } of await json("/lessons/index.json")) {
     const host = await connect();
-    for (const { html, place } of questionsOf(await json(`/lessons/${slug}.json`))) {
+    for (const { html, place } of await questionsOf(slug)) {
       host.send({ show: { lesson: slug, view, ...place } });
       await check(host, html);
       // A listing takes the diagram's place.
@@ -137,6 +131,9 @@ test("a review shows its code beside the ballot, and its diagram only with the a
     await present(page, "lesson: do-you-need-a-lock");
     const lesson = new LessonPage(page);
     await lesson.ready();
+    await sees(page, "Page 1 of 2");
+    await page.keyboard.press("PageDown");
+    await sees(page, "Page 2 of 2");
     await lesson.ask();
     await browser.visit({}, async (laptop) => {
       await laptop.goto(page.url());

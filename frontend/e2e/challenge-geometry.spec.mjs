@@ -5,6 +5,7 @@ import { readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { LessonPage, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
 const SLUGS = readdirSync(new URL("../../lessons/challenges", import.meta.url)).map((file) => file.replace(".md", ""));
@@ -80,7 +81,7 @@ async function play(page, slug, check) {
 
 for (const { fitsTogether, ...viewport } of SCREENS) {
   test(`every challenge's win and a dead end are playable at ${viewport.width}×${viewport.height}`, () =>
-    browser.visit({ viewport, expectErrors: true }, async (page) => {
+    browser.visit({ viewport, networkErrors: ["ERR_FAILED"] }, async (page) => {
       await page.route("**/api/**", (route) => route.abort());
       const found = [];
       const check = async () =>
@@ -93,11 +94,11 @@ for (const { fitsTogether, ...viewport } of SCREENS) {
 test("at 320×256 a lesson's bars scroll away, and Next shows the new step", () =>
   browser.visit({ viewport: { width: 320, height: 256 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder?rules=unguarded&step=others");
+    await lesson.openAt(STALE_WRITE.previous);
     await lesson.ask();
     await page.waitForFunction(() => scrollY === 0);
     await lesson.prediction.evaluate((card) => card.scrollIntoView());
     const isLessonAt = (y) => Boolean(document.elementFromPoint(160, y).closest("main"));
     for (const y of [1, 254]) assert.ok(await page.evaluate(isLessonAt, y), `a bar is at ${y} px`);
-    await lesson.answer(/doesn't check/);
+    await lesson.answer(STALE_WRITE.question.right);
   }));

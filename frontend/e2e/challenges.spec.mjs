@@ -82,7 +82,7 @@ test("a learner breaks a challenge, sees it confirmed live, and fixes it", (t) =
   }));
 
 test("on a phone without a server, the keyboard leaves a dead end and wins", () =>
-  browser.visit({ ...PHONE, expectErrors: true }, async (page) => {
+  browser.visit({ ...PHONE, networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     await page.goto(FIRST);
     const play = async (moves) => {

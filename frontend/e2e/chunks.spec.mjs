@@ -62,7 +62,7 @@ test("the home page prefetches the lesson's code", options, () =>
 );
 
 test("a lesson survives the failure of each chunk, and a retry recovers", options, () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED", "chunk"] }, async (page) => {
     const lesson = new LessonPage(page);
     const allowLesson = await block(page, "lesson");
     const allowSimulator = await block(page, "simulator");
@@ -91,7 +91,7 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
 );
 
 test("a page whose chunk failed loads on retry, even if the first response is a 404", options, () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED", "chunk", 404] }, async (page) => {
     const allow = await block(page, "tools");
     await page.goto("/progress");
     await page.getByTestId("chunk-failed").waitFor();

@@ -201,6 +201,8 @@ test("a question about a listing shows all of it, and a scenario without steps s
     await page.keyboard.press("PageDown");
     await sees(page, "Page 1 of 2");
     await lesson.ready();
+    await page.keyboard.press("PageDown");
+    await sees(page, "Page 2 of 2");
     await lesson.ask();
     const [listing] = await measure(page, "main .text pre");
     assert.ok(listing.shown > 0 && listing.hidden < 1, JSON.stringify(listing));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { FENCED_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -33,8 +34,8 @@ test("lesson 0 leads to lesson 1 and to the one-hour path", () =>
 test("the Source tab and the snippet show the deciding comparison, unwrapped on a phone", () =>
   browser.visit({ viewport: { width: 390, height: 844 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder?rules=strict&step=wakes");
-    await lesson.answer(/token 2 is lower than 3/);
+    await lesson.openAt(FENCED_WRITE);
+    await lesson.answer(FENCED_WRITE.question.right);
     await page.getByRole("tab", { name: "Source" }).click();
     const assertComparison = async (line, comparison) => {
       assert.match(await line.innerText(), comparison);
@@ -54,7 +55,7 @@ test("the Source tab and the snippet show the deciding comparison, unwrapped on 
 test("a snippet labels its faulty line, and neither Copy nor a selection includes it", () =>
   browser.visit({ viewport: { width: 390, height: 844 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fencepost");
+    await lesson.openAt((await publishedLesson("the-fencepost")).last);
     await lesson.runToEnd();
     const snippet = lesson.debrief.locator(".snippet");
     assert.match(await snippet.getByRole("deletion").textContent(), /^Faulty code.*\n.*token <= mark/);

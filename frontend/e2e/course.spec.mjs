@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -26,7 +27,7 @@ test("a claim is one click from the step in which it can be tried", () =>
 test("a lesson says in words which cases it is about, and each can be looked up", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
+    await lesson.openAt((await publishedLesson("the-fence")).last);
     await lesson.runToEnd();
     await page.getByText("is rejected on one code path, but still writes through another").waitFor();
     const source = page.getByRole("link", { name: "OptimalBits/bull#1416" });
@@ -94,7 +95,7 @@ test("a statement is copied as it is printed, with the keyboard too", () =>
     assert.equal(await copied(), "CREATE TABLE runs (job text, day date, PRIMARY KEY (job, day));");
 
     const lesson = new LessonPage(page);
-    await lesson.open("somebody-elses-store");
+    await lesson.openAt((await publishedLesson("somebody-elses-store")).last);
     await lesson.runToEnd();
     await lesson.debrief.getByRole("button", { name: "Copy", exact: true }).first().focus();
     await page.keyboard.press("Enter");
@@ -120,7 +121,7 @@ for (const [slug, start, rows, last] of [
   test(`what is counted in ${slug} is counted on real objects`, () =>
     browser.visit({}, async (page) => {
       const lesson = new LessonPage(page);
-      await lesson.open(slug);
+      await lesson.openAt((await publishedLesson(slug)).last);
       await lesson.runToEnd();
       await page.getByRole("button", { name: start }).click();
       const table = page.locator(".share tbody tr");

@@ -12,19 +12,12 @@ const INVITATION = `#access=${encodeURIComponent(CODE)}`;
 const holder = serverForTests({ ACCESS_CODE: CODE, DAILY_BUDGET: "50000" });
 const browser = browserForTests();
 
-/** The browser logs each 401 as an error, so only uncaught exceptions fail a visit. */
-const visit = (act) =>
-  browser.visit({ baseURL: holder.server.url, expectErrors: true }, async (page) => {
-    const exceptions = [];
-    page.on("pageerror", (error) => exceptions.push(error));
-    await act(page);
-    assert.deepEqual(exceptions, []);
-  });
+const visit = (networkErrors, act) => browser.visit({ baseURL: holder.server.url, networkErrors }, act);
 const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
 const press = (page, name) => page.getByRole("button", { name }).click();
 
 test("a visitor gets the simulated course until they enter the access code", () =>
-  visit(async (page) => {
+  visit([401, 500], async (page) => {
     const home = new HomePage(page);
     await home.open();
     await home.play();
@@ -47,7 +40,7 @@ test("a visitor gets the simulated course until they enter the access code", () 
   }));
 
 test("an invitation's code reaches no request URL, and attendees need only the room code", () =>
-  visit(async (page) => {
+  visit([], async (page) => {
     const urls = [];
     page.on("request", (request) => urls.push(request.url()));
     await page.goto(`/room${INVITATION}`);
@@ -55,7 +48,7 @@ test("an invitation's code reaches no request URL, and attendees need only the r
     await page.getByTestId("open-room").click();
     await page.waitForURL(/\/room\/[a-z]{6}$/);
     assert.doesNotMatch(urls.join(), /horse/);
-    await visit(async (attendee) => {
+    await visit([401], async (attendee) => {
       await attendee.goto(page.url());
       await attendee.getByTestId("waiting").waitFor();
       await attendee.goto("/lessons/the-fence");
@@ -67,7 +60,7 @@ test("an invitation's code reaches no request URL, and attendees need only the r
   }));
 
 test("the status page shows the deployment, and its self-test finds blocked WebSockets", () =>
-  visit(async (page) => {
+  visit([401], async (page) => {
     await page.goto("/status#access=%E0%A4");
     await page.getByText("invitation link is incorrect").waitFor();
     await page.goto(`/status${INVITATION}`);
@@ -99,7 +92,7 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
   }));
 
 test("on Cloudflare, the status page shows the quota, and a lesson names the budget in the same words", () =>
-  visit(async (page) => {
+  visit([429], async (page) => {
     const reached = /This deployment has reached its daily budget\. It resets at 00:00 UTC\./;
     const amend = (path, fields) =>
       page.route(`**/api/${path}`, async (route) =>
@@ -117,7 +110,7 @@ test("on Cloudflare, the status page shows the quota, and a lesson names the bud
   }));
 
 test("at the spending limit, a lesson is simulated and says that the owner can raise the limit", () =>
-  visit(async (page) => {
+  visit([429], async (page) => {
     const json = { type: "urn:fencepost:problem:used-up", status: 429, reason: "spending-limit" };
     await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
     await new LessonPage(page).open("the-fence");

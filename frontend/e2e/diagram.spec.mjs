@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
 import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -35,7 +36,7 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     assert.equal(await chips.count(), 11);
   }));
 
-const STALE_WRITE = [
+const CAUSES = [
   "Earlier: A reads $100.",
   "A pauses, and its lease expires.",
   "B writes $120 with token 3.",
@@ -52,16 +53,16 @@ async function causesIn(region) {
 test("selecting a cause moves the cursor to its event, offers its request, and can be undone", () =>
   browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder?rules=unguarded&step=wakes");
-    await lesson.answer(/because A's lease has expired/);
+    await lesson.openAt(STALE_WRITE);
+    await lesson.answer(STALE_WRITE.question.wrong);
     const stage = page.getByRole("region", { name: "Diagram" });
-    assert.deepEqual(await causesIn(stage), STALE_WRITE);
+    assert.deepEqual(await causesIn(stage), CAUSES);
     assert.deepEqual((await stage.locator(".number").allTextContents()).toSorted(), ["1", "2", "3", "4"]);
     await stage.getByText("was $120, from B").waitFor();
 
     assert.equal(await lesson.prediction.getByRole("radio").count(), 2);
     await lesson.prediction.getByRole("button", { name: "Why the other answers are wrong" }).click();
-    assert.equal(await lesson.prediction.getByRole("radio").count(), 4);
+    assert.equal(await lesson.prediction.getByRole("radio").count(), STALE_WRITE.question.answers.length);
     await page.getByRole("region", { name: "Lesson" }).evaluate((text) => text.scrollTo(0, text.scrollHeight));
     const isOnTop = (heading) => {
       const { left, top, height } = heading.getBoundingClientRect();
@@ -69,11 +70,11 @@ test("selecting a cause moves the cursor to its event, offers its request, and c
     };
     assert.ok(await page.getByRole("heading", { level: 1 }).evaluate(isOnTop), "the heading is in view");
 
-    const cause = stage.getByRole("button", { name: STALE_WRITE[2] });
+    const cause = stage.getByRole("button", { name: CAUSES[2] });
     await cause.focus();
     await page.keyboard.press("Enter");
     await stage.getByLabel(/^resource ledger: balance is 120/).waitFor();
-    assert.equal(await lesson.heading(), "B takes over");
+    assert.equal(await lesson.heading(), HOLDER.step("others").title);
     assert.ok(await cause.evaluate((button) => button === document.activeElement), "the cause keeps the focus");
     await assertAccessible(page, "a selected cause");
     await stage.getByRole("button", { name: "Show request" }).click();
@@ -84,18 +85,17 @@ test("selecting a cause moves the cursor to its event, offers its request, and c
       .waitFor();
 
     await cause.click();
-    await stage.getByText("A's stale write overwrites B's deposit.").waitFor();
-    assert.equal(await lesson.heading(), "A resumes and writes");
+    await stage.getByText(STALE_WRITE.caption).waitFor();
+    assert.equal(await lesson.heading(), STALE_WRITE.title);
   }));
 
 test("a step's picture stands still while its lease expires, until the learner acts", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
-    await lesson.run();
-    await lesson.run();
+    await lesson.runTo(HOLDER.step("pause"));
     const stage = page.getByRole("region", { name: "Diagram" });
-    const caption = stage.getByText("A reads $100, sees that its lease has time left, and pauses.");
+    const caption = stage.getByText(HOLDER.step("pause").caption);
     await caption.waitFor();
     await lesson.transcript();
     await page
@@ -115,7 +115,7 @@ test("a step's picture stands still while its lease expires, until the learner a
 test("Compare shows the last damage of Part 1, with its cause", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("lost-replies");
+    await lesson.openAt((await publishedLesson("lost-replies")).steps().at(-1));
     while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
     const partOne = page.getByRole("region", { name: "IDs are not stored" });
     assert.match((await causesIn(partOne)).at(-1), /^A writes \$140 with idempotency key w2/);
@@ -125,7 +125,7 @@ test("Compare shows the last damage of Part 1, with its cause", () =>
 test("Compare says what Part 2 has changed if both parts end in damage", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("a-transfer-under-a-lease");
+    await lesson.openAt((await publishedLesson("a-transfer-under-a-lease")).steps().at(-1));
     while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
     await lesson.compare.getByText(/^The fence stops the stale holder of Part 1/).waitFor();
     const partTwo = page.getByRole("region", { name: "A fence at every participant" });

@@ -5,12 +5,15 @@ import { test } from "node:test";
 
 import { openAllControls, watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { FENCED_WRITE, HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 const PHONE = { viewport: { width: 390, height: 844 } };
-const PART_TWO = "/lessons/two-accounts-one-decision?rules=no-tombstone&step=silence";
+const TRANSFER = await publishedLesson("two-accounts-one-decision");
+const LATE_PREPARE = TRANSFER.step("late", "no-tombstone");
 
 const notice = (page) => page.getByTestId("trouble");
+const rerunFrom = (page, step) => page.getByRole("button", { name: `Rerun from step ${step.number}` });
 const grades = (page) => page.locator(".option:is([data-state=right], [data-state=wrong])");
 
 /** Calls `act` with the controls of one node in the "Inject faults" tray. */
@@ -31,18 +34,11 @@ function outsider(page) {
 
 const STAY_DOWN = { at: "now", stay_down: true };
 
-/** Opens Part 2 of the 2PC lesson and waits for its first step to finish. */
+/** Opens Part 2 of the 2PC lesson, just before the question about the late PREPARE. */
 async function openPartTwo(page) {
   const lesson = new LessonPage(page);
-  await page.goto(PART_TWO);
-  await page.getByText(/Step 8 of 9/).waitFor();
-  await lesson.ready();
+  await lesson.openAt(LATE_PREPARE.previous);
   return lesson;
-}
-
-/** Runs "The paused holder" up to the question about A's stale write. */
-async function runToStaleWrite(lesson) {
-  for (let step = 1; step <= 3; step += 1) await lesson.run();
 }
 
 async function assertUngraded(page) {
@@ -63,7 +59,7 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       const control = outsider(page);
       const lesson = await openPartTwo(page);
       await control("transaction/tx-3/crash", STAY_DOWN);
-      await lesson.predict(/votes yes/);
+      await lesson.predict(LATE_PREPARE.question.right);
       await assertUngraded(page);
       const text = await notice(page).innerText();
       assert.match(text, /Transaction tx-3 at account alice should have been prepared, but there was no record of it/);
@@ -75,9 +71,9 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       await assertUngraded(page);
       assert.equal(await notice(page).innerText(), text);
 
-      await page.getByRole("button", { name: "Rerun from step 9" }).click();
+      await rerunFrom(page, LATE_PREPARE).click();
       await lesson.ready();
-      await lesson.answer(/votes yes/);
+      await lesson.answer(LATE_PREPARE.question.right);
       await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
       assert.equal(await notice(page).count(), 0);
     }));
@@ -87,17 +83,16 @@ test("questions after a divergence are skipped, even after a reload", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const control = outsider(page);
-    await lesson.open("the-paused-holder");
-    await lesson.run();
-    await lesson.run();
+    await lesson.openAt(HOLDER.step("others").previous);
     await control("resource/ledger/fault", { action: "unreachable", message: "write", times: 1 });
     await lesson.run();
     await notice(page).waitFor();
     await page.reload();
     await lesson.ready();
     await notice(page).getByRole("button", { name: "Dismiss" }).click();
+    await lesson.runTo(STALE_WRITE.previous);
     await lesson.run();
-    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.step(), STALE_WRITE.number);
     assert.equal(await lesson.prediction.count(), 0);
     await notice(page).waitFor();
   }));
@@ -108,9 +103,9 @@ test("a question that opened during a fast-forward is withdrawn if an earlier st
       const response = await route.fetch();
       await route.fulfill({ response, body: (await response.text()).replace("granted token=1", "granted token=9") });
     });
-    await page.goto("/lessons/the-paused-holder?rules=strict&step=wakes");
+    await page.goto(FENCED_WRITE.link);
     const lesson = new LessonPage(page);
-    await notice(page).getByRole("button", { name: "Rerun from step 6" }).waitFor();
+    await rerunFrom(notice(page), FENCED_WRITE).waitFor();
     await lesson.ready();
     assert.equal(await lesson.prediction.count(), 0);
   }));
@@ -141,15 +136,14 @@ test("a step that a fault stops is not graded", () =>
     await assertNoticeCoversNothing(page);
     await page.reload();
     await assertUngraded(page);
-    await page.getByRole("button", { name: "Rerun from step 9" }).waitFor();
+    await rerunFrom(page, LATE_PREPARE).waitFor();
   }));
 
 test("a manual request after a step does not change its grade", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    await runToStaleWrite(lesson);
-    await lesson.predict(/./);
+    await lesson.openAt(STALE_WRITE);
+    await lesson.answer(/./);
     const right = page.locator(".option[data-state=right]");
     const before = await right.innerText();
     await inject(page, /ledger/, async (row) => {
@@ -172,7 +166,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
     await page.getByTestId("open-room").click();
     await page.getByRole("button", { name: /The paused holder/ }).click();
     await lesson.ready();
-    await runToStaleWrite(lesson);
+    await lesson.runTo(STALE_WRITE.previous);
     await control("resource/ledger/crash", STAY_DOWN);
     await lesson.ask();
     await browser.visit(PHONE, async (attendee) => {
@@ -193,7 +187,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
       await notice(attendee).getByText("The presenter can rerun that step").waitFor();
       await assertNoticeCoversNothing(attendee);
 
-      await page.getByRole("button", { name: "Rerun from step 4" }).click();
+      await rerunFrom(page, STALE_WRITE).click();
       await lesson.ready();
       await notice(attendee).waitFor({ state: "detached" });
       await voteAndRun();
@@ -204,7 +198,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
 async function assertStartsPartOne(lesson) {
   await lesson.ready();
   await lesson.run();
-  assert.equal(await lesson.stop(), "Step 1 of 9");
+  assert.equal(await lesson.stop(), TRANSFER.first.label);
 }
 
 test("Start over in Part 2 returns to Part 1", () =>
@@ -216,7 +210,7 @@ test("Start over in Part 2 returns to Part 1", () =>
   }));
 
 test("a lab that expired in Part 2 restarts at Part 1", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [404] }, async (page) => {
     const lesson = await openPartTwo(page);
     const { lab } = await page.evaluate(() => JSON.parse(localStorage["fencepost.place.two-accounts-one-decision"]));
     await page.route(new RegExp(`/api/labs/${lab}`), (route) => route.fulfill({ status: 404 }));

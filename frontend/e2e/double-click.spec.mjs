@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { FENCED_WRITE, STALE_WRITE } from "./published.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
@@ -54,12 +55,12 @@ test("a double click picks no fix", () =>
 test("a double click skips no question, confirms no dialog and leaves no lesson", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder?rules=strict&step=others");
+    await lesson.openAt(FENCED_WRITE.previous);
     await doubleClick(lesson.next, button(page, "Skip and show me"));
     await page.getByTestId("more").click();
     await doubleClick(button(page, "Start over"), button(page.getByRole("dialog"), "Start over"));
     await page.keyboard.press("Escape");
-    await lesson.answer(/token 2 is lower/);
+    await lesson.answer(FENCED_WRITE.question.right);
     await lesson.goOn();
     await lesson.next.click();
     await page.getByRole("link", { name: /Next on the one-hour path/i }).waitFor();
@@ -73,6 +74,7 @@ test("a double click does not change a vote", () =>
     const room = await roomAtQuestion(serverAt(baseURL));
     await page.goto(`/room/${room.code}`);
     const answer = (text) => page.getByTestId("prediction").getByText(text);
-    await doubleClick(answer("It stores $95"), answer("It makes A wait"));
-    assert.ok(await page.getByRole("radio", { name: /It stores \$95/ }).isChecked());
+    const { right, wrong } = STALE_WRITE.question;
+    await doubleClick(answer(right), answer(wrong));
+    assert.ok(await page.getByRole("radio", { name: right }).isChecked());
   }));

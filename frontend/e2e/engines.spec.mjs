@@ -7,7 +7,8 @@ import { test } from "node:test";
 import { until } from "../../worker/tests/support.mjs";
 import { ENGINES } from "./engines.mjs";
 import { baseURL } from "./pages.mjs";
-import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
+import { STALE_WRITE } from "./published.mjs";
+import { ONE_RIGHT_VOTE, roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const NEXT = "[data-testid=next]:not([data-running], [data-walking])";
 const QUESTION = "[data-testid=prediction][data-state=open]";
@@ -17,8 +18,8 @@ const waitFor = (page, selector) => until(() => has(page, selector), selector);
 
 /** Clicks with the mouse, once a matching element is enabled and not covered. */
 async function click(page, selector, text = "") {
-  const locate = ([css, pattern]) => {
-    const element = [...document.querySelectorAll(css)].find((one) => one.innerText.trim().match(pattern));
+  const locate = ([css, part]) => {
+    const element = [...document.querySelectorAll(css)].find((one) => one.textContent.includes(part));
     if (!element || element.disabled) return null;
     element.scrollIntoView({ block: "nearest", behavior: "instant" });
     const box = element.getBoundingClientRect();
@@ -30,8 +31,9 @@ async function click(page, selector, text = "") {
   await page.perform([{ type: "pointer", id: "mouse", actions: [{ type: "pointerMove", ...point }, ...press] }]);
 }
 
-async function playLesson(page) {
-  await page.goto(`${baseURL}/lessons/the-paused-holder`);
+/** Opens a page and runs `act`. Fails if the page reports an error after it has loaded. */
+async function visit(page, path, act) {
+  await page.goto(baseURL + path);
   await page.evaluate(() => {
     globalThis.errors = [];
     console.error = (...parts) => globalThis.errors.push(parts.join(" "));
@@ -39,6 +41,11 @@ async function playLesson(page) {
       addEventListener(type, (event) => console.error(event.message ?? event.reason));
     }
   });
+  await act(page);
+  assert.deepEqual(await page.evaluate(() => globalThis.errors), []);
+}
+
+async function playLesson(page) {
   await waitFor(page, "[data-testid=badge][data-state=live]");
 
   const underlines = new Set();
@@ -60,21 +67,17 @@ async function playLesson(page) {
   assert.ok(sawViolation, "the stale write violates an invariant");
   assert.deepEqual([...underlines], ["underline"], "glossary terms are marked");
   assert.equal(await has(page, "[data-testid=trouble]"), false);
-  assert.deepEqual(await page.evaluate(() => globalThis.errors), []);
 }
 
-async function vote(page) {
-  const room = await roomAtQuestion(serverAt(baseURL));
-  await page.goto(`${baseURL}/room/${room.code}`);
-  await click(page, ".option", "It stores");
-  await click(page, "button", "^Vote$");
+async function vote(page, room) {
+  await click(page, ".option", STALE_WRITE.question.right);
+  await click(page, "[data-testid=predict]", "Vote");
   await until(async () => (await room.inspect()).poll.n_voted === 1);
-  assert.deepEqual(await room.closeVoting(), [0, 1, 0, 0]);
+  assert.deepEqual(await room.closeVoting(), ONE_RIGHT_VOTE);
   await waitFor(page, "[data-testid=split]");
 }
 
 async function checkLegend(page) {
-  await page.goto(`${baseURL}/break`);
   await waitFor(page, ".break-rules legend");
   const inset = await page.evaluate(() => {
     const [card, text] = [document.querySelector(".break-rules"), new Range()];
@@ -87,9 +90,10 @@ async function checkLegend(page) {
 for (const { name, launch, skip } of ENGINES) {
   test(`${name} plays a lesson and votes in a room`, { skip, timeout: 240_000 }, async (t) => {
     const page = await launch(t);
-    await playLesson(page);
-    await vote(page);
-    await checkLegend(page);
+    await visit(page, "/lessons/the-paused-holder", playLesson);
+    const room = await roomAtQuestion(serverAt(baseURL));
+    await visit(page, `/room/${room.code}`, () => vote(page, room));
+    await visit(page, "/break", checkLegend);
   });
 }
 

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { entries, openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
@@ -65,21 +66,14 @@ for (const [input, [options, press]] of Object.entries(INPUTS)) {
     }));
 }
 
-async function openAtStepThree(page) {
-  const lesson = new LessonPage(page);
-  await page.goto("/lessons/the-paused-holder?rules=unguarded&step=others");
-  await page.getByText("Step 3 of").waitFor();
-  await lesson.ready();
-  return lesson;
-}
-
 test("Next undoes a manual command first, and Back to step N keeps the answer after a reload", () =>
   browser.visit({}, async (page) => {
-    const lesson = await openAtStepThree(page);
+    const lesson = new LessonPage(page);
+    await lesson.openAt(STALE_WRITE.previous);
     await (await openAllControls(page)).getByTestId("pause-A").click();
-    await button(page, "Back to step 3").waitFor();
+    await button(page, `Back to step ${STALE_WRITE.previous.number}`).waitFor();
     await assertAccessible(page, "off the script");
-    await lesson.predict(/doesn't check incoming writes/);
+    await lesson.predict(STALE_WRITE.question.right);
     const graded = await lesson.prediction.innerText();
     assert.match(graded, /^Correct/i);
     assert.equal(await offScript(page).count(), 0);
@@ -91,7 +85,7 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
     await caption(page, /crashes and stays down/).waitFor();
     assert.equal(await lesson.prediction.innerText(), graded);
     assert.equal((await lesson.transcript()).filter((line) => line.includes("An experiment begins")).length, 1);
-    await button(page, "Back to step 4").click();
+    await button(page, `Back to step ${STALE_WRITE.number}`).click();
     await offScript(page).waitFor({ state: "detached" });
     await lesson.ready();
     assert.equal(await lesson.prediction.innerText(), graded);
@@ -101,19 +95,19 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
 
 test("a question that is answered off the script is graded against a restored run", () =>
   browser.visit({}, async (page) => {
-    const lesson = await openAtStepThree(page);
-    await lesson.ask();
+    const lesson = new LessonPage(page);
+    await lesson.openAt(STALE_WRITE);
     await button(page, "Inject faults").click();
     await entries(page, "Crash resource").click();
     await offScript(page).waitFor();
     await page.keyboard.press("Escape");
-    await lesson.answer(/doesn't check incoming writes/);
+    await lesson.answer(STALE_WRITE.question.right);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
     assert.equal(await offScript(page).count(), 0);
   }));
 
 test("a simulated lesson reaches its end with an experiment after every step", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/labs", (route) => route.abort());
     const lesson = new LessonPage(page);
     await lesson.open("the-coordinator-dies");
@@ -137,8 +131,7 @@ test("a presenter's experiment reaches the phones, and costs no vote", () =>
     await page.getByTestId("open-room").click();
     await page.getByRole("button", { name: /The paused holder/ }).click();
     await lesson.ready();
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.runTo(STALE_WRITE);
     await page.keyboard.press("p");
     await page.locator("[data-presents]").waitFor();
     await browser.visit(PHONE, async (attendee) => {

@@ -5,12 +5,16 @@ import { test } from "node:test";
 
 import { call, until } from "../../worker/tests/support.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { publishedLesson } from "./published.mjs";
 import { serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
 
 const LESSON = "**/lessons/lost-replies.json";
 const REMOVED = ["lost-grant", "asks-again"];
+const KEPT = (await publishedLesson("lost-replies")).step("lost-write");
+/** The same step's position before the others were removed. */
+const FORMER_POSITION = KEPT.position + REMOVED.length;
 
 /** Serves "Lost replies" with the two steps that it used to start with. */
 function serveFormerLesson(page) {
@@ -26,18 +30,18 @@ function serveFormerLesson(page) {
   });
 }
 
-/** Runs four former steps, reloads with today's lesson, and expects the same step as the second. */
+/** Runs the former lesson up to a step, reloads with today's lesson, and expects the same step. */
 async function assertKeepsItsStep(page, beforeReload) {
   const lesson = new LessonPage(page);
   await lesson.ready();
-  for (let step = 1; step <= 4; step += 1) await lesson.run();
-  const heading = await lesson.heading();
+  for (let step = 1; step <= FORMER_POSITION; step += 1) await lesson.run();
+  assert.equal(await lesson.heading(), KEPT.title);
   await beforeReload?.();
   await page.unroute(LESSON);
   await page.reload();
-  await page.getByRole("heading", { level: 1, name: heading }).waitFor();
+  await page.getByRole("heading", { level: 1, name: KEPT.title }).waitFor();
   await lesson.ready();
-  assert.equal(await lesson.step(), 2);
+  assert.equal(await lesson.step(), KEPT.number);
   assert.equal(await page.getByTestId("trouble").count(), 0);
 }
 
@@ -81,5 +85,6 @@ test("a stored room keeps its step after earlier steps are removed", () =>
     );
     await page.goto(`/room/${code}#${key}`);
     await page.getByRole("button", { name: /Lost replies/ }).click();
-    await assertKeepsItsStep(page, () => until(() => /"step":4.*"is_running":false/.test(report)));
+    const atRest = new RegExp(`"step":${FORMER_POSITION}.*"is_running":false`);
+    await assertKeepsItsStep(page, () => until(() => atRest.test(report)));
   }));

@@ -111,8 +111,7 @@ test("no label is too small, cut, covered or struck through, in any step of any 
   const work = async () => {
     for (let slug = queue.shift(); slug !== undefined; slug = queue.shift()) {
       const visit = async (page) => found.push(...(await play(page, slug)));
-      // Without a server the browser reports each request that has failed.
-      await browser.visit({ expectErrors: true }, visit);
+      await browser.visit({ networkErrors: ["ERR_FAILED"] }, visit);
     }
   };
   await Promise.all(Array.from({ length: PAGES }, work));

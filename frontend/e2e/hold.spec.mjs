@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HOLDER, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -12,12 +13,15 @@ function inPicture(page, name) {
   return page.getByRole("region", { name: "Diagram" }).getByRole("button", { name });
 }
 
-/** Up to the step "Alice receives COMMIT", which begins with a letter. */
+const TRANSFER = await publishedLesson("two-accounts-one-decision");
+/** These steps start with a held message. */
+const [ALICE_IS_TOLD, BOB_IS_TOLD] = [TRANSFER.step("tell"), TRANSFER.step("told")];
+
+/** Runs the step before `ALICE_IS_TOLD`. */
 async function untilAliceIsTold(page) {
   const lesson = new LessonPage(page);
-  await lesson.open("two-accounts-one-decision");
-  await lesson.run();
-  await lesson.predict(/because he hasn't received the decision/);
+  await lesson.openAt(ALICE_IS_TOLD.previous);
+  if (await lesson.isAsked()) await lesson.answer(/./);
   return lesson;
 }
 
@@ -25,7 +29,7 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
   browser.visit({}, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    assert.equal(await lesson.heading(), "Alice receives COMMIT");
+    assert.equal(await lesson.heading(), ALICE_IS_TOLD.title);
     assert.ok(await lesson.waitsForHand());
 
     const letter = inPicture(page, /^COMMIT from tx-1 to alice/);
@@ -47,7 +51,7 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
 
     // The step has run by that: the next press goes on, and the one after delivers.
     await lesson.run();
-    assert.equal(await lesson.heading(), "Bob receives COMMIT");
+    assert.equal(await lesson.heading(), BOB_IS_TOLD.title);
     assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
@@ -71,8 +75,7 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
 test("a client is paused where it stands, and a picture that is only looked at has no control", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    await lesson.run();
+    await lesson.openAt(HOLDER.step("works"));
     await inPicture(page, /^client A/).click();
     await page.getByTestId("menu").getByRole("button", { name: "Pause A" }).click();
     await inPicture(page, /^client A, paused/).waitFor();
@@ -91,7 +94,7 @@ test("Escape closes the list of keys, and the presentation goes on", () =>
     await lesson.run();
     await page.keyboard.press("p");
     // Without a question the picture says what the step is about.
-    await page.getByRole("heading", { name: "B writes under the lease" }).waitFor();
+    await page.getByRole("heading", { name: HOLDER.first.title }).waitFor();
     await page.keyboard.press("?");
     const keys = page.getByRole("dialog", { name: "Shortcuts" });
     await keys.waitFor();
@@ -105,7 +108,7 @@ test("Escape closes the list of keys, and the presentation goes on", () =>
 test("the length at which a pause breaks it is found in the page, and is the same on real objects", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
+    await lesson.openAt(HOLDER.last);
     await lesson.runToEnd();
     const edge = page.getByTestId("edge");
     const slider = edge.getByRole("slider");

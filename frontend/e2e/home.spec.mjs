@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HOLDER } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -29,7 +30,7 @@ test("fencing that is turned on while the lab is being set up takes effect", () 
   }));
 
 test("a failed write is reported as an unknown outcome, whichever client sent it", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [400] }, async (page) => {
     const home = new HomePage(page);
     const failNextWrite = () => page.route("**/write", (route) => route.fulfill({ status: 400 }), { times: 1 });
     const resume = page.getByRole("button", { name: /Resume A/, disabled: false });
@@ -52,7 +53,7 @@ test("a failed write is reported as an unknown outcome, whichever client sent it
 
 for (const mode of ["LIVE", "SIMULATED"]) {
   test(`a crashed coordinator leaves money in doubt until it restarts (${mode})`, () =>
-    browser.visit({ expectErrors: mode === "SIMULATED" }, async (page) => {
+    browser.visit({ networkErrors: mode === "LIVE" ? [] : ["ERR_FAILED"] }, async (page) => {
       let apiRequests = 0;
       await page.route("**/api/**", (route) => {
         apiRequests += 1;
@@ -120,11 +121,11 @@ test("the course leads to its lessons and keeps how far one got", () =>
     await lesson.run();
     await lesson.run();
     await page.getByRole("link", { name: "Fencepost" }).click();
-    await page.locator("#course").getByText("step 2 of 6").waitFor();
+    await page.locator("#course").getByText(`step 2 of ${HOLDER.first.total}`).waitFor();
   }));
 
 test("without a server the same machines run in the page, and the badge says so", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const home = new HomePage(page);
     await home.open();
@@ -137,7 +138,7 @@ test("without a server the same machines run in the page, and the badge says so"
   }));
 
 test("an address that leads nowhere says so", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [404] }, async (page) => {
     await page.goto("/lessons/99-nothing");
     await page.getByRole("heading", { name: /no lesson at this URL/ }).waitFor();
     await page.goto("/nowhere");

@@ -59,7 +59,7 @@ test("forgotten tabs", (t) =>
     Object.entries(PATHS).map(async ([name, path]) => {
       const proxy = await officeProxy(baseURL, "reject");
       t.after(proxy.close);
-      await browser.visit({ baseURL: proxy.url, expectErrors: true }, async (page) => {
+      await browser.visit({ baseURL: proxy.url, networkErrors: ["WebSocket"] }, async (page) => {
         await page.clock.install();
         await page.goto(await path());
         t.diagnostic(`${name}: ${await measure(page, proxy)}`);

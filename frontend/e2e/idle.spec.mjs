@@ -19,13 +19,9 @@ const paused = (page) => page.getByText("Updates are paused.");
 async function withoutWebSockets(t, act) {
   const proxy = await officeProxy(baseURL, "reject");
   t.after(proxy.close);
-  // The browser logs each failed WebSocket, so only uncaught errors fail the test.
-  await browser.visit({ baseURL: proxy.url, expectErrors: true }, async (page) => {
-    const errors = [];
-    page.on("pageerror", (error) => errors.push(error.message));
+  await browser.visit({ baseURL: proxy.url, networkErrors: ["WebSocket"] }, async (page) => {
     await page.clock.install();
     await act(page);
-    assert.deepEqual(errors, []);
   });
 }
 

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { HOLDER } from "./published.mjs";
 
 const browser = browserForTests();
 const permissions = ["clipboard-read", "clipboard-write"];
@@ -144,7 +145,7 @@ test("the bar summarizes the latest request, and opens it", () =>
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
     await lesson.open("the-paused-holder");
     assert.ok(await inspector.latest.isDisabled());
-    await lesson.run();
+    await lesson.runTo(HOLDER.step("works"));
     const summary = (await inspector.latest.innerText()).replace(/\s+/g, " ");
     await inspector.latest.click();
     const url = await page.getByTestId("call-target").innerText();
@@ -166,7 +167,7 @@ test("the bar summarizes the latest request, and opens it", () =>
   }));
 
 test("the timeline keeps the active row and the axis in view", () =>
-  browser.visit({ viewport: { width: 1280, height: 720 }, expectErrors: true }, async (page) => {
+  browser.visit({ viewport: { width: 1280, height: 720 }, networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
     await lesson.open("a-transfer-under-a-lease?rules=bare&step=wakes");
@@ -230,7 +231,7 @@ test("a lab shows another client's RPCs and its objects, and its read-only view 
   }));
 
 test("a simulated run has no status codes or latencies, and the panel clips nothing at 1280 × 720", () =>
-  browser.visit({ viewport: { width: 1280, height: 720 }, expectErrors: true }, async (page) => {
+  browser.visit({ viewport: { width: 1280, height: 720 }, networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
     await lesson.open("two-accounts-one-decision?rules=repaired&step=vote");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { assertAccessible, assertAccessibleInBothThemes, baseURL, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
 
@@ -42,42 +42,40 @@ test("the five commands of the page are a round that is right", () =>
     await page.getByText("No mistakes found in your client's requests").waitFor();
   }));
 
-for (const colorScheme of ["light", "dark"]) {
-  test(`a program's mistakes are told where they were made (${colorScheme})`, () =>
-    browser.visit({ colorScheme }, async (page) => {
-      const ask = await openLab(page);
-      await assertAccessible(page, "empty");
-      await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
-      const write = { lease: "job", token: 1, key: "n", value: 1 };
-      await ask("resources/ledger/write", write);
-      await ask("resources/ledger/claim", { lease: "job", token: 1 });
-      await ask("resources/ledger/write", write);
+test("a program's mistakes are told where they were made", () =>
+  browser.visit({}, async (page) => {
+    const ask = await openLab(page);
+    await assertAccessibleInBothThemes(page, "empty");
+    await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
+    const write = { lease: "job", token: 1, key: "n", value: 1 };
+    await ask("resources/ledger/write", write);
+    await ask("resources/ledger/claim", { lease: "job", token: 1 });
+    await ask("resources/ledger/write", write);
 
-      // From the page: the next write is stored, nobody hears of it, and the lease is gone.
-      await page.getByRole("tab", { name: "Inject faults" }).click();
-      await page.getByRole("button", { name: /let another client take over/ }).click();
-      await page.getByText(/^Fault set: /).waitFor();
-      const lost = { ...write, value: 2 };
-      assert.equal((await ask("resources/ledger/write", lost)).reason, "lost");
-      await ask("leases/job/acquire", { holder: "B", ttl_ms: 60_000 });
-      await ask("resources/ledger/claim", { lease: "job", token: 2 });
-      assert.equal((await ask("resources/ledger/write", lost)).outcome, "fenced");
+    // From the page: the next write is stored, nobody hears of it, and the lease is gone.
+    await page.getByRole("tab", { name: "Inject faults" }).click();
+    await page.getByRole("button", { name: /let another client take over/ }).click();
+    await page.getByText(/^Fault set: /).waitFor();
+    const lost = { ...write, value: 2 };
+    assert.equal((await ask("resources/ledger/write", lost)).reason, "lost");
+    await ask("leases/job/acquire", { holder: "B", ttl_ms: 60_000 });
+    await ask("resources/ledger/claim", { lease: "job", token: 2 });
+    assert.equal((await ask("resources/ledger/write", lost)).outcome, "fenced");
 
-      await page.getByRole("tab", { name: "Results" }).click();
-      await page.getByText(/this grant stored the same value at event \d+/).click();
-      await page.getByText(/A's write of n = 2 with token 1 is rejected/).first().waitFor();
-      await page.getByText("Not stored: claim with this token first").click();
-      await page.getByText(/token 1 has not claimed resource ledger/).first().waitFor();
-      await assertAccessible(page, "with verdicts");
-      for (const tab of ["Quickstart", "Inject faults", "Objects", "Transcript"]) {
-        await page.getByRole("tab", { name: tab }).click();
-        await assertAccessible(page, tab);
-      }
-    }));
-}
+    await page.getByRole("tab", { name: "Results" }).click();
+    await page.getByText(/this grant stored the same value at event \d+/).click();
+    await page.getByText(/A's write of n = 2 with token 1 is rejected/).first().waitFor();
+    await page.getByText("Not stored: claim with this token first").click();
+    await page.getByText(/token 1 has not claimed resource ledger/).first().waitFor();
+    await assertAccessibleInBothThemes(page, "with verdicts");
+    for (const tab of ["Quickstart", "Inject faults", "Objects", "Transcript"]) {
+      await page.getByRole("tab", { name: tab }).click();
+      await assertAccessibleInBothThemes(page, tab);
+    }
+  }));
 
 test("a lab that does not exist is said to be gone, and a new one is one press away", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [404] }, async (page) => {
     await page.goto(`/labs/${"a".repeat(26)}`);
     await page.getByText("This lab has expired.").waitFor();
     await page.getByRole("button", { name: "Start in a new lab" }).click();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -29,13 +30,11 @@ const isUncovered = async (locator) =>
   );
 
 test("the diagram covers no option or verdict, menus leave it visible, and the debrief is wide", () =>
-  // The simulator skips the wait for the lease to expire. Its blocked requests are logged as errors.
-  browser.visit({ expectErrors: true }, async (page) => {
+  // The simulator skips the wait for the lease to expire.
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.openAt(STALE_WRITE);
     for (const viewport of [
       { width: 390, height: 664 },
       { width: 1280, height: 720 },
@@ -52,7 +51,7 @@ test("the diagram covers no option or verdict, menus leave it visible, and the d
       await page.keyboard.press("Escape");
     }
     await page.setViewportSize({ width: 390, height: 844 });
-    await lesson.answer(/because A's lease has expired/);
+    await lesson.answer(STALE_WRITE.question.wrong);
     await isUncovered(lesson.prediction.getByText("Not quite"));
     assert.ok((await page.getByText("Replay step").boundingBox()).width > 40, "the button's label is visible");
 

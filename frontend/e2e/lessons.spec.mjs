@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
+import { FENCED_WRITE, HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -15,15 +16,14 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     assert.match(await lesson.badge.innerText(), /LIVE/);
 
     await lesson.run();
-    assert.equal(await lesson.heading(), "B writes under the lease");
-    await lesson.run();
-    await lesson.run();
+    assert.equal(await lesson.heading(), HOLDER.first.title);
+    await lesson.runTo(STALE_WRITE.previous);
     assert.match(await lesson.tables(), /balance\s+120/);
 
     // The decisive step waits for a prediction.
     await lesson.ask();
     assert.match(await lesson.tables(), /balance\s+120/);
-    await lesson.answer(/because A's lease has expired/);
+    await lesson.answer(STALE_WRITE.question.wrong);
     assert.equal(await page.evaluate(() => document.activeElement.id), "question");
     assert.match(await lesson.prediction.innerText(), /^Not quite/i);
     assert.match(await lesson.prediction.innerText(), /B's \$20 is gone/);
@@ -33,13 +33,12 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     assert.ok((await lesson.broken.count()) >= 2);
     assert.match((await lesson.broken.allInnerTexts()).join(" "), /no lost updates/);
 
-    await lesson.run();
-    await lesson.run();
+    await lesson.runHalf();
 
     // The same script, one rule changed, from where it matters.
     await lesson.otherHalf("With a fence");
-    assert.equal(await lesson.stop(), "Step 6 of 6");
-    await lesson.answer(/because token 2 is lower than 3/);
+    assert.equal(await lesson.stop(), FENCED_WRITE.label);
+    await lesson.answer(FENCED_WRITE.question.right);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
     await lesson.rejection.waitFor();
     const card = await lesson.rejection.innerText();
@@ -54,12 +53,12 @@ test("the token survives a crash, and the stale write is refused twice", () =>
   browser.visit({}, async (page) => {
     await page.clock.install();
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/./);
+    const fence = await publishedLesson("the-fence");
+    await lesson.openAt(fence.step("survives"));
+    await lesson.answer(/./);
     assert.match(await lesson.tables(), /token\s+4/);
-    await lesson.run();
-    await lesson.predict(/./);
+    await lesson.runTo(fence.step("stale"));
+    await lesson.answer(/./);
     await lesson.rejection.first().waitFor();
     assert.match(await lesson.rejection.first().innerText(), /Fenced by resource ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
@@ -91,9 +90,8 @@ test("the token survives a crash, and the stale write is refused twice", () =>
 test("the stale write gets in before the first write, and a claim closes the gap", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("before-the-first-write");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/no write has carried token 3 yet/);
+    await lesson.openAt((await publishedLesson("before-the-first-write")).step("lands"));
+    await lesson.answer(/no write has carried token 3 yet/);
     assert.match(await lesson.broken.first().innerText(), /no stale writes/);
     await lesson.predict(/because token 3 is higher than 2/);
     assert.match(await lesson.broken.first().innerText(), /no lost updates/);
@@ -109,18 +107,17 @@ test("the stale write gets in before the first write, and a claim closes the gap
 test("back shows the recording, and says so; end returns to the lab", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    await lesson.run();
-    await lesson.run();
+    const step = HOLDER.step("pause");
+    await lesson.openAt(step);
     const sent = async () => (await lesson.transcript()).filter((line) => / sends a request to /.test(line));
     const sentOnce = await sent();
     assert.ok(sentOnce.length > 0);
     await lesson.back.click();
-    assert.equal(await lesson.step(), 1);
+    assert.equal(await lesson.step(), step.previous.number);
     assert.match(await lesson.badge.innerText(), /RECORDED/);
     assert.ok(!(await lesson.isNewest()));
     await lesson.run();
-    assert.equal(await lesson.step(), 2);
+    assert.equal(await lesson.step(), step.number);
     assert.match(await lesson.badge.innerText(), /LIVE/);
     assert.ok(await lesson.isNewest());
     // It was shown again, not run again. (A lease may have expired meanwhile: that is no request.)
@@ -130,8 +127,7 @@ test("back shows the recording, and says so; end returns to the lab", () =>
 test("a fault by hand reaches the real object", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    await lesson.run();
+    await lesson.openAt(HOLDER.step("works"));
     await openAllControls(page);
     const tray = page.getByTestId("tray");
     await tray.getByRole("button", { name: "Pause A", exact: true }).click();
@@ -148,9 +144,8 @@ test("a fault by hand reaches the real object", () =>
 test("compare runs the other setting in a lab of its own", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-paused-holder");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/doesn't check incoming writes/);
+    await lesson.openAt(STALE_WRITE);
+    await lesson.answer(/./);
     await lesson.more("Compare variants");
     const dialog = page.getByRole("dialog", { name: "Compare" });
     await dialog.getByText(/Differences are highlighted/).waitFor();
@@ -174,7 +169,7 @@ test("both parts lead to Compare and the takeaways, and only then is the lesson 
       await other.getByText(`1 opened, ${n} finished`).waitFor();
       await other.close();
     };
-    await lesson.open("the-paused-holder");
+    await lesson.openAt(HOLDER.steps().at(-1));
     await lesson.runHalf();
     await page.getByRole("region", { name: "Preview of Part 2" }).getByText("resource · ledger").waitFor();
     assert.equal(await page.getByRole("main").getByText("no fence").filter({ visible: true }).count(), 0);

@@ -3,37 +3,35 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { BreakPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { BreakPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
 
-for (const colorScheme of ["light", "dark"]) {
-  test(`one rule off is broken, and real objects break the same way (${colorScheme})`, () =>
-    browser.visit({ colorScheme }, async (page) => {
-      const search = new BreakPage(page);
-      await search.open();
-      await assertAccessible(page, "before a search");
-      await search.rule("write_once_decision").uncheck();
-      assert.match(page.url(), /off=write_once_decision/);
-      assert.equal(await search.search(), "broken");
-      assert.match(await search.result.innerText(), /Counterexample in 6 steps[^]*made and then reversed[^]*Violated: stability/);
-      assert.equal(await search.schedule.count(), 6);
-      await assertAccessible(page, "found");
+test("one rule off is broken, and real objects break the same way", () =>
+  browser.visit({}, async (page) => {
+    const search = new BreakPage(page);
+    await search.open();
+    await assertAccessibleInBothThemes(page, "before a search");
+    await search.rule("write_once_decision").uncheck();
+    assert.match(page.url(), /off=write_once_decision/);
+    assert.equal(await search.search(), "broken");
+    assert.match(await search.result.innerText(), /Counterexample in 6 steps[^]*made and then reversed[^]*Violated: stability/);
+    assert.equal(await search.schedule.count(), 6);
+    await assertAccessibleInBothThemes(page, "found");
 
-      const lesson = await search.replay();
-      assert.match(await lesson.badge.innerText(), /LIVE/);
-      await assertAccessible(page, "replay");
-      for (let step = 1; step < 6; step += 1) {
-        await lesson.run();
-        assert.equal(await lesson.broken.count(), 0, `nothing is broken in step ${step}`);
-      }
+    const lesson = await search.replay();
+    assert.match(await lesson.badge.innerText(), /LIVE/);
+    await assertAccessibleInBothThemes(page, "replay");
+    for (let step = 1; step < 6; step += 1) {
       await lesson.run();
-      assert.match((await lesson.broken.allInnerTexts()).join(" "), /stability/);
-      assert.equal(await page.getByTestId("trouble").count(), 0);
-      await lesson.run();
-      assert.ok(await lesson.debrief.isVisible());
-    }));
-}
+      assert.equal(await lesson.broken.count(), 0, `nothing is broken in step ${step}`);
+    }
+    await lesson.run();
+    assert.match((await lesson.broken.allInnerTexts()).join(" "), /stability/);
+    assert.equal(await page.getByTestId("trouble").count(), 0);
+    await lesson.run();
+    assert.ok(await lesson.debrief.isVisible());
+  }));
 
 test("with every rule on the page sees the states that the model tests count, and no break", () =>
   browser.visit({}, async (page) => {

@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
 import { browserForTests } from "./pages.mjs";
+import { HOLDER } from "./published.mjs";
 
 // The headless shell cannot install apps, so it would report no installability errors.
 const browser = browserForTests({ full: true });
@@ -13,7 +14,7 @@ const browser = browserForTests({ full: true });
 test("once a page has been open, every page opens without a server", async () => {
   const server = await start();
   try {
-    await browser.visit({ baseURL: server.url, serviceWorkers: "allow", expectErrors: true }, async (page) => {
+    await browser.visit({ baseURL: server.url, serviceWorkers: "allow", networkErrors: ["ERR_CONNECTION_REFUSED", "WebSocket"] }, async (page) => {
       await page.goto("/lessons/one-name-one-writer");
       await page.evaluate(() => navigator.serviceWorker.ready);
       await server.stop();
@@ -22,7 +23,7 @@ test("once a page has been open, every page opens without a server", async () =>
       await page.goto("/lessons/the-paused-holder");
       await page.getByText("Simulated", { exact: false }).first().waitFor();
       await page.keyboard.press("ArrowRight");
-      await page.getByText("token 1").first().waitFor();
+      await page.getByText(HOLDER.first.caption).first().waitFor();
       // As a bookmark of an earlier release has it.
       await page.goto("/lessons/04-the-fence");
       await page.getByText("Simulated", { exact: false }).first().waitFor();
@@ -49,7 +50,7 @@ test("a browser can install it", async () => {
 });
 
 test("a page whose program was missing while a release spread starts by itself", async () => {
-  await browser.visit({ expectErrors: true }, async (page) => {
+  await browser.visit({ networkErrors: [404] }, async (page) => {
     // The page's own request, and the look at what the browser has kept of it.
     let n_missing = 2;
     await page.route("**/app-*.js", (route) => {

@@ -10,6 +10,8 @@ import { after, before } from "node:test";
 
 import { chromium } from "playwright-core";
 
+import { watchErrors } from "./errors.mjs";
+
 const URL_DEFAULT = "http://127.0.0.1:8787";
 const BROWSERS = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 const PATIENCE_MS = 30_000;
@@ -35,6 +37,14 @@ export async function assertAccessible(page, what) {
     return `${one.id}: ${one.help}\n  ${nodes.join("\n  ")}`;
   });
   assert.deepEqual(found, [], what);
+}
+
+/** Checks the same state in the dark theme too. Only the stylesheets depend on the theme. */
+export async function assertAccessibleInBothThemes(page, what) {
+  for (const colorScheme of ["dark", "light"]) {
+    await page.emulateMedia({ colorScheme });
+    await assertAccessible(page, `${what} (${colorScheme})`);
+  }
 }
 
 /** A page's URL and visible text, for a failed test's output. */
@@ -71,11 +81,12 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
   after(() => holder.browser?.close());
   return {
     /**
-     * Runs `visit(page, context)` and fails if the page has reported an error.
+     * Runs `visit(page, context)` and fails if any of its tabs reports an error.
+     * `options.networkErrors` lists the failed requests that the test expects (see errors.mjs).
      * Motion is reduced unless asked for, so that nothing has to be waited for twice.
      */
     async visit(options, visit) {
-      const { expectErrors = false, ...rest } = options;
+      const { networkErrors = [], ...rest } = options;
       const context = await holder.browser.newContext({
         baseURL,
         viewport: { width: 1440, height: 900 },
@@ -84,18 +95,12 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
         serviceWorkers: "block",
         ...rest,
       });
-      const errors = [];
+      const errors = watchErrors(context, networkErrors);
       try {
         const page = await context.newPage();
         page.setDefaultTimeout(PATIENCE_MS);
-        page.on("pageerror", (error) => errors.push(error.message));
-        page.on("console", (message) => {
-          // An injected crash is answered with 503, which the browser always reports.
-          const isInjected = message.text().includes("status of 503");
-          if (message.type() === "error" && !isInjected) errors.push(message.text());
-        });
         await visit(page, context);
-        if (!expectErrors) assert.deepEqual(errors, [], "the console has no errors");
+        assert.equal(errors.length, 0, [...new Set(errors)].join("\n"));
       } catch (error) {
         // A timeout does not say which page stalled, or that its wasm panicked.
         for (const page of context.pages()) console.error(await describePage(page));
@@ -148,6 +153,12 @@ export class HomePage {
   }
 }
 
+/** Records whether an animation is playing at the next click. Runs in the page. */
+function recordNextPress() {
+  const record = () => (globalThis.wasPlayingAtPress = document.querySelector("[data-testid=next][data-walking]") !== null);
+  addEventListener("click", record, { capture: true, once: true });
+}
+
 /** A lesson. */
 export class LessonPage {
   constructor(page) {
@@ -169,6 +180,27 @@ export class LessonPage {
   async open(slug) {
     await this.page.goto(`/lessons/${slug}`);
     await this.ready();
+  }
+
+  /** Opens a step (see published.mjs) by its deep link. It runs, unless it starts with a question. */
+  async openAt(step) {
+    await this.page.goto(step.link);
+    await this.shows(step);
+  }
+
+  /** Waits until this step is open and nothing runs. */
+  async shows(step) {
+    await this.stepLabel.getByText(step.label, { exact: true }).waitFor({ state: "attached" });
+    await this.ready();
+  }
+
+  /** Presses Next up to a step, which runs unless it starts with a question. For runs without a link. */
+  async runTo(step) {
+    for (let stop; (stop = await this.stop()) !== step.label; ) {
+      assert.notEqual(stop, "debrief", `the lesson ended before ${step.label}`);
+      await ((await this.isAsked()) ? this.answer(/./) : this.run());
+    }
+    if (step.question) await this.page.locator("[data-testid=prediction][data-state=open]").waitFor();
   }
 
   /** The lab is there and nothing runs. */
@@ -205,19 +237,18 @@ export class LessonPage {
     return (await this.debrief.isVisible()) ? "debrief" : "introduction";
   }
 
-  /**
-   * Presses Next until the next stop is open. The first press may only show to its end what
-   * is still being shown: an alarm can have begun something at any moment.
-   */
+  /** Presses Next, which must open the next page. */
   async goOn() {
     await this.settled();
     const before = await this.stop();
-    for (let presses = 0; presses < 5; presses += 1) {
+    // An alarm can start an animation just before the press, which then only skips that animation.
+    for (let wasPlaying = true; wasPlaying && (await this.stop()) === before; ) {
+      await this.page.evaluate(recordNextPress);
       await this.next.click();
       await this.settled();
-      if ((await this.stop()) !== before) return;
+      wasPlaying = await this.page.evaluate(() => globalThis.wasPlayingAtPress);
     }
-    assert.fail(`Next does not lead on from ${before}`);
+    assert.notEqual(await this.stop(), before, `one press of Next leaves ${before}`);
   }
 
   /** Runs the next step. One that waits for a hand begins with the press after. */

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -68,7 +69,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     const results = page.getByRole("region", { name: "Results" });
     await results.getByRole("heading", { name: "You finished the one-hour path" }).waitFor();
     await results.getByText("Code reviews: 4 of 6 correct").waitFor();
-    await results.getByRole("link", { name: "A resumes and writes" }).waitFor();
+    await results.getByRole("link", { name: STALE_WRITE.title }).waitFor();
     const { y, height } = await results.boundingBox();
     assert.ok(y + height <= 720, "the results fit one screen");
     await assertAccessible(page, "the results");
@@ -93,7 +94,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
   }));
 
 test("results recover from a failed download, and lead back to a skipped lesson", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await seed(page, [EARLIER[0], REVIEWS]);
     await page.route("**/lost-replies.json", (route) => route.abort());
     await page.goto("/progress");

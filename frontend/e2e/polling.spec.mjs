@@ -8,7 +8,8 @@ import { evict } from "../../worker/tests/eviction.mjs";
 import { Lab, until } from "../../worker/tests/support.mjs";
 import { officeProxy } from "./office-proxy.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
-import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
+import { STALE_WRITE } from "./published.mjs";
+import { ONE_RIGHT_VOTE, roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
 const badge = (page, word) => page.getByTestId("badge").getByText(word, { exact: true });
@@ -17,13 +18,7 @@ const holder = (page) => page.getByRole("region", { name: "Diagram" }).getByText
 async function behindProxy(url, mode, act) {
   const proxy = await officeProxy(url, mode);
   try {
-    // The browser logs each failed WebSocket, so only uncaught errors fail the test.
-    await browser.visit({ baseURL: proxy.url, expectErrors: true }, async (page) => {
-      const errors = [];
-      page.on("pageerror", (error) => errors.push(error.message));
-      await act(page, proxy);
-      assert.deepEqual(errors, []);
-    });
+    await browser.visit({ baseURL: proxy.url, networkErrors: ["WebSocket"] }, (page) => act(page, proxy));
   } finally {
     proxy.close();
   }
@@ -58,8 +53,8 @@ test("a lesson continues when its WebSocket goes silent, and stops polling when 
     for (let heartbeat = 0; heartbeat < 3; heartbeat += 1) await page.clock.fastForward(5_000);
     await badge(page, "RECONNECTING").waitFor();
     await page.getByTestId("polling").waitFor();
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/It stores \$95/);
+    await lesson.runTo(STALE_WRITE);
+    await lesson.answer(/./);
     await lesson.broken.first().waitFor();
 
     proxy.mode = "allow";
@@ -79,11 +74,11 @@ test("an attendee without WebSockets follows the lab and votes, across an evicti
     await page.goto(`/room/${room.code}`);
     await page.getByTestId("polling").getByRole("button", { name: "Dismiss" }).click();
     await evict(server, "Room", room.code);
-    await page.getByRole("radio", { name: /It stores \$95/ }).check();
+    await page.getByRole("radio", { name: STALE_WRITE.question.right }).check();
     await page.getByRole("button", { name: "Vote", exact: true }).click();
     await (await firstPoll.promise).continue();
     await until(async () => (await room.inspect()).poll.n_voted === 1);
-    assert.deepEqual(await room.closeVoting(), [0, 1, 0, 0]);
+    assert.deepEqual(await room.closeVoting(), ONE_RIGHT_VOTE);
     await page.getByTestId("split").waitFor();
 
     await room.lab.acquire({ holder: "Zoe" });

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -73,11 +74,11 @@ test("a glossary link opens the lesson step that teaches the term", () =>
   browser.visit({}, async (page) => {
     await page.goto("/glossary");
     await page.locator("#stale-write").getByRole("link").click();
-    await page.getByRole("heading", { level: 1, name: "A resumes and writes" }).waitFor();
+    await page.getByRole("heading", { level: 1, name: STALE_WRITE.title }).waitFor();
     const lesson = new LessonPage(page);
     await lesson.ready();
     assert.equal(new URL(page.url()).pathname, "/lessons/the-paused-holder");
-    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.step(), STALE_WRITE.number);
   }));
 
 test("/claims filters by verdict and links an incident to its source", () =>
@@ -103,7 +104,7 @@ test("the link to fencepost.sql downloads the file", () =>
   }));
 
 test("an experiment reports a bundle that fails to load", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/*.wasm", (route) => route.abort());
     await page.goto("/in-our-system");
     await page.getByRole("button", { name: "Pause the job" }).click();

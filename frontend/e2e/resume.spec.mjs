@@ -4,9 +4,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
+import { OFFLINE } from "./errors.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
+
+const FENCE = await publishedLesson("the-fence");
+/** A step with a question, after the lease authority has crashed. */
+const RETRY = FENCE.step("survives");
 
 const lab = (page) =>
   page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.place.the-fence")).lab);
@@ -14,9 +20,7 @@ const lab = (page) =>
 test("a reload resumes in the same lab, at the same step, with the answers given", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.openAt(RETRY);
     await lesson.prediction.getByRole("radio").nth(1).check();
     await lesson.prediction.getByTestId("predict").click();
     await lesson.settled();
@@ -49,7 +53,7 @@ test("what an earlier release has kept is found, from its address of the lesson 
       localStorage.setItem("fencepost.progress", progress.replace("the-fence", "04-the-fence"));
     });
     await page.reload();
-    await page.getByText("step 2 of 8").waitFor();
+    await page.getByText(`step 2 of ${FENCE.first.total}`).waitFor();
     await lesson.open("04-the-fence");
     assert.equal(new URL(page.url()).pathname, "/lessons/the-fence");
     assert.equal(await lesson.step(), 2);
@@ -60,9 +64,8 @@ test("what an earlier release has kept is found, from its address of the lesson 
 test("a run saved with another script reopens in a new lab, with its answers and completion", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/./);
+    await lesson.openAt(RETRY);
+    await lesson.answer(/./);
     const before = await lab(page);
     await page.goto("/");
     // As release 0.2 saved a finished lesson: no digest, and only one part's steps counted.
@@ -74,7 +77,7 @@ test("a run saved with another script reopens in a new lab, with its answers and
     });
     await lesson.open("the-fence");
     await page.locator("[data-testid=prediction][data-state=answered]").waitFor();
-    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.step(), RETRY.number);
     assert.ok(await lesson.prediction.getByRole("radio").first().isChecked());
     assert.notEqual(await lab(page), before);
     await lesson.run();
@@ -97,7 +100,7 @@ test("a press on Start before the wasm has loaded shows progress, and runs the f
   }));
 
 test("a lost connection is waited out, and the step goes on without loss", () =>
-  browser.visit({ expectErrors: true }, async (page, context) => {
+  browser.visit({ networkErrors: OFFLINE }, async (page, context) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-fence");
     await lesson.run();
@@ -127,29 +130,27 @@ test("events come by the socket, and nobody asks for them as long as it is open"
     page.on("request", (request) => {
       if (request.method() === "GET" && request.url().includes("/events?")) asked.push(request.url());
     });
-    for (let step = 2; step <= 3; step += 1) await lesson.run();
-    await lesson.predict(/./);
+    await lesson.runTo(RETRY);
+    await lesson.answer(/./);
     assert.deepEqual(asked, []);
   }));
 
 test("a question that was passed over can be answered later, and no step runs by that", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await page.goto("/lessons/the-fence?rules=per-key&step=stale");
-    await page.getByText(/Step 6 of /).waitFor();
-    await lesson.ready();
-    while ((await lesson.step()) > 4) await lesson.back.click();
+    const stale = FENCE.step("stale");
+    await lesson.openAt(stale);
+    while ((await lesson.step()) > RETRY.number) await lesson.back.click();
     await lesson.answer(/./);
-    assert.equal(await lesson.step(), 4);
+    assert.equal(await lesson.step(), RETRY.number);
     const steps = (await log(await lab(page))).filter((event) => event.text?.startsWith("step: "));
-    assert.equal(steps.length, 5);
+    assert.equal(steps.length, stale.previous.position);
   }));
 
 test("a proxy that loses the server's connection is no outcome, and no step is skipped", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
+    await lesson.openAt(RETRY.previous);
     // As a development proxy answers when the connection behind it has just been closed.
     let n_lost = 0;
     await page.route("**/api/labs/*/events", (route) => {
@@ -161,13 +162,13 @@ test("a proxy that loses the server's connection is no outcome, and no step is s
     assert.equal(n_lost, 2);
     assert.equal(await page.locator("[data-testid=trouble]").count(), 0);
     const steps = (await log(await lab(page))).filter((event) => event.text?.startsWith("step: "));
-    assert.equal(steps.length, 7);
+    assert.equal(steps.length, FENCE.steps().length);
   }));
 
 test("a server that is replaced in the middle of a lesson is waited for", async () => {
   const server = await start();
   try {
-    await browser.visit({ baseURL: server.url, expectErrors: true }, async (page) => {
+    await browser.visit({ baseURL: server.url, networkErrors: ["ERR_CONNECTION_REFUSED", "WebSocket"] }, async (page) => {
       const lesson = new LessonPage(page);
       await lesson.open("the-decision-you-make-twice");
       for (let step = 1; step <= 2; step += 1) await lesson.run();
@@ -184,11 +185,9 @@ test("a server that is replaced in the middle of a lesson is waited for", async 
 });
 
 test("when the day is used up the lesson goes on in the page, from the same step", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [429] }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.openAt(RETRY);
     const step = await lesson.step();
     const body = { type: "urn:fencepost:problem:used-up", status: 429, until_ms: Date.now() + 3_600_000 };
     await page.route("**/api/**", (route) =>
@@ -237,7 +236,7 @@ test("a press on Next before there is a lab is kept, and runs the first step onc
   }));
 
 test("an expired lab is said to be expired, and one button gives a fresh one", () =>
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [404] }, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-fence");
     await lesson.run();

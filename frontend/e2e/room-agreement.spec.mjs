@@ -8,6 +8,7 @@ import { joinRoom } from "../../worker/tests/room-client.mjs";
 import { Lab, call, serverForTests, until } from "../../worker/tests/support.mjs";
 import { officeProxy } from "./office-proxy.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { HOLDER, STALE_WRITE } from "./published.mjs";
 import { serverAt } from "./scripted-room.mjs";
 
 const PROJECTOR = { width: 1280, height: 720 };
@@ -24,14 +25,11 @@ const diagram = (page) => page.getByRole("region", { name: "Diagram" });
 const watchProjector = (page) => page.getByRole("heading", { name: "Watch the projector" });
 const openRoom = async (server) => (await call(server, "POST", "/api/rooms")).body;
 
-/** Opens each `[url, viewport]` in its own browser. Failed requests are logged, so only exceptions count. */
-function devices([[url, viewport], ...others], act, pages = []) {
-  return browser.visit({ viewport, expectErrors: true }, async (page) => {
-    const exceptions = [];
-    page.on("pageerror", (error) => exceptions.push(error));
+/** Opens each `[url, viewport]` in its own browser. */
+function devices([[url, viewport], ...others], networkErrors, act, pages = []) {
+  return browser.visit({ viewport, networkErrors }, async (page) => {
     await page.goto(url);
-    await (others.length > 0 ? devices(others, act, [...pages, page]) : act(...pages, page));
-    assert.deepEqual(exceptions, []);
+    await (others.length > 0 ? devices(others, networkErrors, act, [...pages, page]) : act(...pages, page));
   });
 }
 
@@ -58,7 +56,7 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     [`${server.url}/room/${code}`, PHONE],
     [`${office.url}/room/${code}`, PHONE],
   ];
-  await devices(screens, async (projector, ...phones) => {
+  await devices(screens, ["WebSocket", 429], async (projector, ...phones) => {
     const lesson = await presentPausedHolder(projector);
     await projector.locator("[data-testid=badge][data-state=live]").waitFor();
     const remote = await projector.context().newPage();
@@ -69,9 +67,8 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
       await button(remote, label).click();
     };
     await press("Start");
-    await sees(projector, "Step 1 of");
-    for (let step = 2; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.shows(HOLDER.first);
+    await lesson.runTo(STALE_WRITE);
     const answers = (await lesson.prediction.locator(".option > span").allInnerTexts()).map((text) => text.trim());
     await press("Close voting");
     await press("Show the answer");
@@ -128,7 +125,7 @@ test("a phone leaves a replaced lab, and says when the new one is unreachable or
     return lab;
   }
   const office = await proxyFor(t, baseURL, "reject");
-  await devices([[`${office.url}/room/${code}`, PHONE]], async (phone) => {
+  await devices([[`${office.url}/room/${code}`, PHONE]], ["WebSocket", "ERR_FAILED", 404], async (phone) => {
     await showNewLab("Zoe");
     await sees(diagram(phone), /Zoe/);
     await phone.route(/\/api\/labs\//, (route) => route.abort());
@@ -152,12 +149,11 @@ test("a press or a vote that has no effect is reported within ten seconds, until
     [`${wifi.url}/room/${code}`, PHONE],
     [`${baseURL}/room/${code}`, PHONE],
   ];
-  await devices(screens, async (projector, voter, bystander) => {
+  await devices(screens, ["WebSocket", "ERR_FAILED", 404], async (projector, voter, bystander) => {
     const lesson = await presentPausedHolder(projector);
-    await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], async (remote) => {
-      for (let step = 1; step <= 3; step += 1) await lesson.run();
-      await lesson.ask();
-      await voter.getByRole("radio", { name: /It stores \$95/ }).check();
+    await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
+      await lesson.runTo(STALE_WRITE);
+      await voter.getByRole("radio", { name: STALE_WRITE.question.right }).check();
       await button(remote, "Close voting").waitFor();
 
       for (const page of [projector, voter]) await page.route(/\/api\//, (route) => route.abort());

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { joinRoom } from "../../worker/tests/room-client.mjs";
+import { OFFLINE } from "./errors.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, choose, download, inView, openRemote, present, sees, vote } from "./presenting.mjs";
 
@@ -11,7 +12,7 @@ const browser = browserForTests({ optimizeWasm: true });
 const [A, B, EXPIRE] = ["Run A's next line", "Run B's next line", "Let the lease expire"];
 const ATTACK = [A, EXPIRE, B, B, B, A];
 
-test("the projector counts real wins, and checks the most popular wrong fix before the right one", () =>
+test("the projector counts real wins, and checks the most popular wrong fix before the right one", (t) =>
   browser.visit(PROJECTOR, async (page) => {
     assert.match(await present(page, "challenge: lose-an-update"), /8 min · needs about 12 min/);
     const remote = await openRemote(page);
@@ -24,10 +25,10 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
       await page.keyboard.press(key);
     };
     const cheater = await joinRoom(baseURL, page.url().split("/").at(-1));
+    t.after(cheater.close);
     cheater.send({ submit_win: { challenge: "lose-an-update", moves: "a" } });
 
-    // The browser logs requests that fail while it is offline.
-    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+    await browser.visit({ ...PHONE, networkErrors: OFFLINE }, async (phone, network) => {
       await phone.goto(page.url());
       await sees(page, "0 of 2 have solved it");
       await sees(phone, "fewest possible");

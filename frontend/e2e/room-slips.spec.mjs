@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, followCues, inView, openRemote, present, sees, vote } from "./presenting.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -35,7 +36,7 @@ test("a double press reveals nothing, and Back reopens a revealed vote", () =>
       await phone.goto(page.url());
       for (const [answer, following] of [
         [/A token/, "opens “The paused"],
-        [/It stores \$95/, "introduces Part 2"],
+        [STALE_WRITE.question.right, "introduces Part 2"],
       ]) {
         await pressUntil(page, remote, "closes voting");
         await vote(phone, answer);

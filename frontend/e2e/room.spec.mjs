@@ -7,6 +7,7 @@ import { test } from "node:test";
 import WebSocket from "ws";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -53,11 +54,10 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
       await phone.getByTestId("waiting").waitFor();
       await drive();
       await phone.getByTestId("follow-bar").waitFor();
-      for (let step = 1; step <= 3; step += 1) await lesson.run();
-      await lesson.next.click();
-      await phone.getByRole("heading", { name: "A resumes and writes" }).waitFor();
+      await lesson.runTo(STALE_WRITE);
+      await phone.getByRole("heading", { name: STALE_WRITE.title }).waitFor();
       await page.getByText("0 of 1 have voted").waitFor();
-      await phone.getByRole("radio", { name: /It stores \$95/ }).check();
+      await phone.getByRole("radio", { name: STALE_WRITE.question.right }).check();
       await phone.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       assert.equal(await page.getByTestId("split").count(), 0);
@@ -79,8 +79,7 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
 test("one steps out into a lab of one's own at that step, and is called back", () =>
   withRoom(async ({ page, lesson, drive, address }) => {
     await drive();
-    await lesson.run();
-    await lesson.run();
+    await lesson.runTo(HOLDER.step("pause"));
     await sit(address, async (other) => {
       const own = new LessonPage(other);
       await other.getByTestId("step-out").click();
@@ -184,9 +183,8 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
       await assertAccessible(leader, "the leader's page");
     });
     await sit(address, async (seat) => {
-      for (let step = 1; step <= 3; step += 1) await lesson.run();
-      await lesson.next.click();
-      await seat.getByRole("radio", { name: /It stores \$95/ }).check();
+      await lesson.runTo((await publishedLesson("the-paused-holder-short")).step("wakes"));
+      await seat.getByRole("radio", { name: STALE_WRITE.question.right }).check();
       await seat.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       await seat.reload();
@@ -215,5 +213,4 @@ test("a wrong code, and a room that does not exist, say what to do", () =>
     await page.goto(`${baseURL}/room/aaaaaa`);
     await page.getByRole("heading", { name: "Room not found" }).waitFor();
     await assertAccessible(page, "no such room");
-    // The browser reports each 404.
-  }, { expectErrors: true }));
+  }, { networkErrors: [404, "WebSocket"] }));

@@ -45,13 +45,13 @@ test("a shared link creates no lab until the visitor acts, and the badge switche
 const problem = (status, type, reason) => (route) =>
   route.fulfill({ status, json: { type: `urn:fencepost:problem:${type}`, status, reason } });
 
-for (const [cause, respond, explanation] of [
-  ["offline", (route) => route.abort(), /The server did not respond/],
-  ["without the access code", problem(401, "access-code"), /need an access code/],
-  ["over budget", problem(429, "used-up", "budget"), /reached its daily budget/],
+for (const [cause, error, respond, explanation] of [
+  ["offline", "ERR_FAILED", (route) => route.abort(), /The server did not respond/],
+  ["without the access code", 401, problem(401, "access-code"), /need an access code/],
+  ["over budget", 429, problem(429, "used-up", "budget"), /reached its daily budget/],
 ]) {
   test(`${cause}, the sandbox simulates the first action and says why`, () =>
-    browser.visit({ expectErrors: true }, async (page) => {
+    browser.visit({ networkErrors: [error] }, async (page) => {
       await page.route("**/api/labs", respond);
       await page.goto("/lab");
       await run(page, "Write with a stale token");

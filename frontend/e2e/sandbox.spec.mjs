@@ -61,7 +61,7 @@ class Workbench {
 }
 
 test("what is done by hand is a script, a link and a picture that play it again", () =>
-  browser.visit({}, async (page, context) => {
+  browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await bench.open();
     await page.getByRole("button", { name: /^READY.*Simulate$/ }).click();
@@ -87,11 +87,10 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await assertAccessible(page, "to take along");
 
     // Somebody else, on a phone.
-    const phone = await context.browser().newContext({ baseURL, viewport: { width: 390, height: 844 }, reducedMotion: "reduce" });
-    const other = new Workbench(await phone.newPage());
-    await other.page.goto(link);
-    await other.says(/with token 1 is rejected/);
-    await phone.close();
+    await browser.visit({ viewport: { width: 390, height: 844 } }, async (phone) => {
+      await phone.goto(link);
+      await new Workbench(phone).says(/with token 1 is rejected/);
+    });
 
     const folder = mkdtempSync(join(tmpdir(), "fencepost-scene-"));
     for (const kind of ["svg", "png", "script"]) {
@@ -132,8 +131,7 @@ test("a script that was opened with a mistake can be mended in its place", () =>
   }));
 
 test("a link of any release opens, and one that was cut or is of a later one says so", () =>
-  // A lesson that is not there is answered with 404, which the browser reports.
-  browser.visit({ expectErrors: true }, async (page) => {
+  browser.visit({ networkErrors: [404] }, async (page) => {
     const bench = new Workbench(page);
     await bench.open(FIRST_LINK);
     await bench.says(/with token 1 is rejected/);

@@ -2,18 +2,25 @@
 
 import { PollingClient } from "../../worker/tests/polling-client.mjs";
 import { Lab, call } from "../../worker/tests/support.mjs";
+import { STALE_WRITE } from "./published.mjs";
 
 /** A running server, in the form that the Worker's test helpers take. */
 export const serverAt = (url) => ({ url, fetch: (path, init) => fetch(url + path, init) });
 
-/** Opens a room at the first question of "The paused holder", whose second answer is "It stores $95". */
+/** The totals after one vote for the right answer. */
+export const ONE_RIGHT_VOTE = STALE_WRITE.question.answers.map((answer) =>
+  Number(answer === STALE_WRITE.question.right),
+);
+
+/** Opens a room at the question of `STALE_WRITE`. */
 export async function roomAtQuestion(server) {
   const { code, key } = (await call(server, "POST", "/api/rooms")).body;
   const lab = await Lab.create(server);
   const { view } = await lab.inspect();
   const presenter = await PollingClient.join(server, code, { key });
-  const question = { id: "wakes", n_answers: 4 };
-  await presenter.send({ show: { lesson: "the-paused-holder", variant: "unguarded", step: 4, view, question } });
+  const { slug: lesson, variant, position: step } = STALE_WRITE;
+  const question = { id: STALE_WRITE.question.id, n_answers: STALE_WRITE.question.answers.length };
+  await presenter.send({ show: { lesson, variant, step, view, question } });
   return {
     code,
     lab,

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HOLDER, STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
@@ -87,7 +88,7 @@ test("the progress page shows which lessons are done", () =>
   }));
 
 test("search loads on first use, recovers from a failure, and covers lessons, glossary and docs", () =>
-  browser.visit({ ...PHONE, expectErrors: true }, async (page) => {
+  browser.visit({ ...PHONE, networkErrors: ["ERR_FAILED"] }, async (page) => {
     let requests = 0;
     await page.route("**/pagefind/**", (route) => (requests++ === 0 ? route.abort() : route.continue()));
     await page.goto("/docs");
@@ -123,15 +124,15 @@ test("the lesson list and a search result leave the running lesson where it was"
     await lesson.run();
     await page.getByRole("button", { name: "Lessons" }).click();
     const current = page.getByRole("navigation", { name: "Lessons" }).locator("[aria-current]:focus");
-    assert.match(await current.innerText(), /The paused holder.*step 1 of 6/s);
+    assert.match(await current.innerText(), new RegExp(`The paused holder.*${HOLDER.first.label}`, "is"));
     await page.keyboard.press("ArrowRight");
     await assertAccessible(page, "the lesson list");
     await page.keyboard.press("Escape");
 
     await page.keyboard.press("Control+k");
-    await page.getByRole("searchbox").fill('"resumes and writes"');
+    await page.getByRole("searchbox").fill(`"${STALE_WRITE.title}"`);
     await page.getByRole("dialog").locator("a[href^='/lessons/the-paused-holder#']").click();
-    await page.getByRole("heading", { level: 2, name: "A resumes and writes" }).first().waitFor();
+    await page.getByRole("heading", { level: 2, name: STALE_WRITE.title }).first().waitFor();
     await page.getByRole("button", { name: "Play this lesson" }).click();
     assert.equal(await lesson.step(), 1);
 

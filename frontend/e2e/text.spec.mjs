@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { HomePage, LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { HOLDER, STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -98,7 +99,7 @@ test("without scripts a lesson is an article, and the first page leads to it", (
     assert.match(await page.locator("noscript p").innerText(), /needs JavaScript/);
     assert.equal(await page.getByRole("button", { name: /^(?!Menu$)/ }).count(), 0, "nothing to press that does nothing");
     await page.getByRole("link", { name: "The paused holder: stale writes", exact: true }).click();
-    await page.getByRole("heading", { name: "A resumes and writes" }).first().waitFor();
+    await page.getByRole("heading", { name: STALE_WRITE.title }).first().waitFor();
     await page.getByText("Show the answer", { exact: true }).first().click();
     await page.getByText("B's $20 is gone", { exact: false }).first().waitFor();
     await page.getByRole("link", { name: /^Next lesson/ }).click();
@@ -124,7 +125,7 @@ test("whoever has scrolled by the time the program is there is not torn away", (
   browser.visit({}, async (page) => {
     const letCome = await holdProgram(page);
     await page.goto("/lessons/the-paused-holder");
-    const heading = page.getByRole("heading", { name: "B takes over" });
+    const heading = page.getByRole("heading", { name: HOLDER.step("others").title });
     await heading.scrollIntoViewIfNeeded();
     const place = await heading.boundingBox();
     letCome();
@@ -147,7 +148,7 @@ for (const [what, prevent, says] of [
   ["needs what the browser lacks", (page) => page.addInitScript("delete globalThis.WebAssembly"), /needs WebAssembly/],
 ]) {
   test(`the text stays and says what is missing when the program ${what}`, () =>
-    browser.visit({ expectErrors: true }, async (page) => {
+    browser.visit({ networkErrors: ["ERR_FAILED", 404] }, async (page) => {
       await prevent(page);
       await page.goto("/lessons/the-paused-holder");
       assert.match(await page.getByRole("alert").innerText(), says);

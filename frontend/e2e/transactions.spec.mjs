@@ -4,48 +4,46 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
-import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { LessonPage, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
 
-for (const colorScheme of ["light", "dark"]) {
-  test(`in doubt after a yes, and out of it by the alarm (${colorScheme})`, () =>
-    browser.visit({ colorScheme }, async (page) => {
-      const lesson = new LessonPage(page);
-      const stage = page.getByRole("region", { name: "Diagram" });
-      const money = page.getByTestId("money");
-      await lesson.open("the-coordinator-dies");
-      await page.evaluate(countVerdictsTakenBack);
-      await money.getByText(/alice \$100 \+ bob \$100 \+ carol \$100 = \$300/).waitFor();
+test("in doubt after a yes, and out of it by the alarm", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    const stage = page.getByRole("region", { name: "Diagram" });
+    const money = page.getByTestId("money");
+    await lesson.open("the-coordinator-dies");
+    await page.evaluate(countVerdictsTakenBack);
+    await money.getByText(/alice \$100 \+ bob \$100 \+ carol \$100 = \$300/).waitFor();
 
-      // It dies with its decision on disk: both wait, and it is drawn so.
-      await lesson.run();
-      assert.match(await stage.innerText(), /COMMIT · logged/);
-      assert.match(await stage.innerText(), /in doubt\s+alice\s+\$100\s+\$30 reserved\s+\$70 available/);
-      assert.match(await stage.innerText(), /\$30 stuck in doubt/);
-      await assertAccessible(page, "in doubt");
+    // It dies with its decision on disk: both wait, and it is drawn so.
+    await lesson.run();
+    assert.match(await stage.innerText(), /COMMIT · logged/);
+    assert.match(await stage.innerText(), /in doubt\s+alice\s+\$100\s+\$30 reserved\s+\$70 available/);
+    assert.match(await stage.innerText(), /\$30 stuck in doubt/);
+    await assertAccessibleInBothThemes(page, "in doubt");
 
-      await lesson.predict(/because she can't decide alone after voting yes/);
-      assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    await lesson.predict(/because she can't decide alone after voting yes/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
 
-      await lesson.predict(/It commits, because her balance covers it/);
-      assert.match(await lesson.prediction.innerText(), /^Not quite/i);
-      assert.match(await lesson.rejection.innerText(), /Participant alice votes no/i);
-      assert.match(await lesson.rejection.innerText(), /overdrawn by \$10/);
+    await lesson.predict(/It commits, because her balance covers it/);
+    assert.match(await lesson.prediction.innerText(), /^Not quite/i);
+    assert.match(await lesson.rejection.innerText(), /Participant alice votes no/i);
+    assert.match(await lesson.rejection.innerText(), /overdrawn by \$10/);
 
-      await lesson.predict(/because COMMIT is in the log/);
-      assert.match(await lesson.prediction.innerText(), /^Correct/i);
-      assert.match(await stage.innerText(), /COMMIT · done/);
-      assert.match(await money.innerText(), /alice \$70 \+ bob \$130 \+ carol \$100 = \$300/);
+    await lesson.predict(/because COMMIT is in the log/);
+    assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    assert.match(await stage.innerText(), /COMMIT · done/);
+    assert.match(await money.innerText(), /alice \$70 \+ bob \$130 \+ carol \$100 = \$300/);
 
-      await lesson.run();
-      assert.equal(await lesson.broken.count(), 0);
-      await lesson.runToEnd();
-      await assertAccessible(page, "debrief");
-      // Accounts in doubt go on asking: what the reader was told stays, whatever comes late.
-      assert.equal(await page.evaluate(() => globalThis.nTakenBack), 0);
-    }));
-}
+    await lesson.run();
+    assert.equal(await lesson.broken.count(), 0);
+    await lesson.runToEnd();
+    await assertAccessibleInBothThemes(page, "debrief");
+    // Accounts in doubt go on asking: what the reader was told stays, whatever comes late.
+    assert.equal(await page.evaluate(() => globalThis.nTakenBack), 0);
+  }));
 
 /** Counts in the page how often a verdict goes away again while its question stays. */
 function countVerdictsTakenBack() {

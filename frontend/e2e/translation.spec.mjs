@@ -28,7 +28,7 @@ function translate() {
 /** Runs three steps in the simulator, and returns the text after each. */
 async function play(path, { isTranslated }) {
   const texts = [];
-  await browser.visit({ expectErrors: true }, async (page) => {
+  await browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const lesson = new LessonPage(page);
     await page.goto(path);

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { OFFLINE } from "./errors.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, choose, createRoom, download, inView, sees, vote } from "./presenting.mjs";
+import { STALE_WRITE } from "./published.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
@@ -80,8 +82,7 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await page.reload();
       await sees(page.locator("[data-presents]"), text);
     };
-    // The browser logs requests that fail while it is offline.
-    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+    await browser.visit({ ...PHONE, networkErrors: OFFLINE }, async (phone, network) => {
       await phone.goto(url);
       await page.keyboard.press("p");
       await press("PageDown", "0 of 1 have voted. Waiting for");
@@ -112,12 +113,11 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await lesson.ready();
       await press("PageDown", "The paused holder");
       await lesson.ready();
-      for (let step = 1; step <= 3; step += 1) await lesson.run();
-      await lesson.ask();
-      await vote(phone, /It stores \$95/);
+      await lesson.runTo(STALE_WRITE);
+      await vote(phone, STALE_WRITE.question.right);
       await reload("1 of 1 have voted");
       await page.keyboard.press("PageUp");
-      await sees(phone, "Step 3 of");
+      await sees(phone, STALE_WRITE.previous.label);
       await lesson.ask();
       await sees(phone, "You have voted");
 
@@ -132,7 +132,7 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await phone.getByRole("navigation", { name: "On this page" }).waitFor();
       await reload("Stop 4 of 4");
       await choose(page, "End workshop");
-      await sees(phone, "It stores $95");
+      await sees(phone, STALE_WRITE.question.right);
       const notes = await download(phone, "Download notes");
       assert.match(notes, /&lt;b&gt;"safe"/);
       assert.doesNotMatch(notes, /href="(?!http)/);
@@ -142,7 +142,8 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
     const [first, second, third, ...rest] = rows.slice(1).filter((row) => !row.endsWith(",0"));
     const asked = `1,"","","'=1+1, <b>""safe""</b>?"`;
     assert.deepEqual([first, second, rest], [`${asked},1,closed,"Yes",no,1`, `${asked},2,closed,"No",yes,1`, []]);
-    assert.match(third, /^2,"the-paused-holder",.*,1,open,"It stores \$95.*",yes,1$/);
+    assert.ok(third.startsWith('2,"the-paused-holder",'), third);
+    assert.ok(third.endsWith(`,1,open,"${STALE_WRITE.question.right}",yes,1`), third);
   }));
 
 test("Change lesson works in Present mode, the remote names the reveal, and a late vote's notice clears", () =>
@@ -155,16 +156,15 @@ test("Change lesson works in Present mode, the remote names the reveal, and a la
     await page.getByRole("button", { name: /The paused holder/ }).click();
     const lesson = new LessonPage(page);
     await lesson.ready();
-    for (let step = 1; step <= 3; step += 1) await lesson.run();
-    await lesson.ask();
+    await lesson.runTo(STALE_WRITE);
     const remote = await context.newPage();
     await remote.goto(`${url}/lead`);
-    await browser.visit({ ...PHONE, expectErrors: true }, async (phone, network) => {
+    await browser.visit({ ...PHONE, networkErrors: OFFLINE }, async (phone, network) => {
       await phone.goto(url);
       await sees(phone, "Voting is open");
       await network.setOffline(true);
       await sees(phone, "Not connected");
-      await vote(phone, /It stores \$95/);
+      await vote(phone, STALE_WRITE.question.right);
       await button(remote, "Close voting").click();
       await button(remote, "Show the answer").waitFor();
       await network.setOffline(false);

@@ -348,6 +348,7 @@ mod tests {
         let full_log = play(script.clone(), &variant);
         let step_start = full_log.events().position(|event| event.kind.step() == Some("wakes"));
         let step_start = step_start.expect("a step with a question");
+        let (_, n_before) = script.find_step(&variant, "wakes").expect("the step");
         let mut before = crate::session::empty_playback(&script, &variant);
         full_log.events().take(step_start).cloned().for_each(|event| before.push(event));
 
@@ -361,13 +362,13 @@ mod tests {
             session.mode.set(Mode::Simulated);
             check(Press::Open(1));
 
-            // Three steps have run, and the fourth begins with a question.
+            // The next step begins with a question.
             session.playback.set(before);
             session.cursor.set(step_start);
             session.set_step(1);
             check(Press::Show(2));
-            session.set_step(3);
-            check(Press::Open(4));
+            session.set_step(n_before);
+            check(Press::Open(n_before + 1));
             session.stepping.set(true);
             check(Press::Wait);
             session.stepping.set(false);
@@ -378,7 +379,7 @@ mod tests {
             session.lab_error.set(Some(LabError::OtherTab));
             check(Press::Stop);
             session.lab_error.set(None);
-            session.set_step(4);
+            session.set_step(n_before + 1);
             check(Press::Ask);
             session.mark_question_shown();
             check(Press::Answer(NO_GUESS));
