@@ -18,37 +18,73 @@ env:
   CARGO_INCREMENTAL: 0
 
 jobs:
-  test:
+  rust:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    env:
-      # No development build exists here, so both tiers share the release build.
-      FENCEPOST_PROFILE: release
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      # The runner image already has Chrome and PostgreSQL.
+      # The runner image already has PostgreSQL.
       - run: sudo apt-get update && sudo apt-get install --yes redis-server
-      - run: cargo xtask test
-      - run: cargo xtask test --extended
+      - uses: ./.github/actions/stages
+        with:
+          stages: format,lint,unit,gate,golden,docs,model,tools
+
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      # The Rust reference Worker reuses the crates that the release build compiles.
+      - uses: ./.github/actions/stages
+        with:
+          stages: build,examples
+      # The stamps hash the sources' contents, so the next jobs find this build up to date.
+      - run: tar -czf build.tar.gz dist worker/build .fencepost/release/page .fencepost/stamps/*-release
       - uses: actions/upload-artifact@v6
+        with:
+          name: build
+          path: build.tar.gz
+          overwrite: true
+
+  workerd:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: ["live,worker", deploy, browser]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - uses: actions/download-artifact@v7
+        with:
+          name: build
+          path: ${{ runner.temp }}
+      - run: tar -xzf "$RUNNER_TEMP/build.tar.gz"
+      # The runner image already has Chrome.
+      - uses: ./.github/actions/stages
+        with:
+          stages: ${{ matrix.stages }}
+      - if: matrix.stages == 'deploy'
+        uses: actions/upload-artifact@v6
         with:
           name: archive
           path: fencepost-*.tgz
           if-no-files-found: error
           overwrite: true
-      - if: failure()
-        uses: actions/upload-artifact@v6
-        with:
-          name: logs
-          path: .fencepost/logs
-          include-hidden-files: true
 
   # Runs the archive in PowerShell, in a home folder with a space and an accent.
   windows:
-    needs: test
+    needs: workerd
     runs-on: windows-2025
     timeout-minutes: 30
     strategy:

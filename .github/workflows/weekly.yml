@@ -17,13 +17,9 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: cargo xtask test --only checker
-      - if: failure()
-        uses: actions/upload-artifact@v6
+      - uses: ./.github/actions/stages
         with:
-          name: logs
-          path: .fencepost/logs
-          include-hidden-files: true
+          stages: checker
 
   # The Test workflow runs the quick tier on the release build.
   development-build:
