@@ -1,15 +1,19 @@
-//! Test results: the pass count, and each failure with its message.
+//! Test results: the pass count, each failure with its message, and the durations.
 //!
 //! Invariant: a failed run reports at least one failure. The final recap is self-contained, because
 //! CI logs are often truncated to their tail.
 
+use std::cmp::Reverse;
 use std::fmt;
 use std::ops::AddAssign;
+use std::time::Duration;
 
 /// How much of a message the recap shows.
 const LINES_SHOWN_MAX: usize = 8;
 /// Further failures are listed by name only.
 const FAILURES_SHOWN_MAX: usize = 12;
+/// How many tests the list of the slowest shows.
+const SLOWEST_SHOWN: usize = 10;
 
 /// A test that failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,12 +22,20 @@ pub(crate) struct Failure {
     pub(crate) message: String,
 }
 
+/// How long a test took. Stable Rust times only whole test executables, so each counts as one.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Timing {
+    pub(crate) name: String,
+    pub(crate) duration: Duration,
+}
+
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) passed: u32,
     pub(crate) failures: Vec<Failure>,
     /// Tests that could not run here, each with the reason.
     pub(crate) skipped: Vec<String>,
+    pub(crate) timings: Vec<Timing>,
 }
 
 impl Report {
@@ -65,6 +77,14 @@ impl Report {
         }
         text
     }
+
+    /// The slowest tests, in descending order.
+    pub(crate) fn slowest(&self) -> Vec<&Timing> {
+        let mut timings: Vec<&Timing> = self.timings.iter().collect();
+        timings.sort_by_key(|timing| Reverse(timing.duration));
+        timings.truncate(SLOWEST_SHOWN);
+        timings
+    }
 }
 
 impl AddAssign for Report {
@@ -72,6 +92,7 @@ impl AddAssign for Report {
         self.passed += other.passed;
         self.failures.extend(other.failures);
         self.skipped.extend(other.skipped);
+        self.timings.extend(other.timings);
     }
 }
 
@@ -135,6 +156,17 @@ mod tests {
         let recap = report.recap("unit");
         assert_eq!(recap.matches("failed: ").count(), 20);
         assert_eq!(recap.matches("broken").count(), FAILURES_SHOWN_MAX);
+    }
+
+    #[test]
+    fn the_ten_slowest_tests_come_from_every_stage() {
+        let mut report = Report::default();
+        for stage in [[1, 12, 3, 10, 5, 8], [7, 6, 9, 4, 11, 2]] {
+            let timing = |n: u64| Timing { name: n.to_string(), duration: Duration::from_secs(n) };
+            report += Report { timings: stage.map(timing).into(), ..Report::default() };
+        }
+        let names: Vec<_> = report.slowest().iter().map(|timing| timing.name.as_str()).collect();
+        assert_eq!(names.join(" "), "12 11 10 9 8 7 6 5 4 3");
     }
 
     #[test]

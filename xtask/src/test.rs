@@ -19,7 +19,7 @@ use anyhow::{Result, bail};
 
 use crate::progress;
 use crate::project::{PROFILE_VARIABLE, Priority, Profile, Project};
-use crate::report::Report;
+use crate::report::{Report, Timing};
 use crate::setup;
 use crate::setup::browsers;
 use crate::test::context::{Context, Tier};
@@ -131,6 +131,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         recap += &report.recap(name);
         total += report;
     }
+    print_slowest(&total);
     let all = progress::seconds(started_at.elapsed());
     progress::line(&format!("\n{all} total: {}", times.join(" · ")));
     if !recap.is_empty() {
@@ -142,7 +143,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
             "\nto run one test: cargo xtask test{dev} --only STAGE --test 'PART OF ITS NAME'"
         ));
     }
-    if total == Report::default() {
+    if total.passed == 0 && total.failures.is_empty() && total.skipped.is_empty() {
         bail!("no test has `{}` in its name", context.filter.unwrap_or_default());
     }
     progress::line(&total.to_string());
@@ -151,6 +152,16 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         std::process::exit(1);
     }
     Ok(())
+}
+
+fn print_slowest(report: &Report) {
+    let slowest = report.slowest();
+    if !slowest.is_empty() {
+        progress::line("\nslowest tests:");
+    }
+    for Timing { name, duration } in slowest {
+        progress::line(&format!("{:>13}  {name}", progress::seconds(*duration)));
+    }
 }
 
 #[cfg(test)]
@@ -170,6 +181,22 @@ mod tests {
         let covered = [names(&quick), names(&extended)].concat();
         let all = STAGES.iter().map(|stage| stage.name);
         assert_eq!(all.filter(|name| !covered.contains(name)).collect::<Vec<_>>(), ["checker"]);
+    }
+
+    #[test]
+    fn the_workflows_run_every_stage_once() {
+        let workflows = concat!(
+            include_str!("../../.github/workflows/test.yml"),
+            include_str!("../../.github/workflows/weekly.yml")
+        );
+        let lists = workflows.lines().filter_map(|line| line.trim().strip_prefix("stages: "));
+        let lists = lists.filter(|list| !list.starts_with("${{"));
+        let words = lists.flat_map(|list| list.split(|c: char| !c.is_alphabetic()));
+        let mut listed: Vec<_> = words.filter(|word| !word.is_empty()).collect();
+        let mut all: Vec<_> = STAGES.iter().map(|stage| stage.name).collect();
+        listed.sort_unstable();
+        all.sort_unstable();
+        assert_eq!(listed, all);
     }
 
     #[test]

@@ -2,17 +2,19 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
 
 use crate::progress;
 use crate::project::{PROFILE_VARIABLE, Profile, Project};
-use crate::report::{Failure, Report};
+use crate::report::{Failure, Report, Timing};
 
 /// These files start first, so that a stage does not end with one of them running alone.
-const SLOWEST: &[&str] = &["geometry.spec.mjs", "workshop.spec.mjs", "rest.test.mjs"];
+const SLOWEST: &[&str] =
+    &["geometry.spec.mjs", "workshop.spec.mjs", "rest.test.mjs", "trial.test.mjs"];
 
 /// The tests in one folder.
 pub(crate) struct NodeTests<'a> {
@@ -29,11 +31,46 @@ pub(crate) struct NodeTests<'a> {
 #[derive(Deserialize)]
 struct TestResult {
     name: String,
-    file: Option<String>,
+    #[serde(default)]
+    file: String,
     passed: bool,
     message: String,
     /// Why the test did not run.
     skipped: Option<String>,
+    duration_ms: u64,
+}
+
+/// Selects tests by their titles.
+#[derive(Clone, Copy)]
+enum Titles<'a> {
+    All,
+    Containing(&'a str),
+    Only(&'a [Listed<'a>]),
+    Except(&'a [Listed<'a>]),
+}
+
+/// A test's file name and its title.
+pub(crate) type Listed<'a> = (&'a str, &'a str);
+
+impl Titles<'_> {
+    /// The options for `node --test`.
+    fn options(self) -> Vec<String> {
+        let any_of = |tests: &[Listed<'_>]| {
+            let titles: Vec<_> = tests.iter().map(|(_, title)| escape(title)).collect();
+            format!("^({})$", titles.join("|"))
+        };
+        // A file with no matching test still starts its server or browser but skips teardown, so it
+        // would hang.
+        let only = |pattern: String| {
+            vec!["--test-force-exit".to_owned(), format!("--test-name-pattern={pattern}")]
+        };
+        match self {
+            Self::All => Vec::new(),
+            Self::Containing(text) => only(escape(text)),
+            Self::Only(tests) => only(any_of(tests)),
+            Self::Except(tests) => vec![format!("--test-skip-pattern={}", any_of(tests))],
+        }
+    }
 }
 
 impl NodeTests<'_> {
@@ -51,21 +88,25 @@ impl NodeTests<'_> {
     ) -> Result<Report> {
         let mut files = self.files()?;
         files.retain(|file| is_wanted(&file.file_name().unwrap_or_default().to_string_lossy()));
-        self.start(label, filter.map(escape), &files)
+        self.start(label, filter.map_or(Titles::All, Titles::Containing), &files)
     }
 
-    /// Runs exactly these tests, each given by its file's name and its title.
-    pub(crate) fn run_listed(&self, label: &str, tests: &[(&str, &str)]) -> Result<Report> {
+    /// Runs all tests but these.
+    pub(crate) fn run_unlisted(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
+        self.start(label, Titles::Except(tests), &self.files()?)
+    }
+
+    /// Runs exactly these tests.
+    pub(crate) fn run_listed(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
         let folder = self.project.path(self.folder);
         let mut files: Vec<_> = tests.iter().map(|(file, _)| folder.join(file)).collect();
         files.dedup();
-        let titles: Vec<_> = tests.iter().map(|(_, title)| escape(title)).collect();
-        let report = self.start(label, Some(format!("^({})$", titles.join("|"))), &files)?;
+        let report = self.start(label, Titles::Only(tests), &files)?;
         let is_complete = report.passed as usize == tests.len();
         Ok(report.or_failed(label, is_complete, "a listed test did not run: check its title"))
     }
 
-    fn start(&self, label: &str, pattern: Option<String>, files: &[PathBuf]) -> Result<Report> {
+    fn start(&self, label: &str, titles: Titles<'_>, files: &[PathBuf]) -> Result<Report> {
         let lines = progress::log_path(self.project, label)?.with_extension("jsonl");
         // Clear the previous run's results.
         fs::write(&lines, "")?;
@@ -79,12 +120,8 @@ impl NodeTests<'_> {
                 "--test-reporter={}",
                 self.project.path("xtask/src/test/reporter.mjs").display()
             ))
-            .arg(format!("--test-reporter-destination={}", lines.display()));
-        if let Some(pattern) = pattern {
-            // A file with no matching test still starts its server or browser but skips teardown,
-            // so it would hang.
-            command.arg("--test-force-exit").arg(format!("--test-name-pattern={pattern}"));
-        }
+            .arg(format!("--test-reporter-destination={}", lines.display()))
+            .args(titles.options());
         // Node sorts its arguments, and an absolute path sorts before a relative one.
         for file in files {
             let relative = file.strip_prefix(self.project.path("")).unwrap_or(file);
@@ -123,14 +160,22 @@ impl NodeTests<'_> {
 fn read(lines: &str) -> Result<Report> {
     let mut report = Report::default();
     for line in lines.lines() {
-        let TestResult { name, file, passed, message, skipped } = serde_json::from_str(line)
-            .with_context(|| format!("reporter.mjs wrote a line that is no test: {line}"))?;
+        let TestResult { name, file, passed, message, skipped, duration_ms } =
+            serde_json::from_str(line)
+                .with_context(|| format!("reporter.mjs wrote a line that is no test: {line}"))?;
         if let Some(reason) = skipped {
             report.skipped.push(format!("{name} ({reason})"));
-        } else if passed {
-            // A file with no matching test is reported as a pass. Do not count it.
-            let is_file = file.as_ref().is_some_and(|file| file.ends_with(name.as_str()));
-            report.passed += u32::from(!is_file);
+            continue;
+        }
+        // A file with no matching test is reported as a pass. Do not count it.
+        if passed && file.ends_with(&name) {
+            continue;
+        }
+        let file = Path::new(&file).file_name().unwrap_or_default().display();
+        let duration = Duration::from_millis(duration_ms);
+        report.timings.push(Timing { name: format!("{file}: {name}"), duration });
+        if passed {
+            report.passed += 1;
         } else {
             report.failures.push(Failure { name, message });
         }
@@ -150,7 +195,8 @@ mod tests {
 
     #[test]
     fn a_skipped_test_is_reported_with_its_reason() {
-        let line = r#"{"name":"a","passed":true,"message":"","skipped":"no Firefox"}"#;
+        let line =
+            r#"{"name":"a","passed":true,"message":"","skipped":"no Firefox","duration_ms":0}"#;
         let report = read(line).unwrap();
         assert_eq!(report.to_string(), "0 passed, 0 failed, 1 skipped");
         assert_eq!(report.recap("browser"), "skipped: browser: a (no Firefox)\n");
@@ -158,12 +204,14 @@ mod tests {
 
     #[test]
     fn reporter_output_parses_into_a_report() {
-        let lines = r#"{"name":"a","file":"/x/a.test.mjs","passed":true,"message":""}
-{"name":"x/none.test.mjs","file":"/x/none.test.mjs","passed":true,"message":""}
-{"name":"b","file":"/x/a.test.mjs","passed":false,"message":"1 is not 2"}"#;
+        let lines = r#"{"name":"a","file":"/x/a.test.mjs","passed":true,"message":"","duration_ms":5}
+{"name":"x/none.test.mjs","file":"/x/none.test.mjs","passed":true,"message":"","duration_ms":9}
+{"name":"b","file":"/x/a.test.mjs","passed":false,"message":"1 is not 2","duration_ms":7}"#;
         let report = read(lines).unwrap();
         assert_eq!(report.to_string(), "1 passed, 1 failed");
         assert_eq!(report.failures[0].message, "1 is not 2");
+        let names: Vec<_> = report.slowest().iter().map(|timing| &timing.name).collect();
+        assert_eq!(names, ["a.test.mjs: b", "a.test.mjs: a"]);
         assert!(read("not JSON").is_err());
     }
 

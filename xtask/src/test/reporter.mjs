@@ -18,6 +18,7 @@ export default async function* lines(events) {
     if (data.details.type === "suite" || data.details.error?.failureType === "subtestsFailed") continue;
     const message = passed ? "" : messageOf(data.details.error);
     const skipped = data.skip === true ? "no reason given" : data.skip || undefined;
-    yield `${JSON.stringify({ name: data.name, file: data.file, passed, message, skipped })}\n`;
+    const duration_ms = Math.round(data.details.duration_ms);
+    yield `${JSON.stringify({ name: data.name, file: data.file, passed, message, skipped, duration_ms })}\n`;
   }
 }

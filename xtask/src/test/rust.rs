@@ -3,14 +3,14 @@
 //! Tests are split into stages by file name: `model*`, `golden*`, `dependencies`, and the rest. All
 //! stages share one compilation.
 
-use std::fs;
 use std::process::Command;
+use std::time::Duration;
 
 use anyhow::Result;
 
 use crate::fingerprint;
 use crate::project::Project;
-use crate::report::{Failure, Report};
+use crate::report::{Failure, Report, Timing};
 use crate::setup::{postgres, redis};
 use crate::test::context::{Context, Tier};
 
@@ -27,10 +27,6 @@ const CRATES: &[&str] = &[
     "model-checker",
     "xtask",
 ];
-
-/// The libraries whose documentation examples are tested, with their source folders.
-const LIBRARIES: &[(&str, &str)] =
-    &[("protocol", "worker/protocol/src"), ("lessons", "lessons/src")];
 
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     let mut command = unit_tests(context)?;
@@ -54,7 +50,9 @@ pub(super) fn model(context: &Context<'_>) -> Result<Report> {
 pub(super) fn docs(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
     if context.includes(Tier::Quick) {
-        report += run(context, "documentation tests", doc_tests(context)?)?;
+        let mut command = cargo_test(context);
+        command.arg("--doc");
+        report += run(context, "documentation tests", command)?;
     }
     if context.includes(Tier::Extended) && context.filter.is_none() {
         report += context.check("rustdoc", &mut rustdoc(context))?;
@@ -88,22 +86,6 @@ fn named(context: &Context<'_>, start: &str) -> Result<Command> {
     let mut command = cargo_test(context);
     for file in files(context.project)?.iter().filter(|file| file.starts_with(start)) {
         command.args(["--test", file]);
-    }
-    Ok(command)
-}
-
-/// The documentation examples.
-///
-/// Selecting xtask and its profile reuses the crates that `cargo xtask` has compiled. A library with
-/// no code block is left out, because its dev-dependencies could change their features.
-fn doc_tests(context: &Context<'_>) -> Result<Command> {
-    let mut command = context.cargo();
-    command.args(["test", "--profile", "dev", "--doc", "--package", "xtask"]);
-    for (package, folder) in LIBRARIES {
-        let sources = fingerprint::files_below(&context.project.path(folder))?;
-        if sources.iter().flat_map(fs::read_to_string).any(|text| text.contains("```")) {
-            command.args(["--package", package]);
-        }
     }
     Ok(command)
 }
@@ -144,11 +126,19 @@ fn cargo_test(context: &Context<'_>) -> Command {
 fn read(output: &str) -> Report {
     let mut report = Report::default();
     let mut lines = output.lines().peekable();
+    let mut executable = "";
     while let Some(line) = lines.next() {
-        if let Some(counts) = line.strip_prefix("test result: ") {
+        if let Some(name) = executable_name(line) {
+            executable = name;
+        } else if let Some(counts) = line.strip_prefix("test result: ") {
             let words: Vec<&str> = counts.split([' ', ';']).collect();
             let passed = words.windows(2).find(|pair| pair[1] == "passed");
             report.passed += passed.and_then(|pair| pair[0].parse().ok()).unwrap_or(0);
+            let seconds = words.last().and_then(|time| time.strip_suffix('s')?.parse().ok());
+            report.timings.extend(seconds.map(|seconds| Timing {
+                name: format!("cargo test: {executable}"),
+                duration: Duration::from_secs_f64(seconds),
+            }));
         } else if let Some(name) =
             line.strip_prefix("---- ").and_then(|rest| rest.strip_suffix(" stdout ----"))
         {
@@ -163,6 +153,16 @@ fn read(output: &str) -> Report {
     report
 }
 
+/// The test executable that this line announces, as in `Running tests/a.rs (target/deps/a-1f)`.
+fn executable_name(line: &str) -> Option<&str> {
+    let line = line.trim_start();
+    if line.starts_with("Doc-tests ") {
+        return Some(line);
+    }
+    let (_, file) = line.strip_prefix("Running ")?.rsplit_once('/')?;
+    Some(file.rsplit_once('-')?.0)
+}
+
 /// Whether this line ends a failure message.
 fn is_end_of_message(line: &str) -> bool {
     let ends = ["---- ", "failures:", "note: run with", "stack backtrace:", "test result: "];
@@ -174,12 +174,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_counts_and_messages() {
+    fn reads_counts_messages_and_durations() {
         let output = "\
+Running unittests src/lib.rs (target/debug/deps/lessons-a7a7)
 running 3 tests
 test a ... ok
 
-test result: ok. 4 passed; 0 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.00s
+test result: ok. 4 passed; 0 failed; 1 ignored; 0 measured; 0 filtered out; finished in 1.50s
 
 running 2 tests
 test fence::b ... FAILED
@@ -206,6 +207,8 @@ test result: FAILED. 2 passed; 2 failed; 0 ignored; 0 measured; 0 filtered out
 ";
         let report = read(output);
         assert_eq!(report.to_string(), "6 passed, 2 failed");
+        let duration = Duration::from_millis(1500);
+        assert_eq!(report.timings, [Timing { name: "cargo test: lessons".into(), duration }]);
         assert_eq!(report.failures[0].name, "fence::b");
         assert!(report.failures[0].message.ends_with("  left: 1\n right: 2"));
         assert_eq!(report.failures[1].message.trim(), "Error: \"no\"");

@@ -1,6 +1,7 @@
 //! Decides when each stage runs.
 //!
-//! The release build has single-threaded steps, and tests on workerd often wait for timers. The
+//! Clippy, the test compilation and the release build each have long single-threaded steps, so the
+//! release build starts beside the first stages. Tests on workerd often wait for timers. The
 //! background stages fill that idle time, at the lowest CPU priority.
 
 use std::panic::resume_unwind;
@@ -8,7 +9,7 @@ use std::thread;
 use std::time::Instant;
 
 use crate::progress;
-use crate::project::Priority;
+use crate::project::{Priority, Profile};
 use crate::report::Report;
 use crate::test::context::Context;
 use crate::test::stages::{Phase, Stage};
@@ -28,14 +29,19 @@ pub(super) fn overlapped(context: &Context<'_>, stages: &[&Stage]) -> Vec<Finish
         let stages = stages.iter().filter(|stage| stage.phase == phase);
         stages.map(|stage| run_stage(context, stage)).collect()
     };
-    let mut finished = run_phase(context, Phase::First);
     thread::scope(|scope| {
+        // A development build would only wait for the first stages' lock on cargo's `debug` folder.
+        if context.profile == Profile::Release {
+            // The stages that need the build report its error.
+            scope.spawn(|| context.ensure_build());
+        }
+        let mut finished = run_phase(context, Phase::First);
         let idle = Context { priority: Priority::Idle, ..*context };
         let background = scope.spawn(move || run_phase(&idle, Phase::Background));
         finished.extend(run_phase(context, Phase::Foreground));
         finished.extend(background.join().unwrap_or_else(|panic| resume_unwind(panic)));
-    });
-    finished
+        finished
+    })
 }
 
 fn run_stage(context: &Context<'_>, stage: &Stage) -> Finished {

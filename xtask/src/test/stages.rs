@@ -14,7 +14,7 @@ type Run = fn(&Context<'_>) -> Result<Report>;
 /// When a stage runs in a whole tier.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Phase {
-    /// Alone and before the others, because it finds the most common mistakes.
+    /// Before the other stages, because it finds the most common mistakes.
     First,
     /// After those, one at a time.
     Foreground,

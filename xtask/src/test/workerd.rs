@@ -11,7 +11,7 @@ use crate::runtime::TestServer;
 use crate::setup::{browsers, postgres};
 use crate::smoke;
 use crate::test::context::{Context, Tier};
-use crate::test::node::NodeTests;
+use crate::test::node::{Listed, NodeTests};
 
 /// The Worker's tests in the extended tier. They kill the runtime, load it, or wait for timeouts.
 const SLOW_WORKER_TESTS: &[&str] = &[
@@ -30,7 +30,7 @@ const SLOW_WORKER_TESTS: &[&str] = &[
 ];
 
 /// The browser tests in the quick tier: one journey through each main page.
-const JOURNEYS: &[(&str, &str)] = &[
+const JOURNEYS: &[Listed<'_>] = &[
     ("challenges.spec.mjs", "a learner breaks a challenge, sees it confirmed live, and fixes it"),
     ("home.spec.mjs", "the paused holder destroys B's work, and the fence saves it"),
     ("home.spec.mjs", "a crashed coordinator leaves money in doubt until it restarts (LIVE)"),
@@ -162,9 +162,9 @@ pub(super) fn browser(context: &Context<'_>) -> Result<Report> {
     let server = TestServer::start(context.project, context.profile)?;
     let env = &[("CHROMIUM", chromium.as_os_str()), ("FENCEPOST_URL", server.url().as_ref())];
     let tests = NodeTests { env, ending: ".spec.mjs", ..node_tests(context, "frontend/e2e") };
-    if context.includes(Tier::Extended) {
-        tests.run("browser tests", context.filter)
-    } else {
-        tests.run_listed("browser journeys", JOURNEYS)
+    match (context.tiers, context.filter) {
+        ([Tier::Quick], _) => tests.run_listed("browser journeys", JOURNEYS),
+        ([Tier::Extended], None) => tests.run_unlisted("browser tests", JOURNEYS),
+        (_, filter) => tests.run("browser tests", filter),
     }
 }
