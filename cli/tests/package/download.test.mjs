@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { NPX } from "../../shell.mjs";
-import { NPM, SHELL, reuseDependencies, withTools } from "./npm.mjs";
+import { NPM, OLDEST_NPM, SHELL, reuseDependencies, withTools } from "./npm.mjs";
 import { ARCHIVE, Computer, MANIFEST, ROOT, SERVING, VERDICT, createLab, download, request, stop } from "./support.mjs";
 
 const OLDEST_NODE = `node-linux-${process.arch}@${MANIFEST.engines.node.replace(">=", "")}`;
@@ -17,7 +17,7 @@ test(
   "a downloaded archive solves an exercise, replays a trial and starts a server",
   { timeout: 900_000 },
   async (t) => {
-    const tools = process.platform === "linux" ? withTools(OLDEST_NODE, "npm@10") : NPM;
+    const tools = process.platform === "linux" ? withTools(OLDEST_NODE, OLDEST_NPM) : NPM;
     const user = new Computer(t, { ...tools, GITHUB_ACTIONS: "" }, SHELL);
     const save = (path, contents) => writeFileSync(join(user.home, path), contents);
     const copy = (source, path) => save(path, readFileSync(join(ROOT, source)));

@@ -10,7 +10,7 @@ import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { quote } from "../../shell.mjs";
-import { NPM, SHELL, commitRelease, withTools } from "./npm.mjs";
+import { NEWEST_NPM, NPM, OLDEST_NPM, SHELL, commitRelease, withTools } from "./npm.mjs";
 import { Computer, LIMIT, MANIFEST, PACKAGE, ROOT, stop } from "./support.mjs";
 
 // This copy has no pages, and finds its dependencies in a parent folder, so each installation is quick.
@@ -36,8 +36,7 @@ const SOURCES = {
   "a global install": "npm install --global --prefix ../global ./cli.tgz && rm cli.tgz && ../global/bin/fencepost",
 };
 
-// Node 22 ships with npm 10.
-for (const npm of ["npm@10", "npm@12"]) {
+for (const npm of [OLDEST_NPM, NEWEST_NPM]) {
   const tools = withTools(npm);
   for (const [source, cli] of Object.entries(SOURCES)) {
     test(`with ${npm} and ${source}, the printed commands run`, LIMIT, async (t) => {

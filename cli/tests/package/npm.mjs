@@ -15,6 +15,10 @@ export const SHELL = IS_WINDOWS
   ? ["powershell", "-NoProfile", "-ExecutionPolicy", "Restricted", "-Command"]
   : ["sh", "-c"];
 
+/** Node 22 ships with npm 10. */
+export const OLDEST_NPM = "npm@10.9.11";
+export const NEWEST_NPM = "npm@12.2.3";
+
 export const NPM = {
   npm_config_audit: "false",
   npm_config_update_notifier: "false",
@@ -25,7 +29,7 @@ export const NPM = {
 };
 after(() => deletePath(NPM.npm_config_cache));
 
-/** Installs packages such as `npm@10`, and returns an environment that runs their programs. */
+/** Installs packages such as `OLDEST_NPM`, and returns an environment that runs their programs. */
 export function withTools(...packages) {
   const folder = mkdtempSync(join(NPM.npm_config_cache, "tools-"));
   execFileSync("npm", ["install", "--silent", "--prefix", folder, ...packages], { env: { ...process.env, ...NPM } });
