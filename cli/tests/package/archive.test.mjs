@@ -1,15 +1,16 @@
-// Installs the package from a site, from the Deploy to Cloudflare button and from Git, in an empty folder.
+// Installs the package from the Deploy to Cloudflare button, from a site and from Git, in an empty folder.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
 import { browserForTests } from "../../../frontend/e2e/pages.mjs";
+import { quote } from "../../shell.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
-import { NPM, SHELL, commitRelease, reuseDependencies } from "./npm.mjs";
+import { NPM, SHELL, commitRelease, keepDependencies, reuseDependencies } from "./npm.mjs";
 import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING, VERDICT } from "./support.mjs";
 import { createLab, download, request, stop } from "./support.mjs";
 
@@ -21,11 +22,14 @@ const browser = browserForTests();
 const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 const RELEASED = sha256(readFileSync(join(ROOT, ARCHIVE)));
 
-/** Commits what `cargo xtask package --branch release --repository URL` does. */
-function commitPrebuiltTree(folder) {
+/** Returns a repository with what `cargo xtask package --branch release --repository URL` commits. */
+function prebuiltRepository() {
+  const folder = join(NPM.npm_config_cache, "repository");
+  if (existsSync(folder)) return folder;
   cpSync(PACKAGE, folder, { recursive: true });
   execFileSync(process.execPath, [join(ROOT, "xtask/src/release/button.mjs"), folder, REPOSITORY]);
   commitRelease(folder);
+  return folder;
 }
 
 /** Opens a page, and returns its CLI command that ends with these arguments. */
@@ -43,6 +47,42 @@ async function assertOffersRelease(page, site) {
   await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
   return url;
 }
+
+// This test is first, so that the others can reuse what its `npm ci` installs.
+test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes", LIMIT, async (t) => {
+  const cloudflare = await Cloudflare.start(t);
+  const builder = new Computer(t, { ...NPM, ...cloudflare.env, CI: "true" }, SHELL);
+  await builder.run([`git clone --quiet ${quote(prebuiltRepository())} clone`]);
+  const path = (name) => join(builder.home, "clone", name);
+  const read = (name) => readFileSync(path(name), "utf8");
+
+  assert(read("README.md").includes(`(https://deploy.workers.cloudflare.com/?url=${REPOSITORY})`));
+  const config = JSON.parse(read("wrangler.json"));
+  // The button's form has a field for each of these.
+  assert.deepEqual([read(".dev.vars.example"), config.vars], ["ACCESS_CODE=\n", undefined]);
+
+  // The button creates the database, and writes its ID and the chosen name into the clone.
+  const { name, uuid } = cloudflare.addDatabase("class");
+  const database = { ...config.d1_databases[0], database_name: name, database_id: uuid };
+  writeFileSync(path("wrangler.json"), JSON.stringify({ ...config, name, d1_databases: [database] }));
+  writeFileSync(path("package.json"), JSON.stringify({ ...JSON.parse(read("package.json")), name }));
+  writeFileSync(path("secrets.json"), JSON.stringify({ ACCESS_CODE: CODE }));
+  await builder.run(["cd clone && npm ci && npm run build && npm run deploy -- --secrets-file secrets.json"]);
+  keepDependencies(join(builder.home, "clone"));
+
+  assert.equal((await createLab(await cloudflare.runtime(name))).status, 401);
+  const { lab } = await createLab(await cloudflare.runtime(name), CODE);
+  // The same checksum shows that the archive has none of the clone's edits or secrets.
+  await browser.visit({}, async (page) => assertOffersRelease(page, await cloudflare.site(t, name)));
+
+  const owner = new Computer(t, cloudflare.env);
+  const { stdout } = await owner.run("deploy");
+  assert.match(stdout, /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000\n/);
+  assert.doesNotMatch(stdout, / -> /, "no setting changes");
+  assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
+  await owner.run(`remove --name ${name}`);
+  assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
+});
 
 test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
   const cloudflare = await Cloudflare.start(t);
@@ -87,46 +127,9 @@ test("commands copied from a site solve an exercise, start a second site, and de
   });
 });
 
-test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes", LIMIT, async (t) => {
-  const cloudflare = await Cloudflare.start(t);
-  const builder = new Computer(t, { ...NPM, ...cloudflare.env, CI: "true" }, SHELL);
-  commitPrebuiltTree(join(builder.home, "repository"));
-  await builder.run(["git clone --quiet repository clone"]);
-  const path = (name) => join(builder.home, "clone", name);
-  const read = (name) => readFileSync(path(name), "utf8");
-
-  assert(read("README.md").includes(`(https://deploy.workers.cloudflare.com/?url=${REPOSITORY})`));
-  const config = JSON.parse(read("wrangler.json"));
-  // The button's form has a field for each of these.
-  assert.deepEqual([read(".dev.vars.example"), config.vars], ["ACCESS_CODE=\n", undefined]);
-
-  // The button creates the database, and writes its ID and the chosen name into the clone.
-  const { name, uuid } = cloudflare.addDatabase("class");
-  const database = { ...config.d1_databases[0], database_name: name, database_id: uuid };
-  writeFileSync(path("wrangler.json"), JSON.stringify({ ...config, name, d1_databases: [database] }));
-  writeFileSync(path("package.json"), JSON.stringify({ ...JSON.parse(read("package.json")), name }));
-  writeFileSync(path("secrets.json"), JSON.stringify({ ACCESS_CODE: CODE }));
-  await builder.run(["cd clone && npm ci && npm run build && npm run deploy -- --secrets-file secrets.json"]);
-
-  assert.equal((await createLab(await cloudflare.runtime(name))).status, 401);
-  const { lab } = await createLab(await cloudflare.runtime(name), CODE);
-  // The same checksum shows that the archive has none of the clone's edits or secrets.
-  await browser.visit({}, async (page) => assertOffersRelease(page, await cloudflare.site(t, name)));
-
-  const owner = new Computer(t, cloudflare.env);
-  const { stdout } = await owner.run("deploy");
-  assert.match(stdout, /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000\n/);
-  assert.doesNotMatch(stdout, / -> /, "no setting changes");
-  assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
-  await owner.run(`remove --name ${name}`);
-  assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
-});
-
 test("the package runs from a Git branch", LIMIT, async (t) => {
   const computer = new Computer(t, { ...NPM, npm_config_prefer_offline: "true" }, ["npx"]);
-  const repository = join(computer.home, "repository");
-  commitPrebuiltTree(repository);
-  const url = `git+file://${repository}#release`;
+  const url = `git+file://${prebuiltRepository()}#release`;
   reuseDependencies(url);
   const { stdout } = await computer.run(["--allow-git=all", url, "--help"]);
   assert.match(stdout, /Deploy to your Cloudflare account/);

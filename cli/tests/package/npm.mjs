@@ -2,9 +2,9 @@
 
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, globSync, mkdirSync, mkdtempSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, join } from "node:path";
 import { after } from "node:test";
 
 import { deletePath } from "../../files.mjs";
@@ -29,6 +29,9 @@ export const NPM = {
 };
 after(() => deletePath(NPM.npm_config_cache));
 
+/** npx installs each package in its own subfolder. */
+const INSTALLS = join(NPM.npm_config_cache, "_npx");
+
 /** Installs packages such as `OLDEST_NPM`, and returns an environment that runs their programs. */
 export function withTools(...packages) {
   const folder = mkdtempSync(join(NPM.npm_config_cache, "tools-"));
@@ -41,15 +44,20 @@ export function withTools(...packages) {
  * npx still downloads and installs the package itself.
  */
 export function reuseDependencies(spec) {
-  const installs = join(NPM.npm_config_cache, "_npx");
-  const folder = join(installs, createHash("sha512").update(spec).digest("hex").slice(0, 16));
-  const [earlier] = globSync(join(installs, "*/node_modules/fencepost"));
+  const folder = join(INSTALLS, createHash("sha512").update(spec).digest("hex").slice(0, 16));
+  const [earlier] = globSync(join(INSTALLS, "*/node_modules"));
   if (IS_WINDOWS || !earlier || existsSync(folder)) return;
   mkdirSync(folder);
-  execFileSync("cp", ["-al", dirname(earlier), folder]);
+  execFileSync("cp", ["-al", earlier, folder]);
   for (const name of ["fencepost", ".bin/fencepost", ".package-lock.json"]) {
     deletePath(join(folder, "node_modules", name));
   }
+}
+
+/** Moves a project's `node_modules` to where `reuseDependencies` finds it. */
+export function keepDependencies(project) {
+  mkdirSync(join(INSTALLS, "kept"), { recursive: true });
+  renameSync(join(project, "node_modules"), join(INSTALLS, "kept/node_modules"));
 }
 
 /** Makes a folder a Git repository, with its files on the branch `release`. */
