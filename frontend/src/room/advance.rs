@@ -3,8 +3,7 @@
 use leptos::prelude::*;
 use protocol::room::{Request, Target};
 
-use super::connection::RoomConnection;
-use super::slips::RoundChange;
+use super::connection::{RoomConnection, RoundChange};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Advance {

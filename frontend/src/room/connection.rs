@@ -15,7 +15,6 @@ use protocol::room::{
 };
 use serde::Serialize;
 
-use super::slips::RoundChange;
 use super::storage::Identity;
 use super::widgets::count;
 use crate::client::reconnect::ConnectionState;
@@ -40,6 +39,17 @@ pub(crate) enum Panel {
     Question,
     Sandbox,
     Notes,
+}
+
+/// What has just happened to the current round.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum RoundChange {
+    #[default]
+    None,
+    /// Voting closed so recently that another Next counts as a double press.
+    Closed,
+    /// The answer was revealed, and the room has not left the question since.
+    Revealed,
 }
 
 /// This attendee's votes.

@@ -4,21 +4,10 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use protocol::room::RoundRequest;
 
-use super::connection::RoomConnection;
+use super::connection::{RoomConnection, RoundChange};
 
 /// How long Next is ignored after voting closes.
 const DOUBLE_PRESS_MS: u32 = 1_000;
-
-/// What has just happened to the current round.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum RoundChange {
-    #[default]
-    None,
-    /// Voting closed less than [`DOUBLE_PRESS_MS`] ago.
-    Closed,
-    /// The answer was revealed, and the room has not left the question since.
-    Revealed,
-}
 
 impl RoomConnection {
     pub(super) fn track_round_changes(self) {
