@@ -4,6 +4,7 @@
 //! never creates a new object.
 
 mod client_commands;
+mod lookup;
 mod name_errors;
 mod names;
 mod object_commands;
@@ -19,14 +20,11 @@ use super::{
     ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter, parse_duration,
 };
 use client_commands::parse_client_command;
+use lookup::{find_client, find_ignoring_case, find_object, is_name};
 use name_errors::{
-    CLIENT, closest_match, describe, example_declaration, find_ignoring_case, unresolved,
-    with_later_declarations,
+    CLIENT, closest_match, describe, example_declaration, unresolved, with_later_declarations,
 };
-use names::{
-    client, declared, declared_client, declared_object, find_client, find_object, is_client,
-    is_name, object,
-};
+use names::{client, declared, declared_client, declared_object, is_client, object};
 use object_commands::{accepting_kinds, parse_object_command, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;

@@ -6,8 +6,9 @@ use protocol::transaction::{Acceptors, Leg, Legs, Reason};
 use serde::de::DeserializeSeed as _;
 use serde_json::Value as Json;
 
+use super::lookup::find_object;
 use super::name_errors::{none_declared, unresolved, unspecified_lease};
-use super::names::{declared, declared_lease, find_object, object_of_kind};
+use super::names::{declared, declared_lease, object_of_kind};
 use super::{Parsed, assignment, label, optional_label, optional_number, value};
 use crate::script::tokens::Tokens;
 use crate::script::{ClientCommand, Declarations, GrantRef, parse_duration};

@@ -5,16 +5,13 @@
 
 use protocol::ids::{Label, Name, ObjectKind};
 
-use super::names::is_name;
+use super::lookup::{Kind, entries, find_ignoring_case, is_name};
 use super::{is_declaration, is_keyword, parse_declaration};
 use crate::script::tokens::{Place, Tokens};
 use crate::script::{Declarations, ScriptError, decode};
 
 /// The object kinds that fit where a client is needed.
 pub(super) const CLIENT: &[ObjectKind] = &[];
-
-/// What a name is declared as. `None` is a client.
-type Kind = Option<ObjectKind>;
 
 /// The error for a name that is not declared above as one of `kinds`.
 pub(super) fn unresolved(
@@ -131,25 +128,6 @@ pub(super) fn with_later_declarations(
         }
     }
     all
-}
-
-/// Finds the declared spelling and kind of `name`. An exact match takes precedence.
-pub(super) fn find_ignoring_case<'a>(
-    declarations: &'a Declarations,
-    name: &str,
-) -> Option<(&'a str, Kind)> {
-    let mut found = None;
-    for (candidate, kind) in entries(declarations) {
-        if candidate == name || (found.is_none() && candidate.eq_ignore_ascii_case(name)) {
-            found = Some((candidate, kind));
-        }
-    }
-    found
-}
-
-fn entries(declarations: &Declarations) -> impl Iterator<Item = (&str, Kind)> {
-    let clients = declarations.clients.iter().map(|client| (client.as_str(), None));
-    clients.chain(declarations.objects.iter().map(|object| (object.name(), object.object_kind())))
 }
 
 /// The known word with the smallest edit distance to `word`, if it is close enough to be a typo.

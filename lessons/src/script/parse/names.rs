@@ -3,21 +3,10 @@
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 
 use super::Parsed;
+use super::lookup::{find_client, find_object};
 use super::name_errors::{CLIENT, unresolved};
 use crate::script::Declarations;
 use crate::script::tokens::Tokens;
-
-pub(super) fn is_name(declarations: &Declarations, word: &str) -> bool {
-    find_object(declarations, word).is_some() || find_client(declarations, word).is_some()
-}
-
-pub(super) fn find_client<'a>(declarations: &'a Declarations, name: &str) -> Option<&'a Label> {
-    declarations.clients.iter().find(|client| client.as_str() == name)
-}
-
-pub(super) fn find_object<'a>(declarations: &'a Declarations, name: &str) -> Option<&'a NodeId> {
-    declarations.objects.iter().find(|node| node.name() == name)
-}
 
 pub(super) fn client(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Label> {
     let name = tokens.next("a client")?;

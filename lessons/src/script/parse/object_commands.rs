@@ -9,8 +9,9 @@ use protocol::rules::{BadRule, Preset, RuleValue, RulesUpdate};
 use protocol::trace::{CrashPoint, Storage};
 use protocol::transaction::message::Message;
 
+use super::lookup::find_object;
 use super::name_errors::unresolved;
-use super::names::{declared_client, find_object};
+use super::names::declared_client;
 use super::{Parsed, duration, label, optional_number};
 use crate::script::tokens::Tokens;
 use crate::script::{Declarations, ObjectCommand, parse_duration};
