@@ -7,6 +7,7 @@
 mod actors;
 mod caption;
 mod catalog;
+mod choices;
 mod goal;
 mod miss;
 mod moves;
@@ -116,11 +117,11 @@ impl Game for CommitGame {
     }
 
     fn offered(&self, state: &State) -> Vec<Move> {
-        moves::offered(self, state)
+        choices::offered(self, state)
     }
 
     fn is_enabled(&self, state: &State, offered: Move) -> bool {
-        moves::is_enabled(self, state, offered)
+        choices::is_enabled(self, state, offered)
     }
 
     fn play(&self, state: &State, enabled: Move) -> State {
@@ -149,7 +150,7 @@ impl Game for CommitGame {
     }
 
     fn choice(&self, state: &State, offered: Move) -> Choice {
-        moves::choice(self, state, offered)
+        choices::choice(self, state, offered)
     }
 
     fn actors(&self, moves: &[Move]) -> Vec<Actor> {
