@@ -204,24 +204,3 @@ pub fn add_involved(nodes: &mut Vec<NodeId>, event: &TraceEvent) {
         }
     }
 }
-
-#[cfg(all(test, feature = "publish"))]
-mod tests {
-    use super::*;
-    use crate::publish::run_at_reading_pace;
-    use crate::script::parse;
-
-    fn commands_per_step(crash: &str, wake: &str) -> Vec<usize> {
-        let text = format!(
-            "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
-        );
-        let log = run_at_reading_pace(&parse(&text).unwrap(), "only").unwrap();
-        StepFocus::from_log("only", &log).iter().map(|step| step.n_commands).collect()
-    }
-
-    #[test]
-    fn a_restart_is_a_command_only_if_the_object_stayed_down() {
-        assert_eq!(commands_per_step("crash orders", "A acquire orders ttl=1h"), [1, 1]);
-        assert_eq!(commands_per_step("crash orders and stay down", "restart orders"), [1, 1]);
-    }
-}

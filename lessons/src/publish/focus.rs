@@ -218,6 +218,19 @@ step second "B tries"
         assert_eq!(names, [["client/A", "lease/orders"], ["client/B", "lease/orders"]]);
     }
 
+    fn commands_per_step(crash: &str, wake: &str) -> Vec<usize> {
+        let script = format!(
+            "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
+        );
+        build(&script, &[]).unwrap().steps.iter().map(|step| step.n_commands).collect()
+    }
+
+    #[test]
+    fn a_restart_is_a_command_only_if_the_object_stayed_down() {
+        assert_eq!(commands_per_step("crash orders", "A acquire orders ttl=1h"), [1, 1]);
+        assert_eq!(commands_per_step("crash orders and stay down", "restart orders"), [1, 1]);
+    }
+
     #[test]
     fn damage_needs_a_step_and_an_object_of_the_variant() {
         let mut focus = build(SCRIPT, &[]).unwrap();
