@@ -29,6 +29,7 @@ mod flight;
 mod gateway;
 mod injected;
 mod objects;
+mod step_id;
 mod step_title;
 mod ttl_scaling;
 mod redlock;
@@ -202,7 +203,7 @@ impl<D: Driver + 'static> Runner<D> {
     pub async fn run_step(&mut self) -> Result<Option<StepReport>, RunError> {
         self.ensure_set_up().await?;
         let Some(step) = self.next_step().cloned() else { return Ok(None) };
-        self.queue_lab_event(experiment::step_marker(&step.id));
+        self.queue_lab_event(step_id::step_marker(&step.id));
         let index = self.script.steps.iter().position(|candidate| candidate.id == step.id);
         let (this_step, n_sent) = (self.next_step, self.n_sent);
         self.next_step = index.map_or(self.script.steps.len(), |index| index + 1);

@@ -5,32 +5,13 @@
 
 use protocol::trace::TraceKind;
 
-use super::{RunError, Runner, recording};
+use super::step_id::EXPERIMENT_PREFIX;
+use super::{RunError, Runner};
 use crate::client::Outcome;
 use crate::driver::Driver;
 use crate::script::Command;
 
-/// The step ID of an experiment that is not recorded. Stored logs contain it.
-pub const OFF_SCRIPT_STEP: &str = "(off script)";
-/// The ID prefix of recorded experiments. Saved scripts contain it.
-const RECORDED_PREFIX: &str = "experiment-";
-
-/// Whether the step with this ID is an experiment.
-pub fn is_experiment(step: &str) -> bool {
-    step == OFF_SCRIPT_STEP || step.starts_with(RECORDED_PREFIX)
-}
-
-/// Whether the step with this ID is an experiment or a manual command.
-pub fn is_user_action(step: &str) -> bool {
-    is_experiment(step) || step.starts_with(recording::STEP_ID_PREFIX)
-}
-
-/// The marker of a step in a script. A recorded experiment is named after its outcome, as in
-/// `experiment-crash-1`, so that a replay logs the same marker.
-pub(super) fn step_marker(step: &str) -> TraceKind {
-    let name = step.strip_prefix(RECORDED_PREFIX).and_then(|name| name.rsplit_once('-'));
-    TraceKind::step_begun_with_outcome(step, name.map(|(outcome, _)| outcome))
-}
+pub use super::step_id::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 impl<D: Driver + 'static> Runner<D> {
     /// Runs `commands` until one fails or its control is rejected. While recording, those that
@@ -62,7 +43,7 @@ impl<D: Driver + 'static> Runner<D> {
             Some(recording) => {
                 let waits = self.waits_before(&first, recording).await?;
                 let name = outcome.map_or(String::new(), |outcome| format!("{outcome}-"));
-                let prefix = format!("{RECORDED_PREFIX}{name}");
+                let prefix = format!("{EXPERIMENT_PREFIX}{name}");
                 Some((self.begin_step(&prefix, title.to_owned()), waits))
             }
             None => {

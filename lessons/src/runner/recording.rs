@@ -11,9 +11,9 @@ use protocol::rules::RulesUpdate;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Runner;
-use super::experiment::step_marker;
 use super::expiry::EXPIRY_MARGIN_MS;
 use super::report::{CommandReport, RunError};
+use super::step_id::{MANUAL_PREFIX, step_marker};
 use super::step_title::step_title;
 use crate::client::Client;
 use crate::driver::Driver;
@@ -138,11 +138,11 @@ impl<D: Driver + 'static> Runner<D> {
     fn step_for(&mut self, title: String) -> usize {
         let before = self.next_step.checked_sub(1);
         let is_open =
-            |step: &Step| step.id.starts_with(STEP_ID_PREFIX) && !step.lines.iter().any(ends_step);
+            |step: &Step| step.id.starts_with(MANUAL_PREFIX) && !step.lines.iter().any(ends_step);
         if let Some(index) = before.filter(|index| is_open(&self.script.steps[*index])) {
             return index;
         }
-        self.begin_step(STEP_ID_PREFIX, title)
+        self.begin_step(MANUAL_PREFIX, title)
     }
 
     /// Appends an empty step, queues its marker, and returns its index.
@@ -216,9 +216,6 @@ fn is_change(event: &TraceEvent) -> bool {
                 | TraceKind::MessageDropped { .. }
         )
 }
-
-/// The ID prefix of recorded steps.
-pub(super) const STEP_ID_PREFIX: &str = "hand-";
 
 /// Whether the line has a visible result, so that the next command starts a new step.
 fn ends_step(line: &Line) -> bool {
