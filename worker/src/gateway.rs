@@ -220,7 +220,7 @@ async fn openapi(env: &Env) -> Result<ApiResponse, Problem> {
 fn preflight() -> worker::Result<worker::Response> {
     let headers = Headers::new();
     headers.set("access-control-allow-origin", "*")?;
-    headers.set("access-control-allow-methods", "GET, POST, PUT, DELETE, OPTIONS")?;
+    headers.set("access-control-allow-methods", "GET, POST, PUT, PATCH, DELETE, OPTIONS")?;
     headers.set(
         "access-control-allow-headers",
         "content-type, fencepost-trace, fencepost-from, fencepost-access-token, \

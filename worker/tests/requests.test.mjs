@@ -223,6 +223,19 @@ test("a learner's own page may use the API", async () => {
   assert.equal(problem.headers.get("access-control-allow-origin"), "*");
 });
 
+test("CORS allows every method in the OpenAPI document", async () => {
+  const lab = await newLab();
+  const { paths } = (await call(holder.server, "GET", "/api/openapi.json")).body;
+  for (const [template, operations] of Object.entries(paths)) {
+    const path = template.replace("{lab}", lab.id).replaceAll(/\{\w+\}/g, "x");
+    const preflight = await call(holder.server, "OPTIONS", path);
+    const allowed = preflight.headers.get("access-control-allow-methods").split(", ");
+    for (const method of Object.keys(operations)) {
+      assert.ok(allowed.includes(method.toUpperCase()), `CORS rejects ${method} ${template}`);
+    }
+  }
+});
+
 test("health, and the description of the API if it has been built", async () => {
   const health = await call(holder.server, "GET", "/api/health");
   assert.equal(health.body.ok, true);
