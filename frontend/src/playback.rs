@@ -205,9 +205,8 @@ impl Playback {
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         for invariant in self.checkers.relevant() {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
-                let index =
-                    self.relevant_invariants.partition_point(|(known, _)| *known < invariant);
-                self.relevant_invariants.insert(index, (invariant, position));
+                self.relevant_invariants.push((invariant, position));
+                self.relevant_invariants.sort_unstable();
             }
         }
     }

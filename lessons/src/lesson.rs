@@ -127,7 +127,7 @@ impl Prediction {
             fnv1a_64(self.id.bytes().chain(text))
         };
         let mut order: Vec<usize> = (0..self.options.len()).collect();
-        crate::small_sort::sort_by_key(&mut order, hash);
+        order.sort_by_key(hash);
         order
     }
 }

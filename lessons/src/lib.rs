@@ -21,7 +21,6 @@ pub mod client;
 pub mod runner;
 pub mod answer;
 mod fact;
-mod small_sort;
 pub mod sim_driver;
 pub mod lesson;
 pub mod focus;

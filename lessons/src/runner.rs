@@ -105,13 +105,11 @@ impl<D: Driver + 'static> Runner<D> {
     /// preset ([`Script::preset`]).
     pub fn with_variant(script: Script, variant: &str, driver: Rc<D>) -> Self {
         let now_ms = driver.now_ms();
-        let mut clients = BTreeMap::new();
-        for name in &script.cast.clients {
-            clients.insert(name.clone(), Client::new(name.clone(), now_ms));
-        }
+        let clients = script.cast.clients.iter();
+        let clients = clients.map(|name| (name.clone(), Client::new(name.clone(), now_ms)));
         Self {
             variant: variant.to_owned(),
-            clients,
+            clients: clients.collect(),
             in_flight: Vec::new(),
             n_sent: 0,
             expiries_ms: BTreeMap::new(),

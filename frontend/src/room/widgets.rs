@@ -3,11 +3,7 @@
 use leptos::prelude::*;
 
 pub(crate) fn button(label: &str, on_click: impl Fn() + 'static) -> AnyView {
-    boxed_button(label.to_owned(), Box::new(on_click))
-}
-
-/// Not generic, so that the wasm bundle contains one copy.
-fn boxed_button(label: String, on_click: Box<dyn Fn()>) -> AnyView {
+    let label = label.to_owned();
     view! { <button class="button" type="button" on:click=move |_| on_click()>{label}</button> }
         .into_any()
 }

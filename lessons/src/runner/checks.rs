@@ -96,9 +96,7 @@ fn reply_fields(reply: &Reply) -> Vec<(String, FieldValue)> {
         nested.into_iter().for_each(|object| flatten(object, fields));
     }
     let mut fields = Vec::new();
-    // `to_value` would add its own serializer to the wasm bundle.
-    let json = serde_json::to_string(reply).unwrap_or_default();
-    if let Ok(Json::Object(object)) = serde_json::from_str(&json) {
+    if let Ok(Json::Object(object)) = serde_json::to_value(reply) {
         flatten(object, &mut fields);
     }
     fields

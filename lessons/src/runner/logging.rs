@@ -57,7 +57,7 @@ impl<D: Driver + 'static> Runner<D> {
         }
         let mut events = self.lab_events.clone();
         events.extend(client_events);
-        crate::small_sort::sort_by_key(&mut events, |event| event.at_ms);
+        events.sort_by_key(|event| event.at_ms);
         let driver = Rc::clone(&self.driver);
         self.while_polling(driver.report(events.clone())).await?;
         remove_reported(&mut self.lab_events, &events);

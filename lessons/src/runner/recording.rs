@@ -32,21 +32,12 @@ pub(super) struct Recording {
     at_ms: u64,
     /// The log position.
     seq: u64,
-    /// A pointer, so that pages that never record don't download the sentences.
-    describe: fn(&Command) -> String,
-}
-
-impl Recording {
-    fn title(self, command: &Command) -> String {
-        (self.describe)(command).chars().take(TITLE_MAX).collect()
-    }
 }
 
 impl<D: Driver + 'static> Runner<D> {
     /// Starts recording manual commands into the script.
     pub fn start_recording(&mut self) {
-        self.recording =
-            Some(Recording { at_ms: self.driver.now_ms(), seq: 0, describe: step_title });
+        self.recording = Some(Recording { at_ms: self.driver.now_ms(), seq: 0 });
     }
 
     /// Adds a client, or an object with `rules`, to the running script. Fails if the name is taken.
@@ -87,14 +78,14 @@ impl<D: Driver + 'static> Runner<D> {
         previous: Recording,
     ) -> Result<CommandReport, RunError> {
         let waits = self.waits_before(&command, previous).await?;
-        let index = self.step_for(previous.title(&command));
+        let index = self.step_for(short_title(&command));
         let result = self.perform_manual(command.clone()).await;
         let report = result.as_ref().ok().filter(|report| report.accepted().is_ok());
         let done = report.map(|_| command.clone()).into_iter().collect();
         self.append_to_step(index, waits, done, &command).await?;
         if let Some(report) = report {
             let step = &mut self.script.steps[index];
-            step.title = previous.title(&command);
+            step.title = short_title(&command);
             if let (Some(line), Some(outcome)) = (step.lines.last_mut(), &report.outcome) {
                 line.replies.push(ReplyExpected {
                     number: 0,
@@ -200,6 +191,10 @@ impl<D: Driver + 'static> Runner<D> {
             None => waits,
         })
     }
+}
+
+fn short_title(command: &Command) -> String {
+    step_title(command).chars().take(TITLE_MAX).collect()
 }
 
 /// Whether a later command can depend on this event of an object. Inquiries and retries that fail

@@ -100,7 +100,7 @@ impl TtlScaler {
             return script_ms;
         }
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
-        crate::small_sort::sort_by_key(&mut rtts_ms, |ms| *ms);
+        rtts_ms.sort_unstable();
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
         let slow_ms = rtts_ms.iter().nth_back(1).copied().unwrap_or(0);
         script_ms.max(

@@ -213,9 +213,7 @@ impl Display for ClientCommand {
 /// Formats a request as its operation, the object, and `name=value` for each field.
 fn fmt_request(f: &mut Formatter<'_>, object: &str, request: &Request) -> fmt::Result {
     write!(f, "{} {object}", request.operation().as_str())?;
-    // `to_value` would add a second copy of the serializer to the wasm bundle.
-    let json = serde_json::to_string(request).unwrap_or_default();
-    let Ok(Json::Object(body)) = serde_json::from_str(&json) else { return Ok(()) };
+    let Ok(Json::Object(body)) = serde_json::to_value(request) else { return Ok(()) };
     for (name, value) in body {
         match value {
             Json::String(text) if text.contains(char::is_whitespace) => {

@@ -21,7 +21,6 @@ pub mod rules;
 pub mod table;
 pub mod idempotency;
 mod loss;
-mod collect;
 pub mod lease;
 pub mod fence;
 pub mod shard;

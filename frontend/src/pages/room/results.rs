@@ -105,7 +105,7 @@ fn hardest_list(rounds: &[Round], material: &Material) -> AnyView {
 
 /// The questions with the lowest share of correct votes in their first round, with that count.
 fn hardest<'a>(rounds: &'a [Round], material: &Material) -> Vec<(&'a Round, Question, u32)> {
-    let (mut topics, mut ranked) = (Vec::new(), Vec::<(&Round, Question, u32)>::new());
+    let (mut topics, mut ranked) = (Vec::new(), Vec::new());
     for round in rounds.iter().filter(|round| round.poll.n_voted > 0) {
         if !topics.contains(&&round.topic)
             && let Some(question) = material.question(round)
@@ -113,13 +113,11 @@ fn hardest<'a>(rounds: &'a [Round], material: &Material) -> Vec<(&'a Round, Ques
                 question.correct.and_then(|it| round.poll.split.as_ref()?.get(it))
             && n_correct < round.poll.n_voted
         {
-            let rank = ranked.partition_point(|(other, _, n_other)| {
-                n_other * round.poll.n_voted <= n_correct * other.poll.n_voted
-            });
-            ranked.insert(rank, (round, question, n_correct));
+            ranked.push((round, question, n_correct));
         }
         topics.push(&round.topic);
     }
+    ranked.sort_by(|(a, _, n_a), (b, _, n_b)| (n_a * b.poll.n_voted).cmp(&(n_b * a.poll.n_voted)));
     ranked.truncate(HARDEST_MAX);
     ranked
 }

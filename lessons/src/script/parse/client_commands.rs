@@ -222,9 +222,7 @@ fn parse_generic_request(
         let value = value.parse::<i64>().map_or(Json::String(value), Json::from);
         (name, value)
     });
-    let mut body = serde_json::Map::new();
-    body.extend(fields);
-    let request = operation.deserialize(protocol::json::Reader(&Json::Object(body)));
+    let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields.collect())));
     let request =
         request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
     Ok(ClientCommand::Ask { object, request })

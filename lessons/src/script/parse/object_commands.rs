@@ -1,7 +1,5 @@
 //! Parses control commands for objects.
 
-use std::collections::BTreeMap;
-
 use protocol::control::{Crash, Fault, FaultAction, FollowUp, OutboxAction};
 use protocol::ids::{Label, Name, NodeId, ObjectKind, OffsetMs};
 use protocol::object::check_rules;
@@ -105,8 +103,7 @@ fn parse_rules(object: &NodeId, tokens: &mut Tokens<'_>) -> Parsed<RulesUpdate> 
         "off" => RuleValue::Switch(false),
         _ => RuleValue::Choice(text),
     };
-    let mut set = BTreeMap::new();
-    set.extend(pairs.into_iter().map(|(name, text)| (name, value(text))));
+    let set = pairs.into_iter().map(|(name, text)| (name, value(text))).collect();
     let update = RulesUpdate { preset, set };
     // Reject an unknown rule at parse time instead of at run time.
     if let Some(kind) = object.object_kind() {

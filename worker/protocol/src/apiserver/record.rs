@@ -211,22 +211,19 @@ impl Tabled for ApiserverRecord {
             let maps = [&lease.labels, &lease.annotations];
             let [labels, annotations] =
                 maps.map(|map| if map.is_empty() { Cell::Null } else { json(map) });
-            // Rows are ordered by their key, the first cell.
-            let position = leases.partition_point(|row| row[0].as_u64() <= lease.made_version);
-            leases.insert(
-                position,
-                vec![
-                    lease.made_version.into(),
-                    lease.namespace.as_str().into(),
-                    lease.name.as_str().into(),
-                    lease.version.into(),
-                    lease.made_at_ms.into(),
-                    json(&lease.spec),
-                    labels,
-                    annotations,
-                ],
-            );
+            leases.push(vec![
+                lease.made_version.into(),
+                lease.namespace.as_str().into(),
+                lease.name.as_str().into(),
+                lease.version.into(),
+                lease.made_at_ms.into(),
+                json(&lease.spec),
+                labels,
+                annotations,
+            ]);
         }
+        // Rows are ordered by their key, the first cell.
+        leases.sort_by_key(|row| row[0].as_u64());
         let leader = |leader: &Leader| {
             vec![leader.since.into(), leader.lease.as_str().into(), leader.holder.as_str().into()]
         };

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::FirstWrite;
-use crate::collect::InsertAll as _;
 use crate::idempotency::StoredResult;
 use crate::ids::{FencingToken, Label};
 use crate::table::{
@@ -161,7 +160,7 @@ impl Tabled for FenceRecord {
                     };
                     Some((text(&row[0])?, mark))
                 })
-                .insert_all(),
+                .collect(),
             values: values
                 .iter()
                 .filter_map(|row| {
@@ -172,7 +171,7 @@ impl Tabled for FenceRecord {
                     };
                     Some((text(&row[0])?, stored))
                 })
-                .insert_all(),
+                .collect(),
             writes: writes
                 .iter()
                 .filter_map(|row| {

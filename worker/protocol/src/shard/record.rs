@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::MovedOperation;
-use crate::collect::InsertAll as _;
 use crate::idempotency::StoredResult;
 use crate::ids::Label;
 use crate::table::{
@@ -73,7 +72,7 @@ impl ShardRecord {
             let (seq, summary, value) = (*number, summary.clone(), *value);
             Some((op_id.as_ref()?.to_string(), MovedOperation { seq, summary, value }))
         });
-        self.moved.clone().into_iter().chain(own).insert_all()
+        self.moved.clone().into_iter().chain(own).collect()
     }
 }
 
@@ -157,15 +156,15 @@ impl Tabled for ShardRecord {
                     };
                     Some((row[0].as_text()?.to_owned(), operation))
                 })
-                .insert_all(),
+                .collect(),
             state: state
                 .iter()
                 .filter_map(|row| Some((row[0].as_text()?.to_owned(), row[1].as_i64())))
-                .insert_all(),
+                .collect(),
             sequences: sequences
                 .iter()
                 .filter_map(|row| Some((row[0].as_text()?.to_owned(), row[1].as_u64())))
-                .insert_all(),
+                .collect(),
             log: operations
                 .iter()
                 .filter_map(|row| {

@@ -155,7 +155,7 @@ impl Room {
     pub(super) fn rounds_for(&self, attendee: AttendeeId, with_revealed: bool) -> Vec<Round> {
         let current = self.current_round();
         let rounds = || self.archive.iter().chain(&current);
-        let mut own = Vec::<Round>::new();
+        let mut own = Vec::new();
         for Round { id, topic, poll, votes, is_revealed } in rounds() {
             let votes = match votes.get(&attendee) {
                 Some(answer) => [(attendee, *answer)].into(),
@@ -169,9 +169,9 @@ impl Room {
             if let (Topic::Custom { choices, .. }, false) = (&mut topic, is_revealed) {
                 choices.correct = None;
             }
-            let round = Round { id, topic, poll, is_revealed, votes };
-            own.insert(own.partition_point(|other| other.id < id), round);
+            own.push(Round { id, topic, poll, is_revealed, votes });
         }
+        own.sort_by_key(|round| round.id);
         own
     }
 }

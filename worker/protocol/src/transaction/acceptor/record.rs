@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::collect::InsertAll as _;
 use crate::ids::Name;
 use crate::table::{
     Cell,
@@ -69,7 +68,7 @@ impl Tabled for AcceptorRecord {
             Some((txn, AcceptorState { ballot: row[1].as_u64(), votes: BTreeMap::new() }))
         };
         let mut transactions: BTreeMap<Name, AcceptorState> =
-            ballots.iter().filter_map(parse_state).insert_all();
+            ballots.iter().filter_map(parse_state).collect();
         for row in votes {
             let Some((txn, account, accepted)) = parse_vote(row) else { continue };
             if let Some(state) = transactions.get_mut(&txn) {

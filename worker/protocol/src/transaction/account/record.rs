@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
-use crate::collect::InsertAll as _;
 use crate::ids::Name;
 use crate::table::{
     Cell,
@@ -211,9 +210,9 @@ impl Tabled for AccountRecord {
             cell => Some(cell.as_i64()),
         };
         let holds =
-            holds.iter().filter_map(|row| Some((parse_name(row)?, parse_hold(row)?))).insert_all();
+            holds.iter().filter_map(|row| Some((parse_name(row)?, parse_hold(row)?))).collect();
         let marks =
-            marks.iter().filter_map(|row| Some((parse_name(row)?, row[1].as_u64()))).insert_all();
+            marks.iter().filter_map(|row| Some((parse_name(row)?, row[1].as_u64()))).collect();
         Some(Self { balance, holds, marks, n_losses: n_losses.as_u64() })
     }
 }

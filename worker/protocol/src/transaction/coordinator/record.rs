@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
-use crate::collect::InsertAll as _;
 use crate::ids::{FencingToken, Name};
 use crate::table::{
     Cell,
@@ -335,7 +334,7 @@ impl Tabled for TxnRecord {
             is_lost: lost.as_u64() == 1,
             termination: Termination::from_cells(accounts, acceptors),
             ballot: ballot.as_u64(),
-            acked: acked.map(|(leg, _)| leg.account.clone()).insert_all(),
+            acked: acked.map(|(leg, _)| leg.account.clone()).collect(),
             legs: legs.into_iter().map(|(leg, _)| leg).collect(),
         })
     }
