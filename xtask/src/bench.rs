@@ -111,9 +111,9 @@ fn measure_group(project: &Project, group: &str, options: &Options) -> Result<Ve
 fn report(project: &Project, rows: &[Row], options: &Options) -> Result<()> {
     let sizes = sizes::measure(project)?;
     println!(
-        "\nsizes: worker {} kB gzip, first load of the page {} kB brotli",
+        "\nsizes: worker {} kB gzip, first load of the page {} kB gzip",
         sizes.worker_gzip_bytes / 1000,
-        sizes.first_load_brotli_bytes / 1000
+        sizes.first_load_gzip_bytes / 1000
     );
     let search = search::report(project)?;
     let file = project.scratch("bench.json");
@@ -125,7 +125,7 @@ fn report(project: &Project, rows: &[Row], options: &Options) -> Result<()> {
         "search": search,
         "sizes": {
             "worker_gzip_bytes": sizes.worker_gzip_bytes,
-            "first_load_brotli_bytes": sizes.first_load_brotli_bytes,
+            "first_load_gzip_bytes": sizes.first_load_gzip_bytes,
             "parts": sizes.parts,
         },
     });

@@ -1,14 +1,13 @@
 // Prints compressed sizes as JSON: node sizes.mjs WORKER_BUILD DIST
-// Node has both compressors built in, so xtask needs no crate for them.
-import { readFileSync, readdirSync, statSync } from "node:fs";
+// Static assets are uploaded uncompressed, and the server compresses them on the fly. These sizes use
+// gzip at its default level, as `serve` does. Node has gzip built in, so xtask needs no crate for it.
+import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { brotliCompressSync, constants, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 
 const [build, dist] = process.argv.slice(2);
 
 const sum = (numbers) => numbers.reduce((total, n) => total + n, 0);
-const brotli = (bytes) =>
-  brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } }).length;
 
 // Every module of the Worker, gzip: what goes over the wire. Cloudflare's own limit, 64 MiB as it is, is far away.
 const modules = readdirSync(build).filter((name) => /\.(js|wasm)$/.test(name));
@@ -27,17 +26,26 @@ function load(page) {
   return new Set([page, ...files, ...fonts]);
 }
 
-const sizes = new Map();
+function servedSize(file) {
+  const bytes = readFileSync(join(dist, file));
+  // Fonts and PNGs are compressed already.
+  return /\.(woff2|png)$/.test(file) ? bytes.length : gzipSync(bytes).length;
+}
+
 function parts(files) {
   const parts = { html: 0, js: 0, css: 0, wasm: 0, json: 0, fonts: 0 };
   for (const file of files) {
     const extension = file.split(".").pop();
-    const bytes = readFileSync(join(dist, file));
-    // Fonts are compressed already.
-    if (!sizes.has(file)) sizes.set(file, extension === "woff2" ? bytes.length : brotli(bytes));
-    parts[{ woff2: "fonts", webmanifest: "json" }[extension] ?? extension] += sizes.get(file);
+    parts[{ woff2: "fonts", webmanifest: "json" }[extension] ?? extension] += servedSize(file);
   }
   return parts;
+}
+
+// The files that the service worker precaches. It lists a page by its URL, without `.html`.
+function offlineFiles() {
+  const [, entries] = /const FILES = new Map\((.*)\);/.exec(readFileSync(join(dist, "offline.js"), "utf8"));
+  const paths = JSON.parse(entries).map(([url]) => (url === "/" ? "index" : url.slice(1)));
+  return paths.map((path) => (existsSync(join(dist, `${path}.html`)) ? `${path}.html` : path));
 }
 
 const total = (files) => sum(Object.values(parts(files)));
@@ -47,10 +55,11 @@ const lesson = load("lessons/the-paused-holder.html");
 const twoPhaseLesson = load("lessons/two-accounts-one-decision.html");
 console.log(JSON.stringify({
   worker_gzip_bytes: sum(worker),
-  first_load_brotli_bytes: total(home),
-  lesson_brotli_bytes: total(lesson),
-  two_phase_lesson_brotli_bytes: total(twoPhaseLesson),
-  home_and_lesson_brotli_bytes: total(home.union(lesson)),
+  first_load_gzip_bytes: total(home),
+  lesson_gzip_bytes: total(lesson),
+  two_phase_lesson_gzip_bytes: total(twoPhaseLesson),
+  home_and_lesson_gzip_bytes: total(home.union(lesson)),
+  offline_copy_gzip_bytes: sum(offlineFiles().map(servedSize)),
   largest_file_bytes: Math.max(...readdirSync(dist, { recursive: true }).map((file) => statSync(join(dist, file)).size)),
   parts: parts(home),
 }));

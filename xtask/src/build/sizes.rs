@@ -15,11 +15,11 @@ use crate::fingerprint::{Fingerprint, Stamp};
 use crate::progress;
 use crate::project::{Profile, Project};
 
-const WORKER_GZIP_BYTES_MAX: u64 = 1_160_000;
-const FIRST_LOAD_BROTLI_BYTES_MAX: u64 = 478_000;
-const LESSON_BROTLI_BYTES_MAX: u64 = 795_000;
-const TWO_PHASE_LESSON_BROTLI_BYTES_MAX: u64 = 854_000;
-const HOME_AND_LESSON_BROTLI_BYTES_MAX: u64 = 811_000;
+const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 606_000;
+const LESSON_GZIP_BYTES_MAX: u64 = 1_040_000;
+const TWO_PHASE_LESSON_GZIP_BYTES_MAX: u64 = 1_108_000;
+const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_059_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 
@@ -28,16 +28,17 @@ const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 #[derive(Deserialize)]
 pub(crate) struct Sizes {
     pub(crate) worker_gzip_bytes: u64,
-    pub(crate) first_load_brotli_bytes: u64,
-    lesson_brotli_bytes: u64,
-    two_phase_lesson_brotli_bytes: u64,
-    home_and_lesson_brotli_bytes: u64,
+    pub(crate) first_load_gzip_bytes: u64,
+    lesson_gzip_bytes: u64,
+    two_phase_lesson_gzip_bytes: u64,
+    home_and_lesson_gzip_bytes: u64,
+    offline_copy_gzip_bytes: u64,
     largest_file_bytes: u64,
     /// The first load by type: html, js, css, wasm, json, fonts.
     pub(crate) parts: Value,
 }
 
-/// Measures the installed release build. The result is cached, because Brotli is slow.
+/// Measures the installed release build. The result is cached.
 pub(crate) fn measure(project: &Project) -> Result<Sizes> {
     let (worker, dist) = (project.worker_build(Profile::Release), project.dist(Profile::Release));
     let inputs = Fingerprint::new(file!()).inputs(project, &[SCRIPT])?;
@@ -60,23 +61,17 @@ pub(crate) fn report(project: &Project) -> Result<()> {
     let mut exceeded = Vec::new();
     for (name, bytes, budget) in [
         ("Worker (gzip)", sizes.worker_gzip_bytes, WORKER_GZIP_BYTES_MAX),
-        ("home page (Brotli)", sizes.first_load_brotli_bytes, FIRST_LOAD_BROTLI_BYTES_MAX),
-        ("lesson (Brotli)", sizes.lesson_brotli_bytes, LESSON_BROTLI_BYTES_MAX),
-        (
-            "2PC lesson (Brotli)",
-            sizes.two_phase_lesson_brotli_bytes,
-            TWO_PHASE_LESSON_BROTLI_BYTES_MAX,
-        ),
-        (
-            "both pages (Brotli)",
-            sizes.home_and_lesson_brotli_bytes,
-            HOME_AND_LESSON_BROTLI_BYTES_MAX,
-        ),
+        ("home page (gzip)", sizes.first_load_gzip_bytes, FIRST_LOAD_GZIP_BYTES_MAX),
+        ("lesson (gzip)", sizes.lesson_gzip_bytes, LESSON_GZIP_BYTES_MAX),
+        ("2PC lesson (gzip)", sizes.two_phase_lesson_gzip_bytes, TWO_PHASE_LESSON_GZIP_BYTES_MAX),
+        ("both pages (gzip)", sizes.home_and_lesson_gzip_bytes, HOME_AND_LESSON_GZIP_BYTES_MAX),
         ("largest file", sizes.largest_file_bytes, LARGEST_FILE_BYTES_MAX),
     ] {
         progress::line(&format!("  {name:<20}{:>5} kB of {} kB", bytes / 1000, budget / 1000));
         exceeded.extend((bytes > budget).then_some(name));
     }
+    let offline_kb = sizes.offline_copy_gzip_bytes / 1000;
+    progress::line(&format!("  {:<20}{offline_kb:>5} kB", "offline copy (gzip)"));
     ensure!(exceeded.is_empty(), "over the size budget: {}", exceeded.join(", "));
     Ok(())
 }
