@@ -9,6 +9,20 @@
 /** The network errors of a page that has lost its connection. Its prefetches can fail too. */
 export const OFFLINE = ["ERR_INTERNET_DISCONNECTED", "WebSocket", "chunk"];
 
+/** The network errors of a page whose server stops, possibly in the middle of a response. */
+export const SERVER_DOWN = [
+  "ERR_CONNECTION_REFUSED",
+  "ERR_CONNECTION_RESET",
+  "ERR_EMPTY_RESPONSE",
+  "ERR_INCOMPLETE_CHUNKED_ENCODING",
+  "ERR_CONTENT_LENGTH_MISMATCH",
+  "WebSocket",
+  "chunk",
+];
+
+/** The network errors of a page whose lab or room does not exist. */
+export const GONE = [404, "WebSocket"];
+
 /** A lab answers an injected fault or crash with 503, and any lesson may inject one. */
 const LAB_REQUEST = /\/api\/labs\/[^/]+\//;
 

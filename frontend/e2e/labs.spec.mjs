@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { GONE } from "./errors.mjs";
 import { assertAccessible, assertAccessibleInBothThemes, baseURL, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -75,7 +76,7 @@ test("a program's mistakes are told where they were made", () =>
   }));
 
 test("a lab that does not exist is said to be gone, and a new one is one press away", () =>
-  browser.visit({ networkErrors: [404] }, async (page) => {
+  browser.visit({ networkErrors: GONE }, async (page) => {
     await page.goto(`/labs/${"a".repeat(26)}`);
     await page.getByText("This lab has expired.").waitFor();
     await page.getByRole("button", { name: "Start in a new lab" }).click();

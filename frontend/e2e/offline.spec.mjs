@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
+import { SERVER_DOWN } from "./errors.mjs";
 import { browserForTests } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
 
@@ -14,7 +15,7 @@ const browser = browserForTests({ full: true });
 test("once a page has been open, every page opens without a server", async () => {
   const server = await start();
   try {
-    await browser.visit({ baseURL: server.url, serviceWorkers: "allow", networkErrors: ["ERR_CONNECTION_REFUSED", "WebSocket"] }, async (page) => {
+    await browser.visit({ baseURL: server.url, serviceWorkers: "allow", networkErrors: SERVER_DOWN }, async (page) => {
       await page.goto("/lessons/one-name-one-writer");
       await page.evaluate(() => navigator.serviceWorker.ready);
       await server.stop();

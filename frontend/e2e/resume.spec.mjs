@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
-import { OFFLINE } from "./errors.mjs";
+import { GONE, OFFLINE, SERVER_DOWN } from "./errors.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
 
@@ -168,7 +168,7 @@ test("a proxy that loses the server's connection is no outcome, and no step is s
 test("a server that is replaced in the middle of a lesson is waited for", async () => {
   const server = await start();
   try {
-    await browser.visit({ baseURL: server.url, networkErrors: ["ERR_CONNECTION_REFUSED", "WebSocket"] }, async (page) => {
+    await browser.visit({ baseURL: server.url, networkErrors: SERVER_DOWN }, async (page) => {
       const lesson = new LessonPage(page);
       await lesson.open("the-decision-you-make-twice");
       for (let step = 1; step <= 2; step += 1) await lesson.run();
@@ -236,7 +236,7 @@ test("a press on Next before there is a lab is kept, and runs the first step onc
   }));
 
 test("an expired lab is said to be expired, and one button gives a fresh one", () =>
-  browser.visit({ networkErrors: [404] }, async (page) => {
+  browser.visit({ networkErrors: GONE }, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-fence");
     await lesson.run();

@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { joinRoom } from "../../worker/tests/room-client.mjs";
 import { Lab, call, serverForTests, until } from "../../worker/tests/support.mjs";
+import { GONE } from "./errors.mjs";
 import { officeProxy } from "./office-proxy.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { HOLDER, STALE_WRITE } from "./published.mjs";
@@ -125,7 +126,7 @@ test("a phone leaves a replaced lab, and says when the new one is unreachable or
     return lab;
   }
   const office = await proxyFor(t, baseURL, "reject");
-  await devices([[`${office.url}/room/${code}`, PHONE]], ["WebSocket", "ERR_FAILED", 404], async (phone) => {
+  await devices([[`${office.url}/room/${code}`, PHONE]], ["ERR_FAILED", ...GONE], async (phone) => {
     await showNewLab("Zoe");
     await sees(diagram(phone), /Zoe/);
     await phone.route(/\/api\/labs\//, (route) => route.abort());
@@ -149,7 +150,7 @@ test("a press or a vote that has no effect is reported within ten seconds, until
     [`${wifi.url}/room/${code}`, PHONE],
     [`${baseURL}/room/${code}`, PHONE],
   ];
-  await devices(screens, ["WebSocket", "ERR_FAILED", 404], async (projector, voter, bystander) => {
+  await devices(screens, ["ERR_FAILED", ...GONE], async (projector, voter, bystander) => {
     const lesson = await presentPausedHolder(projector);
     await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
       await lesson.runTo(STALE_WRITE);

@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import WebSocket from "ws";
 
+import { GONE } from "./errors.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
@@ -213,4 +214,4 @@ test("a wrong code, and a room that does not exist, say what to do", () =>
     await page.goto(`${baseURL}/room/aaaaaa`);
     await page.getByRole("heading", { name: "Room not found" }).waitFor();
     await assertAccessible(page, "no such room");
-  }, { networkErrors: [404, "WebSocket"] }));
+  }, { networkErrors: GONE }));

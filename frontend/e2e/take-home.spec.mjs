@@ -7,6 +7,7 @@ import { test } from "node:test";
 
 import { startViewer } from "../../cli/check/viewer.mjs";
 import { placesOf } from "../../worker/server.mjs";
+import { SERVER_DOWN } from "./errors.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -98,7 +99,7 @@ test("a schedule file shows its messages and rows, and survives a bad file and a
 test("the checker's viewer shows each new result, and keeps the last one when the checker exits", async (t) => {
   const viewer = await startViewer({ site: placesOf().dist });
   t.after(() => viewer.close());
-  await browser.visit({ networkErrors: ["ERR_CONNECTION_REFUSED"] }, async (page) => {
+  await browser.visit({ networkErrors: SERVER_DOWN }, async (page) => {
     viewer.show(SCHEDULE);
     await page.goto(viewer.url);
     await page.getByText("Event 6 of 6").waitFor();
