@@ -3,10 +3,11 @@
 //! Tests are split into stages by file name: `model*`, `golden*`, `dependencies`, and the rest. All
 //! stages share one compilation.
 
+use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 
 use crate::fingerprint;
 use crate::project::Project;
@@ -17,7 +18,7 @@ use crate::test::context::{Context, Tier};
 /// Name prefixes of the test files that have their own stage.
 const STAGE_PREFIXES: &[&str] = &["model", "golden", "dependencies"];
 
-/// The crates to search for integration tests.
+/// The crates to search for integration tests and documentation examples.
 const CRATES: &[&str] = &[
     "frontend",
     "frontend/site",
@@ -50,9 +51,7 @@ pub(super) fn model(context: &Context<'_>) -> Result<Report> {
 pub(super) fn docs(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
     if context.includes(Tier::Quick) {
-        let mut command = cargo_test(context);
-        command.arg("--doc");
-        report += run(context, "documentation tests", command)?;
+        report += run(context, "documentation tests", doc_tests(context)?)?;
     }
     if context.includes(Tier::Extended) && context.filter.is_none() {
         report += context.check("rustdoc", &mut rustdoc(context))?;
@@ -88,6 +87,34 @@ fn named(context: &Context<'_>, start: &str) -> Result<Command> {
         command.args(["--test", file]);
     }
     Ok(command)
+}
+
+/// The documentation examples.
+///
+/// Selecting xtask and its profile reuses the crates that `cargo xtask` has compiled, whereas
+/// `--workspace` would compile the front end again.
+fn doc_tests(context: &Context<'_>) -> Result<Command> {
+    let mut command = context.cargo();
+    command.args(["test", "--profile", "dev", "--doc", "--package", "xtask"]);
+    for package in packages_with_examples(context.project)? {
+        command.args(["--package", &package]);
+    }
+    Ok(command)
+}
+
+/// The packages that have a code block in a doc comment.
+fn packages_with_examples(project: &Project) -> Result<Vec<String>> {
+    let is_fence = |line: &str| matches!(line.trim(), "//! ```" | "/// ```");
+    let mut packages = Vec::new();
+    for folder in CRATES.iter().map(|folder| project.path(folder)) {
+        let sources = fingerprint::files_below(&folder.join("src"))?;
+        if sources.iter().flat_map(fs::read_to_string).any(|text| text.lines().any(is_fence)) {
+            let manifest = fs::read_to_string(folder.join("Cargo.toml"))?;
+            let name = manifest.lines().find_map(|line| line.strip_prefix("name = "));
+            packages.push(name.context("a manifest has no package name")?.replace('"', ""));
+        }
+    }
+    Ok(packages)
 }
 
 /// Builds the documentation of all items, so that a broken link in any doc comment fails.
@@ -171,7 +198,18 @@ fn is_end_of_message(line: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
     use super::*;
+
+    #[test]
+    fn documentation_examples_are_found_in_every_library() {
+        let project = Project::at(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
+        let packages = packages_with_examples(&project).unwrap();
+        for name in ["lessons", "search"] {
+            assert!(packages.iter().any(|package| package == name), "{name}: {packages:?}");
+        }
+    }
 
     #[test]
     fn reads_counts_messages_and_durations() {
