@@ -8,7 +8,7 @@ import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { PROJECTOR, button, inView, present, sees } from "./presenting.mjs";
-import { publishedLesson } from "./published.mjs";
+import { HOLDER, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
@@ -89,6 +89,18 @@ test("every question and its results fit at 390x664, and in Present mode at 1280
   browser.visit({ viewport: { width: 390, height: 664 } }, (phone) =>
     browser.visit(PROJECTOR, (projector) => checkEveryQuestion(phone, projector)),
   ));
+
+test("the notice about a missing diagram is readable in Present mode", (t) =>
+  browser.visit(PROJECTOR, async (page) => {
+    const { code, key } = await json("/api/rooms", { method: "POST" });
+    const host = await joinRoom(baseURL, code, { key });
+    t.after(host.close);
+    host.send({ show: { lesson: HOLDER.slug, variant: HOLDER.first.variant, step: 1 } });
+    await page.goto(`/room/${code}`);
+    await page.getByRole("button", { name: "Present" }).click();
+    await sees(page.locator("[data-presents]"), "only on the presenter's screen");
+    assert.deepEqual(await page.evaluate(unreadableText), []);
+  }));
 
 async function assertReadable(page) {
   assert.deepEqual(await page.evaluate(unreadableText), []);
