@@ -116,7 +116,7 @@ test("Compare shows the last damage of Part 1, with its cause", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("lost-replies")).steps().at(-1));
-    while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
+    while ((await lesson.stop()) !== "compare") await lesson.advance();
     const partOne = page.getByRole("region", { name: "IDs are not stored" });
     assert.match((await causesIn(partOne)).at(-1), /^A writes \$140 with idempotency key w2/);
     assert.equal(await partOne.locator(".invariant").count(), 0);
@@ -126,7 +126,7 @@ test("Compare says what Part 2 has changed if both parts end in damage", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("a-transfer-under-a-lease")).steps().at(-1));
-    while ((await lesson.stop()) !== "compare") await ((await lesson.isAsked()) ? lesson.answer(/./) : lesson.run());
+    while ((await lesson.stop()) !== "compare") await lesson.advance();
     await lesson.compare.getByText(/^The fence stops the stale holder of Part 1/).waitFor();
     const partTwo = page.getByRole("region", { name: "A fence at every participant" });
     for (const label of ["paid twice", "charged twice"]) await partTwo.locator(".tag.harm").getByText(label).waitFor();

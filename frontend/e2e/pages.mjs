@@ -198,7 +198,7 @@ export class LessonPage {
   async runTo(step) {
     for (let stop; (stop = await this.stop()) !== step.label; ) {
       assert.notEqual(stop, "debrief", `the lesson ended before ${step.label}`);
-      await ((await this.isAsked()) ? this.answer(/./) : this.run());
+      await this.advance();
     }
     if (step.question) await this.page.locator("[data-testid=prediction][data-state=open]").waitFor();
   }
@@ -260,6 +260,11 @@ export class LessonPage {
     }
   }
 
+  /** Gives the first answer to an open question, or else runs the next step. */
+  async advance() {
+    await ((await this.isAsked()) ? this.answer(/./) : this.run());
+  }
+
   /** The open step begins with a letter that the reader can deliver. */
   async waitsForHand() {
     return (await this.next.getAttribute("data-by-hand")) !== null;
@@ -310,8 +315,7 @@ export class LessonPage {
   async runHalf() {
     for (let presses = 0; presses < 60; presses += 1) {
       if ((await this.debrief.isVisible()) || (await this.secondHalf.isVisible())) return;
-      if (await this.isAsked()) await this.answer(/./);
-      else await this.run();
+      await this.advance();
     }
     assert.fail("the lesson has no end");
   }
