@@ -4,14 +4,12 @@
 //! a lazy chunk that lands in the main bundle, so each leaves about 10% of room. Raise one when a
 //! feature needs it, and give the reason.
 
-use std::fs;
 use std::process::Stdio;
 
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::fingerprint::{Fingerprint, Stamp};
 use crate::progress;
 use crate::project::{Profile, Project};
 
@@ -38,21 +36,14 @@ pub(crate) struct Sizes {
     pub(crate) parts: Value,
 }
 
-/// Measures the installed release build. The result is cached.
+/// Measures the installed release build.
 pub(crate) fn measure(project: &Project) -> Result<Sizes> {
     let (worker, dist) = (project.worker_build(Profile::Release), project.dist(Profile::Release));
-    let inputs = Fingerprint::new(file!()).inputs(project, &[SCRIPT])?;
-    let stamp = Stamp::new(project, "sizes", inputs.folder(&worker)?.folder(&dist)?.finish());
-    let cache = project.scratch("sizes.json");
-    if !stamp.is_fresh(&cache) {
-        let mut command = project.command("node");
-        command.args([project.path(SCRIPT), worker, dist]).stderr(Stdio::inherit());
-        let output = command.output().context("could not run node")?;
-        ensure!(output.status.success(), "could not measure the build; see the output above");
-        fs::write(&cache, output.stdout)?;
-        stamp.write()?;
-    }
-    Ok(serde_json::from_slice(&fs::read(cache)?)?)
+    let mut command = project.command("node");
+    command.args([project.path(SCRIPT), worker, dist]).stderr(Stdio::inherit());
+    let output = command.output().context("could not run node")?;
+    ensure!(output.status.success(), "could not measure the build; see the output above");
+    Ok(serde_json::from_slice(&output.stdout)?)
 }
 
 /// Prints the sizes, and fails if one exceeds its budget.
