@@ -482,7 +482,7 @@ impl Client {
         self.log_event(now_ms, None, TraceKind::BeliefLost { lease, token: belief.token, reason });
     }
 
-    fn log_event(&mut self, now_ms: u64, request: Option<&MessageId>, kind: TraceKind) {
+    pub(crate) fn log_event(&mut self, now_ms: u64, request: Option<&MessageId>, kind: TraceKind) {
         self.lamport += 1;
         self.local_seq += 1;
         self.unreported.push(TraceEvent {

@@ -54,7 +54,7 @@ impl Client {
         if let Some((holder, observed)) = leader
             && observed.is_unexpired(now_ms)
         {
-            self.log_local_outcome(now_ms, format!("{holder} leads {name}"), "follows");
+            self.log_event(now_ms, None, TraceKind::leader_seen(holder, name.as_str()));
             return Move::Follows;
         }
         Move::Asks(Box::new(self.put_request(

@@ -44,18 +44,16 @@ impl Client {
                 self.tokens.insert(lease.clone(), token);
                 self.last_lease = Some(lease.clone());
             }
-            TraceKind::RequestSent { operation, summary, .. } if operation == "lock" => {
+            kind if let Some(value) = kind.lock_value() => {
                 // A Redlock attempt sends the same value to every server, and counts once.
-                let next_value = format!(" {}-{} ", self.name, self.n_locks + 1);
-                self.n_locks += u64::from(summary.contains(next_value.as_str()));
+                let next_value = format!("{}-{}", self.name, self.n_locks + 1);
+                self.n_locks += u64::from(value.as_str() == next_value);
             }
             TraceKind::BeliefLost { lease: NodeId::Object(_, lease), .. } => {
                 self.beliefs.remove(lease);
             }
             TraceKind::ReplyReceived {
-                from: from @ NodeId::Object(kind, name),
-                outcome,
-                summary,
+                from: from @ NodeId::Object(kind, name), outcome, ..
             } => {
                 let is_request = |sent: &TraceEvent| {
                     sent.request == event.request
@@ -67,7 +65,7 @@ impl Client {
                         self.requested_at_ms.insert(name.clone(), log[sent].at_ms);
                     }
                     (ObjectKind::Apiserver, "found" | "stored") => {
-                        if let Some(lease) = returned_lease(log, index, from, summary) {
+                        if let Some(lease) = returned_lease(log, index, from) {
                             self.observe(event.at_ms, name, lease);
                         }
                     }
@@ -118,14 +116,9 @@ impl Client {
 }
 
 /// The lease in the response at `log[index]`. An API server logs neither reads nor no-op updates,
-/// so this searches its records for the version that ends the response's summary.
-fn returned_lease<'a>(
-    log: &'a [TraceEvent],
-    index: usize,
-    server: &NodeId,
-    summary: &str,
-) -> Option<&'a Lease> {
-    let version: u64 = summary.rsplit_once(' ')?.1.parse().ok()?;
+/// so this searches its records for the response's version.
+fn returned_lease<'a>(log: &'a [TraceEvent], index: usize, server: &NodeId) -> Option<&'a Lease> {
+    let version = log[index].kind.lease_version()?;
     // Search backward first, because versions restart after a storage loss.
     let (before, after) = log.split_at(index);
     before.iter().rev().chain(after).find_map(|event| match &event.record {

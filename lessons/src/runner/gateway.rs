@@ -6,6 +6,7 @@
 use protocol::fence::{FenceReply, Read};
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::object::{Reply, Request};
+use protocol::trace::TraceKind;
 
 use super::Runner;
 use crate::client::Outcome;
@@ -25,17 +26,20 @@ impl<D: Driver + 'static> Runner<D> {
         let to = NodeId::Object(ObjectKind::Resource, gateway.clone());
         let read = Request::Read(Read { lease: None, token: None, key });
         let id = self.send_request(client, to, read)?;
-        let text = match self.await_response(id).await? {
+        let note = match self.await_response(id).await? {
             Outcome::Reply(Reply::Resource(FenceReply::Value { value, .. })) => {
                 if value.is_some_and(|route| route != 0) {
                     return Ok(true);
                 }
-                format!("there is no way through {gateway}")
+                TraceKind::route_missing(gateway.as_str())
             }
-            _ => format!("the request fails, because the route could not be read from {gateway}"),
+            _ => TraceKind::noted_with_outcome(
+                format!("the request fails, because the route could not be read from {gateway}"),
+                Outcome::NoRoute.word(),
+            ),
         };
         let now_ms = self.driver.now_ms();
-        self.client_mut(client)?.log_local_outcome(now_ms, text, Outcome::NoRoute.word());
+        self.client_mut(client)?.log_event(now_ms, None, note);
         Ok(false)
     }
 }

@@ -19,8 +19,8 @@ mod records;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use crate::event::{
-    Annotation, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage,
-    TraceKind, sender_of,
+    Annotation, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, MessageParams,
+    RequestParams, Storage, TraceKind, sender_of,
 };
 use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;

@@ -2,7 +2,7 @@
 //!
 //! Earlier releases logged some data only as display text: a step as `step: first`, and a request's
 //! token inside its summary. Their logs and clients are still in use, so events carry the text as
-//! well as the structured fields. If a field is missing, only this module parses the text.
+//! well as the structured fields. If a field is missing, this module parses the text.
 
 use super::TraceKind;
 use super::request_params::RequestParams;

@@ -81,7 +81,7 @@ pub struct Accepted {
 /// A participant's response to COMMIT or ABORT.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[derive(IntoStaticStr)]
+#[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Answer {
@@ -332,7 +332,7 @@ impl Message {
         }
     }
 
-    /// The diagram label, with the epoch if it is above 1: `COMMIT · epoch 2`.
+    /// The summary, with the epoch if it is above 1: `COMMIT · epoch 2`.
     pub fn summary_with_epoch(&self) -> String {
         let summary = self.summary();
         match self {
@@ -347,8 +347,8 @@ impl Message {
         }
     }
 
-    /// A short description: `PREPARE -$30`, `YES`, `COMMIT`. The first word must make sense alone,
-    /// because diagrams shorten labels.
+    /// A short description: `PREPARE -$30`, `YES`, `COMMIT`. Stored logs contain it, and
+    /// [`TraceKind::message_params`](crate::trace::TraceKind::message_params) decodes it.
     pub fn summary(&self) -> String {
         match self {
             Self::Prepare { delta, under: Some(Grant { token, .. }), .. } => {
