@@ -7,15 +7,13 @@
 
 use std::collections::BTreeMap;
 
+use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::lesson::Lesson;
-use lessons::runner::{Check, Runner, StepReport};
-use lessons::script::{Command, Declarations, Expectation, parse_command};
+use lessons::runner::{Check, CommandReport, Runner, StepReport};
+use lessons::script::{Command, Declarations, Expectation, ReplyExpected, Step};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{Annotation, TraceEvent};
-
-/// Identifies the note. Stored logs contain this text, so it must not change.
-const NOTE_PREFIX: &str = "Off script. ";
+use protocol::trace::{TraceEvent, TraceKind};
 
 /// The first mismatch between a run and its script.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,8 +39,7 @@ pub(super) fn answer_key(lesson: &Lesson) -> AnswerKey {
 
 /// The recorded reason, if this event is a divergence note.
 pub(crate) fn reason(event: &TraceEvent) -> Option<&str> {
-    let Annotation::Text(text) = event.kind.annotation()? else { return None };
-    text.strip_prefix(NOTE_PREFIX)
+    event.kind.divergence()
 }
 
 /// Finds the first divergence note. `step_starts` holds the index of each step's first event.
@@ -58,33 +55,41 @@ pub(super) fn find<'a>(
 
 /// Appends a divergence note to the lab's log.
 pub(super) async fn record<D: Driver + 'static>(runner: &mut Runner<D>, reason: &str) {
-    let note = format!("{NOTE_PREFIX}{reason}");
+    let note = TraceKind::divergence_text(reason);
     // If sending fails, the runner keeps the note and sends it with its next request.
     let _ = runner.note(note).await;
 }
 
 /// Describes a step's first failed check, or else an outcome that contradicts the right answer.
 pub(super) fn mismatch(
+    step: &Step,
     report: &StepReport,
     declarations: &Declarations,
     answer: Option<&str>,
 ) -> Option<String> {
-    if let Some(check) = report.checks().find(|check| !check.met) {
-        return Some(describe(check, declarations));
+    for command in &report.commands {
+        if let Some(check) = command.checks.iter().find(|check| !check.met) {
+            return Some(describe(step, command, check, declarations));
+        }
     }
     let (expected, found) = (answer?, report.answer.as_deref().unwrap_or("no reply"));
     (expected != found)
         .then(|| format!("The outcome should have been `{expected}`, but it was `{found}`."))
 }
 
-fn describe(check: &Check, declarations: &Declarations) -> String {
-    if check.found == "no_store" {
-        return "The external store did not respond.".to_owned();
+fn describe(
+    step: &Step,
+    command: &CommandReport,
+    check: &Check,
+    declarations: &Declarations,
+) -> String {
+    let line = step.lines.iter().find(|line| line.number == command.line);
+    let mut replies = line.iter().flat_map(|line| &line.replies);
+    if let Some(expected) = replies.find(|reply| reply.number == check.line) {
+        return describe_response(expected, command.outcome.as_ref(), check);
     }
-    let Ok(Command::Expect(expectation)) = parse_command(declarations, &check.expected) else {
-        // A response check has the form `[variants] -> outcome field=value`.
-        let expected = check.expected.split_once("-> ").map_or(&*check.expected, |(_, rest)| rest);
-        return describe_response(expected, &check.found);
+    let Some(Command::Expect(expectation)) = line.map(|line| &line.command) else {
+        return format!("The script expected `{}`, but found `{}`.", check.expected, check.found);
     };
     match expectation {
         Expectation::AllHold => {
@@ -100,18 +105,17 @@ fn describe(check: &Check, declarations: &Declarations) -> String {
             )
         }
         Expectation::Field { object, field, value } => {
-            let found = check.found.split_once('=').map_or(&*check.found, |(_, found)| found);
             let kind = object.object_kind().map_or("object", ObjectKind::as_str);
             let object = format!("{kind} `{}`", object.name());
             let is_transaction = |node: &NodeId| {
-                node.object_kind() == Some(ObjectKind::Transaction) && node.name() == field
+                node.object_kind() == Some(ObjectKind::Transaction) && node.name() == *field
             };
             let subject = if declarations.objects.iter().any(is_transaction) {
                 "Transaction"
             } else {
                 "Field"
             };
-            let found = match found {
+            let found = match check.found_value() {
                 "nothing" | "none" => "there was no record of it".to_owned(),
                 found => format!("it was `{found}`"),
             };
@@ -121,15 +125,17 @@ fn describe(check: &Check, declarations: &Declarations) -> String {
 }
 
 /// Mentions a response's fields only if its outcome was the expected one.
-fn describe_response(expected: &str, found: &str) -> String {
-    let (outcome, fields) = expected.split_once(' ').unwrap_or((expected, ""));
-    let (found_outcome, found_fields) = found.split_once(' ').unwrap_or((found, ""));
-    if found.starts_with("no reply") || found_outcome == "silence" {
-        format!("The response should have been `{outcome}`, but none arrived.")
-    } else if outcome == found_outcome {
-        format!("The `{outcome}` response should have had `{fields}`, but it had `{found_fields}`.")
-    } else {
-        format!("The response should have been `{outcome}`, but it was `{found_outcome}`.")
+fn describe_response(expected: &ReplyExpected, outcome: Option<&Outcome>, check: &Check) -> String {
+    let wanted = &expected.outcome;
+    match outcome.filter(|outcome| !matches!(outcome, Outcome::Silence)).map(Outcome::word) {
+        None => format!("The response should have been `{wanted}`, but none arrived."),
+        Some("no_store") => "The external store did not respond.".to_owned(),
+        Some(found) if found == wanted => {
+            let fields = expected.fields.iter().map(|(name, value)| format!("{name}={value}"));
+            let fields = fields.collect::<Vec<_>>().join(" ");
+            format!("The response should have had `{fields}`, but it was `{}`.", check.found)
+        }
+        Some(found) => format!("The response should have been `{wanted}`, but it was `{found}`."),
     }
 }
 
@@ -151,8 +157,9 @@ mod tests {
         );
         let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
         let mut runner = Runner::new(parse(&text).expect("a script"), driver);
+        let step = runner.next_step().cloned().expect("a step");
         let report = block_on(runner.run_step()).expect("it runs").expect("a step");
-        mismatch(&report, &runner.script().cast, answer)
+        mismatch(&step, &report, &runner.script().cast, answer)
     }
 
     #[test]
@@ -170,7 +177,7 @@ mod tests {
             ("-> aborted", "The response should have been `aborted`, but it was `opened`."),
             (
                 "-> opened balance=70",
-                "The `opened` response should have had `balance=70`, but it had `balance=100`.",
+                "The response should have had `balance=70`, but it was `opened balance=100`.",
             ),
             (
                 "expect broken agreement",

@@ -180,9 +180,9 @@ impl Session {
         let expected = question.and_then(|question| self.expected_outcome(question));
         let result = runner.run_step().await;
         let mismatch = match &result {
-            Ok(Some(report)) => {
-                divergence::mismatch(report, &self.declarations(), expected.as_deref())
-            }
+            Ok(Some(report)) => step.as_ref().and_then(|step| {
+                divergence::mismatch(step, report, &self.declarations(), expected.as_deref())
+            }),
             // A step that failed before it began is still the next one, and has changed nothing.
             Err(_) if runner.next_step() != step.as_ref() => {
                 Some("The step stopped before it finished.".to_owned())

@@ -36,6 +36,13 @@ pub struct Check {
     pub met: bool,
 }
 
+impl Check {
+    /// For `expect object.field=value`, the value that the field had. `found` has the same syntax.
+    pub fn found_value(&self) -> &str {
+        self.found.split_once('=').map_or(&self.found, |(_, value)| value)
+    }
+}
+
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "line {}: expected `{}`, found `{}`", self.line, self.expected, self.found)
