@@ -1,14 +1,14 @@
 // On small screens, a challenge's diagram, code and moves fit together, and nothing covers them.
 
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { LessonPage, browserForTests } from "./pages.mjs";
 import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
-const SLUGS = readdirSync(new URL("../../lessons/challenges", import.meta.url)).map((file) => file.replace(".md", ""));
+/** Of each topic, the challenge with the most code and moves. */
+const SLUGS = ["reuse-a-token", "decide-twice"];
 /** A phone, a laptop at 200% zoom, and 400% zoom, where only one thing fits at a time. */
 const SCREENS = [
   { width: 390, height: 664, fitsTogether: true },
@@ -80,7 +80,7 @@ async function play(page, slug, check) {
 }
 
 for (const { fitsTogether, ...viewport } of SCREENS) {
-  test(`every challenge's win and a dead end are playable at ${viewport.width}×${viewport.height}`, () =>
+  test(`the largest challenges' wins and dead ends are playable at ${viewport.width}×${viewport.height}`, () =>
     browser.visit({ viewport, networkErrors: ["ERR_FAILED"] }, async (page) => {
       await page.route("**/api/**", (route) => route.abort());
       const found = [];
@@ -90,6 +90,19 @@ for (const { fitsTogether, ...viewport } of SCREENS) {
       assert.deepEqual(found, []);
     }));
 }
+
+test("on a laptop, all of a challenge's code is on screen above its moves", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    for (const slug of SLUGS) {
+      await page.goto(`/challenges/${slug}`);
+      await page.getByRole("group", { name: "Moves" }).getByRole("button").first().waitFor();
+      const [panel, code, moves] = await Promise.all(
+        [".challenge-panel", ".challenge-board", ".challenge-moves"].map((part) => page.locator(part).boundingBox()),
+      );
+      assert.ok(code.y + code.height <= moves.y, `${slug}: the moves cover the code`);
+      assert.ok(moves.y + moves.height <= panel.y + panel.height, `${slug}: a move is off screen`);
+    }
+  }));
 
 test("at 320×256 a lesson's bars scroll away, and Next shows the new step", () =>
   browser.visit({ viewport: { width: 320, height: 256 } }, async (page) => {
