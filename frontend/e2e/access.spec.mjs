@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { HomePage, LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, chunksLoaded } from "./pages.mjs";
+import { HomePage, LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, chunksLoaded, openTab } from "./pages.mjs";
 import { HOLDER, STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
@@ -29,7 +29,7 @@ test("axe finds nothing in a lesson", () =>
     await lesson.answer(STALE_WRITE.question.right);
     await assertAccessibleInBothThemes(page, "verdict");
     for (const tab of ["Source", "Transcript"]) {
-      await page.getByRole("tab", { name: tab }).click();
+      await openTab(page, tab);
       await assertAccessibleInBothThemes(page, tab);
     }
     await page.getByTestId("break").click();
@@ -126,7 +126,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     await lesson.runToEnd();
     assert.equal(await isWide(), false);
     for (const tab of ["Objects", "Source", "Transcript", "Timeline"]) {
-      await page.getByRole("tab", { name: tab }).click();
+      await openTab(page, tab);
       await chunksLoaded(page);
       assert.equal(await isWide(), false, tab);
     }
@@ -163,7 +163,7 @@ test("on a phone an open panel does not take the reader away from the step", () 
     await lesson.open("the-paused-holder");
     await lesson.run();
     for (const tab of ["Source", "Transcript"]) {
-      await page.getByRole("tab", { name: tab }).click();
+      await openTab(page, tab);
       await lesson.run();
       const { y } = await page.getByRole("heading", { level: 1 }).boundingBox();
       assert.ok(y > 0 && y < 844, `${tab}: ${y}`);

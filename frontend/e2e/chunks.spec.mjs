@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { HomePage, LessonPage, assertAccessible, browserForTests, openTab } from "./pages.mjs";
 
 const browser = browserForTests();
 const options = { skip: process.env.FENCEPOST_PROFILE === "dev" && "a development build is not split" };
@@ -42,18 +42,6 @@ test("a page downloads only the wasm that it preloads, which its size budget cou
   }),
 );
 
-test("a lesson with transactions preloads the code that draws them", options, () =>
-  browser.visit({}, async (page) => {
-    await saveData(page);
-    const requested = new Set();
-    page.on("request", (request) => request.url().endsWith(".wasm") && requested.add(request.url()));
-    await new LessonPage(page).open("two-accounts-one-decision");
-    await page.locator("#stage").getByText("Coordinator", { exact: true }).waitFor();
-    const preloaded = await page.locator("link[href$='.wasm']").evaluateAll((links) => links.map((link) => link.href));
-    assert.deepEqual(requested, new Set(preloaded));
-  }),
-);
-
 test("the home page prefetches the lesson's code", options, () =>
   browser.visit({}, async (page) => {
     const [response] = await Promise.all([page.waitForResponse(/\/app-\w*lesson_/), page.goto("/")]);
@@ -80,8 +68,8 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
     await lesson.ready();
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
 
-    await page.getByRole("tab", { name: "Objects" }).click();
-    await page.getByTestId("chunk-failed").waitFor();
+    await openTab(page, "Objects");
+    await page.getByRole("tabpanel", { name: "Objects" }).getByTestId("chunk-failed").waitFor();
     await assertAccessible(page, "a failed chunk");
     await lesson.run();
     await allowPanels();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { LessonPage, assertAccessible, browserForTests, openTab } from "./pages.mjs";
 import { FENCED_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
@@ -36,7 +36,7 @@ test("the Source tab and the snippet show the deciding comparison, unwrapped on 
     const lesson = new LessonPage(page);
     await lesson.openAt(FENCED_WRITE);
     await lesson.answer(FENCED_WRITE.question.right);
-    await page.getByRole("tab", { name: "Source" }).click();
+    await openTab(page, "Source");
     const assertComparison = async (line, comparison) => {
       assert.match(await line.innerText(), comparison);
       const rows = await line.evaluate((one) => one.offsetHeight / parseFloat(getComputedStyle(one).lineHeight));

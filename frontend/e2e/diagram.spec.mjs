@@ -1,92 +1,112 @@
-// A diagram at rest shows what its step did, and the cause of any damage.
+// The sequence diagram in a browser: its rows, their controls, and what stays still under the reader.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
-import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
-import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
+import { HomePage, LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
+import { FENCED_WRITE, HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
+const LAPTOP = { viewport: { width: 1366, height: 680 } };
+
+/** Opens the stale write, and answers its question wrongly. */
+async function afterStaleWrite(page) {
+  const lesson = new LessonPage(page);
+  await lesson.openAt(STALE_WRITE);
+  await lesson.answer(STALE_WRITE.question.wrong);
+  return lesson;
+}
 
 test("a double payment is drawn on the payee, and the other invariants are one click away", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("a-transfer-under-a-lease?rules=bare&step=wakes");
     await lesson.answer(/./);
-    const stage = page.getByRole("region", { name: "Diagram" });
-    await stage.getByLabel(/^participant anna: .*paid twice$/).waitFor();
-    await stage.locator(".tag.harm").getByText("paid twice").waitFor();
-    assert.equal(
-      await stage
-        .locator(".node.dim")
-        .getByLabel(/^client B/)
-        .count(),
-      1,
-    );
-    assert.equal(await page.getByTestId("money").count(), 0);
-    await assertAccessible(page, "faded nodes and damage");
-
-    // No green chip stands beside the damage.
-    const chips = stage.locator(".invariant");
-    assert.equal(await chips.count(), 0);
-    await stage.getByRole("button", { name: "1 invariant violated" }).click();
-    await stage.getByRole("button", { name: "Show fewer" }).waitFor();
-    assert.match(await chips.first().innerText(), /no stale writes: violated/);
-    assert.equal(await chips.count(), 11);
+    await lesson.diagram.getByLabel(/^participant anna: .*paid twice/).waitFor();
+    await lesson.diagram.getByRole("img", { name: "anna: paid twice" }).waitFor();
+    // The total is unchanged, and would seem to deny the damage.
+    assert.equal(await lesson.stake.innerText(), "✕ no stale writes: violated");
+    await assertAccessible(page, "damage");
+    const invariants = (await lesson.invariants()).split("\n");
+    assert.deepEqual([invariants[0], invariants.length], ["✕ no stale writes: violated", 11]);
+    await lesson.why(() => assertAccessible(page, "Why?"));
   }));
 
-const CAUSES = [
-  "Earlier: A reads $100.",
-  "A pauses, and its lease expires.",
-  "B writes $120 with token 3.",
-  "Now: A writes $95 with token 2.",
-];
+test("on a laptop, the whole story of a lost update is on screen, and the answer needs no scrolling", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const lesson = await afterStaleWrite(page);
+    const rows = (await rowsIn(lesson.diagram)).map((row) => row.replace(/ after .*/, ""));
+    assert.deepEqual(rows.slice(1), [
+      "A to job-lock: acquire: token 2",
+      "A to ledger: read: $100",
+      "A: checks its lease: valid",
+      "A: pauses",
+      "job-lock: A's lease expires",
+      "B to job-lock: acquire: token 3",
+      "B to ledger: read: $100",
+      "B to ledger: write $120 · token 3",
+      "A: resumes",
+      "A to ledger: write $95 · token 2",
+      "ledger: B's $20 is lost",
+    ]);
+    const text = page.getByRole("region", { name: "Lesson" });
+    assert.ok(await text.evaluate((column) => column.scrollHeight <= column.clientHeight));
 
-/** Waits for a list of causes, and returns its sentences. */
-async function causesIn(region) {
-  const list = region.getByRole("list", { name: "Cause" });
-  await list.waitFor();
-  return (await list.getByRole("listitem").allInnerTexts()).map((text) => text.replace(/^\d\s+/, ""));
-}
-
-test("selecting a cause moves the cursor to its event, offers its request, and can be undone", () =>
-  browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.openAt(STALE_WRITE);
-    await lesson.answer(STALE_WRITE.question.wrong);
-    const stage = page.getByRole("region", { name: "Diagram" });
-    assert.deepEqual(await causesIn(stage), CAUSES);
-    assert.deepEqual((await stage.locator(".number").allTextContents()).toSorted(), ["1", "2", "3", "4"]);
-    await stage.getByText("was $120, from B").waitFor();
-
-    assert.equal(await lesson.prediction.getByRole("radio").count(), 2);
-    await lesson.prediction.getByRole("button", { name: "Why the other answers are wrong" }).click();
+    assert.equal(await lesson.prediction.getByRole("radio").count(), 0);
+    await lesson.prediction.getByRole("button", { name: "All answers" }).click();
     assert.equal(await lesson.prediction.getByRole("radio").count(), STALE_WRITE.question.answers.length);
-    await page.getByRole("region", { name: "Lesson" }).evaluate((text) => text.scrollTo(0, text.scrollHeight));
+    await text.evaluate((column) => column.scrollTo(0, column.scrollHeight));
     const isOnTop = (heading) => {
       const { left, top, height } = heading.getBoundingClientRect();
       return document.elementFromPoint(left + 4, top + height / 2) === heading;
     };
     assert.ok(await page.getByRole("heading", { level: 1 }).evaluate(isOnTop), "the heading is in view");
+  }));
 
-    const cause = stage.getByRole("button", { name: CAUSES[2] });
-    await cause.focus();
+test("the arrow keys reach a row, Enter opens its request, and the open dock neither moves nor shrinks it", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const lesson = await afterStaleWrite(page);
+    const drawing = lesson.diagram.locator(".stage-drawing");
+    const row = lesson.diagram.getByRole("button", { name: /^B to ledger: write \$120/ });
+    const before = [await drawing.boundingBox(), await row.boundingBox()];
+    assert.ok(before[0].height >= 0.6 * LAPTOP.viewport.height);
+
+    await lesson.diagram.getByRole("button", { name: /^A to ledger: write \$95/ }).press("ArrowUp");
+    assert.ok(await row.evaluate((button) => button === document.activeElement));
     await page.keyboard.press("Enter");
-    await stage.getByLabel(/^resource ledger: balance is 120/).waitFor();
-    assert.equal(await lesson.heading(), HOLDER.step("others").title);
-    assert.ok(await cause.evaluate((button) => button === document.activeElement), "the cause keeps the focus");
-    await assertAccessible(page, "a selected cause");
-    await stage.getByRole("button", { name: "Show request" }).click();
-    await page
-      .getByRole("tabpanel", { name: "Requests" })
-      .getByText(/"value": 120/)
-      .first()
-      .waitFor();
+    const requests = page.getByRole("tabpanel", { name: "Requests" });
+    await requests.getByText(/"value": 120/).waitFor();
+    assert.deepEqual([await drawing.boundingBox(), await row.boundingBox()], before);
+    await assertAccessible(page, "an open row");
+  }));
 
-    await cause.click();
-    await stage.getByText(STALE_WRITE.caption).waitFor();
-    assert.equal(await lesson.heading(), STALE_WRITE.title);
+test("the fold opens the whole history, and Latest folds it again", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const lesson = await afterStaleWrite(page);
+    const folded = await rowsIn(lesson.diagram);
+    await lesson.diagram.getByRole("button", { name: /^\d+ earlier events$/ }).click();
+    await lesson.diagram.locator(".event").getByText("acquire: token 1").waitFor();
+    const all = await rowsIn(lesson.diagram);
+    assert.equal(all.length, folded.length - 1 + parseInt(folded[0], 10));
+    assert.deepEqual(all.slice(1 - folded.length), folded.slice(1));
+
+    await lesson.diagram.getByRole("button", { name: "Latest" }).click();
+    assert.deepEqual(await rowsIn(lesson.diagram), folded);
+  }));
+
+test("the verdict appears only after the rejection has been drawn", () =>
+  browser.visit({ reducedMotion: "no-preference" }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt(FENCED_WRITE);
+    await lesson.prediction.getByRole("radio", { name: FENCED_WRITE.question.right }).check();
+    await lesson.prediction.getByTestId("predict").click();
+    const drawnAtVerdict = await page.waitForFunction(
+      () =>
+        document.querySelector("[data-testid=prediction] [data-verdict]") &&
+        document.querySelector("#stage .stage-drawing").textContent,
+    );
+    assert.match(await drawnAtVerdict.jsonValue(), /rejected: token 2 < 3/);
   }));
 
 test("a step's picture stands still while its lease expires, until the learner acts", () =>
@@ -112,14 +132,13 @@ test("a step's picture stands still while its lease expires, until the learner a
     await caption.waitFor({ state: "detached" });
   }));
 
-test("Compare shows the last damage of Part 1, with its cause", () =>
+test("Compare shows the last damage of Part 1", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("lost-replies")).steps().at(-1));
     while ((await lesson.stop()) !== "compare") await lesson.advance();
     const partOne = page.getByRole("region", { name: "IDs are not stored" });
-    assert.match((await causesIn(partOne)).at(-1), /^A writes \$140 with idempotency key w2/);
-    assert.equal(await partOne.locator(".invariant").count(), 0);
+    await partOne.getByRole("img", { name: /^A to ledger: write \$140 · token 1 · key w2/ }).waitFor();
   }));
 
 test("Compare says what Part 2 has changed if both parts end in damage", () =>
@@ -129,7 +148,8 @@ test("Compare says what Part 2 has changed if both parts end in damage", () =>
     while ((await lesson.stop()) !== "compare") await lesson.advance();
     await lesson.compare.getByText(/^The fence stops the stale holder of Part 1/).waitFor();
     const partTwo = page.getByRole("region", { name: "A fence at every participant" });
-    for (const label of ["paid twice", "charged twice"]) await partTwo.locator(".tag.harm").getByText(label).waitFor();
+    for (const label of ["paid twice", "charged twice"])
+      await partTwo.locator(".event[data-tone=harm]").getByText(label).waitFor();
   }));
 
 test("a code review shows nothing of the one before it, and a Redis lock has no token", () =>
@@ -140,17 +160,15 @@ test("a code review shows nothing of the one before it, and a Redis lock has no 
     const stage = page.getByRole("region", { name: "Diagram" });
     assert.ok(await stage.isHidden());
     await lesson.answer(/./);
-    assert.equal((await causesIn(stage)).length, 4);
+    assert.match((await rowsIn(stage)).join("\n"), /^A: pauses$/m);
     assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);
   }));
 
-test("the home page's demo starts unfaded, and ends with its cause", () =>
+test("the home page's demo ends with the stale write and its damage", () =>
   browser.visit({}, async (page) => {
     const home = new HomePage(page);
     await home.open();
-    await page.locator("#app .stage").waitFor();
-    assert.equal(await page.locator(".node.dim").count(), 0);
     await home.play();
-    const causes = await causesIn(page.getByTestId("opening-stage"));
-    assert.deepEqual([causes.length, causes.at(-1)], [4, "Now: A writes $95 with token 1."]);
+    const rows = await rowsIn(page.getByTestId("opening-stage"));
+    assert.deepEqual(rows.slice(-2), ["A to ledger: write $95 · token 1", "ledger: B's $20 is lost"]);
   }));

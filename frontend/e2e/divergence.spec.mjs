@@ -153,7 +153,7 @@ test("a manual request after a step does not change its grade", () =>
     for (const client of [/^B$/, /^A$/]) {
       await inject(page, client, (row) => row.getByRole("button", { name: /^Write/ }).click());
     }
-    await lesson.rejection.waitFor();
+    await lesson.diagram.getByRole("button", { name: /^ledger to A: rejected/ }).waitFor();
     await lesson.settled();
     assert.equal(await right.innerText(), before);
   }));

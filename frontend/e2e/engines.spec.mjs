@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { until } from "../../worker/tests/support.mjs";
 import { ENGINES } from "./engines.mjs";
+import { flaws } from "./geometry.mjs";
 import { baseURL } from "./pages.mjs";
 import { STALE_WRITE } from "./published.mjs";
 import { ONE_RIGHT_VOTE, roomAtQuestion, serverAt } from "./scripted-room.mjs";
@@ -59,7 +60,8 @@ async function playLesson(page) {
       await click(page, NEXT);
     }
     await waitFor(page, NEXT);
-    sawViolation ||= await has(page, "[data-testid=broken]");
+    sawViolation ||= await has(page, "[data-testid=stake][data-tone=harm]");
+    assert.deepEqual(await page.evaluate(flaws, "#stage .stage-drawing"), []);
     const styles = () =>
       [...document.querySelectorAll(".text dfn")].map((term) => getComputedStyle(term).textDecorationLine);
     for (const line of await page.evaluate(styles)) underlines.add(line);

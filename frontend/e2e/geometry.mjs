@@ -26,45 +26,26 @@ export function flaws(selector) {
       .filter((text) => text.textContent.trim() !== "")
       .map((text) => {
         const { stroke, strokeWidth } = getComputedStyle(text);
-        const hasGround = text.closest(".words, .plate") !== null || (stroke !== "none" && parseFloat(strokeWidth) >= 3);
+        const hasGround = stroke !== "none" && parseFloat(strokeWidth) >= 3;
         const box = inner(text.getBoundingClientRect());
         return { text, words: text.textContent.trim(), box, hasGround };
       })
       .filter(({ box }) => box.right > box.left);
-    const grounds = [...drawing.querySelectorAll(".words rect")].map((ground) => [ground, ground.getBoundingClientRect()]);
+    const cards = [...drawing.querySelectorAll(".state > .box")].map((card) => card.getBoundingClientRect());
     for (const [nth, { text, words, box }] of texts.entries()) {
       if (box.left < room.left - 1 || box.right > room.right + 1 || box.top < room.top - 1 || box.bottom > room.bottom + 1) {
         found.push(`"${words}" is cut by the edge of the picture`);
       }
-      const card = text.closest(".node")?.querySelector(".box")?.getBoundingClientRect();
-      const middle = { x: (box.left + box.right) / 2, y: (box.top + box.bottom) / 2 };
-      const isInside = card && card.left < middle.x && middle.x < card.right && card.top < middle.y && middle.y < card.bottom;
-      // A card hides what is below it.
-      if (isInside) texts[nth].hasGround = true;
-      if (isInside && (box.left < card.left || box.right > card.right)) {
-        found.push(`"${words}" does not fit into its card`);
+      const frame = text.parentElement.querySelector(":scope > :is(.box, .capsule)")?.getBoundingClientRect();
+      const card = text.closest(".detail") && cards.find(({ right }) => (box.left + box.right) / 2 < right);
+      for (const outline of [frame, card].filter((it) => it && !text.matches(".duration"))) {
+        if (box.left < outline.left || box.right > outline.right) found.push(`"${words}" does not fit into its outline`);
       }
       for (const other of texts.slice(nth + 1)) {
         if (meet(box, other.box)) found.push(`"${words}" and "${other.words}" stand on each other`);
       }
-      // The ground of a message's words hides what is below it.
-      for (const [ground, groundBox] of grounds) {
-        if (meet(box, groundBox) && text.compareDocumentPosition(ground) & Node.DOCUMENT_POSITION_FOLLOWING) {
-          found.push(`"${words}" is covered by "${ground.parentElement.textContent.trim()}"`);
-        }
-      }
     }
-    // An object's own label stands on its lower edge. A message's label is clear of every card.
-    const cards = [...drawing.querySelectorAll(".node .box")].map((card) => card.getBoundingClientRect());
-    const shrunk = ({ left, right, top, bottom }) => ({ left: left + 2, right: right - 2, top: top + 2, bottom: bottom - 2 });
-    for (const [nth, [ground, box]] of grounds.entries()) {
-      const words = ground.parentElement.textContent.trim();
-      if (ground.closest(".message") && cards.some((card) => meet(shrunk(box), card))) found.push(`"${words}" crosses a node`);
-      for (const [other, otherBox] of grounds.slice(nth + 1)) {
-        if (meet(shrunk(box), otherBox)) found.push(`"${words}" overlaps "${other.parentElement.textContent.trim()}"`);
-      }
-    }
-    for (const way of drawing.querySelectorAll("path.way, path.edge")) {
+    for (const way of drawing.querySelectorAll("path.edge")) {
       const bounds = way.getBoundingClientRect();
       let points;
       for (const { text, words, box, hasGround } of texts) {
@@ -103,7 +84,9 @@ export async function unreadableText() {
     const area = element.closest(".stage, .prose, .challenge-panel, main");
     const report = (problem, detail) =>
       found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);
-    const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
+    // A diagram's buttons are enlarged with its drawing.
+    const drawn = element.getScreenCTM ? element : element.closest(".stage-canvas")?.querySelector("svg");
+    const size = parseFloat(getComputedStyle(element).fontSize) * (drawn?.getScreenCTM().a ?? 1);
     const minimum = element.closest(".question, .option") && !element.closest(".vote-bar, .challenge-code") ? 22 : 18;
     // The SVG's view box is rounded to a tenth of a pixel.
     if (size < minimum - 0.01) report(`below ${minimum} px`, size);

@@ -1,34 +1,33 @@
-// Every label in every lesson's diagram and timeline is legible, at the end of each step.
+// In the real fonts, every label of the most crowded diagrams and timelines is legible. A native test
+// checks every lesson's diagram with estimated widths.
 //
-// FENCEPOST_LESSONS=slug,slug checks only those lessons. FENCEPOST_SCREENSHOTS=folder saves a
+// FENCEPOST_LESSONS=slug,slug checks those lessons instead. FENCEPOST_SCREENSHOTS=folder saves a
 // screenshot of every step, on a desktop and on a phone.
 
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { flaws, smallText } from "./geometry.mjs";
-import { LessonPage, browserForTests } from "./pages.mjs";
+import { LessonPage, browserForTests, openTab } from "./pages.mjs";
 
 const browser = browserForTests();
 /** `textMin` is the smallest font size that the diagram may use, in CSS pixels. */
 const SCREENS = [
-  { name: "desktop", width: 1440, height: 900, textMin: 13, isSaved: true },
-  { name: "phone", width: 390, height: 844, textMin: 11, isSaved: true },
-  { name: "projector", width: 1280, height: 720, textMin: 14, isPresenting: true },
+  { name: "laptop", width: 1366, height: 680, textMin: 13, isSaved: true },
+  { name: "phone", width: 390, height: 664, textMin: 11, isSaved: true },
+  { name: "projector", width: 1280, height: 720, textMin: 18, isPresenting: true },
 ];
-/** An open timeline takes height from the diagram, so these screens have no minimum. */
 const TIMELINE_SCREENS = [
-  { name: "laptop with the timeline", width: 1280, height: 720, textMin: 0 },
-  { name: "tablet with the timeline", width: 1024, height: 768, textMin: 0 },
-  { name: "phone with the timeline", width: 390, height: 844, textMin: 0 },
+  { name: "laptop with the timeline", width: 1280, height: 720, textMin: 13 },
+  { name: "phone with the timeline", width: 390, height: 844, textMin: 11 },
 ];
 const SCREENSHOTS = process.env.FENCEPOST_SCREENSHOTS;
 /** So many lessons are played side by side: most of their time they wait for a lease to run out. */
 const PAGES = 4;
 
-const scripts = readdirSync(new URL("../../lessons/scripts", import.meta.url));
-const slugs = process.env.FENCEPOST_LESSONS?.split(",") ?? scripts.map((file) => file.replace(".txt", ""));
+/** A quorum, the most columns, and the longest labels. */
+const CROWDED = ["redlock", "a-transfer-under-a-lease", "where-consensus-is-the-answer"];
+const slugs = process.env.FENCEPOST_LESSONS?.split(",") ?? CROWDED;
 
 /** Opens the given steps and checks each. Runs in the page, which saves thousands of round trips. */
 async function flawsByStep(chapters, { steps, textMin, check, captions }) {
@@ -74,7 +73,7 @@ async function look(page, place, captions) {
     if (isPresenting) await page.keyboard.press("p");
   };
   for (const screen of SCREENS) await checkScreen(screen);
-  await page.getByRole("tab", { name: "Timeline" }).click();
+  await openTab(page, "Timeline");
   await page.locator(".lanes-drawing").waitFor();
   for (const screen of TIMELINE_SCREENS) await checkScreen(screen);
   await page.setViewportSize({ width: 1280, height: 720 });
@@ -105,7 +104,7 @@ async function play(page, slug) {
   return found;
 }
 
-test("no label is too small, cut, covered or struck through, in any step of any lesson", async () => {
+test("no label is too small, cut, covered or struck through, in any step of a crowded lesson", async () => {
   const queue = [...slugs];
   const found = [];
   const work = async () => {

@@ -32,27 +32,21 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
     assert.equal(await lesson.heading(), ALICE_IS_TOLD.title);
     assert.ok(await lesson.waitsForHand());
 
-    const letter = inPicture(page, /^COMMIT from tx-1 to alice/);
-    await letter.focus();
-    await page.keyboard.press("Enter");
-    const menu = page.getByTestId("menu");
-    assert.deepEqual(await menu.getByRole("button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
-    await assertAccessible(page, "a letter's menu");
-    await page.keyboard.press("Escape");
-    await menu.waitFor({ state: "detached" });
-    assert.ok(await letter.evaluate((one) => one === document.activeElement), "the letter has the focus again");
+    const deliver = inPicture(page, "Deliver: COMMIT from tx-1 to alice");
+    const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from tx-1 to alice" }) });
+    assert.deepEqual(await row.locator(".held-controls button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
+    await assertAccessible(page, "a held message");
 
-    await page.keyboard.press("Enter");
-    await page.keyboard.press("Enter");
-    await letter.waitFor({ state: "detached" });
+    await deliver.press("Enter");
+    await deliver.waitFor({ state: "detached" });
     await lesson.settled();
-    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$100/);
-    await page.waitForFunction(() => document.activeElement.matches(".letter-hold"));
+    await lesson.showsBalances({ alice: 70, bob: 100 });
+    await page.waitForFunction(() => document.activeElement.matches(".held-controls button"));
 
     // The step has run by that: the next press goes on, and the one after delivers.
     await lesson.run();
     assert.equal(await lesson.heading(), BOB_IS_TOLD.title);
-    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
+    await lesson.showsBalances({ alice: 70, bob: 130 });
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
 
@@ -60,16 +54,15 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    const letter = inPicture(page, /^COMMIT from tx-1 to alice/);
+    const deliver = inPicture(page, "Deliver: COMMIT from tx-1 to alice");
     await page.waitForFunction(() => {
-      const { top, bottom } = document.querySelector(".letter-hold").getBoundingClientRect();
+      const { top, bottom } = document.querySelector(".held-controls").getBoundingClientRect();
       return top >= 0 && bottom <= innerHeight;
     });
-    await letter.tap();
-    await page.getByTestId("menu").getByRole("button", { name: /^Deliver/ }).tap();
-    await letter.waitFor({ state: "detached" });
+    await deliver.tap();
+    await deliver.waitFor({ state: "detached" });
     await lesson.settled();
-    assert.match(await page.getByTestId("money").innerText(), /alice \$70/);
+    await lesson.showsBalances({ alice: 70 });
   }));
 
 test("a client is paused where it stands, and a picture that is only looked at has no control", () =>
@@ -84,7 +77,7 @@ test("a client is paused where it stands, and a picture that is only looked at h
     await lesson.more("Compare variants");
     const dialog = page.getByRole("dialog", { name: "Compare" });
     await dialog.getByRole("img", { name: /^client A/ }).first().waitFor();
-    assert.equal(await dialog.locator(".node.offers").count(), 0);
+    assert.equal(await dialog.locator("button.stage-card").count(), 0);
   }));
 
 test("Escape closes the list of keys, and the presentation goes on", () =>

@@ -102,7 +102,7 @@ test("a page that is left alone asks the server for nothing", () =>
     await home.open();
     assert.match(await home.badge.innerText(), /RECORDED/);
     // It has shown what it shows, and rests.
-    await page.getByTestId("opening-stage").getByText("value $100").first().waitFor();
+    await page.getByTestId("opening-stage").getByText("write $100").first().waitFor();
     await page.clock.runFor(10_000);
     // Requests are reported in order, so any that a timer sent has been reported before this one.
     await page.evaluate(() => fetch("/glossary.json").then((response) => response.text()));

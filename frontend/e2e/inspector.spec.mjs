@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
-import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { LessonPage, assertAccessible, baseURL, browserForTests, openTab } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
 
 const browser = browserForTests();
@@ -22,7 +22,7 @@ class Inspector {
   }
 
   tab(name) {
-    return this.panel.getByRole("tab", { name }).click();
+    return openTab(this.page, name);
   }
 
   button(name) {
@@ -78,7 +78,7 @@ test("the inspector matches the browser's traffic, and its curl command and edit
 
     assert.equal(await inspector.panel.getByRole("tabpanel").count(), 0, "the dock starts closed");
     assert.match(await inspector.latest.innerText(), /^POST\s+…\/resources\/ledger\/write\s+→ response lost$/);
-    await inspector.clickPath(page.locator("#stage .way-target").last(), 60);
+    await lesson.diagram.getByRole("button", { name: /^A to ledger: write \$120/ }).click();
     await inspector.section("Response").getByText("Response lost.").waitFor();
     assert.match(await inspector.section("Rows changed").innerText(), /value: 100 → 120/);
     await inspector.tab("Timeline");
@@ -157,7 +157,7 @@ test("the bar summarizes the latest request, and opens it", () =>
 
     // Playback pauses on the rejection, before its response.
     await lesson.open("lost-replies?rules=repaired&step=deposed");
-    await lesson.rejection.waitFor();
+    await lesson.diagram.getByRole("button", { name: /^ledger to A: rejected: token/ }).waitFor();
     await lesson.settled();
     assert.match(await inspector.latest.innerText(), /ledger\/write\s+→ 200 fenced · \d+ ms$/);
 
@@ -230,7 +230,7 @@ test("a lab shows another client's RPCs and its objects, and its read-only view 
     assert.ok(!(await page.content()).includes(lab));
   }));
 
-test("a simulated run has no status codes or latencies, and the panel clips nothing at 1280 × 720", () =>
+test("a simulated run has no status codes or latencies, and the panel leaves the stake within reach at 1280 × 720", () =>
   browser.visit({ viewport: { width: 1280, height: 720 }, networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/api/**", (route) => route.abort());
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
@@ -251,9 +251,7 @@ test("a simulated run has no status codes or latencies, and the panel clips noth
     await page.mouse.move(800, 0);
     await page.mouse.up();
     const panel = await inspector.panel.boundingBox();
-    for (const selector of [".money", ".invariants"]) {
-      const { y, height } = await page.locator(selector).boundingBox();
-      assert.ok(height > 0 && y + height <= panel.y + 1, selector);
-      assert.ok(await page.locator(selector).evaluate((line) => line.scrollWidth <= line.clientWidth), selector);
-    }
+    await lesson.stake.scrollIntoViewIfNeeded();
+    const { y, height } = await lesson.stake.boundingBox();
+    assert.ok(height > 0 && y + height <= panel.y + 1, "the stake can be scrolled to");
   }));

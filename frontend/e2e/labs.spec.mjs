@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { GONE } from "./errors.mjs";
-import { assertAccessible, assertAccessibleInBothThemes, baseURL, browserForTests } from "./pages.mjs";
+import { assertAccessible, assertAccessibleInBothThemes, baseURL, browserForTests, openTab } from "./pages.mjs";
 
 const browser = browserForTests();
 
@@ -70,7 +70,7 @@ test("a program's mistakes are told where they were made", () =>
     await page.getByText(/token 1 has not claimed resource ledger/).first().waitFor();
     await assertAccessibleInBothThemes(page, "with verdicts");
     for (const tab of ["Quickstart", "Inject faults", "Objects", "Transcript"]) {
-      await page.getByRole("tab", { name: tab }).click();
+      await (["Objects", "Transcript"].includes(tab) ? openTab(page, tab) : page.getByRole("tab", { name: tab }).click());
       await assertAccessibleInBothThemes(page, tab);
     }
   }));
@@ -90,7 +90,7 @@ test("somebody else looks on, and has nothing to act with", () =>
     await guest.goto(await page.getByTestId("view").getAttribute("href"));
     await guest.getByText("This view is read-only").waitFor();
     await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
-    await guest.getByText("holds the lease").first().waitFor();
+    await guest.getByRole("img", { name: /^lease job: .*\bA\b/ }).waitFor();
     for (const name of ["Quickstart", "Inject faults"]) {
       assert.equal(await guest.getByRole("tab", { name }).count(), 0);
     }
@@ -103,7 +103,7 @@ test("a client's text is never rendered as HTML", () =>
     const text = '<img src="x" onerror="document.title=1"><b>bold</b>';
     const event = { seq: 0, at_ms: 1, node: "client/A", lamport: 1, local_seq: 1, kind: "noted", text };
     assert.equal((await ask("events", { events: [event] })).outcome, "recorded");
-    await page.getByRole("tab", { name: "Transcript" }).click();
+    await openTab(page, "Transcript");
     await page.getByText(text).first().waitFor();
   }));
 

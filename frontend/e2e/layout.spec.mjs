@@ -11,11 +11,12 @@ const browser = browserForTests();
 /** Waits until every node of the diagram is on screen and uncovered. */
 const diagramIsVisible = (page) =>
   page.waitForFunction(() => {
-    const nodes = [...document.querySelectorAll("#stage .node .hit")];
-    const isInDiagram = (x, y) => document.elementFromPoint(x, y)?.closest(".stage-drawing");
+    const nodes = [...document.querySelectorAll("#stage .stage-card")];
+    const isInDiagram = (x, y) => document.elementFromPoint(x, y)?.closest(".stage-canvas");
     const boxes = nodes.map((node) => node.getBoundingClientRect());
     return (
-      boxes.length > 0 && boxes.every((box) => isInDiagram(box.left, box.top) && isInDiagram(box.right, box.bottom))
+      boxes.length > 0 &&
+      boxes.every((box) => isInDiagram(box.left + 4, box.top) && isInDiagram(box.right - 4, box.bottom - 1))
     );
   });
 
@@ -50,10 +51,15 @@ test("the diagram covers no option or verdict, menus leave it visible, and the d
       await diagramIsVisible(page);
       await page.keyboard.press("Escape");
     }
-    await page.setViewportSize({ width: 390, height: 844 });
+    await page.setViewportSize({ width: 390, height: 664 });
     await lesson.answer(STALE_WRITE.question.wrong);
     await isUncovered(lesson.prediction.getByText("Not quite"));
-    assert.ok((await page.getByText("Replay step").boundingBox()).width > 40, "the button's label is visible");
+    await isUncovered(lesson.diagram.getByText(STALE_WRITE.caption));
+    await isUncovered(lesson.diagram.getByRole("img", { name: /is lost$/ }));
+    assert.ok(
+      (await page.getByText("Replay", { exact: true }).boundingBox()).width > 40,
+      "the button's label is visible",
+    );
 
     await page.setViewportSize({ width: 1280, height: 720 });
     await lesson.runToEnd();

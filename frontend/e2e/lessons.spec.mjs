@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
-import { LessonPage, browserForTests } from "./pages.mjs";
+import { LessonPage, browserForTests, openTab } from "./pages.mjs";
 import { FENCED_WRITE, HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
@@ -30,8 +30,8 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     assert.match(await lesson.tables(), /balance\s+(changed:\s+)?95/);
     // Bringing the verdict into sight has moved its own column and nothing else.
     assert.equal(await page.evaluate(() => document.querySelector(".lesson-page").scrollTop), 0);
-    assert.ok((await lesson.broken.count()) >= 2);
-    assert.match((await lesson.broken.allInnerTexts()).join(" "), /no lost updates/);
+    assert.match(await lesson.broken.innerText(), /no lost updates/);
+    assert.match(await lesson.invariants(), /no lost updates: violated\n.*no stale writes: violated/s);
 
     await lesson.runHalf();
 
@@ -40,8 +40,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     assert.equal(await lesson.stop(), FENCED_WRITE.label);
     await lesson.answer(FENCED_WRITE.question.right);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    await lesson.rejection.waitFor();
-    const card = await lesson.rejection.innerText();
+    const card = await lesson.rejection();
     assert.match(card, /Fenced by resource ledger/);
     assert.match(card, /95/);
     assert.equal(await lesson.broken.count(), 0);
@@ -59,8 +58,7 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     assert.match(await lesson.tables(), /token\s+4/);
     await lesson.runTo(fence.step("stale"));
     await lesson.answer(/./);
-    await lesson.rejection.first().waitFor();
-    assert.match(await lesson.rejection.first().innerText(), /Fenced by resource ledger/);
+    assert.match(await lesson.rejection(), /Fenced by resource ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
     await caption.getByText(/rejects token 2/).waitFor();
@@ -76,7 +74,7 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     const [row, pane] = [await here.boundingBox(), await page.locator("#panel-transcript").boundingBox()];
     assert.ok(row.y >= pane.y && row.y + row.height <= pane.y + pane.height, "in sight");
     // So has the source, with the line that decided in its middle.
-    await page.getByRole("tab", { name: "Source" }).click();
+    await openTab(page, "Source");
     await page.waitForFunction(() => {
       const place = (selector) => document.querySelector(selector)?.getBoundingClientRect();
       const [line, pane] = [place("#panel-source .lit"), place("#panel-source")];
@@ -171,7 +169,7 @@ test("both parts lead to Compare and the takeaways, and only then is the lesson 
     };
     await lesson.openAt(HOLDER.steps().at(-1));
     await lesson.runHalf();
-    await page.getByRole("region", { name: "Preview of Part 2" }).getByText("resource · ledger").waitFor();
+    await page.getByRole("region", { name: "Preview of Part 2" }).getByText("Resource ledger", { exact: true }).waitFor();
     assert.equal(await page.getByRole("main").getByText("no fence").filter({ visible: true }).count(), 0);
     await assertFinished(0);
 
@@ -191,7 +189,7 @@ test("both parts lead to Compare and the takeaways, and only then is the lesson 
 
     await lesson.back.click();
     await lesson.compare.getByRole("region", { name: "No fence" }).getByText("Recorded").waitFor();
-    await lesson.compare.getByRole("region", { name: "With a fence" }).getByText(/is rejected/).waitFor();
+    await lesson.compare.getByRole("region", { name: "With a fence" }).getByText(/^rejected: token/).waitFor();
     assert.equal(labs.length, 2, "going back and comparing reuse each part's lab");
   }));
 
@@ -222,8 +220,12 @@ test("a run that was left for a new one can be taken up again", () =>
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     await lesson.run();
-    await lesson.run();
-    const before = await lesson.badge.innerText();
+    const latestLab = async () => {
+      const request = page.waitForRequest((request) => request.headers()["fencepost-trace"]);
+      await lesson.run();
+      return new URL((await request).url()).pathname.split("/")[3];
+    };
+    const before = await latestLab();
     await lesson.more("Start over");
     await page.getByRole("button", { name: "Cancel" }).click();
     assert.equal(await lesson.step(), 2);
@@ -233,8 +235,7 @@ test("a run that was left for a new one can be taken up again", () =>
     await lesson.more("Back to previous run");
     await page.getByText(/Step 2 of /).waitFor();
     await lesson.ready();
-    assert.equal(await lesson.badge.innerText(), before);
-    await lesson.run();
+    assert.equal(await latestLab(), before);
     assert.equal(await lesson.step(), 3);
   }));
 
@@ -251,6 +252,6 @@ test("two electors lead at once, and one of three numbers keeps them apart", () 
     await lesson.runHalf();
     await lesson.otherHalf("Token: the version at election");
     await lesson.answer(/B was elected at a higher version/);
-    await lesson.rejection.waitFor();
+    assert.match(await lesson.rejection(), /Fenced by resource ledger/);
     assert.match(await lesson.tables(), /balance\s+120/);
   }));

@@ -27,7 +27,7 @@ test("one rule off is broken, and real objects break the same way", () =>
       assert.equal(await lesson.broken.count(), 0, `nothing is broken in step ${step}`);
     }
     await lesson.run();
-    assert.match((await lesson.broken.allInnerTexts()).join(" "), /stability/);
+    assert.match(await lesson.invariants(), /stability: violated/);
     assert.equal(await page.getByTestId("trouble").count(), 0);
     await lesson.run();
     assert.ok(await lesson.debrief.isVisible());
@@ -78,18 +78,20 @@ async function messagesThatWait(page) {
   await search.search();
   const lesson = await search.replay();
   await lesson.run();
-  const tray = page.getByTestId("messages");
-  await tray.getByText("2 messages to deliver").waitFor();
-  return { lesson, tray };
+  await areHeld(page, 2);
+  return { lesson, tray: lesson.diagram };
 }
+
+/** Waits until this many messages can be delivered. */
+const areHeld = (page, n) => page.waitForFunction((n) => document.querySelectorAll(".held-controls").length === n, n);
 
 test("a waiting message is delivered, doubled and dropped by hand", () =>
   browser.visit({}, async (page) => {
     const { lesson, tray } = await messagesThatWait(page);
     await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).click();
-    await tray.getByText("3 messages to deliver").waitFor();
+    await areHeld(page, 3);
     await tray.getByRole("button", { name: "Drop: PREPARE -$10 from t to bob" }).last().click();
-    await tray.getByText("2 messages to deliver").waitFor();
+    await areHeld(page, 2);
     await tray.getByRole("button", { name: "Deliver: PREPARE +$10 from t to alice" }).click();
     await tray.getByRole("button", { name: "Deliver: YES from alice to t" }).waitFor();
     assert.match(await lesson.tables(), /prepared/);
@@ -110,7 +112,7 @@ test("whatever moment a button is pressed at, it does what it says", () =>
       await route.continue();
     });
     await duplicate();
-    await tray.getByText("10 messages to deliver").waitFor();
+    await areHeld(page, 10);
   }));
 
 test("what else is asked breaks the rules about money and legs", () =>
@@ -178,7 +180,8 @@ async function replaysAs(page, search, broken) {
   await lesson.runToEnd();
   assert.equal(await page.getByTestId("trouble").count(), 0);
   await lesson.back.click();
-  assert.match((await lesson.broken.allInnerTexts()).join(" "), broken);
+  const violated = (await lesson.invariants()).split("\n").filter((line) => line.startsWith("✕"));
+  assert.match(violated.join(" "), broken);
 }
 
 test("Back, Forward and reload keep the result and the replay", () =>

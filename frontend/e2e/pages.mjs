@@ -113,6 +113,22 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
   };
 }
 
+/** The rows of the diagram in `scope`, as a screen reader gets them. */
+export function rowsIn(scope) {
+  const rows = scope.getByRole("list", { name: "Events" }).locator(".stage-event");
+  return rows.evaluateAll((all) => all.map((row) => row.getAttribute("aria-label")));
+}
+
+/** Selects a tab of the dock, which it opens first if necessary. */
+export async function openTab(page, name) {
+  const dock = page.getByRole("complementary", { name: "Details" });
+  const inspect = dock.getByRole("button", { name: "Inspect", exact: true });
+  const tab = dock.getByRole("tab", { name });
+  await inspect.or(tab).waitFor();
+  if (await inspect.isVisible()) await inspect.click();
+  await tab.click();
+}
+
 /** The first page. */
 export class HomePage {
   constructor(page) {
@@ -167,8 +183,10 @@ export class LessonPage {
     this.next = page.getByTestId("next");
     this.back = page.getByTestId("back");
     this.prediction = page.getByTestId("prediction");
-    this.broken = page.getByTestId("broken");
-    this.rejection = page.getByRole("region", { name: "Rejection" });
+    this.diagram = page.getByRole("region", { name: "Diagram" });
+    this.stake = this.diagram.getByTestId("stake");
+    /** The stake, if it reports a violation. */
+    this.broken = this.stake.and(page.locator("[data-tone=harm]"));
     this.debrief = page.getByTestId("debrief");
     this.secondHalf = page.getByTestId("second-half");
     this.compare = page.getByTestId("compare-page");
@@ -332,21 +350,46 @@ export class LessonPage {
     await this.page.getByRole("dialog").getByRole("button", { name: "Start over" }).click();
   }
 
-  /** An invariant of the strip, by its words. */
-  invariant(words) {
-    return this.page.getByRole("listitem").filter({ hasText: words }).first();
+  /** Opens "Why?", passes the dialog to `read`, and closes it again. */
+  async why(read) {
+    await this.diagram.getByRole("button", { name: "Why?" }).click();
+    const dialog = this.page.getByRole("dialog", { name: "Why?" });
+    await dialog.getByRole("heading", { name: "Invariants" }).waitFor();
+    const result = await read(dialog);
+    await this.page.keyboard.press("Escape");
+    await dialog.waitFor({ state: "hidden" });
+    return result;
+  }
+
+  /** The text of the step's first rejection card. */
+  rejection() {
+    return this.why((dialog) => dialog.getByRole("region", { name: "Rejection" }).first().innerText());
+  }
+
+  /** Each invariant with its status, one per line. */
+  async invariants() {
+    const lines = (dialog) => dialog.getByRole("list", { name: "Invariants" }).locator("summary").allInnerTexts();
+    return (await this.why(lines)).join("\n");
+  }
+
+  /** Waits until the participants' cards show these balances, such as `{ alice: 70 }`. */
+  async showsBalances(balances) {
+    for (const [name, balance] of Object.entries(balances)) {
+      const card = this.diagram.locator(".state").filter({ has: this.page.getByText(name, { exact: true }) });
+      await card.getByText(`$${balance}`, { exact: true }).waitFor();
+    }
   }
 
   /** What the tables say. */
   async tables() {
-    await this.page.getByRole("tab", { name: "Objects" }).click();
+    await openTab(this.page, "Objects");
     await chunksLoaded(this.page);
     return this.page.getByRole("tabpanel", { name: "Objects" }).innerText();
   }
 
   /** The sentences of the transcript. */
   async transcript() {
-    await this.page.getByRole("tab", { name: "Transcript" }).click();
+    await openTab(this.page, "Transcript");
     await chunksLoaded(this.page);
     return this.page.getByRole("tabpanel", { name: "Transcript" }).getByRole("listitem").allInnerTexts();
   }

@@ -71,7 +71,7 @@ test("added accounts are funded, so a coordinator can be crashed from an empty s
     await caption(page, /Bob voted yes/);
     await run(page, "Restart");
     await caption(page, /Transfer tx-1 is complete/);
-    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$130/);
+    await new LessonPage(page).showsBalances({ alice: 70, bob: 130 });
   }));
 
 test("two tabs that edit one scenario keep both versions", () =>

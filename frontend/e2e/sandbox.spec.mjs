@@ -228,7 +228,7 @@ test("an example opens without a lab, can run live, and can be model checked", (
     await page.getByTestId("search").click();
     await page.getByTestId("to-workbench").click();
     await page.waitForURL(/\/lab#step=/);
-    await page.getByRole("button", { name: /invariants? violated( \(“.+”\))?$/ }).first().waitFor();
+    await page.getByTestId("stake").getByText(/^✕/).waitFor();
   }));
 
 test("Share reports an error only if the link cannot be created", () =>

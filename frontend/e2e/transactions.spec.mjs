@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
-import { LessonPage, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
+import { LessonPage, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 
 const browser = browserForTests();
 
@@ -12,16 +12,14 @@ test("in doubt after a yes, and out of it by the alarm", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const stage = page.getByRole("region", { name: "Diagram" });
-    const money = page.getByTestId("money");
     await lesson.open("the-coordinator-dies");
     await page.evaluate(countVerdictsTakenBack);
-    await money.getByText(/alice \$100 \+ bob \$100 \+ carol \$100 = \$300/).waitFor();
+    await lesson.showsBalances({ alice: 100, bob: 100, carol: 100 });
 
     // It dies with its decision on disk: both wait, and it is drawn so.
     await lesson.run();
-    assert.match(await stage.innerText(), /COMMIT · logged/);
-    assert.match(await stage.innerText(), /in doubt\s+alice\s+\$100\s+\$30 reserved\s+\$70 available/);
-    assert.match(await stage.innerText(), /\$30 stuck in doubt/);
+    assert.match((await rowsIn(stage)).join("\n"), /tx-1: logs COMMIT\ntx-1: crashes/);
+    assert.match(await stage.innerText(), /alice\s+\$100\s+\$30 stuck in doubt\s+\$70 available/);
     await assertAccessibleInBothThemes(page, "in doubt");
 
     await lesson.predict(/because she can't decide alone after voting yes/);
@@ -29,13 +27,12 @@ test("in doubt after a yes, and out of it by the alarm", () =>
 
     await lesson.predict(/It commits, because her balance covers it/);
     assert.match(await lesson.prediction.innerText(), /^Not quite/i);
-    assert.match(await lesson.rejection.innerText(), /Participant alice votes no/i);
-    assert.match(await lesson.rejection.innerText(), /overdrawn by \$10/);
+    assert.match(await lesson.rejection(), /Participant alice votes no.*overdrawn by \$10/is);
 
     await lesson.predict(/because COMMIT is in the log/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await stage.innerText(), /COMMIT · done/);
-    assert.match(await money.innerText(), /alice \$70 \+ bob \$130 \+ carol \$100 = \$300/);
+    assert.match(await stage.innerText(), /COMMIT\s+done/);
+    await lesson.showsBalances({ alice: 70, bob: 130, carol: 100 });
 
     await lesson.run();
     assert.equal(await lesson.broken.count(), 0);
@@ -63,18 +60,17 @@ function countVerdictsTakenBack() {
 test("a decision made twice loses money, and made once does not", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    const money = page.getByTestId("money");
     await lesson.open("the-decision-you-make-twice");
     await lesson.run();
     await lesson.run();
     // Alice has paid, Bob has not been told: the line says that this is not over.
-    assert.match(await money.innerText(), /alice \$50 \+ bob \$100 = \$150/);
-    assert.match(await money.innerText(), /\+\$50 is pending at a participant in doubt/);
+    await lesson.showsBalances({ alice: 50, bob: 100 });
+    assert.equal(await lesson.stake.innerText(), "Total $150, and +$50 in doubt");
 
     await lesson.predict(/because Bob misses a second vote/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await money.innerText(), /\$50 lost in tx-1: the total was \$200/);
-    assert.match((await lesson.broken.allInnerTexts()).join(" "), /money/i);
+    assert.match(await lesson.broken.innerText(), /Total \$150: \$50 lost/);
+    assert.match(await lesson.invariants(), /✕ .*money/i);
 
     await lesson.run();
 
@@ -82,7 +78,7 @@ test("a decision made twice loses money, and made once does not", () =>
     await lesson.otherHalf("Write-once decision");
     await lesson.answer(/because that decision is in the log/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await money.innerText(), /alice \$50 \+ bob \$150 = \$200/);
+    await lesson.showsBalances({ alice: 50, bob: 150 });
     assert.equal(await lesson.broken.count(), 0);
     await lesson.run();
     assert.equal(await lesson.stop(), "compare");
@@ -101,7 +97,7 @@ test("the moment of the crash is chosen in a picture, and decides who is in doub
     await lesson.ready();
     assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is logged");
     await lesson.run();
-    assert.match(await stage.innerText(), /PREPARING · undecided/);
+    assert.match(await stage.innerText(), /tx-1\s+undecided/);
     assert.doesNotMatch(await stage.locator(".stage-drawing").textContent(), /in doubt/);
     await stage.getByText(/no participant is in doubt/).waitFor();
     await lesson.runToEnd();
@@ -119,11 +115,11 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     await alice.getByText("faults active").waitFor();
     await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).first().click();
     await page.keyboard.press("Escape");
-    const deliver = page.getByTestId("messages").getByRole("button", { name: "Deliver: YES from alice to tx-1" });
+    const deliver = lesson.diagram.getByRole("button", { name: "Deliver: YES from alice to tx-1" });
     await deliver.click();
     await deliver.waitFor({ state: "detached" });
     // The coordinator gives votes a second. Whoever needs longer has let it decide without hers.
-    await page.getByRole("region", { name: "Diagram" }).getByText(/(COMMIT|ABORT) · done/).waitFor();
+    await lesson.diagram.getByText("done", { exact: true }).waitFor();
   }));
 
 test("delivering a message early does not disturb the next step", () =>
@@ -131,7 +127,7 @@ test("delivering a message early does not disturb the next step", () =>
     const lesson = new LessonPage(page);
     await lesson.open("two-accounts-one-decision");
     await lesson.run();
-    const waiting = page.getByTestId("messages");
+    const waiting = lesson.diagram;
     await waiting.getByRole("button", { name: "Deliver: PREPARE +$30 from tx-1 to bob" }).click();
     await waiting.getByRole("button", { name: "Deliver: YES from bob to tx-1" }).waitFor();
     await lesson.predict(/because he hasn't received the decision/);
@@ -147,10 +143,10 @@ test("prepare, vote and commit are seen on their way, and who is told hears it b
     await lesson.open("the-coordinator-dies");
     await lesson.next.click();
     for (const words of ["PREPARE -$30", "PREPARE +$30", "YES"]) {
-      await stage.locator(".message").getByText(words, { exact: true }).first().waitFor();
+      await stage.locator(".event.new").getByText(words).first().waitFor();
     }
-    await stage.getByText("tx-1: unknown", { exact: true }).waitFor();
+    await stage.getByText("no response", { exact: true }).waitFor();
     // It died before they left: they are with it, and on no way.
-    await stage.getByText("not sent", { exact: true }).first().waitFor();
-    assert.equal(await stage.locator(".message").getByText("COMMIT", { exact: true }).count(), 0);
+    await stage.getByText(/not sent|unsent/).first().waitFor();
+    assert.doesNotMatch((await rowsIn(stage)).join("\n"), /to \w+: COMMIT/);
   }));

@@ -5,15 +5,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { entries, openAllControls } from "./faults.mjs";
-import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
 
 const stage = (page) => page.locator("#stage");
-const causes = (page) => page.getByRole("list", { name: "Cause" });
+const rows = async (page) => (await rowsIn(stage(page))).join("\n");
 const card = (page, name) => stage(page).getByRole("button", { name });
-const invariants = (page) => page.getByRole("list", { name: "Invariants" });
+const stake = (page, text) => new LessonPage(page).stake.getByText(text).waitFor();
 
 /** Opens a lesson after one of its steps, or a sandbox example. */
 async function open(page, path, example) {
@@ -55,13 +55,12 @@ test("each lost update is reported once, and a later crash is not blamed for it"
   browser.visit({}, async (page) => {
     await open(page, "/lessons/the-paused-holder?rules=unguarded&step=works");
     await choose(page, STALE, "B's $20 is lost. The balance should be $115.");
-    await page.getByRole("button", { name: /invariants violated/ }).click();
-    await invariants(page).getByText("no lost updates: violated").waitFor();
+    await stake(page, /no lost updates: violated$/);
     await choose(page, STALE, "A's $20 is lost. The balance should be $130. $20 was lost earlier.");
     await choose(page, "Crash resource", "its storage survives");
     await card(page, "$40 was lost earlier").waitFor();
     await stage(page).getByText("$90", { exact: true }).waitFor();
-    await invariants(page).getByText("no lost updates: violated earlier").waitFor();
+    await stake(page, "no lost updates: violated earlier");
     await assertAccessible(page, "earlier damage");
   }));
 
@@ -77,7 +76,7 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
     await page.waitForURL(/step=4/);
     await page.reload();
     await card(page, "stale write blocked: $115 is safe").waitFor();
-    await page.getByRole("button", { name: "3 invariants violated earlier" }).waitFor();
+    assert.equal((await new LessonPage(page).invariants()).match(/violated earlier/g).length, 3);
   }));
 
 test("a reelected leader gets a new token, and a deleted Lease makes two leaders", () =>
@@ -93,7 +92,7 @@ test("a clock jumps only at a server that has the lock", () =>
     await open(page, "/lessons/redlock?rules=jump&step=taken");
     await choose(page, "Jump the clock of server three", "Client B locked a majority");
     await choose(page, "Jump the clock of server three", "short of a majority");
-    assert.doesNotMatch(await causes(page).innerText(), /rejects/);
+    assert.match(await rows(page), /no quorum$/m);
     assert.equal(await entries(page, "Jump the clock of server three").count(), 0);
   }));
 
@@ -101,14 +100,14 @@ test("the requested crash is the headline, not a no vote during its setup", () =
   browser.visit({}, async (page) => {
     await open(page, "/lab", /^Two transfers from one account/);
     await choose(page, "Crash the coordinator before it tells anyone", /^Coordinator tx-3 crashes/);
-    assert.doesNotMatch(await causes(page).innerText(), /tx-2/);
+    assert.match(await rows(page), /^tx-3: crashes$/m);
   }));
 
 test("a restarted Paxos coordinator shows the majority that it learned from", () =>
   browser.visit({}, async (page) => {
     await open(page, "/lessons/where-consensus-is-the-answer?rules=paxos&step=same-cut");
     await choose(page, "Restart coordinator", "It learns COMMIT from a majority");
-    assert.equal(await causes(page).getByText("gets ACCEPTED").count(), 2);
+    assert.match(await rows(page), /ACCEPT: .* reaches 2 of 3/);
   }));
 
 test("a lesson's own violation is marked as earlier", () =>
@@ -116,14 +115,14 @@ test("a lesson's own violation is marked as earlier", () =>
     await open(page, "/lessons/a-transfer-under-a-lease?rules=bare&step=again");
     await choose(page, "Pause B", "B is paused");
     await choose(page, "Pause A", "A is paused");
-    await page.getByRole("button", { name: "1 invariant violated earlier" }).waitFor();
+    await stake(page, "no stale writes: violated earlier");
   }));
 
 test("Partition Bob acts on the transfer on screen, and Bob can vote no", () =>
   browser.visit({}, async (page) => {
     await open(page, "/lessons/two-accounts-one-decision?rules=repaired&step=tell");
     await choose(page, "Partition Bob", "Bob voted yes, and can't commit or abort alone.");
-    assert.match(await page.getByTestId("money").innerText(), /alice \$70 \+ bob \$100/);
+    await new LessonPage(page).showsBalances({ alice: 70, bob: 100 });
     await choose(page, "Heal", "Transfer tx-1 is complete.");
     await choose(page, "Bob votes no", /bob votes no.*moves no money/);
   }));

@@ -82,7 +82,6 @@ fn keep_lesson_in_one_file() {
         load!(challenge, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(room, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(tools, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(topics, lesson_page => fn(&str) -> AnyView).boxed_local(),
     ]));
 }
 

@@ -4,7 +4,6 @@ pub(crate) mod clipboard;
 pub(crate) mod clock;
 pub(crate) mod focus;
 pub(crate) mod history;
-pub(crate) mod network;
 pub(crate) mod screen;
 pub(crate) mod scroll;
 pub(crate) mod storage;

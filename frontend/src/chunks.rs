@@ -6,12 +6,11 @@
 //! | Chunk | Contents |
 //! |---|---|
 //! | `lesson` | the lesson page |
-//! | `panels` | the dock's tabs, faults and manual commands, rejection cards, summaries, dialogs, exports and closing pages |
+//! | `panels` | the dock's tabs, faults and manual commands, rejection cards, dialogs, exports and closing pages |
 //! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms |
 //! | `tools` | all other pages |
-//! | `topics` | objects other than leases and resources, held messages, the money line, the crash-point picker and lesson 0's diagram |
 //!
 //! A development build is one file, so loading always succeeds.
 
@@ -64,12 +63,11 @@ macro_rules! lazy_view {
 
 pub(crate) use {lazy_view, load};
 
-/// Instantiates a lab's optional chunks ahead of their first use, so that they open without a delay.
+/// Instantiates a lab's panels ahead of their first use, so that they open without a delay.
 #[wasm_bindgen::prelude::wasm_bindgen(js_name = loadAhead)]
 pub async fn load_ahead() {
-    // The view that needs a chunk retries, and reports a failure.
+    // The view that needs the chunk retries, and reports a failure.
     let _ = load!(panels, || {} => fn()).await;
-    let _ = load!(topics, || {} => fn()).await;
 }
 
 pub(crate) type Render = Box<dyn Fn() -> AnyView>;

@@ -8,10 +8,8 @@
 //! - `source` fetches the source file that it displays.
 
 pub(crate) mod anatomy;
-pub mod invariant_strip;
+pub mod stake;
 pub mod timeline;
-pub(crate) mod message_tray;
-pub mod money_line;
 pub mod rejection_card;
 pub mod source;
 pub mod diagram;

@@ -1,5 +1,5 @@
-//! Explains why a request was rejected, and what would have happened without the rule. [`summary`]
-//! explains a whole step.
+//! Explains why a request was rejected, and what would have happened without the rule. [`caption`]
+//! says what came of a whole step.
 //!
 //! The counterfactual is computed: the state machine is restored from its last record before the
 //! event, the deciding rule is turned off, and the same input is replayed. There is no
@@ -17,20 +17,9 @@ use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Object, Playback, Snapshot};
 use crate::wording::named;
 
-mod action;
-mod arrow;
-mod caption;
-mod cause;
-mod detail;
-mod draft;
-mod evidence;
+pub mod caption;
 pub mod excerpt;
-mod history;
-mod mark;
 mod outcome;
-pub mod summary;
-mod transaction_arrow;
-mod transaction_cause;
 
 /// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]

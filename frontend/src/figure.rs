@@ -1,4 +1,4 @@
-//! A lesson's interactive diagram, its invariants, and the panels that go with them.
+//! A lesson's interactive diagram, and the panels that go with it.
 
 mod actions;
 mod anatomy;
@@ -6,38 +6,39 @@ mod stage;
 pub(crate) mod staging;
 
 use leptos::prelude::*;
-use protocol::ids::ObjectKind;
 
 use crate::chunks::lazy_view;
 use crate::components::fault_tray::FaultTray;
-use crate::components::icon::Icon;
-use crate::components::invariant_strip::InvariantStrip;
-use crate::components::money_line::MoneyLine;
+use crate::components::stake::Why;
 use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
 use crate::room::context::InRoom;
 use crate::session::Session;
 
-/// The interactive diagram, with the held messages, money line and invariants below it.
+/// The interactive diagram, with its caption and its stake.
 #[component]
 pub(crate) fn Figure(
     session: Session,
     chapters: Memo<Vec<String>>,
     newest: Memo<Snapshot>,
+    /// The ID of the dock's open tab.
+    pane: RwSignal<&'static str>,
+    /// Renders the sections of the papers that a lesson follows.
+    #[prop(optional_no_strip)]
+    sources: Option<Callback<(), AnyView>>,
 ) -> impl IntoView {
     let staged = staging::staged(session, session.step.into(), session.cursor.into());
-    let snapshot = staged.snapshot;
-    let has_accounts = Memo::new(move |_| {
-        snapshot.read().objects.iter().any(|object| object.kind == ObjectKind::Account)
-    });
-    let money_line =
-        move || lazy_view!(topics, |snapshot: Memo<Snapshot>| view! { <MoneyLine snapshot /> });
+    let why = Why {
+        on_seek: Callback::new(move |n: usize| session.show_event(n)),
+        on_source: Callback::new(move |()| pane.set("source")),
+        sources,
+    };
     let room = use_context::<InRoom>();
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
             {room.map(|room| (room.hooks.missing_diagram)(room))}
-            {stage::stage(session, staged, newest)}
+            {stage::stage(session, staged, newest, why)}
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {
@@ -45,30 +46,6 @@ pub(crate) fn Figure(
                     chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())
                 }}
             </h2>
-            {move || has_accounts.get().then(money_line)}
-            <div class="figure-footer">
-                {(!anatomy::is_selected()).then(|| view! {
-                    <InvariantStrip
-                        playback=session.playback
-                        snapshot
-                        on_seek=move |n: usize| session.show_event(n)
-                    />
-                })}
-                <button
-                    class="pill show-again"
-                    type="button"
-                    data-testid="show-again"
-                    hidden=move || {
-                        let has_run = session.step.get() <= session.n_run.get();
-                        let has_events = has_run && !is_outside_steps(session) || session.is_off_script();
-                        !has_events || session.is_playing()
-                    }
-                    on:click=move |_| session.replay_step()
-                >
-                    <Icon name="again" />
-                    <span>{move || if session.is_off_script() { "Replay" } else { "Replay step" }}</span>
-                </button>
-            </div>
         </section>
     }
 }

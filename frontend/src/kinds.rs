@@ -7,18 +7,18 @@
 //! These are free functions rather than methods of a trait object, so that the home page's wasm
 //! bundle includes only the ones that it calls.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::{Object, Snapshot};
 
+use card::{Card, Moment};
 use fact::Fact;
 use menu_action::MenuAction;
 use rerun::Rerun;
 use rule_info::RuleInfo;
 use scenario::Scenario;
-use verdict::Verdict;
 
 pub(crate) mod acceptor;
 pub(crate) mod account;
@@ -29,13 +29,14 @@ pub(crate) mod server;
 pub(crate) mod shard;
 pub(crate) mod transaction;
 
+pub(crate) mod card;
+pub(crate) mod client;
 pub(crate) mod menu_action;
 mod fact;
 pub(crate) mod rule_info;
 pub(crate) mod rerun;
 pub(crate) mod scenario;
 mod two_phase;
-pub(crate) mod verdict;
 
 /// Calls the named function in the module for `$kind`.
 macro_rules! dispatch {
@@ -69,12 +70,36 @@ pub(crate) fn caption(kind: ObjectKind, event: &TraceKind) -> Option<String> {
     dispatch!(kind, caption(event))
 }
 
-/// The label that the diagram shows beside the object after an event.
-pub(crate) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
-    if let TraceKind::LossNoticed { .. } = event {
-        return Some(Verdict::doubt("rejected: storage lost"));
+/// Where the diagram describes an object's event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Place {
+    /// After the label of the request that caused it: the `: token 3` of `acquire: token 3`.
+    Request,
+    /// On the arrow of a response that matters, such as a rejection.
+    Response,
+    /// In a note on the object's lifeline.
+    Note,
+}
+
+/// The diagram's words for an object's event, or `None` if it has none for that place.
+pub(crate) fn label(place: Place, event: &TraceEvent) -> Option<String> {
+    if let (Place::Response, TraceKind::LossNoticed { .. }) = (place, &event.kind) {
+        return Some("rejected: storage lost".to_owned());
     }
-    dispatch!(object.kind, verdict(object, event))
+    dispatch!(event.node.object_kind()?, diagram::label(place, &event.kind))
+}
+
+/// The card that shows a node's present state.
+pub(crate) fn card(node: &NodeId, moment: Moment<'_>) -> Card {
+    let snapshot = moment.snapshot;
+    let card = match (snapshot.object(node), snapshot.client(node)) {
+        (Some(object), _) => {
+            dispatch!(object.kind, diagram::card(object, moment)).with_faults(&object.host)
+        }
+        (_, Some(own)) => client::card(own, moment),
+        _ => Card::default(),
+    };
+    card.with_consequence(snapshot.emphasis.consequence(node))
 }
 
 /// Describes the object's state at `at_ms` for screen readers.

@@ -2,8 +2,8 @@
 //!
 //! It contains no protocol logic. Events and what-if results come from the `protocol` crate.
 //!
-//! Start with `playback`, which derives the state at a cursor from the log. Like `layout`,
-//! `narration` and `explain`, it is plain Rust. `kinds` has one file per object kind. `client`
+//! Start with `playback`, which derives the state at a cursor from the log. Like `sequence`,
+//! `layout`, `narration` and `explain`, it is plain Rust. `kinds` has one file per object kind. `client`
 //! connects to a lab, `client::lab_view` holds its reactive state, and `session` adds a lesson's
 //! state. `pages`, `figure` and `components` render.
 //!
@@ -35,6 +35,7 @@ mod node_api;
 mod room;
 #[cfg(test)]
 mod test_logs;
+mod sequence;
 mod session;
 mod sharing;
 #[cfg(test)]

@@ -9,6 +9,7 @@ use protocol::ids::{Label, NodeId};
 use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
+use crate::playback::Playback;
 use crate::wording::{capitalize, named, plain};
 
 mod call;
@@ -73,6 +74,16 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
         },
     };
     Some(text)
+}
+
+/// Like [`sentence_with_code`], with what only the events before `index` show.
+pub fn sentence_in_log(log: &Playback, index: usize) -> String {
+    match &log.at(index).kind {
+        TraceKind::MessageDropped { to, .. } if log.is_withdrawal(index) => {
+            format!("Forgetting the transaction withdraws the message to {}.", named(to))
+        }
+        _ => sentence_with_code(log.at(index)),
+    }
 }
 
 /// A short label for the event's dot on the timeline, or `None` if it needs none.

@@ -21,6 +21,7 @@ mod emphasis;
 mod host_state;
 mod entry;
 mod fold;
+pub mod intervals;
 mod rpc;
 mod lookup;
 pub mod message;
@@ -31,7 +32,6 @@ pub mod snapshot;
 mod staging;
 mod status;
 mod steps;
-pub mod summary;
 pub mod tracks;
 pub mod transfer;
 pub mod verdict;
@@ -41,13 +41,14 @@ pub use emphasis::{Consequence, Tone};
 pub use host_state::{HostState, is_partition};
 pub use message::{Message, Phase};
 pub use money::Money;
-pub use object::{Fence, Lease, Object, Resource, Shard, State, Transaction};
+pub use object::{Fence, Lease, Object, Resource, State, Transaction};
 pub use snapshot::Snapshot;
 pub use status::Status;
 pub use steps::EDITED_ID_PREFIX;
 
 use consequences::Consequences;
 use entry::Entry;
+use intervals::Intervals;
 use rejection::rejection_outcome;
 use steps::StepSpan;
 use tracks::Tracks;
@@ -55,8 +56,6 @@ use verdict::Findings;
 
 /// The number of events between checkpoints.
 pub const CHECKPOINT_EVERY: usize = 64;
-
-type Observe = fn(&mut Playback, &TraceEvent);
 
 /// An append-only event log with checkpoints for seeking.
 #[derive(Clone, Debug)]
@@ -66,9 +65,7 @@ pub struct Playback {
     latest: Snapshot,
     tracks: Tracks,
     steps: Vec<StepSpan>,
-    /// Updates the timeline and checks invariants. This is a function pointer so that pages that
-    /// show only the diagram do not load that code.
-    observe: Option<Observe>,
+    intervals: Intervals,
     checkers: Checkers,
     findings: Findings,
     consequences: Consequences,
@@ -84,11 +81,6 @@ impl Default for Playback {
 impl Playback {
     /// Creates an empty log for a lab whose objects start with `preset`'s rules.
     pub fn new(preset: Preset) -> Self {
-        Self { observe: Some(Self::observe), ..Self::diagram_only(preset) }
-    }
-
-    /// Like [`Self::new`], without the timeline or invariant checks.
-    pub fn diagram_only(preset: Preset) -> Self {
         let empty = Snapshot::new(preset);
         Self {
             entries: Vec::new(),
@@ -96,21 +88,12 @@ impl Playback {
             latest: empty,
             tracks: Tracks::default(),
             steps: Vec::new(),
-            observe: None,
+            intervals: Intervals::default(),
             checkers: Checkers::new(),
             findings: Findings::default(),
             consequences: Consequences::default(),
             relevant_invariants: Vec::new(),
         }
-    }
-
-    /// A copy with the timeline and the invariant checks, if this log lacks them.
-    pub fn with_checks(&self) -> Option<Self> {
-        self.observe.is_none().then(|| {
-            let mut checked = Self::new(self.preset());
-            self.entries.iter().for_each(|entry| checked.push(entry.event.clone()));
-            checked
-        })
     }
 
     /// The initial rules of the lab's objects.
@@ -184,20 +167,18 @@ impl Playback {
         let entry = Entry::from(event.into());
         self.latest.apply(&entry);
         steps::observe(&mut self.steps, self.entries.len(), &entry.event);
-        if let Some(observe) = self.observe {
-            observe(self, &entry.event);
-        }
+        self.observe(&entry.event);
         self.entries.push(entry);
         if self.entries.len().is_multiple_of(CHECKPOINT_EVERY) {
             self.checkpoints.push(self.latest.clone());
         }
     }
 
-    /// Updates the timeline, the invariant checkers and the consequences. `self.latest` already
-    /// includes `event`.
+    /// Updates everything that is derived from the log. `self.latest` already includes `event`.
     fn observe(&mut self, event: &TraceEvent) {
         let position = self.entries.len();
         self.tracks.observe(position, event, &self.latest);
+        self.intervals.observe(position, event, &self.latest);
         let n_earlier = self.checkers.violations().len();
         self.checkers.observe(event);
         let violations = &self.checkers.violations()[n_earlier..];
@@ -221,6 +202,21 @@ impl Playback {
         self.entries.get(index).map(|entry| entry.event.as_ref())
     }
 
+    /// The event at an index that was taken from this log.
+    pub fn at(&self, index: usize) -> &TraceEvent {
+        &self.entries[index].event
+    }
+
+    /// Whether the event at `index` drops a message because its sender has forgotten the transaction.
+    pub fn is_withdrawal(&self, index: usize) -> bool {
+        let is_drop = |event: &&TraceEvent| matches!(event.kind, TraceKind::MessageDropped { .. });
+        let own = self.at(index);
+        let cause = self.slice(0..index).rev().find(|event| !is_drop(event));
+        is_drop(&own)
+            && cause
+                .is_some_and(|it| it.kind == TraceKind::TransactionForgotten && it.node == own.node)
+    }
+
     /// Like [`Self::event`], but returns a shared pointer.
     pub fn shared_event(&self, index: usize) -> Option<Arc<TraceEvent>> {
         self.entries.get(index).map(|entry| entry.event.clone())
@@ -240,9 +236,6 @@ impl Playback {
     pub fn snapshot_at(&self, cursor: usize) -> Snapshot {
         let cursor = cursor.min(self.entries.len());
         let mut snapshot = self.fold_to(cursor);
-        let seq = snapshot.spotlight.as_ref().map(|event| event.seq);
-        let violations = self.violations().iter().filter(|violation| Some(violation.seq) == seq);
-        snapshot.violations = violations.map(|violation| violation.sentence.clone()).collect();
         let verdict = self.verdict(cursor);
         snapshot.emphasis.consequences = self.consequences(&verdict);
         snapshot.emphasis.verdict_start = verdict.events.start;
@@ -265,6 +258,16 @@ impl Playback {
     /// The timeline's data.
     pub fn tracks(&self) -> &Tracks {
         &self.tracks
+    }
+
+    /// The diagram's bars, and the events that raised a fence.
+    pub fn intervals(&self) -> &Intervals {
+        &self.intervals
+    }
+
+    /// Whether `node` is a client that emits no events.
+    pub fn is_untraced(&self, node: &NodeId) -> bool {
+        self.latest.client(node).is_some_and(|client| client.is_untraced)
     }
 
     /// All invariant violations, in log order.

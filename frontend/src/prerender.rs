@@ -18,15 +18,14 @@ use search::challenge::SLUGS;
 use crate::client::lab_view::PRESET;
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;
-use crate::components::diagram::objects;
-use crate::components::diagram::observe::InitialSize;
+use crate::components::diagram::observe::StillSize;
 use crate::playback::{Playback, Snapshot};
 use crate::session;
 use crate::test_logs::{label, play, shortest_win};
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
-const SIZES: [(&str, InitialSize); 2] =
-    [("wide", InitialSize(760.0, 520.0)), ("narrow", InitialSize(356.0, 460.0))];
+const SIZES: [(&str, StillSize); 2] =
+    [("wide", StillSize(860.0, 440.0)), ("narrow", StillSize(356.0, 340.0))];
 
 #[test]
 fn stills_match_the_rendered_diagram() {
@@ -58,25 +57,22 @@ fn home_page() -> String {
     let mut events: Vec<TraceEvent> = events.expect("a recording");
     // Drop the last event, which enables the fence.
     events.pop();
-    let mut log = Playback::diagram_only(PRESET).with_clients(&["A", "B"].map(label));
+    let mut log = Playback::new(PRESET).with_clients(&["A", "B"].map(label));
     events.into_iter().for_each(|event| log.push(event));
-    let mut snapshot = log.snapshot_at(log.len());
-    snapshot.involve_all();
-    draw(&snapshot)
+    still(&log, log.len())
 }
 
-/// The damage that a challenge asks for, without the messages that would show how to cause it.
+/// The damage that a challenge asks for, without the rows that would show how to cause it.
 fn challenge(slug: &str) -> String {
     let (view, log) = shortest_win(slug);
     let mut snapshot = log.snapshot_at(log.len());
-    snapshot.messages.clear();
+    snapshot.emphasis.scenario_start = log.len();
     snapshot.spotlight = None;
     snapshot.hide_timers();
-    snapshot.involve_all();
     if let Some((ledger, label)) = snapshot.first_resource().zip(view.ledger_harm) {
         snapshot.emphasis.show_damage(ledger, label);
     }
-    in_size(InitialSize(400.0, 320.0), || diagram(&snapshot)) + "\n"
+    in_size(StillSize(400.0, 150.0), || diagram(&log, &snapshot)) + "\n"
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
@@ -97,17 +93,12 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
 
 /// Renders the diagram at cursor `n_events`, once for each size.
 fn still(log: &Playback, n_events: usize) -> String {
-    draw(&log.snapshot_at(n_events))
+    in_each_size(|| diagram(log, &log.snapshot_at(n_events)))
 }
 
-fn draw(snapshot: &Snapshot) -> String {
-    in_each_size(|| diagram(snapshot))
-}
-
-fn diagram(snapshot: &Snapshot) -> String {
-    let now_ms = Signal::stored(snapshot.at_ms as f64);
-    let snapshot = Signal::stored(snapshot.clone());
-    view! { <Diagram snapshot now_ms draw_object=objects::draw /> }.to_html()
+fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
+    let (playback, snapshot) = (Signal::stored(log.clone()), Signal::stored(snapshot.clone()));
+    view! { <Diagram playback snapshot /> }.to_html()
 }
 
 /// Like [`still`], for the first lesson's diagram.
@@ -119,27 +110,20 @@ fn anatomy_still(log: &Playback, n_events: usize) -> String {
 }
 
 fn in_each_size(render: impl Fn() -> String) -> String {
-    let draw = |(class, size): (&str, InitialSize)| {
+    let draw = |(class, size): (&str, StillSize)| {
         format!("<div class=\"still {class}\">{}</div>\n", in_size(size, &render))
     };
     SIZES.map(draw).concat()
 }
 
-fn in_size(size: InitialSize, render: impl Fn() -> String) -> String {
-    without_controls(&Owner::new().with(|| {
+fn in_size(size: StillSize, render: impl Fn() -> String) -> String {
+    without_markers(&Owner::new().with(|| {
         provide_context(size);
         render()
     }))
 }
 
-/// Makes the markup static, by removing click targets and Leptos' hydration markers.
-fn without_controls(figure: &str) -> String {
-    const END: &str = "</rect>";
-    let mut html = figure.replace("<!>", "").replace("<!--<() />-->", "");
-    while let Some(at) = html.find("class=\"hit\"") {
-        let start = html[..at].rfind("<rect").expect("its element");
-        let end = at + html[at..].find(END).expect("its end") + END.len();
-        html.replace_range(start..end, "");
-    }
-    html.replace("role=\"group\"", "role=\"img\"")
+/// Removes Leptos' hydration markers, and gives lesson 0's drawing the role of an image.
+fn without_markers(figure: &str) -> String {
+    figure.replace("<!>", "").replace("<!--<() />-->", "").replace("role=\"group\"", "role=\"img\"")
 }

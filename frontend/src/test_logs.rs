@@ -27,8 +27,7 @@ use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
 use search::challenge::{Attempt, SLUGS, View};
 
-use crate::playback::Playback;
-use crate::playback::summary::Scope;
+use crate::playback::{Playback, Snapshot};
 use crate::session;
 
 /// The Unix time at which every test log starts.
@@ -110,20 +109,6 @@ pub(crate) fn claim(token_value: u64) -> Request {
         lease: "orders".try_into().expect("a valid name"),
         token: token(token_value),
         after_loss: None,
-    })
-}
-
-/// A request to add `amount` to a shard's key.
-pub(crate) fn add(key: &str, amount: i64) -> Request {
-    Request::Apply(protocol::shard::Apply {
-        op: protocol::shard::Op::Add {
-            key: label(key),
-            amount: amount.try_into().expect("a safe integer"),
-        },
-        op_id: None,
-        map_epoch: None,
-        client: None,
-        seq: None,
     })
 }
 
@@ -373,15 +358,19 @@ pub(crate) struct ScriptedLesson {
 }
 
 impl ScriptedLesson {
-    /// What the diagram summarizes at the end of each step.
-    pub(crate) fn scopes(&self) -> Vec<Scope> {
-        let starts: Vec<_> =
-            self.log.steps().iter().map(|span| span.start).chain([self.log.len()]).collect();
-        let events = starts.windows(2).map(|pair| pair[0]..pair[1]);
-        events
-            .enumerate()
-            .map(|(position, events)| self.log.scope_of(events, &self.steps, position))
-            .collect()
+    /// What the diagram shows at the end of each step.
+    pub(crate) fn snapshots(&self) -> Vec<Snapshot> {
+        let at_rest = |(position, step): (usize, &StepFocus)| {
+            let (log, spans) = (&self.log, self.log.steps());
+            let events =
+                spans[position].start..spans.get(position + 1).map_or(log.len(), |it| it.start);
+            let mut snapshot = log.snapshot_at(log.pause_position(log.scripted_end(events, step)));
+            log.stage(&mut snapshot, Some(&step.step), &self.steps);
+            log.reword(&mut snapshot, &self.steps[..=position]);
+            snapshot.emphasis.show_scripted_damage(step);
+            snapshot
+        };
+        self.steps.iter().enumerate().map(at_rest).collect()
     }
 }
 
@@ -422,12 +411,15 @@ pub(crate) fn shortest_win(slug: &str) -> (View, Playback) {
     (view, log)
 }
 
-/// The log of each challenge's shortest win, and what its diagram summarizes.
-pub(crate) fn shortest_wins() -> Vec<(String, Playback, Scope)> {
+/// The log of each challenge's shortest win, and what its diagram shows at the end.
+pub(crate) fn shortest_wins() -> Vec<(String, Playback, Snapshot)> {
     let win = |slug: &str| {
         let (view, log) = shortest_win(slug);
-        let scope = log.scope_of_move(log.steps().len() - 1, view.ledger_harm.is_some());
-        (format!("challenge {slug}"), log, scope.expect("a move"))
+        let mut snapshot = log.snapshot_at(log.len());
+        log.stage(&mut snapshot, view.replay.steps.last().map(|step| step.id.as_str()), &[]);
+        snapshot.hide_timers();
+        snapshot.emphasis.hides_epochs = !view.has_epochs;
+        (format!("challenge {slug}"), log, snapshot)
     };
     SLUGS.map(win).into()
 }

@@ -1,6 +1,7 @@
 //! Formats names, durations and numbers for display.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::transaction::Decision;
 
 /// The role that a kind of object plays in its protocol.
 pub(crate) fn role(kind: ObjectKind) -> &'static str {
@@ -64,6 +65,26 @@ pub(crate) fn stored_value(key: &str, value: i64) -> String {
     if is_money(key) { dollars(value) } else { value.to_string() }
 }
 
+/// A key's value where the key is not named: `$95`, or `route = 0` if it does not hold money.
+pub(crate) fn keyed_value(key: &str, value: i64) -> String {
+    if is_money(key) { dollars(value) } else { format!("{key} = {value}") }
+}
+
+/// `token 3`. A token issued after storage loss shows only its last digits.
+pub(crate) fn token_label(token: u64) -> String {
+    format!("token {}", short_token(token))
+}
+
+/// The number in a [`token_label`].
+pub(crate) fn short_token(token: u64) -> String {
+    if token < 1_000_000 { token.to_string() } else { format!("…{:04}", token % 10_000) }
+}
+
+/// A decision as the protocol's messages spell it: `COMMIT`.
+pub(crate) fn decision_name(decision: Decision) -> String {
+    decision.as_str().to_ascii_uppercase()
+}
+
 /// The display name of a message between objects, given its `operation` field.
 pub(crate) fn message_name(operation: &str) -> String {
     match operation {
@@ -83,6 +104,15 @@ pub(crate) fn title(node: &NodeId) -> String {
         NodeId::Object(ObjectKind::Apiserver, _) => "API server".to_owned(),
         NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => name.to_string(),
         NodeId::Object(kind, name) => format!("{} · {name}", role(*kind)),
+    }
+}
+
+/// The node as the head of its column: `Client A`, `Lease orders`.
+pub(crate) fn heading(node: &NodeId) -> String {
+    match node {
+        NodeId::Object(ObjectKind::Apiserver, _) => title(node),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => title(node),
+        _ => capitalize(&plain_name(node)),
     }
 }
 
@@ -110,10 +140,24 @@ pub(crate) fn span(ms: u64) -> String {
     }
 }
 
-/// A clock's offset: `clock +120 min`.
+/// Like [`span`], with a digit that changes every second: `0.4 s`, `12 s`, `59:58`.
+pub(crate) fn countdown(ms: u64) -> String {
+    if ms < 120_000 { span(ms) } else { format!("{}:{:02}", ms / 60_000, ms / 1_000 % 60) }
+}
+
+/// Like [`span`], without a fraction of zero, and with whole hours: `1 s`, `2 h`.
+pub(crate) fn round_span(ms: u64) -> String {
+    match ms {
+        ..10_000 if (ms + 50) % 1_000 < 100 => format!("{} s", (ms + 50) / 1_000),
+        3_600_000.. if ms % 3_600_000 < 60_000 => format!("{} h", ms / 3_600_000),
+        _ => span(ms),
+    }
+}
+
+/// A clock's offset: `clock +2 h`.
 pub(crate) fn clock_offset_label(offset_ms: i64) -> String {
     let sign = if offset_ms > 0 { '+' } else { '−' };
-    format!("clock {sign}{}", span(offset_ms.unsigned_abs()))
+    format!("clock {sign}{}", round_span(offset_ms.unsigned_abs()))
 }
 
 /// Uppercases the first character, if it is ASCII. Unicode's case tables would add 13 kB.

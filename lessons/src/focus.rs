@@ -1,4 +1,4 @@
-//! What a lesson's diagram emphasizes: a few invariants, and each step's nodes, arrows and caption.
+//! What a lesson's diagram emphasizes: a few invariants, and each step's nodes, labels and caption.
 //!
 //! A [`Focus`] is published in the `focus` field of `/lessons/SLUG.json`.
 
@@ -44,16 +44,21 @@ pub struct StepFocus {
     /// An object and its label, for damage that the step leaves and no invariant detects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<(NodeId, String)>,
-    /// The other objects that the same damage affects. The cause is drawn only for `damage`.
+    /// The other objects that the same damage affects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub more_damage: Vec<(NodeId, String)>,
     /// The step's outcome, with names in backticks. It is shown only if a run matches the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caption: Option<String>,
-    /// The arrows to draw, as patterns for [`selects`]. If empty, the front end chooses.
+    /// The author's wording for rows whose point is not in the log.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub row_labels: Vec<RowLabel>,
+    /// Always empty.
+    #[deprecated(note = "the diagram draws every message")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub arrows: Vec<String>,
-    /// The author's wording for marks whose point is not in the log.
+    /// Always empty.
+    #[deprecated(note = "replaced by `row_labels`")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<Relabel>,
     /// Whether the diagram drops the objects and the damage of the earlier steps.
@@ -68,16 +73,29 @@ pub struct StepFocus {
     /// The step's [`count_commands`]. A run with more has had manual commands.
     #[serde(default)]
     pub n_commands: usize,
-    /// Whether the diagram leaves out coordinator epochs, because the lesson never mentions them.
+    /// Whether the diagram leaves out coordinator epochs, because the lesson does not teach them.
     #[serde(default)]
     pub hides_epochs: bool,
 }
 
-/// An author's wording for a mark in the diagram. It is used only if a run matches the script.
+/// An author's wording for rows of the diagram. It is used only if a run matches the script.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RowLabel {
+    /// The name of the node that sends the message, or that the note is about.
+    pub sender: String,
+    /// The message's operation, such as `write`, or the `kind` of the note's event.
+    pub operation: String,
+    /// A label for each such row of the step, in order. An empty label keeps the derived one.
+    pub labels: Vec<String>,
+}
+
+/// An author's wording for a mark in the former diagram. [`RowLabel`] replaces it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Relabel {
     /// The start of the derived label.
+    #[deprecated(note = "a `RowLabel` selects rows by sender and operation")]
     pub derived: String,
     /// The label to draw, if it fits.
     pub label: String,
@@ -99,6 +117,7 @@ impl StepFocus {
         let steps = chunks.filter_map(|events| {
             let start = end;
             end += events.len();
+            #[allow(deprecated, reason = "the deprecated fields still need a value")]
             let mut step = Self {
                 variant: variant.to_owned(),
                 step: events[0].kind.step()?.to_owned(),
@@ -106,6 +125,7 @@ impl StepFocus {
                 damage: None,
                 more_damage: Vec::new(),
                 caption: None,
+                row_labels: Vec::new(),
                 arrows: Vec::new(),
                 labels: Vec::new(),
                 starts_scenario: false,
@@ -122,6 +142,7 @@ impl StepFocus {
 }
 
 /// Whether `pattern`, which is `SENDER OPERATION` or `SENDER OPERATION RECIPIENT`, selects a message.
+#[deprecated(note = "the diagram draws every message")]
 pub fn selects(pattern: &str, from: &str, operation: &str, to: &str) -> bool {
     pattern.split(' ').eq([from, operation]) || pattern.split(' ').eq([from, operation, to])
 }

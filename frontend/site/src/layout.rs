@@ -35,8 +35,6 @@ pub(crate) struct Page {
     description: String,
     /// A JSON file that the bundle fetches on startup.
     preload: Option<String>,
-    /// Whether a lesson needs the `topics` chunk from the start.
-    has_topics: bool,
     main_html: String,
 }
 
@@ -54,17 +52,12 @@ impl Page {
             title: title.to_owned(),
             description: description.replace('`', ""),
             preload: None,
-            has_topics: false,
             main_html: cli_download::mark_commands(main_html),
         }
     }
 
     pub(crate) fn with_preload(self, url: &str) -> Self {
         Self { preload: Some(url.to_owned()), ..self }
-    }
-
-    pub(crate) fn with_topics(self, has_topics: bool) -> Self {
-        Self { has_topics, ..self }
     }
 
     fn stylesheet(&self) -> &'static str {
@@ -79,11 +72,10 @@ impl Page {
     fn chunks(&self) -> &'static [&'static str] {
         match (self.kind, self.path.as_str()) {
             (Kind::Home | Kind::Static, _) => &[],
-            (Kind::Lesson, _) if self.has_topics => &["lesson", "topics"],
             (Kind::Lesson, _) => &["lesson"],
             (_, path) if path.starts_with("challenges/") => &["challenge"],
             (_, "room") => &["room"],
-            (_, "lab") => &["tools", "simulator", "topics"],
+            (_, "lab") => &["tools", "simulator"],
             (_, "embed") => &["tools", "simulator"],
             _ => &["tools"],
         }

@@ -7,7 +7,6 @@ use askama::Template;
 use lessons::catalogue::Entry;
 use lessons::lesson::{Lesson, Prediction, PredictionOption};
 use lessons::script::{self, Script};
-use protocol::ids::ObjectKind;
 
 use crate::inline;
 use crate::layout::{Kind, Page};
@@ -62,10 +61,6 @@ pub(crate) fn page(
             .find(|other| other.number == number && other.is_numbered() && entry.is_numbered())
     };
     let script = script::parse(&lesson.script)?;
-    // Mirrors `frontend/src/figure/stage.rs`.
-    let has_topics = script.cast.objects.iter().any(|object| {
-        !matches!(object.object_kind(), Some(ObjectKind::Lease | ObjectKind::Resource))
-    });
     let text = LessonText {
         lesson,
         diagram_html: initial_diagram,
@@ -79,8 +74,7 @@ pub(crate) fn page(
     };
     let path = format!("lessons/{}", entry.slug);
     Ok(Page::new(Kind::Lesson, &path, &entry.heading(), &entry.summary, text.render()?)
-        .with_preload(&format!("/{path}.json"))
-        .with_topics(has_topics))
+        .with_preload(&format!("/{path}.json")))
 }
 
 /// Lists the first variant's steps, then only what differs in each other variant.

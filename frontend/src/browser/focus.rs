@@ -17,12 +17,8 @@ pub(crate) fn focus_in_place(id: &str) {
 
 /// Moves the focus to the element with this id.
 pub(crate) fn focus(id: &str) {
-    let Some(element) = document().get_element_by_id(id) else { return };
-    // SVG elements in the diagram are focusable too.
-    let _ = match element.dyn_ref::<web_sys::SvgElement>() {
-        Some(svg) => svg.focus(),
-        None => element.dyn_ref::<web_sys::HtmlElement>().map_or(Ok(()), |element| element.focus()),
-    };
+    let element = document().get_element_by_id(id);
+    let _ = element.and_then(|element| Some(element.dyn_ref::<web_sys::HtmlElement>()?.focus()));
 }
 
 /// Whether no control has the focus.

@@ -22,13 +22,10 @@ pub(crate) fn Badge(#[prop(into)] lab_view: LabView) -> impl IntoView {
         (Mode::Live(_), _, ConnectionState::Open) => ("live", "LIVE"),
     };
     let location = move || match lab_view.mode.get() {
-        Mode::Starting => view! { <span>"setting up a lab"</span> }.into_any(),
-        Mode::Recorded => view! { <span>"until you interact"</span> }.into_any(),
-        Mode::Simulated => view! { <span>"in your browser"</span> }.into_any(),
-        Mode::Live(lab) => {
-            let id = short_id(&lab);
-            view! { <span>{runtime()} " · lab " <span class="mono">{id}</span></span> }.into_any()
-        }
+        Mode::Starting => "setting up a lab".to_owned(),
+        Mode::Recorded => "until you interact".to_owned(),
+        Mode::Simulated => "in your browser".to_owned(),
+        Mode::Live(_) => runtime(),
     };
     let title = move || match state().0 {
         _ if lab_view.mode.get() == Mode::Recorded => {
@@ -47,15 +44,6 @@ pub(crate) fn Badge(#[prop(into)] lab_view: LabView) -> impl IntoView {
             <b>{move || state().1}</b>
             <span class="badge-place">{location}</span>
         </span>
-    }
-}
-
-/// Abbreviates a lab ID to its first four and last two characters.
-fn short_id(lab: &str) -> String {
-    if lab.len() < 8 {
-        lab.to_owned()
-    } else {
-        format!("{}…{}", &lab[..4], &lab[lab.len() - 2..])
     }
 }
 

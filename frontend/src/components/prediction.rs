@@ -53,14 +53,8 @@ pub(crate) fn PredictionCard(
         .into_iter()
         .map(|index| option_row(index, &prediction, picked, chosen, right))
         .collect_view();
-    // Once graded, the card shows only the chosen and the correct option until it is expanded.
+    // Once graded, the card shows only the explanations that apply, until it is expanded.
     let shows_all = RwSignal::new(false);
-    let n_others = Memo::new(move |_| {
-        let is_other = |index: &usize| {
-            right.get().is_some_and(|right| right != *index) && chosen.get() != Some(*index)
-        };
-        (0..n_options).filter(is_other).count()
-    });
     let submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         if let (Some(option), None) = (picked.get_untracked(), chosen.get_untracked()) {
@@ -78,21 +72,21 @@ pub(crate) fn PredictionCard(
             }
             on:submit=submit
         >
-            <fieldset class:collapsed=move || !shows_all.get()>
+            <fieldset class:collapsed=move || right.get().is_some() && !shows_all.get()>
                 <legend>
                     <span class="eyebrow" data-verdict=verdict_kind aria-live="polite">{heading}</span>
                     <span class="question" inner_html=prediction.question_html.clone()></span>
                 </legend>
                 {rows}
             </fieldset>
-            {move || (n_others.get() > 0).then(|| view! {
+            {move || right.get().map(|_| view! {
                 <button
                     class="link-button other-options"
                     type="button"
                     aria-expanded=move || shows_all.get().to_string()
                     on:click=move |_| shows_all.update(|shows_all| *shows_all = !*shows_all)
                 >
-                    {if n_others.get() == 1 { "Why the other answer is wrong" } else { "Why the other answers are wrong" }}
+                    "All answers"
                 </button>
             })}
             {move || {
@@ -185,13 +179,8 @@ fn verdict(state: &'static str) -> AnyView {
             </b>
         }
         .into_any(),
-        "wrong" => view! {
-            <b>
-                <Icon name="cross" />
-                "Your prediction."
-            </b>
-        }
-        .into_any(),
+        // No cross, which would seem to mark the explanation as false.
+        "wrong" => view! { <span class="sr-only">"Your prediction: "</span> }.into_any(),
         _ => ().into_any(),
     }
 }

@@ -89,11 +89,13 @@ pub(crate) fn SharePanel(
     let image_error =
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let on_svg = Callback::new(move |()| {
-        let fragment = fragment.read_untracked();
-        match image::svg(&title.get_untracked(), fragment.as_deref()) {
-            Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
-            None => status.set(image_error),
-        }
+        spawn_local(async move {
+            let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
+            match image::svg(&title, fragment.as_deref()).await {
+                Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
+                None => status.set(image_error),
+            }
+        });
     });
     let on_png = Callback::new(move |()| {
         spawn_local(async move {

@@ -129,7 +129,7 @@ fn line(log: &Playback, index: usize) -> Option<Line> {
         index,
         time: format!("{:.3} s", elapsed_ms as f64 / 1000.0),
         node: title(&event.node),
-        sentence: narration::sentence_with_code(event),
+        sentence: narration::sentence_in_log(log, index),
         class: if is_broken { "broken" } else { class },
     })
 }

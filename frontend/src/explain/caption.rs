@@ -1,19 +1,70 @@
 //! Words a verdict as the caption below the diagram.
 
+use std::ops::Range;
+
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 
-use super::arrow::value_of;
 use super::outcome::{Effect, Outcome};
-use crate::narration::{explain_late_write, sentence_with_code};
+use crate::narration::{explain_late_write, sentence_in_log, sentence_with_code};
+use crate::playback::rejection::rejection_outcome;
 use crate::playback::transfer::Progress;
 use crate::playback::verdict::{Damage, Finding, Promise, Verdict, WriteEffect};
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::wording::{capitalize, dollars, earlier_imbalance, named, signed_dollars};
+use crate::sequence::{self, Part, Rank, Row};
+use crate::wording::{
+    capitalize, decision_name, dollars, earlier_imbalance, keyed_value, named, signed_dollars,
+};
+
+/// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
+/// the last rejection or the last row. `None` if they have no row.
+pub fn of_events(log: &Playback, events: Range<usize>) -> Option<String> {
+    let end = events.end.min(log.len());
+    let caption = match (Outcome::of(log, end), log.verdict_on(events.start..end).headline()) {
+        (Some(outcome), _) => of_outcome(log, &outcome),
+        (None, finding) => {
+            let caption = finding
+                .map(of_finding)
+                .or_else(|| Some(of_event(log, main_event(log, events.start..end)?)))?;
+            match log.experiment_at(end).is_some_and(|(span, _)| span.promise.is_some()) {
+                true => caption + " The experiment has not reached its result.",
+                false => caption,
+            }
+        }
+    };
+    Some(with_earlier_damage(log, &log.verdict(end), caption))
+}
+
+/// The last rejection that its sender did not overcome, or else the last event that changed something.
+fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
+    let snapshot = log.snapshot_at(events.end);
+    let mut rows =
+        sequence::rows(log, &snapshot, events.start.max(sequence::window_start(log, &snapshot, 1)));
+    rows.retain(|row| row.index >= events.start && !row.events.is_empty());
+    let rejection = rows.iter().rev().find_map(|row| {
+        let index = row
+            .events
+            .iter()
+            .copied()
+            .find(|index| rejection_outcome(&log.at(*index).kind).is_some())?;
+        let retries = |later: &Row<'_>| {
+            later.index > index && later.nodes() == row.nodes() && later.rank >= Rank::Change
+        };
+        let is_overcome = row.nodes()[0].is_client() && rows.iter().any(retries);
+        (row.arrow()?.part == Part::Request && !is_overcome).then_some(index)
+    });
+    let last = rows.iter().rfind(|row| row.rank >= Rank::Change).or(rows.last())?;
+    // A message between objects does its work after it has arrived.
+    let result = last
+        .arrow()
+        .filter(|it| it.part == Part::Request)
+        .and_then(|it| log.index_of_seq(it.legs[0].result?.seq));
+    rejection.or(result).or(Some(last.index))
+}
 
 /// What the fault was, and what came of it.
-pub(super) fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
+fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
     let (fault, headline) = (outcome.fault, outcome.verdict.headline());
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
@@ -41,18 +92,21 @@ pub(super) fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
 }
 
 /// The event's sentence from the transcript. For a late write, also why it was accepted.
-pub(super) fn of_event(log: &Playback, index: usize) -> String {
-    let sentence = log.event(index).map(sentence_with_code);
-    sentence.into_iter().chain(explain_late_write(log, index)).collect::<Vec<_>>().join(" ")
+fn of_event(log: &Playback, index: usize) -> String {
+    [sentence_in_log(log, index)]
+        .into_iter()
+        .chain(explain_late_write(log, index))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
-pub(super) fn of_finding(finding: &Finding) -> String {
+fn of_finding(finding: &Finding) -> String {
     let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
     match &finding.damage {
         Damage::Write(write) => {
             let what = match (write.lost_updates(), &write.write.writer) {
                 (Some(lost), Some(writer)) if !write.is_harmless() => {
-                    let value = value_of(&write.key, write.write.value);
+                    let value = keyed_value(write.key.as_str(), write.write.value);
                     format!(
                         "Client {writer} writes {value} without reading the latest value, so {lost}."
                     )
@@ -78,11 +132,7 @@ fn balance_sentence(write: &WriteEffect) -> Option<String> {
 }
 
 /// Adds the money that a resource was already missing before `verdict`, unless its label says so.
-pub(super) fn with_earlier_damage(
-    log: &Playback,
-    verdict: &Verdict<'_>,
-    caption: String,
-) -> String {
+fn with_earlier_damage(log: &Playback, verdict: &Verdict<'_>, caption: String) -> String {
     let before = log.imbalances(verdict.events.start);
     if before.is_empty() {
         return caption;
@@ -132,7 +182,7 @@ fn takeover(log: &Playback, grant: usize, write: Option<usize>) -> Option<String
     };
     let work = match write.and_then(|write| log.event(write)).map(|event| &event.kind) {
         Some(TraceKind::WriteApplied { key, value, .. }) => {
-            format!(", and writes {}", value_of(key, *value))
+            format!(", and writes {}", keyed_value(key.as_str(), *value))
         }
         _ => String::new(),
     };
@@ -165,22 +215,25 @@ fn turn_sentence(
         true => "It".to_owned(),
         false => capitalize(&named(&coordinator)),
     };
-    let upper = |decision: Decision| decision.as_str().to_ascii_uppercase();
-    let delivers = |decision| format!("{subject} delivers the {} in its log.", upper(decision));
+    let delivers =
+        |decision| format!("{subject} delivers the {} in its log.", decision_name(decision));
     let is_recovery = matches!(outcome.promise, Promise::Restart | Promise::Heal);
     Some(match event.kind {
         TraceKind::OutcomeLearned { decision, .. } if event.node == coordinator => {
-            format!("{subject} learns {} from a majority of acceptors.", upper(decision))
+            format!("{subject} learns {} from a majority of acceptors.", decision_name(decision))
         }
         TraceKind::OutcomeLearned { .. } | TraceKind::DecidedAlone { .. } => {
             sentence_with_code(event)
         }
         TraceKind::DecisionRecorded { decision, .. } if is_recovery => {
-            format!("{subject} had logged no decision, and now decides {}.", upper(decision))
+            format!(
+                "{subject} had logged no decision, and now decides {}.",
+                decision_name(decision)
+            )
         }
         // After a vote, the transfer's result says the same.
         TraceKind::DecisionRecorded { decision, .. } if outcome.promise == Promise::Partition => {
-            format!("{subject} logs {}.", upper(decision))
+            format!("{subject} logs {}.", decision_name(decision))
         }
         TraceKind::HoldCommitted { .. } if is_recovery => delivers(Decision::Commit),
         TraceKind::HoldAborted { .. } if is_recovery => delivers(Decision::Abort),

@@ -1,4 +1,4 @@
-//! Finds what an experiment promised in its events, what came of it, and the events that show it.
+//! Finds what an experiment promised in its events, and what came of it.
 //!
 //! An experiment's other events are its setup. None of them is ever its outcome.
 
@@ -7,24 +7,17 @@ use std::ops::Range;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::history::{Events, History};
-use super::{evidence, transaction_cause};
-use crate::playback::rejection::rejection_outcome;
 use crate::playback::transfer::{Progress, open_transfer};
 use crate::playback::verdict::{Promise, Verdict, transaction_of};
 use crate::playback::{Playback, is_partition};
 
-/// An experiment's verdict, with the events that it rests on.
+/// An experiment's verdict, with its fault and that fault's effect.
 pub(super) struct Outcome<'a> {
     pub(super) promise: Promise,
     pub(super) verdict: Verdict<'a>,
     /// The index of the promised event.
     pub(super) fault: usize,
     pub(super) effect: Effect,
-    /// The index at which the setup has ended.
-    pub(super) start: usize,
-    /// The events that explain damage, a rejection or doubt, most important first.
-    pub(super) evidence: Events,
 }
 
 /// What came of the promised event. The numbers are indexes of events.
@@ -46,21 +39,21 @@ pub(super) enum Effect {
 
 /// The events of one experiment.
 struct Search<'a> {
-    history: History<'a>,
+    log: &'a Playback,
     events: Range<usize>,
 }
 
 impl Search<'_> {
     fn first(&self, matches: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
-        self.events.clone().find(|index| matches(self.history.at(*index)))
+        self.events.clone().find(|index| matches(self.log.at(*index)))
     }
 
     fn last(&self, matches: impl Fn(&TraceKind) -> bool) -> Option<usize> {
-        self.events.clone().rfind(|index| matches(&self.history.at(*index).kind))
+        self.events.clone().rfind(|index| matches(&self.log.at(*index).kind))
     }
 
     fn from(&self, start: usize) -> Self {
-        Self { history: self.history, events: start..self.events.end }
+        Self { log: self.log, events: start..self.events.end }
     }
 
     /// The promised event. `transfer` is the transaction that the experiment is about, if it started one.
@@ -73,7 +66,10 @@ impl Search<'_> {
             Promise::DeleteLease => self.last(|kind| matches!(kind, ElectionDeleted { .. })),
             Promise::LostResponse => self
                 .last(|kind| matches!(kind, ReplyDropped { .. }))
-                .filter(|dropped| self.history.in_same_request(*dropped, &is_applied).is_some()),
+                .filter(|dropped| {
+ let request = &self.log.at(*dropped).request;
+ self.first(|event| event.request == *request && is_applied(&event.kind)).is_some()
+ }),
             Promise::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
             Promise::StaleWrite => {
                 let write = self.last(|kind| matches!(kind, RequestSent { .. }))?;
@@ -162,106 +158,33 @@ impl<'a> Outcome<'a> {
     pub(super) fn of(log: &'a Playback, end: usize) -> Option<Self> {
         let (span, _) = log.experiment_at(end)?;
         let (promise, verdict) = (span.promise?, log.verdict(end));
-        let history = History { log, start: 0 };
-        let search = Search { history, events: span.start..end };
-        let started = span.transfer_start.and_then(|index| history.sent(index));
-        let started = started.and_then(|sent| Name::try_from(sent.to.name()).ok());
+        let search = Search { log, events: span.start..end };
+        let started = span.transfer_start.and_then(|index| match &log.at(index).kind {
+            TraceKind::RequestSent { to: NodeId::Object(_, name), .. } => Some(name.clone()),
+            _ => None,
+        });
         if promise.starts_transfer() && started.is_none() {
             return None;
         }
         let fault = search.fault(promise, started.as_ref())?;
-        let transfer = started.or_else(|| match &history.at(fault).node {
+        let transfer = started.or_else(|| match &log.at(fault).node {
             NodeId::Object(ObjectKind::Transaction, name) => Some(name.clone()),
             node => open_transfer(&log.snapshot_at(span.start), node),
         });
-        let mut start = span.transfer_start.unwrap_or(fault);
+        let start = span.transfer_start.unwrap_or(fault);
         let effect = match transfer {
             Some(name) => {
                 let turn = search.from(start.max(fault)).turn(&name);
-                // A ballot that a later one replaced is no part of the outcome.
-                let ballots = Search { history, events: start..turn.unwrap_or(start) };
-                start = ballots
-                    .last(|kind| matches!(kind, TraceKind::BallotBegun { .. }))
-                    .unwrap_or(start);
                 Effect::Transfer { progress: Progress::of(&log.snapshot_at(end), name), turn }
             }
             None => search.from(fault).effect(promise)?,
         };
-        let mut outcome = Self { promise, verdict, fault, effect, start, evidence: Vec::new() };
-        outcome.evidence = outcome.find_evidence(history);
-        Some(outcome)
+        Some(Self { promise, verdict, fault, effect })
     }
 
     /// The node that suffered the fault.
     pub(super) fn subject<'b>(&self, log: &'b Playback) -> Option<&'b NodeId> {
         let event = log.event(self.fault)?;
         Some(if let TraceKind::MessageFailed { to, .. } = &event.kind { to } else { &event.node })
-    }
-
-    /// Whether the event at `index` is a part of the outcome, and not a rejection on the way to it or
-    /// the cleanup after it.
-    pub(super) fn includes(&self, log: &Playback, index: usize) -> bool {
-        let is_rejection =
-            log.event(index).is_some_and(|event| rejection_outcome(&event.kind).is_some());
-        let is_cleanup = matches!(self.effect, Effect::Response(last) if index > last);
-        !is_cleanup && (!is_rejection || self.rejection(log) == Some(index))
-    }
-
-    /// The rejection that the experiment set out to provoke, if it came.
-    pub(super) fn rejection(&self, log: &Playback) -> Option<usize> {
-        let index = if let Effect::Response(index) = self.effect { index } else { self.fault };
-        rejection_outcome(&log.event(index)?.kind).map(|_| index)
-    }
-
-    fn find_evidence(&self, history: History<'_>) -> Events {
-        let fault = Some(self.fault);
-        if let Some(finding) = self.verdict.headline() {
-            return evidence::of_finding(history, finding, self.fault);
-        }
-        match (self.promise, &self.effect) {
-            (Promise::StaleWrite | Promise::StaleTransfer, _) => {
-                evidence::of_stale_request(history, self.fault)
-            }
-            (Promise::Overspend, _) => {
-                let doubt = transaction_cause::of_unavailable_funds(history, self.fault);
-                [vec![fault], doubt.unwrap_or_default()].concat()
-            }
-            (Promise::LostResponse, Effect::Response(retry)) => {
-                vec![Some(*retry), fault, history.in_same_request(self.fault, &is_applied)]
-            }
-            (Promise::LostLock, Effect::Response(attempt)) => {
-                let majority = history.last(self.fault, &|event| {
-                    matches!(event.kind, TraceKind::MajorityGained { .. })
-                });
-                vec![Some(*attempt), fault, majority]
-            }
-            (_, Effect::Transfer { progress, turn }) => {
-                self.transfer_evidence(history, progress, *turn)
-            }
-            _ => Vec::new(),
-        }
-    }
-
-    fn transfer_evidence(
-        &self,
-        history: History<'_>,
-        progress: &Progress,
-        turn: Option<usize>,
-    ) -> Events {
-        let is_recovery =
-            matches!(self.promise, Promise::Restart | Promise::Heal | Promise::Timeout);
-        if let Some(turn) = turn.filter(|_| is_recovery) {
-            return evidence::of_learned_outcome(history, self.start..turn);
-        }
-        let subject = self.subject(history.log);
-        let Some(account) =
-            progress.in_doubt.iter().max_by_key(|account| Some(*account) == subject)
-        else {
-            return Vec::new();
-        };
-        let end = self.verdict.events.end;
-        let doubt = transaction_cause::of_doubt_in(history, &progress.name, account, end);
-        // A recovery that did not help is no cause of the doubt.
-        [vec![Some(self.fault).filter(|_| !is_recovery)], doubt].concat()
     }
 }

@@ -1,92 +1,59 @@
-//! The figure's diagram and message tray.
-//!
-//! A lab with only leases and resources needs a fraction of the drawing code. The rest is in the
-//! `topics` chunk, which loads when the lab first has another kind of object or a held message.
+//! A session's diagram, with its controls and its stake.
 
 use leptos::prelude::*;
-use lessons::runner::delivery::{self, HeldMessage};
-use lessons::script::Command;
-use protocol::ids::ObjectKind;
-use protocol::trace::DeliveryMode;
+use lessons::runner::delivery;
 
 use super::staging::Staged;
-use super::{actions, anatomy};
-use crate::chunks::lazy_view;
+use super::{actions, anatomy, is_outside_steps};
 use crate::client::lab_view::clock::diagram_clock;
-use crate::components::diagram::context::DrawObject;
-use crate::components::diagram::selection::Selection;
-use crate::components::diagram::{Diagram, menu, objects};
-use crate::components::message_tray::MessageTray;
+use crate::components::diagram::Diagram;
+use crate::components::diagram::held::Deliveries;
+use crate::components::icon::Icon;
+use crate::components::stake::{Stake, Why};
 use crate::playback::Snapshot;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
-#[derive(Clone, Copy)]
-struct Stage {
-    session: Session,
-    staged: Staged,
-    now_ms: Signal<f64>,
-    selection: Selection,
-    held: Memo<Vec<HeldMessage>>,
-    /// Workshop attendees get a read-only diagram.
-    is_attendee: bool,
-}
-
-pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>) -> AnyView {
-    let snapshot = staged.snapshot;
+pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, why: Why) -> AnyView {
     if anatomy::is_selected() {
-        return lazy_view!(topics, |session: Session| anatomy::diagram(session));
+        let diagram = anatomy::diagram(session);
+        return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
+            .into_any();
     }
-    let held =
-        Memo::new(move |_| session.playback.with(|log| delivery::held_messages(log.events())));
-    let is_attendee = use_context::<InRoom>().is_some_and(|room| room.role == Role::Attendee);
-    let has_manual_delivery = session
-        .script()
-        .steps
-        .iter()
-        .flat_map(|step| &step.lines)
-        .any(|line| matches!(line.command, Command::Delivery(DeliveryMode::Manual)));
-    let stage = Stage {
-        session,
-        staged,
-        now_ms: diagram_clock(*session, snapshot, staged.is_frozen.into()),
-        selection: match is_attendee {
-            true => Selection::disabled(),
-            false => actions::selection(session, newest, held),
-        },
-        held,
-        is_attendee,
-    };
-    let needs_topics = Memo::new(move |needed_before: Option<&bool>| {
-        let is_basic = |kind| matches!(kind, ObjectKind::Lease | ObjectKind::Resource);
-        needed_before == Some(&true)
-            || has_manual_delivery
-            || !held.read().is_empty()
-            || snapshot.read().objects.iter().any(|object| !is_basic(object.kind))
+    let Staged { snapshot, caption, is_frozen } = staged;
+    // Workshop attendees get a read-only diagram.
+    let can_act = use_context::<InRoom>().is_none_or(|room| room.role != Role::Attendee);
+    let deliveries = can_act.then(|| Deliveries {
+        held: Memo::new(move |_| delivery::held_messages(session.playback.read().events())),
+        on_command: Callback::new(move |text: String| session.run_command(&text)),
     });
-    let content = move || match needs_topics.get() {
-        true => lazy_view!(topics, |stage: Stage| with_topics(stage)),
-        false => diagram(stage, objects::draw_lease_or_resource),
-    };
-    content.into_any()
-}
-
-fn diagram(stage: Stage, draw_object: DrawObject) -> AnyView {
-    let Stage { session, staged, now_ms, selection, is_attendee, .. } = stage;
-    let Staged { snapshot, caption, mut resting, .. } = staged;
-    if !is_attendee {
-        resting = resting.with_seek(move |cursor| session.show_event(cursor));
-    }
-    view! { <Diagram snapshot now_ms selection caption_override=caption resting draw_object /> }
-        .into_any()
-}
-
-fn with_topics(stage: Stage) -> impl IntoView {
-    let Stage { session, held, is_attendee, .. } = stage;
-    let selection = menu::with_message_buttons(stage.selection);
-    let on_command = Callback::new(move |text: String| session.run_command(&text));
     view! {
-        {diagram(Stage { selection, ..stage }, objects::draw)}
-        {(!is_attendee).then(|| view! { <MessageTray held on_command /> })}
+        <Diagram
+            playback=session.playback
+            snapshot
+            clock=diagram_clock(*session, snapshot, is_frozen.into())
+            selection=can_act.then(|| actions::selection(session, newest))
+            deliveries
+            opens_requests=true
+            caption
+        >
+            <Stake playback=session.playback snapshot why>{replay_button(session)}</Stake>
+        </Diagram>
     }
+    .into_any()
+}
+
+fn replay_button(session: Session) -> AnyView {
+    let is_hidden = move || {
+        let has_run = session.step.get() <= session.n_run.get();
+        let has_events = has_run && !is_outside_steps(session) || session.is_off_script();
+        !has_events || session.is_playing()
+    };
+    view! {
+        <button class="link-button show-again" type="button" data-testid="show-again" hidden=is_hidden on:click=move |_| session.replay_step()>
+            <Icon name="again" />
+            "Replay"
+        </button>
+    }
+    .into_any()
 }

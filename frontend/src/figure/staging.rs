@@ -5,27 +5,28 @@ use std::ops::Range;
 use leptos::prelude::*;
 use lessons::focus::{Focus, StepFocus, count_commands, is_timer};
 
-use crate::components::diagram::resting::Resting;
-use crate::playback::summary::Scope;
+use crate::explain::caption;
 use crate::playback::{Playback, Snapshot};
 use crate::session::Session;
+
+/// A lock with more time left than this outlasts the reading of a step.
+const READING_MS: u64 = 600_000;
 
 /// The inputs of a session's diagram.
 #[derive(Clone, Copy)]
 pub(crate) struct Staged {
     pub(crate) snapshot: Memo<Snapshot>,
-    pub(crate) resting: Resting,
-    /// Replaces the derived caption.
+    /// What came of the step, once it is at rest.
     pub(crate) caption: Signal<Option<String>>,
-    /// Whether a lesson's step has ended as scripted, so that its picture stands still.
+    /// Whether the clock stops, so that a lock does not expire in a step that has ended as scripted.
     pub(crate) is_frozen: Memo<bool>,
 }
 
 /// A step that has finished running.
 #[derive(Clone, PartialEq)]
 struct Finished {
-    /// The events that the picture at rest summarizes.
-    scope: Scope,
+    /// The events that the caption describes.
+    events: Range<usize>,
     /// The first cursor at which the picture is at rest.
     rests_at: usize,
     /// The lesson's description of the step, if the run matched it.
@@ -68,52 +69,53 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         let log = session.playback.read();
         let mut snapshot =
             log.snapshot_at(as_scripted.map_or(cursor.get(), |(rests_at, _)| rests_at));
-        log.stage(&mut snapshot, session.step_id(step.get()).as_deref(), &scripted());
-        // The picture at rest waits for any message's animation, and inquiries keep coming.
-        if at_rest.is_some() && log.experiment_at(snapshot.cursor).is_some() {
-            snapshot.messages.retain(|message| !message.is_over());
-        }
-        for (node, label) in as_scripted.iter().flat_map(|(_, step)| step.damage_labels()) {
-            snapshot.emphasis.show_damage(node.clone(), label.clone());
+        let scripted = scripted();
+        log.stage(&mut snapshot, session.step_id(step.get()).as_deref(), &scripted);
+        let n_matched =
+            (1..=scripted.len()).take_while(|step| !session.has_diverged_by(*step)).count();
+        log.reword(&mut snapshot, &scripted[..n_matched]);
+        if let Some((_, step)) = as_scripted {
+            snapshot.emphasis.show_scripted_damage(step);
         }
         snapshot
     });
-    let scope = Memo::new(move |_| at_rest.get().map(|step| step.scope));
-    let caption = Signal::derive(move || {
+    let caption = Memo::new(move |_| {
         if session.awaits_manual_delivery(step.get())
             && !session.is_off_script()
             && !session.is_viewer()
         {
             return Some(
-                "Your turn: select the message in the diagram to deliver it, or press Next."
-                    .to_owned(),
+                "Your turn: select Deliver beside the held message, or press Next.".to_owned(),
             );
         }
-        at_rest.get()?.scripted?.caption
+        let Finished { events, scripted, .. } = at_rest.get()?;
+        // The snapshot changes with the log, and new events beyond it do not change the caption.
+        snapshot.track();
+        scripted
+            .and_then(|step| step.caption)
+            .or_else(|| caption::of_events(&session.playback.read_untracked(), events))
     });
-    Staged {
-        snapshot,
-        resting: Resting::new(
-            session.playback,
-            cursor,
-            scope,
-            Signal::derive(move || step.get() > 0),
-        ),
-        caption,
-        is_frozen: Memo::new(move |_| {
-            at_rest.read().as_ref().is_some_and(|step| step.scripted.is_some())
-        }),
-    }
+    let is_frozen = Memo::new(move |_| {
+        let snapshot = snapshot.read();
+        let expires_soon = snapshot
+            .next_expiry_ms(snapshot.at_ms)
+            .is_some_and(|at_ms| at_ms < snapshot.at_ms + READING_MS);
+        expires_soon && at_rest.read().as_ref().is_some_and(|step| step.scripted.is_some())
+    });
+    Staged { snapshot, caption: caption.into(), is_frozen }
 }
 
-/// What timers cause later joins the summary as the cursor reaches it.
+/// What timers cause later joins the caption as the cursor reaches it.
 fn finish_experiment(log: &Playback, events: Range<usize>, cursor: usize) -> Finished {
     let is_client = |index: &usize| log.event(*index).is_some_and(|event| event.node.is_client());
     let last_client = events.clone().rfind(is_client).unwrap_or(events.start);
     let timer = (last_client..events.end).find(|index| log.event(*index).is_some_and(is_timer));
     let end = timer.unwrap_or(events.end);
-    let scope = (events.start..end.max(cursor)).into();
-    Finished { scope, rests_at: log.pause_position(end), scripted: None }
+    Finished {
+        events: events.start..end.max(cursor),
+        rests_at: log.pause_position(end),
+        scripted: None,
+    }
 }
 
 fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
@@ -127,10 +129,10 @@ fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
             && scripted.get(*position).is_some_and(|step| n_commands() <= step.n_commands)
     };
     let position = step.checked_sub(1).filter(is_as_scripted);
-    let scope = match position {
-        Some(position) => log.scope_of(events, scripted, position),
-        None => (log.latest_action(events.end).start.max(start)..events.end).into(),
+    let events = match position {
+        Some(position) => start..log.scripted_end(events, &scripted[position]),
+        None => log.latest_action(events.end).start.max(start)..events.end,
     };
     let scripted = position.map(|position| scripted[position].clone());
-    Finished { rests_at: log.pause_position(scope.events.end), scope, scripted }
+    Finished { rests_at: log.pause_position(events.end), events, scripted }
 }

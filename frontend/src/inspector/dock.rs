@@ -32,6 +32,7 @@ pub(crate) const PANES: [Tab; 5] = [
 ];
 const COLLAPSED: &str = "";
 const DOCK_ID: &str = "dock";
+const OPEN_BUTTON_ID: &str = "inspect";
 const RESIZE_STEP_PX: f64 = 32.0;
 
 /// The open tab. There is none until the learner or a link opens one.
@@ -105,7 +106,13 @@ pub(crate) fn Dock(
     let collapse = move |_| {
         is_maximized.set(false);
         pane.set(COLLAPSED);
-        focus("tab-lanes");
+        scroll::after_paint(|| focus(OPEN_BUTTON_ID));
+    };
+    let expand = move |_| {
+        pane.set("lanes");
+        scroll::after_paint(|| focus("tab-lanes"));
+        // Below a debrief, the panel would otherwise open off screen.
+        scroll::page_to(DOCK_ID);
     };
     let size = move || match pane.get() {
         COLLAPSED => "collapsed",
@@ -125,6 +132,9 @@ pub(crate) fn Dock(
             <ResizeHandle dock height />
             <div class="dock-bar">
                 <LatestRequest lab_view snapshot on_open />
+                <button class="dock-open link-button" id=OPEN_BUTTON_ID type="button" on:click=expand>
+                    "Inspect"
+                </button>
                 <Tabs label="Details" tabs=&PANES selected=pane />
                 <button class="dock-control dock-maximize link-button" type="button" on:click=move |_| is_maximized.update(|is| *is = !*is)>
                     {move || if is_maximized.get() { "Restore" } else { "Maximize" }}

@@ -6,10 +6,10 @@ use protocol::transaction::message::{Vote, Votes};
 
 use super::menu_action::MenuAction;
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::capitalize;
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Formats votes as `alice yes, bob no`.
@@ -60,18 +60,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text.to_owned())
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::VotesAccepted { .. } => Verdict::done("accepted"),
-        TraceKind::BallotPromised { ballot, .. } => Verdict::soft(format!("promised {ballot}")),
-        TraceKind::BallotRefused { promised, .. } => {
-            Verdict::rejected(format!("rejected: promised {promised}"))
-        }
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

@@ -8,10 +8,10 @@ use protocol::transaction::account::Account;
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
-use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capitalize, dollars, signed_dollars, span};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -133,41 +133,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::Claimed { token, .. } => Verdict::holds(format!("claimed with token {token}")),
-        TraceKind::ClaimRefused { presented, high_water_mark, .. } => {
-            Verdict::rejected(format!("rejected: token {presented} < {high_water_mark}"))
-        }
-        TraceKind::Prepared { delta, .. } if *delta < 0 => {
-            Verdict::doubt(format!("votes yes: ${} reserved", delta.unsigned_abs()))
-        }
-        TraceKind::Prepared { delta, .. } => {
-            Verdict::doubt(format!("votes yes: +${delta} pending"))
-        }
-        TraceKind::PrepareRefused { reason, .. } => Verdict::rejected(format!(
-            "no: {}",
-            reason.replace("coordinator", "epoch").replace('_', " ")
-        )),
-        TraceKind::HoldCommitted { delta, .. } => {
-            Verdict::done(format!("committed: {}", signed_dollars(*delta)))
-        }
-        TraceKind::HoldAborted { .. } => Verdict::soft("aborted"),
-        TraceKind::TombstoneLeft { .. } => Verdict::soft("tombstone stored"),
-        TraceKind::Precommitted { .. } => Verdict::soft("precommitted"),
-        TraceKind::DecidedAlone { decision, .. } => {
-            Verdict::doubt(format!("decides alone: {decision}"))
-        }
-        TraceKind::BallotBegun { .. } => Verdict::soft("asks the acceptors"),
-        TraceKind::OutcomeLearned { decision, .. } => {
-            Verdict::done(format!("majority: {decision}"))
-        }
-        TraceKind::MixedFound { .. } => Verdict::doubt("mixed outcome"),
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

@@ -5,10 +5,10 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{possessive, sender_name, span};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -70,22 +70,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::ElectionStored { holder: Some(holder), .. } => {
-            Verdict::holds(format!("{holder} leads"))
-        }
-        TraceKind::ElectionStored { .. } => Verdict::soft("no leader"),
-        TraceKind::ElectionRefused { leader: Some(leader), .. } => {
-            Verdict::rejected(format!("rejected: {leader} leads"))
-        }
-        TraceKind::ElectionRefused { .. } => Verdict::rejected("rejected: version conflict"),
-        TraceKind::ElectionDeleted { .. } => Verdict::soft("deleted"),
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

@@ -4,10 +4,10 @@ use protocol::trace::{GrantedBy, TraceKind};
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capitalize, possessive, span};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -126,37 +126,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::LeaseRefused { has_lapsed: true, .. } => {
-            Verdict::rejected("rejected: lock delay")
-        }
-        TraceKind::LeaseRefused { holder, .. } => {
-            Verdict::rejected(format!("rejected: held by {holder}"))
-        }
-        TraceKind::RenewalRefused { presented, .. } => {
-            Verdict::rejected(format!("lease lost: token {presented} is stale"))
-        }
-        TraceKind::ReleaseRefused { presented, .. } => {
-            Verdict::rejected(format!("token {presented} is not current"))
-        }
-        TraceKind::RequestExpired { .. } => Verdict::doubt("rejected: past deadline"),
-        TraceKind::LeaseGranted { holder, token, .. } => {
-            Verdict::holds(format!("{holder} gets token {token}"))
-        }
-        TraceKind::LeaseRenewed { token, .. } => Verdict::holds(format!("token {token} renewed")),
-        TraceKind::LeaseExpired { holder, .. } => {
-            Verdict::soft(format!("{holder}'s lease expired"))
-        }
-        TraceKind::LeaseReleased { .. } => Verdict::soft("released"),
-        TraceKind::ReleaseRepeated { .. } => Verdict::soft("already released"),
-        TraceKind::LockDelayBegun { .. } => Verdict::soft("lock delay started"),
-        TraceKind::WaiterLeft { holder } => Verdict::soft(format!("{holder} left the queue")),
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

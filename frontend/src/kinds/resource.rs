@@ -1,15 +1,14 @@
 //! UI text and menu actions for a fenced resource.
 
-use protocol::fence::Guard;
 use protocol::ids::FencingToken;
 use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::{Object, State};
-use crate::wording::{possessive, sender_name, stored_value};
+use crate::wording::{possessive, sender_name};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Placeholder for a resource that has no values.
@@ -100,38 +99,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(object: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::WriteRefused { presented, high_water_mark, outcome, .. } => {
-            Verdict::rejected(match outcome.as_str() {
-                "not_claimed" => format!("rejected: token {presented} has no claim"),
-                "gap" => "rejected: out of sequence".to_owned(),
-                "changed" => "rejected: version conflict".to_owned(),
-                _ if is_strict(object) && presented == high_water_mark => {
-                    format!("rejected: token {presented} is not above {high_water_mark}")
-                }
-                _ => format!("rejected: token {presented} < {high_water_mark}"),
-            })
-        }
-        TraceKind::ClaimRefused { presented, high_water_mark, .. }
-        | TraceKind::ReadRefused { presented, high_water_mark, .. } => {
-            Verdict::rejected(format!("rejected: token {presented} < {high_water_mark}"))
-        }
-        TraceKind::Claimed { token, .. } => Verdict::holds(format!("claimed with token {token}")),
-        TraceKind::WriteApplied { key, value, .. } => {
-            Verdict::done(format!("stored: {key} = {}", stored_value(key.as_str(), *value)))
-        }
-        TraceKind::WriteAdmitted { .. } => Verdict::soft("admitted, not stored yet"),
-        TraceKind::WriteRepeated { .. } => Verdict::soft("duplicate: not applied again"),
-        _ => return None,
-    })
-}
-
-fn is_strict(object: &Object) -> bool {
-    matches!(&object.state, State::Resource(resource) if resource.guard == Guard::Strict)
 }
 
 /// Describes the object's state for screen readers.

@@ -5,10 +5,10 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::Object;
 use crate::wording::{capitalize, possessive, span};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -46,19 +46,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text.to_owned())
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::Locked { value, .. } => Verdict::holds(format!("locked by {value}")),
-        TraceKind::LockRefused { .. } => Verdict::rejected("already locked"),
-        TraceKind::Unlocked { .. } => Verdict::soft("unlocked"),
-        TraceKind::UnlockRefused { presented } => {
-            Verdict::rejected(format!("not held by {presented}"))
-        }
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

@@ -4,10 +4,10 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capitalize, possessive};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -97,37 +97,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::OperationRefused { outcome, current_epoch, .. } => {
-            Verdict::rejected(match outcome.as_str() {
-                "sealed" => "rejected: sealed".to_owned(),
-                _ => format!("wrong epoch: shard has {current_epoch}"),
-            })
-        }
-        TraceKind::OperationMisplaced { client, position, expected, .. } if position > expected => {
-            Verdict::rejected(format!("rejected: {client}'s #{position} before #{expected}"))
-        }
-        TraceKind::OperationMisplaced { client, position, .. } => {
-            Verdict::rejected(format!("rejected: {client} reused #{position}"))
-        }
-        TraceKind::OperationApplied { number, .. } => {
-            Verdict::done(format!("applied as #{number}"))
-        }
-        TraceKind::OperationNumbered { number, .. } => {
-            Verdict::soft(format!("#{number} not stored yet"))
-        }
-        TraceKind::WorkDone { n, took_ms, .. } => {
-            Verdict::done(format!("{n} done in {}", seconds(*took_ms)))
-        }
-        TraceKind::OperationRepeated { number, .. } => {
-            Verdict::soft(format!("duplicate of #{number}"))
-        }
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

@@ -9,10 +9,10 @@ use protocol::transaction::message::{NoReason, Vote};
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
-use super::verdict::Verdict;
 use crate::playback::{Object, State};
 use crate::wording::{capitalize, signed_dollars};
 
+pub(super) mod diagram;
 pub(super) mod rejection;
 
 /// Describes an event in a sentence.
@@ -138,33 +138,6 @@ pub(super) fn caption(event: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
-}
-
-/// The label that the diagram shows beside the object after an event.
-pub(super) fn verdict(_: &Object, event: &TraceKind) -> Option<Verdict> {
-    Some(match event {
-        TraceKind::VoteReceived { n_votes, n_legs, .. } => {
-            Verdict::soft(format!("{n_votes} of {n_legs} votes"))
-        }
-        TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
-            Verdict::done("decision: COMMIT")
-        }
-        TraceKind::DecisionRecorded { decision: Decision::Abort, .. } => {
-            Verdict::soft("decision: ABORT")
-        }
-        TraceKind::AckReceived { n_acked, n_legs, .. } => {
-            Verdict::soft(format!("{n_acked} of {n_legs} ACKs"))
-        }
-        TraceKind::PrecommitRecorded { .. } => Verdict::soft("all voted yes"),
-        TraceKind::BallotBegun { .. } => Verdict::soft("asks the acceptors"),
-        TraceKind::OutcomeLearned { decision, .. } => {
-            Verdict::done(format!("majority: {decision}"))
-        }
-        TraceKind::TransactionDone { .. } => Verdict::done("done"),
-        TraceKind::RecoveryStarted { .. } => Verdict::soft("recovering from its log"),
-        TraceKind::MixedFound { .. } => Verdict::doubt("mixed outcome"),
-        _ => return None,
-    })
 }
 
 /// Describes the object's state for screen readers.

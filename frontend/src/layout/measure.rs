@@ -3,13 +3,6 @@
 //! The metrics approximate Inter at weights 500 to 650. They overestimate by a few percent, because
 //! a gap is better than an overlap.
 
-/// The diagram's smallest font size. The style sheets use the same sizes.
-pub const TEXT: f64 = 14.0;
-/// The font size of an object's title.
-pub const TITLE: f64 = 15.0;
-/// The distance between the baselines of a card's details.
-pub const LINE: f64 = 17.0;
-
 /// The width in pixels of `text` in the sans-serif font at `size`.
 pub fn sans(text: &str, size: f64) -> f64 {
     text.chars().map(em).sum::<f64>() * size
@@ -50,10 +43,4 @@ pub fn fit(text: &str, size: f64, width: f64) -> String {
     kept.truncate(kept.trim_end().len());
     kept.push('…');
     kept
-}
-
-/// The first of `texts` that fits `width` at [`TEXT`] size, or else the last one, truncated.
-pub fn first_fit(texts: &[&str], width: f64) -> String {
-    let found = texts.iter().find(|text| sans(text, TEXT) <= width).or(texts.last());
-    found.map_or(String::new(), |text| fit(text, TEXT, width))
 }

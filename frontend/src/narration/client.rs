@@ -73,11 +73,11 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
         TraceKind::ClientRefrained { summary } => {
             format!("Client {name} skips a request because its own deadline has passed: {summary}.")
         }
-        TraceKind::Noted { text, .. } => match (kind.conclusion(), text.rsplit_once(' ')) {
-            (Some("follows"), Some((who_leads, lease))) => {
-                format!("Client {name} sees that {who_leads} `{lease}`.")
+        TraceKind::Noted { text, .. } => match (kind.seen_leader(), kind.missing_route()) {
+            (Some((leader, lease)), _) => {
+                format!("Client {name} sees that {leader} leads `{lease}`.")
             }
-            (Some("no_route"), Some(("there is no way through", gateway))) => {
+            (_, Some(gateway)) => {
                 format!("Client {name}'s request fails, because `{gateway}` has no route.")
             }
             _ => format!("Client {name}: {text}."),

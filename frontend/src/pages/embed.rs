@@ -8,8 +8,6 @@ use leptos::prelude::*;
 use crate::browser::tab_title::set_title;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::diagram::Diagram;
-use crate::components::diagram::objects;
-use crate::components::diagram::selection::Selection;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction};
 use crate::components::transcript::LiveSentence;
@@ -44,7 +42,7 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     let session = Session::new("", script);
     session.set_forces_simulator(true);
     session.start(Start { variant: Some(variant), up_to: step, open_next: false });
-    let Staged { snapshot, resting, is_frozen, .. } =
+    let Staged { snapshot, caption, is_frozen } =
         staged(session, session.step.into(), session.cursor.into());
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;
@@ -69,7 +67,7 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>
-            <Diagram snapshot=snapshot now_ms=diagram_clock(*session, snapshot, is_frozen.into()) selection=Selection::disabled() resting draw_object=objects::draw />
+            <Diagram playback=session.playback snapshot clock=diagram_clock(*session, snapshot, is_frozen.into()) caption />
             <footer>
                 <button
                     class="button small"

@@ -24,17 +24,16 @@ use crate::client::live::LabDriver;
 use crate::components::access::error_alert;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
-use crate::components::diagram::objects;
-use crate::components::diagram::resting::Resting;
-use crate::components::diagram::selection::{self, Selection, Target};
+use crate::components::diagram::selection::{self, Selection};
 use crate::components::icon::Icon;
-use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::{self, KeyAction};
 use crate::components::notice::Notices;
 use crate::components::share_dialog::Share;
+use crate::components::stake::{Stake, Why};
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
+use crate::explain::caption;
 use crate::inspector::dock::{Dock, initial_pane};
 use crate::playback::{Playback, Snapshot};
 use crate::sharing::recording::Recording;
@@ -156,16 +155,15 @@ fn LabViewer(
     let is_live = lab.is_some();
     let snapshot = lab_view.snapshot();
     let pane = initial_pane();
-    let selected = RwSignal::new(None::<Target>);
-    let is_object = |target: Target| matches!(target, Target::Node(NodeId::Object(..)));
-    let selection = Selection { selected, is_selectable: Callback::new(is_object), menus: None };
+    let selection = Selection::new(|node| matches!(node, NodeId::Object(..)));
     // Clicking an object opens it in the Objects tab.
     let object = RwSignal::new(None);
     Effect::new(move |_| {
-        if let Some(Target::Node(node)) = selected.get() {
-            object.set(Some(node));
+        let nodes = selection.selected.get();
+        if !nodes.is_empty() {
+            object.set(nodes.first().cloned().filter(|_| nodes.len() == 1));
             pane.set("tables");
-            selected.set(None);
+            selection.clear();
         }
     });
     let tab = initial_tab(lab_view);
@@ -183,7 +181,11 @@ fn LabViewer(
             _ => {}
         }
     });
-    let latest = Memo::new(move |_| snapshot.with(Snapshot::without_old_transactions));
+    let why = Why {
+        on_seek: Callback::new(seek),
+        on_source: Callback::new(move |()| pane.set("source")),
+        sources: None,
+    };
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
@@ -219,8 +221,16 @@ fn LabViewer(
                     }}
                 </section>
                 <section class="figure" id="stage" aria-label="Diagram">
-                    <Diagram snapshot=latest now_ms=diagram_clock(lab_view, latest, false.into()) selection=selection resting=latest_cause(lab_view, snapshot) draw_object=objects::draw />
-                    <InvariantStrip playback=lab_view.playback snapshot on_seek=seek />
+                    <Diagram
+                        playback=lab_view.playback
+                        snapshot
+                        clock=diagram_clock(lab_view, snapshot, false.into())
+                        selection=Some(selection)
+                        opens_requests=true
+                        caption=damage_caption(lab_view, snapshot)
+                    >
+                        <Stake playback=lab_view.playback snapshot why />
+                    </Diagram>
                 </section>
                 <Dock lab_view snapshot pane on_seek=seek object />
             </main>
@@ -231,19 +241,17 @@ fn LabViewer(
     }
 }
 
-/// Shows the cause of a rejection at the cursor, or of the latest damage. Ordinary requests come too
-/// quickly for a picture at rest.
-fn latest_cause(lab_view: LabView, snapshot: Memo<Snapshot>) -> Resting {
-    let scope = Memo::new(move |_| {
+/// Describes a rejection at the cursor, or the latest damage, which ordinary requests would otherwise
+/// replace at once.
+fn damage_caption(lab_view: LabView, snapshot: Memo<Snapshot>) -> Memo<Option<String>> {
+    Memo::new(move |_| {
         let (log, snapshot) = (lab_view.playback.read(), snapshot.read());
         let causes = snapshot.emphasis.consequences.iter().filter_map(|shown| shown.since);
         let harms = causes.filter(|index| log.verdict_on(*index..index + 1).headline().is_some());
         let harm = harms.max().filter(|_| snapshot.cursor == log.len());
         let current = snapshot.cursor.checked_sub(1).filter(|index| log.is_decisive(*index));
-        current.or(harm).map(|index| (index..index + 1).into())
-    });
-    Resting::new(lab_view.playback, lab_view.cursor.into(), scope, false.into())
-        .with_seek(move |cursor| lab_view.jump(cursor))
+        current.or(harm).and_then(|index| caption::of_events(&log, index..index + 1))
+    })
 }
 
 /// Opens on the results, or on the quickstart if the lab turns out to be empty. Later events don't

@@ -1,5 +1,5 @@
 //! The lesson page: text on the left, the diagram and detail panels on the right, and the playback
-//! bar at the bottom. On a phone they stack: step text, diagram, question, result, panels.
+//! bar at the bottom. On a phone they stack: step text, diagram, question, panels.
 
 mod compare;
 mod crash_points;
@@ -184,24 +184,19 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     // Manual actions apply to the lab's latest state, wherever the cursor is.
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let chapters = chapters(session, &lesson);
-    let (parent_url, parent_title) = match lesson.entry.slug.is_empty() {
-        true => ("/break", "Model checker"),
-        false => ("/#course", lesson.entry.part.title()),
-    };
-    let crumb = view! {
-        <p class="crumb">
-            <a href=parent_url>{parent_title}</a>
-            <span aria-hidden="true">"/"</span>
-            <b>{lesson.entry.heading()}</b>
-        </p>
-    }
-    .into_any();
+    let is_counterexample = lesson.entry.slug.is_empty();
+    let parent = is_counterexample.then(
+        || view! { <a href="/break">"Model checker"</a> <span aria-hidden="true">"/"</span> },
+    );
+    let crumb = view! { <p class="crumb">{parent} <b>{lesson.entry.heading()}</b></p> }.into_any();
     let focus = use_context::<Focus>().unwrap_or_default();
     let is_reviewing = move || {
         let (step, steps) = (session.step.get(), focus.steps_of(&session.variant.read()));
         steps.get(step - 1).is_some_and(|open| open.is_review) && session.waits_for_answer(step)
     };
-    let on_source = Callback::new(move |()| pane.set("source"));
+    let cited = Arc::clone(&lesson);
+    let sources =
+        (!lesson.paper.is_empty()).then(|| Callback::new(move |()| paper::citations(&cited)));
     let heading = Signal::stored(lesson.entry.title.clone());
     let title = lesson.entry.title.clone();
     let shared = Memo::new(move |_| {
@@ -252,8 +247,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 data-words=move || (is_outside_steps(session) && !tray.get()).then_some("")
                 tabindex="-1"
             >
-                <Prose session=session lesson=lesson.clone() on_source=on_source pane=pane narrow=narrow />
-                <Figure session=session chapters=chapters newest=newest />
+                <Prose session=session lesson=lesson.clone() pane=pane narrow=narrow />
+                <Figure session=session chapters=chapters newest=newest pane sources />
                 <PartTwoPreview session />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>

@@ -249,7 +249,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
                         </Show>
                     </div>
                 </section>
-                <Figure session=session chapters=titles newest=newest />
+                <Figure session=session chapters=titles newest=newest pane />
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
             <div class="lesson-notices">

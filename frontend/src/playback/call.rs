@@ -40,9 +40,9 @@ impl Snapshot {
         self.has_begun = true;
         self.spotlight.get_or_insert_with(|| event.clone());
         if self.messages.iter().all(|message| message.id != *id) {
-            let (operation, summary, asked) = infer_request(&event.kind);
+            let (operation, _, asked) = infer_request(&event.kind);
             let route = (node, event.node.clone());
-            let sent = Message::sent(id.clone(), route, (operation, &summary), index);
+            let sent = Message::sent(id.clone(), route, operation, index);
             self.add_message(Message { is_untraced: true, params: asked, ..sent });
         }
         if let TraceKind::CallDisturbed { is_reply, how, .. } = &event.kind
@@ -84,7 +84,7 @@ fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
     beliefs.push(Belief { lease, token: *token, until_ms, gained_ms });
 }
 
-/// Infers a request's operation, arrow label and parameters from the event that it caused.
+/// Infers a request's operation, summary and parameters from the event that it caused.
 pub fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
     let no_params = RequestParams::default();
     let with_token =

@@ -42,6 +42,23 @@ pub(super) struct Consequences {
 }
 
 impl Playback {
+    /// What the event at `index` did to each object that it damaged, by the worst of its findings.
+    pub fn damage_at(&self, index: usize) -> Vec<(&Finding, Consequence)> {
+        let all = self.findings.all();
+        let later = &all[all.partition_point(|finding| finding.index < index)..];
+        let mut findings: Vec<_> = later.iter().take_while(|it| it.index == index).collect();
+        findings.sort_by_key(|finding| (&finding.node, finding.severity()));
+        let by_node = findings.chunk_by(|a, b| a.node == b.node);
+        by_node.filter_map(<[_]>::last).map(|worst| (*worst, harm::current(worst))).collect()
+    }
+
+    /// What the event at `index` prevented or blocked, if it was a safeguard's.
+    pub fn protection_at(&self, index: usize) -> Option<&Consequence> {
+        let history = &self.consequences.history;
+        let position = history.binary_search_by_key(&index, |(at, _)| *at).ok()?;
+        history[position].1.protections.iter().find(|shown| shown.since == Some(index))
+    }
+
     /// One label per node at the end of `verdict`. Its own damage comes first, so that a rejection
     /// never hides it. Earlier damage comes last, so that it never hides the latest result.
     pub(super) fn consequences(&self, verdict: &Verdict<'_>) -> Vec<Consequence> {

@@ -138,10 +138,10 @@ impl Snapshot {
 
     fn apply_message(&mut self, index: usize, event: &TraceEvent) {
         let Some(id) = &event.request else { return };
-        if let TraceKind::RequestSent { to, operation, summary, .. } = &event.kind {
+        if let TraceKind::RequestSent { to, operation, .. } = &event.kind {
             self.add_object(to);
             let route = (event.node.clone(), to.clone());
-            let sent = Message::sent(id.clone(), route, (operation, summary), index);
+            let sent = Message::sent(id.clone(), route, operation, index);
             self.add_message(Message {
                 params: event.kind.request_params().unwrap_or_default(),
                 ..sent
@@ -155,11 +155,9 @@ impl Snapshot {
         match &event.kind {
             TraceKind::RequestDropped { .. } => message.phase = Phase::RequestLost,
             TraceKind::RequestDelayed { delay_ms, .. } => message.phase = Phase::Delayed(*delay_ms),
-            TraceKind::RequestDuplicated { .. } => message.n_duplicates += 1,
             TraceKind::ReplyDropped { .. } => message.phase = Phase::ReplyLost,
             TraceKind::ReplyFailed { reason, .. } => message.phase = Phase::Failed(reason.clone()),
-            TraceKind::ReplyReceived { outcome, summary, .. } => {
-                message.reply = Some(summary.clone());
+            TraceKind::ReplyReceived { outcome, .. } => {
                 message.phase = Phase::Answered(outcome.clone());
             }
             _ => {}
@@ -182,7 +180,6 @@ impl Snapshot {
             return;
         };
         message.changed_at = index;
-        message.arrived_at.get_or_insert(index);
         match rejection_outcome(&event.kind) {
             Some(outcome) => {
                 message.rejected = true;

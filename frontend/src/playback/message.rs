@@ -45,10 +45,6 @@ pub struct Message {
     pub to: NodeId,
     /// `write`, `acquire`, …
     pub operation: String,
-    /// The request arrow's label.
-    pub request: String,
-    /// The reply arrow's label, once the reply has arrived.
-    pub reply: Option<String>,
     /// The request's parameters, such as its key and fencing token.
     pub params: RequestParams,
     pub phase: Phase,
@@ -56,14 +52,8 @@ pub struct Message {
     pub rejected: bool,
     /// The index of the event that sent the message.
     pub sent_at: usize,
-    /// The index of the receiver's first event for the message.
-    pub arrived_at: Option<usize>,
     /// The index of the latest event for the message.
     pub changed_at: usize,
-    /// The number of duplicates that the network created.
-    pub n_duplicates: u32,
-    /// Whether this is the response to another RPC message.
-    pub is_response: bool,
     /// Whether the sender emits no events, so the reply's arrival is never logged.
     pub is_untraced: bool,
 }
@@ -73,7 +63,7 @@ impl Message {
     pub(super) fn sent(
         id: MessageId,
         (from, to): (NodeId, NodeId),
-        (operation, summary): (&str, &str),
+        operation: &str,
         index: usize,
     ) -> Self {
         Self {
@@ -81,16 +71,11 @@ impl Message {
             from,
             to,
             operation: operation.to_owned(),
-            request: summary.to_owned(),
-            reply: None,
             params: RequestParams::default(),
             phase: Phase::Requesting,
             rejected: false,
             sent_at: index,
-            arrived_at: None,
             changed_at: index,
-            n_duplicates: 0,
-            is_response: false,
             is_untraced: false,
         }
     }

@@ -14,12 +14,14 @@ use super::host_state::{HostState, RuleList};
 mod acceptor;
 mod lease;
 mod resource;
+mod server;
 mod shard;
 mod transaction;
 
 pub use acceptor::Acceptor;
 pub use lease::Lease;
 pub use resource::{Fence, Resource};
+use server::Server;
 pub use shard::Shard;
 pub use transaction::Transaction;
 
@@ -50,6 +52,8 @@ pub enum State {
     Transaction(Transaction),
     /// A Paxos Commit acceptor.
     Acceptor(Acceptor),
+    /// A lock server.
+    Server(Server),
     /// A kind whose whole state is in its record.
     RecordOnly,
 }
@@ -67,6 +71,7 @@ impl Object {
             ObjectKind::Shard => State::Shard(Shard::default()),
             ObjectKind::Transaction => State::Transaction(Transaction::default()),
             ObjectKind::Acceptor => State::Acceptor(Acceptor::default()),
+            ObjectKind::Server => State::Server(Server::default()),
             _ => State::RecordOnly,
         };
         Self { node, kind, host: HostState::new(rules), state, unsent: Vec::new() }
@@ -125,6 +130,7 @@ impl State {
             Self::Shard(shard) => shard.apply(event),
             Self::Transaction(transaction) => transaction.apply(&event.kind),
             Self::Acceptor(acceptor) => acceptor.apply(&event.kind),
+            Self::Server(server) => server.apply(event),
             Self::RecordOnly => {}
         }
     }

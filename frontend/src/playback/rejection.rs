@@ -117,11 +117,3 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<String> {
         TraceKind::LabCreated | TraceKind::ObjectAdded { .. } | TraceKind::Noted { .. } => None,
     }
 }
-
-/// Whether a resource decided on a write by another check than its fence.
-pub fn is_past_fence(kind: &TraceKind) -> bool {
-    match kind {
-        TraceKind::WriteRefused { outcome, .. } => matches!(outcome.as_str(), "changed" | "gap"),
-        _ => matches!(kind, TraceKind::WriteRepeated { .. } | TraceKind::WriteConflicted { .. }),
-    }
-}

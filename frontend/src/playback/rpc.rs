@@ -1,7 +1,7 @@
 //! Tracks RPC messages between objects, such as a coordinator and its participants.
 //!
-//! Invariant: a message is identified by the id in its events. The diagram draws duplicates as one
-//! message with a count. The timeline and the list of held messages show each copy.
+//! Invariant: a message is identified by the id in its events. A snapshot has one message for all
+//! its copies. The diagram and the timeline show each copy.
 
 use protocol::trace::{TraceEvent, TraceKind};
 
@@ -25,11 +25,10 @@ impl Snapshot {
     /// Applies an event to its RPC message. Returns `false` if the event belongs to none.
     pub(super) fn apply_rpc(&mut self, index: usize, event: &TraceEvent) -> bool {
         let Some(id) = &event.request else { return false };
-        if let TraceKind::MessageSent { to, operation, summary, reply_to } = &event.kind {
+        if let TraceKind::MessageSent { to, operation, .. } = &event.kind {
             self.add_object(to);
             let route = (event.node.clone(), to.clone());
-            let rpc = Message::sent(id.clone(), route, (operation, summary), index);
-            self.add_message(Message { is_response: reply_to.is_some(), ..rpc });
+            self.add_message(Message::sent(id.clone(), route, operation, index));
             return true;
         }
         let rpc = self.messages.iter_mut().find(|message| message.id == *id && message.is_rpc());
@@ -39,13 +38,9 @@ impl Snapshot {
             TraceKind::MessageHeld { .. } => rpc.phase = Phase::Held,
             TraceKind::MessageReleased { .. } => rpc.phase = Phase::Requesting,
             TraceKind::MessageDelayed { delay_ms, .. } => rpc.phase = Phase::Delayed(*delay_ms),
-            TraceKind::MessageDuplicated { .. } => rpc.n_duplicates += 1,
             TraceKind::MessageDropped { .. } => rpc.phase = Phase::RequestLost,
             TraceKind::MessageFailed { reason, .. } => rpc.phase = Phase::Failed(reason.clone()),
-            TraceKind::MessageDelivered { .. } => {
-                rpc.arrived_at = Some(index);
-                rpc.phase = Phase::Handled;
-            }
+            TraceKind::MessageDelivered { .. } => rpc.phase = Phase::Handled,
             kind => {
                 if let Some(outcome) = rejection_outcome(kind) {
                     rpc.rejected = true;

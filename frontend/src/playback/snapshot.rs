@@ -6,10 +6,10 @@
 use std::sync::Arc;
 
 use protocol::apiserver::ApiServer;
-use protocol::ids::{Label, Name, NodeId, ObjectKind};
+use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::Preset;
 use protocol::server::LockServer;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::TraceEvent;
 
 use super::client::{Belief, Client, Majority};
 use super::emphasis::Emphasis;
@@ -35,8 +35,6 @@ pub struct Snapshot {
     pub host_groups: Vec<Vec<NodeId>>,
     /// Messages in flight, and the last finished one between each pair of nodes.
     pub messages: Vec<Message>,
-    /// One sentence for each invariant that the highlighted event violated.
-    pub violations: Vec<String>,
     /// What the diagram stresses.
     pub emphasis: Emphasis,
     pub(super) preset: Preset,
@@ -48,28 +46,7 @@ pub struct Snapshot {
     pub(super) opening_total: i64,
 }
 
-/// The number of finished transactions that the diagram shows.
-const FINISHED_SHOWN: usize = 3;
-
 impl Snapshot {
-    /// A copy without the older finished transactions and their messages.
-    pub fn without_old_transactions(&self) -> Self {
-        let n_finished = self.objects.iter().filter(|object| object.is_finished()).count();
-        let mut n_to_hide = n_finished.saturating_sub(FINISHED_SHOWN);
-        let mut trimmed = self.clone();
-        trimmed.objects.retain(|object| {
-            if n_to_hide == 0 || !object.is_finished() {
-                return true;
-            }
-            n_to_hide -= 1;
-            trimmed
-                .messages
-                .retain(|message| message.from != object.node && message.to != object.node);
-            false
-        });
-        trimmed
-    }
-
     /// Creates the snapshot of an empty log.
     pub(super) fn new(preset: Preset) -> Self {
         Self {
@@ -80,7 +57,6 @@ impl Snapshot {
             objects: Vec::new(),
             host_groups: Vec::new(),
             messages: Vec::new(),
-            violations: Vec::new(),
             emphasis: Emphasis::default(),
             preset,
             crashed: Vec::new(),
@@ -110,11 +86,10 @@ impl Snapshot {
         Some(Arc::make_mut(&mut self.objects[index]))
     }
 
-    /// Keeps every node from fading.
-    pub fn involve_all(&mut self) {
-        let clients = self.clients.iter().map(|client| &client.node);
-        let nodes = clients.chain(self.objects.iter().map(|object| &object.node));
-        self.emphasis.involved = nodes.cloned().collect();
+    /// Whether the diagram has a lifeline for `node`.
+    pub fn shows(&self, node: &NodeId) -> bool {
+        self.client(node).is_some()
+            || self.object(node).is_some() && !self.emphasis.upcoming.contains(node)
     }
 
     /// Hides the timers, and the clock jumps by which a challenge skips to a lease's expiry.
@@ -171,6 +146,17 @@ impl Snapshot {
         self.objects.iter().filter(holds).count() as u64 * 2 > majority.n_servers
     }
 
+    /// When the next lease or lock server's lock expires after `now_ms`.
+    pub fn next_expiry_ms(&self, now_ms: u64) -> Option<u64> {
+        let leases =
+            self.leases().filter(|lease| lease.holder.is_some()).map(|it| it.expires_at_ms);
+        let locks = self.objects.iter().filter_map(|object| {
+            let held = object.record_of::<LockServer>()?.held.as_ref()?;
+            Some(held.expires_at_ms.saturating_add_signed(-object.host.clock_offset_ms))
+        });
+        leases.chain(locks).filter(|expiry_ms| *expiry_ms > now_ms).min()
+    }
+
     /// Whether a client believes that it holds a lease or a lock that it has lost.
     pub fn has_stale_holder(&self) -> bool {
         self.clients.iter().any(|client| {
@@ -179,67 +165,8 @@ impl Snapshot {
                 || client.majority.as_ref().is_some_and(|own| !self.has_majority(own, self.at_ms))
         })
     }
-
-    /// The message that the spotlighted event belongs to.
-    pub fn spotlit_message(&self) -> Option<&Message> {
-        let id = self.spotlight.as_ref()?.request.as_ref()?;
-        self.messages.iter().find(|message| message.id == *id)
-    }
-
-    /// Whether the spotlighted event is the one with which this message arrived.
-    pub fn is_arrival_of(&self, message: &Message) -> bool {
-        message.arrived_at.is_some_and(|arrived| arrived + 1 == self.cursor)
-    }
-
-    /// The nodes that do not fade: those of the step and those that show harm, or else those of
-    /// the spotlighted event and of its consequences. Empty when none fades.
-    pub fn focused_nodes(&self) -> Vec<NodeId> {
-        if !self.emphasis.involved.is_empty() {
-            let mut nodes = self.emphasis.involved.clone();
-            for shown in &self.emphasis.consequences {
-                if shown.tone == super::Tone::Harm && !nodes.contains(&shown.node) {
-                    nodes.push(shown.node.clone());
-                }
-            }
-            return nodes;
-        }
-        let mut nodes = self.spotlit_nodes();
-        if !nodes.is_empty() {
-            nodes.extend(self.emphasis.consequences.iter().map(|shown| shown.node.clone()));
-        }
-        nodes
-    }
-
-    /// The nodes that the spotlighted event concerns; empty when it concerns all.
-    pub fn spotlit_nodes(&self) -> Vec<NodeId> {
-        let Some(event) = &self.spotlight else { return Vec::new() };
-        if event.node == NodeId::Lab {
-            return Vec::new();
-        }
-        let mut nodes = vec![event.node.clone()];
-        if let Some(message) = self.spotlit_message() {
-            nodes.extend([message.from.clone(), message.to.clone()]);
-        }
-        nodes.extend(mentioned_clients(event));
-        nodes.dedup();
-        nodes
-    }
 }
 
 fn as_lease(object: &Object) -> Option<&Lease> {
     if let State::Lease(lease) = &object.state { Some(lease) } else { None }
-}
-
-/// The clients that an object's event mentions.
-fn mentioned_clients(event: &TraceEvent) -> Vec<NodeId> {
-    let holder: Option<&Label> = match &event.kind {
-        TraceKind::LeaseGranted { holder, .. }
-        | TraceKind::LeaseRenewed { holder, .. }
-        | TraceKind::LeaseExpired { holder, .. }
-        | TraceKind::LeaseReleased { holder, .. }
-        | TraceKind::WaiterQueued { holder, .. }
-        | TraceKind::WaiterTimedOut { holder } => Some(holder),
-        _ => None,
-    };
-    holder.map(|holder| NodeId::Client(holder.clone())).into_iter().collect()
 }

@@ -70,6 +70,11 @@ impl Playback {
         &self.steps
     }
 
+    /// The number of steps that have begun by the event at `index`.
+    pub fn step_position(&self, index: usize) -> usize {
+        self.steps.partition_point(|span| span.start <= index)
+    }
+
     /// The step with this ID, if it has begun.
     pub fn step(&self, id: &str) -> Option<&StepSpan> {
         self.steps().iter().rfind(|span| span.id == id)

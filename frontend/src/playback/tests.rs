@@ -6,7 +6,7 @@ use protocol::trace::ObjectRecord;
 
 use super::tracks::{Bar, BarKind};
 use super::*;
-use crate::test_logs::{TestLab, acquire, add, node, paused_holder, transfers, write};
+use crate::test_logs::{TestLab, acquire, node, paused_holder, transfers, write};
 
 fn playback(lab: &TestLab) -> Playback {
     Playback::from_events(Preset::Repaired, lab.world.log().to_vec())
@@ -39,14 +39,6 @@ fn snapshots_share_unchanged_objects_and_event_records() {
     assert!(std::ptr::eq(early.object(&first).unwrap(), object));
     let logged = log.event(object.host.record_at).unwrap().record.as_ref();
     assert!(std::ptr::eq(object.record().unwrap(), logged.unwrap()));
-}
-
-#[test]
-fn the_diagram_keeps_the_last_three_finished_transactions() {
-    let log = transfers(5);
-    let snapshot = log.snapshot_at(log.len()).without_old_transactions();
-    let names: Vec<_> = snapshot.objects.iter().map(|object| object.node.name()).collect();
-    assert_eq!(names, ["alice", "bob", "t2", "t3", "t4"]);
 }
 
 /// The lesson says that the ledger is unguarded, so the first diagram must not show a fence.
@@ -107,7 +99,7 @@ fn lease_expires_before_the_expiry_is_logged() {
     let lease = snapshot.leases().next().expect("a lease");
     assert!(lease.holder_at(lease.expires_at_ms - 1).is_some());
     assert!(lease.holder_at(lease.expires_at_ms).is_none());
-    assert_eq!(lease.remaining_ms(lease.expires_at_ms as f64 - 500.0), 500.0);
+    assert_eq!(snapshot.next_expiry_ms(snapshot.at_ms), Some(lease.expires_at_ms));
 }
 
 #[test]
@@ -116,7 +108,7 @@ fn rejected_message_keeps_its_token_and_outcome() {
     let sent = lab.send("A", "resource/ledger", write("balance", 96, 1));
     let in_flight = playback(&lab);
     let snapshot = in_flight.snapshot_at(in_flight.len());
-    let message = snapshot.spotlit_message().expect("a message");
+    let message = snapshot.messages.last().expect("a message");
     assert_eq!(
         (message.phase.clone(), message.params.token.map(|token| token.get())),
         (Phase::Requesting, Some(1))
@@ -124,20 +116,8 @@ fn rejected_message_keeps_its_token_and_outcome() {
     lab.deliver(&sent);
     let log = playback(&lab);
     let snapshot = log.snapshot_at(log.len());
-    let message = snapshot.spotlit_message().expect("a message");
+    let message = snapshot.messages.last().expect("a message");
     assert_eq!(message.phase, Phase::Rejected("fenced".to_owned()));
-    assert!(snapshot.is_arrival_of(message));
-}
-
-#[test]
-fn numbered_operation_is_not_listed_as_applied() {
-    let mut lab = TestLab::new(Preset::Published);
-    let sent = lab.send("A", "shard/7", add("stock", 1));
-    lab.deliver(&sent);
-    let log = Playback::from_events(Preset::Published, lab.world.log().to_vec());
-    let snapshot = log.snapshot_at(log.len());
-    let State::Shard(shard) = &snapshot.objects[0].state else { panic!("a shard") };
-    assert_eq!((shard.numbered.len(), shard.operations.len(), shard.number), (1, 0, 1));
 }
 
 /// At every cursor, the timeline's open in-doubt bars match the participants' durable records.

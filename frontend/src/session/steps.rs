@@ -276,7 +276,7 @@ impl Session {
     }
 
     /// The events of the experiment at the cursor, or else those of `step`.
-    pub(crate) fn shown_events(self, step: usize) -> Range<usize> {
+    fn shown_events(self, step: usize) -> Range<usize> {
         let experiment = self.playback.with(|log| Some(log.experiment_at(self.cursor.get())?.1));
         experiment
             .unwrap_or_else(|| self.end_of_step(step.saturating_sub(1))..self.end_of_step(step))

@@ -8,7 +8,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
     CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlCanvasElement, HtmlImageElement,
-    SvgGraphicsElement, XmlSerializer,
+    XmlSerializer,
 };
 
 use super::deflate::{decode_base64, encode_base64};
@@ -53,15 +53,15 @@ const NON_INHERITED: [(&str, &str); 3] =
     [("opacity", "1"), ("transform", "none"), ("dominant-baseline", "auto")];
 
 /// Renders the diagram, its caption and the timeline (if open) as an SVG.
-pub(crate) fn svg(title: &str, fragment: Option<&str>) -> Option<String> {
-    render(title, fragment).ok().map(|(text, _)| text)
+pub(crate) async fn svg(title: &str, fragment: Option<&str>) -> Option<String> {
+    let (text, _) = render(title, fragment).ok()?;
+    Some(with_fonts(&text).await)
 }
 
 /// Like [`svg`], rasterized to a PNG.
 pub(crate) async fn png(title: &str, fragment: Option<&str>) -> Option<Vec<u8>> {
     let (text, (width, height)) = render(title, None).ok()?;
-    // An SVG loaded as an image cannot fetch resources, so embed the fonts.
-    let text = text.replacen("<rect", &format!("<style>{}</style><rect", font_faces().await), 1);
+    let text = with_fonts(&text).await;
     let image = HtmlImageElement::new().ok()?;
     image.set_src(&format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&text)));
     JsFuture::from(image.decode()).await.ok()?;
@@ -81,8 +81,9 @@ pub(crate) async fn png(title: &str, fragment: Option<&str>) -> Option<Vec<u8>> 
     Some(png)
 }
 
-/// `@font-face` rules that embed the page's preloaded fonts as data URLs.
-async fn font_faces() -> String {
+/// Embeds the page's preloaded fonts as data URLs. An SVG loaded as an image cannot fetch them, and in
+/// another font a label would not fit its outline.
+async fn with_fonts(svg: &str) -> String {
     let mut styles = String::new();
     for (file, family) in [("inter", "Inter Variable"), ("source-serif", "Source Serif 4 Variable")]
     {
@@ -95,7 +96,7 @@ async fn font_faces() -> String {
             "@font-face{{font-family:'{family}';font-weight:200 900;src:url(data:font/woff2;base64,{encoded})}}"
         );
     }
-    styles
+    svg.replacen("<rect", &format!("<style>{styles}</style><rect"), 1)
 }
 
 /// Returns the SVG source and its width and height.
@@ -103,9 +104,8 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
     let find = |selector: &str| document().query_selector(selector).ok().flatten();
     let diagram = find(".stage-drawing").ok_or("nothing is drawn")?;
     let root = element("svg", &[("xmlns", SVG_NAMESPACE)])?;
-    let (width, full_height) = size(&diagram);
-    let mut height = used_fraction(&diagram)
-        .map_or(full_height, |used| (used * full_height + GAP).min(full_height));
+    let (width, mut height) = size(&diagram);
+    height += GAP;
     let name = element("title", &[])?;
     name.set_text_content(Some(title));
     root.append_child(&name)?;
@@ -120,11 +120,8 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
     root.append_child(&background)?;
     let diagram = with_styles(&diagram, (0.0, 0.0))?;
     root.append_child(&diagram)?;
-    for source in [find(".stage-caption > span"), find(".stage-broken")].into_iter().flatten() {
-        // The caption element contains the violation element, so read only its first child.
-        let text = source.first_child().and_then(|node| node.text_content());
-        let is_violation = source.class_list().contains("stage-broken");
-        let text = if is_violation { source.text_content() } else { text };
+    for source in [find(".stage-caption > span"), find(".stakes > .stake")].into_iter().flatten() {
+        let text = source.text_content();
         for line in wrap(text.unwrap_or_default().trim(), (width - 2.0 * GAP) / CHAR_WIDTH) {
             let caption = text_element(&source, (GAP, height + CAPTION_HEIGHT / 2.0), &line)?;
             root.append_child(&caption)?;
@@ -171,13 +168,6 @@ fn element(name: &str, attributes: &[(&str, &str)]) -> Result<Element, JsValue> 
     Ok(element)
 }
 
-/// The fraction of its `viewBox` height that a drawing uses.
-fn used_fraction(drawing: &Element) -> Option<f64> {
-    let content = drawing.dyn_ref::<SvgGraphicsElement>()?.get_b_box().ok()?;
-    let height = drawing.get_attribute("viewBox")?.split(' ').nth(3)?.parse::<f64>().ok()?;
-    Some(f64::from(content.y() + content.height()) / height)
-}
-
 fn size(element: &Element) -> (f64, f64) {
     let rect = element.get_bounding_client_rect();
     (rect.width(), rect.height())
@@ -219,8 +209,7 @@ fn with_styles(drawing: &Element, (x, y): (f64, f64)) -> Result<Element, JsValue
         let pair = (all.get(index), copies.get(index));
         let (Some(original), Some(copy)) = pair else { continue };
         let (original, copy) = (original.dyn_into::<Element>()?, copy.dyn_into::<Element>()?);
-        // Omit click targets and hidden elements.
-        if copy.class_list().contains("hit") || property(&original, "display") == "none" {
+        if property(&original, "display") == "none" {
             copy.remove();
             continue;
         }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use protocol::ids::NodeId;
 use protocol::invariant::{Checkers, Invariant};
-use protocol::trace::{TraceEvent, TraceKind};
 use serde::Deserialize;
 
 use super::captions::{self, Captions};
@@ -12,7 +11,7 @@ use super::labels::{self, Labels};
 use super::simulate::run_at_reading_pace;
 use super::steps::find_steps;
 use crate::catalogue::FIRST_LESSON;
-use crate::focus::{Focus, INVARIANTS_MAX, StepFocus, selects};
+use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
 use crate::lesson::Lesson;
 use crate::script::{Command, parse};
 
@@ -24,9 +23,12 @@ struct File {
     /// The steps that start a new scenario, by lesson.
     #[serde(default)]
     scenarios: BTreeMap<String, Vec<String>>,
-    /// The arrows to draw, by lesson and step.
+    /// The steps that are code reviews, by lesson. Each starts a new scenario too.
     #[serde(default)]
-    arrows: BTreeMap<String, BTreeMap<String, Vec<String>>>,
+    reviews: BTreeMap<String, Vec<String>>,
+    /// The lessons whose diagrams show coordinator epochs.
+    #[serde(default)]
+    epochs: Vec<String>,
     #[serde(default)]
     labels: BTreeMap<String, Labels>,
     /// Each lesson's [`Focus::comparison`].
@@ -49,7 +51,7 @@ struct Damage {
 
 /// Returns one focus per lesson, in the same order.
 pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec<Focus>, String> {
-    let File { damage, mut scenarios, mut arrows, mut labels, mut comparisons, mut listed } =
+    let File { damage, scenarios, reviews, epochs, mut labels, mut comparisons, mut listed } =
         toml::from_str(text).map_err(|error| format!("focus.toml: {error}"))?;
     let mut captions: BTreeMap<String, Captions> =
         toml::from_str(captions).map_err(|error| format!("captions.toml: {error}"))?;
@@ -57,16 +59,12 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
     for lesson in lessons {
         let slug = &lesson.entry.slug;
         let mut describe = || {
-            let (invariants, arrows) = (listed.remove(slug), arrows.remove(slug));
-            let mut focus = build(
-                &lesson.script,
-                &invariants.unwrap_or_default(),
-                &arrows.unwrap_or_default(),
-            )?;
-            for id in scenarios.remove(slug).unwrap_or_default() {
-                for step in find_steps(&mut focus.steps, &id, None)? {
-                    step.starts_scenario = true;
-                    step.is_review = lesson.step(&id).is_some_and(|it| it.html.contains("<pre"));
+            let mut focus = build(&lesson.script, &listed.remove(slug).unwrap_or_default())?;
+            for (table, is_review) in [(&scenarios, false), (&reviews, true)] {
+                for id in table.get(slug).into_iter().flatten() {
+                    for step in find_steps(&mut focus.steps, id, None)? {
+                        (step.starts_scenario, step.is_review) = (true, is_review);
+                    }
                 }
             }
             labels::add(&mut focus.steps, &labels.remove(slug).unwrap_or_default())?;
@@ -78,9 +76,7 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
             describe().map_err(|problem: String| format!("focus.toml: {slug}: {problem}"))?;
         captions::add(&mut focus.steps, &captions.remove(slug).unwrap_or_default())
             .map_err(|problem| format!("captions.toml: {slug}: {problem}"))?;
-        let mut texts = lesson.steps.iter().map(|step| &step.html).chain([&lesson.intro_html]);
-        let hides_epochs = !texts.any(|html| html.contains("epoch"));
-        focus.steps.iter_mut().for_each(|step| step.hides_epochs = hides_epochs);
+        focus.steps.iter_mut().for_each(|step| step.hides_epochs = !epochs.contains(slug));
         let comparison = comparisons.remove(slug);
         all.push(Focus { shows_anatomy: slug == FIRST_LESSON, comparison, ..focus });
     }
@@ -88,7 +84,8 @@ pub(super) fn read(text: &str, captions: &str, lessons: &[Lesson]) -> Result<Vec
     let mut named = listed
         .keys()
         .chain(scenarios.keys())
-        .chain(arrows.keys())
+        .chain(reviews.keys())
+        .chain(&epochs)
         .chain(labels.keys())
         .chain(comparisons.keys())
         .chain(damaged);
@@ -121,16 +118,12 @@ fn add_damage(focus: &mut Focus, damage: &Damage) -> Result<(), String> {
     Ok(())
 }
 
-fn build(
-    script: &str,
-    invariants: &[Invariant],
-    arrows: &BTreeMap<String, Vec<String>>,
-) -> Result<Focus, String> {
+fn build(script: &str, invariants: &[Invariant]) -> Result<Focus, String> {
     if invariants.len() > INVARIANTS_MAX {
         return Err(format!("list at most {INVARIANTS_MAX} invariants, not {}", invariants.len()));
     }
     let script = parse(script).map_err(|error| error.to_string())?;
-    let (mut steps, mut checked, mut events) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut steps, mut checked) = (Vec::new(), Vec::new());
     for variant in &script.variants {
         let log = run_at_reading_pace(&script, &variant.id)?;
         for (mut step, scripted) in
@@ -146,7 +139,6 @@ fn build(
             );
             steps.push(step);
         }
-        events.extend(log.iter().cloned());
         let mut checkers = Checkers::new();
         log.iter().for_each(|event| checkers.observe(event));
         checked.extend(checkers.relevant());
@@ -154,32 +146,8 @@ fn build(
     if let Some(unchecked) = invariants.iter().find(|invariant| !checked.contains(invariant)) {
         return Err(format!("{} applies to no event in the lesson", unchecked.keyword()));
     }
-    for (id, patterns) in arrows {
-        if let Some(pattern) = patterns.iter().find(|pattern| !is_sent(pattern, id, &events)) {
-            return Err(format!("step {id} sends no message that matches `{pattern}`"));
-        }
-        for step in find_steps(&mut steps, id, None)? {
-            step.arrows.clone_from(patterns);
-        }
-    }
     let invariants = invariants.iter().map(|invariant| invariant.keyword().to_owned()).collect();
     Ok(Focus { invariants, steps, ..Focus::default() })
-}
-
-/// Whether a message that `pattern` selects is sent or delivered in the step `id`.
-fn is_sent(pattern: &str, id: &str, events: &[TraceEvent]) -> bool {
-    let steps = events.chunk_by(|_, next| next.kind.step().is_none());
-    let mut events = steps.filter(|step| step[0].kind.step() == Some(id)).flatten();
-    events.any(|event| match &event.kind {
-        TraceKind::RequestSent { to, operation, .. }
-        | TraceKind::MessageSent { to, operation, .. } => {
-            selects(pattern, event.node.name(), operation, to.name())
-        }
-        TraceKind::MessageDelivered { from, operation } => {
-            selects(pattern, from.name(), operation, event.node.name())
-        }
-        _ => false,
-    })
 }
 
 #[cfg(test)]
@@ -196,19 +164,6 @@ step first "A acquires"
 step second "B tries"
   B acquire orders ttl=1h
 "#;
-
-    fn build(script: &str, invariants: &[Invariant]) -> Result<Focus, String> {
-        super::build(script, invariants, &BTreeMap::new())
-    }
-
-    #[test]
-    fn an_arrow_must_match_a_message_of_its_step() {
-        let build = |pattern: &str| {
-            super::build(SCRIPT, &[], &[("first".to_owned(), vec![pattern.to_owned()])].into())
-        };
-        assert_eq!(build("A acquire orders").unwrap().steps[0].arrows, ["A acquire orders"]);
-        assert!(build("B acquire").unwrap_err().contains("no message that matches `B acquire`"));
-    }
 
     #[test]
     fn a_step_involves_the_nodes_that_act_in_it() {
@@ -258,6 +213,8 @@ step second "B tries"
         assert!(build(SCRIPT, &[Invariant::Agreement]).unwrap_err().contains("no event"));
         assert!(read("typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("scenarios.typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("reviews.typo = []", "", &[]).unwrap_err().contains("no lesson typo"));
+        assert!(read("epochs = ['typo']", "", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("comparisons.typo = ''", "", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("", "[typo]", &[]).unwrap_err().contains("no lesson typo"));
         assert!(read("typo = [\"agrement\"]", "", &[]).unwrap_err().contains("agrement"));

@@ -3,28 +3,23 @@
 use std::collections::BTreeMap;
 
 use super::steps::find_steps;
-use crate::focus::{Relabel, StepFocus};
+use crate::focus::{RowLabel, StepFocus};
 
-/// A lesson's table: by `STEP` or `STEP/VARIANT`, the wording for each derived label.
-pub(super) type Labels = BTreeMap<String, BTreeMap<String, String>>;
+/// A lesson's table: by `STEP` or `STEP/VARIANT`, then by sender, then by operation.
+pub(super) type Labels = BTreeMap<String, BTreeMap<String, BTreeMap<String, Vec<String>>>>;
 
 pub(super) fn add(steps: &mut [StepFocus], labels: &Labels) -> Result<(), String> {
-    for (place, entries) in labels {
-        let (id, variant) = split(place, "/");
-        for step in find_steps(steps, id, variant)? {
-            step.labels.extend(entries.iter().map(|(derived, text)| {
-                let (label, sentence) = split(text, " / ");
-                Relabel {
-                    derived: derived.clone(),
-                    label: label.to_owned(),
-                    sentence: sentence.map(str::to_owned),
-                }
-            }));
+    for (place, senders) in labels {
+        let mut parts = place.splitn(2, '/');
+        for step in find_steps(steps, parts.next().unwrap_or_default(), parts.next())? {
+            for (sender, operations) in senders {
+                step.row_labels.extend(operations.iter().map(|(operation, labels)| RowLabel {
+                    sender: sender.clone(),
+                    operation: operation.clone(),
+                    labels: labels.clone(),
+                }));
+            }
         }
     }
     Ok(())
-}
-
-fn split<'a>(text: &'a str, separator: &str) -> (&'a str, Option<&'a str>) {
-    text.split_once(separator).map_or((text, None), |(head, tail)| (head, Some(tail)))
 }

@@ -51,13 +51,10 @@ function offlineFiles() {
 const total = (files) => sum(Object.values(parts(files)));
 const home = load("index.html");
 const lesson = load("lessons/the-paused-holder.html");
-// A lesson with transactions also needs the `topics` chunk.
-const twoPhaseLesson = load("lessons/two-accounts-one-decision.html");
 console.log(JSON.stringify({
   worker_gzip_bytes: sum(worker),
   first_load_gzip_bytes: total(home),
   lesson_gzip_bytes: total(lesson),
-  two_phase_lesson_gzip_bytes: total(twoPhaseLesson),
   home_and_lesson_gzip_bytes: total(home.union(lesson)),
   offline_copy_gzip_bytes: sum(offlineFiles().map(servedSize)),
   largest_file_bytes: Math.max(...readdirSync(dist, { recursive: true }).map((file) => statSync(join(dist, file)).size)),

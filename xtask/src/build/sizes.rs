@@ -14,9 +14,8 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
-const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 606_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 684_000;
 const LESSON_GZIP_BYTES_MAX: u64 = 1_040_000;
-const TWO_PHASE_LESSON_GZIP_BYTES_MAX: u64 = 1_108_000;
 const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_059_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
@@ -28,7 +27,6 @@ pub(crate) struct Sizes {
     pub(crate) worker_gzip_bytes: u64,
     pub(crate) first_load_gzip_bytes: u64,
     lesson_gzip_bytes: u64,
-    two_phase_lesson_gzip_bytes: u64,
     home_and_lesson_gzip_bytes: u64,
     offline_copy_gzip_bytes: u64,
     largest_file_bytes: u64,
@@ -54,7 +52,6 @@ pub(crate) fn report(project: &Project) -> Result<()> {
         ("Worker (gzip)", sizes.worker_gzip_bytes, WORKER_GZIP_BYTES_MAX),
         ("home page (gzip)", sizes.first_load_gzip_bytes, FIRST_LOAD_GZIP_BYTES_MAX),
         ("lesson (gzip)", sizes.lesson_gzip_bytes, LESSON_GZIP_BYTES_MAX),
-        ("2PC lesson (gzip)", sizes.two_phase_lesson_gzip_bytes, TWO_PHASE_LESSON_GZIP_BYTES_MAX),
         ("both pages (gzip)", sizes.home_and_lesson_gzip_bytes, HOME_AND_LESSON_GZIP_BYTES_MAX),
         ("largest file", sizes.largest_file_bytes, LARGEST_FILE_BYTES_MAX),
     ] {

@@ -15,7 +15,7 @@ const READ_RESULT_MS = 3500;
 const FRAMES_MAX = 400;
 const BYTES_MAX = 1_500_000;
 
-/** Each scene ends at rest, with its `result` and its cause in the diagram. `speed` is relative to the page's own playback. */
+/** Each scene ends at rest, with its `result` in the diagram. `speed` is relative to the page's own playback. */
 const SCENES = [
   {
     link: "the-paused-holder?rules=strict&step=wakes",
@@ -34,7 +34,7 @@ const SCENES = [
 const STYLES = `
   #stage { padding-top: 56px; position: relative; }
   #stage::before { content: attr(data-title); position: absolute; top: 16px; left: 20px; font-size: 22px; font-weight: 650; }
-  #stage button:not(.cause) { visibility: hidden; }`;
+  #stage button { visibility: hidden; }`;
 
 /** @param {Page} page */
 export async function recordAnimation(page) {
@@ -59,7 +59,7 @@ async function recordScene(page, { link, title, result, speed }) {
   await lesson.open(link);
   if (await lesson.isAsked()) await lesson.answer(/./);
   const stage = page.locator("#stage");
-  const replay = await page.getByRole("button", { name: "Replay step" }).elementHandle();
+  const replay = await page.getByRole("button", { name: "Replay" }).elementHandle();
   await page.addStyleTag({ content: STYLES });
   await stage.evaluate((element, text) => element.setAttribute("data-title", text), title);
 
@@ -69,14 +69,12 @@ async function recordScene(page, { link, title, result, speed }) {
   /** @type {Frame[]} */
   const frames = [];
   do {
-    if (frames.length === FRAMES_MAX) throw new Error(`The replay of ${link} never shows "${result}".`);
+    if (frames.length === FRAMES_MAX) throw new Error(`The replay of ${link} never ends.`);
     await page.clock.runFor(Math.round(FRAME_MS * speed));
     const clip = (await stage.boundingBox()) ?? undefined;
     frames.push({ image: await page.screenshot({ clip, animations: "disabled" }), delayMs: FRAME_MS });
-  } while (
-    (await stage.locator(".cause").count()) === 0 ||
-    (await stage.locator("svg").getByText(result).count()) === 0
-  );
+  } while ((await lesson.next.getAttribute("data-walking")) !== null);
+  await stage.locator("svg").getByText(result).first().waitFor();
   frames[0].delayMs = READ_TITLE_MS;
   frames[frames.length - 1].delayMs = READ_RESULT_MS;
   await page.clock.resume();

@@ -7,6 +7,7 @@ import { LessonPage } from "../../../frontend/e2e/pages.mjs";
 /** @import { Page } from "playwright-core" */
 
 const SIZE = { width: 1200, height: 630 };
+const OPENING_MOVES = 3;
 const STYLES = `
   .preview { position: fixed; inset: 0; z-index: 1000; display: grid; grid-template-columns: 400px 800px;
     background: var(--paper); color: var(--ink); }
@@ -19,7 +20,7 @@ const STYLES = `
   .preview > .stage > svg { position: static; width: 736px; height: 566px; max-height: none; }`;
 
 /**
- * Shows the first cause that Part 1 draws from its first question on, or else that question's step.
+ * Shows the first damage or rejection that Part 1 draws from its first question on, or else that question's step.
  *
  * @param {Page} page
  * @param {string} slug
@@ -32,8 +33,8 @@ export async function lessonPreview(page, slug) {
   await lesson.answer(/./);
   const firstQuestion = await lesson.stop();
   const isAtStep = async () => (await lesson.stop()).startsWith("Step");
-  const hasCause = async () => (await page.locator("#stage .cause").count()) > 0;
-  while ((await isAtStep()) && !(await hasCause())) {
+  const results = page.locator("#stage .event:not(.past):is([data-tone=harm], [data-tone=protection])");
+  while ((await isAtStep()) && (await results.count()) === 0) {
     await lesson.run();
     if (await lesson.isAsked()) await lesson.answer(/./);
   }
@@ -47,12 +48,20 @@ export async function lessonPreview(page, slug) {
 }
 
 /**
+ * Shows a harmless opening, which gives nothing away.
+ *
  * @param {Page} page
  * @param {string} slug
  */
 export async function challengePreview(page, slug) {
+  await page.emulateMedia({ reducedMotion: "reduce" });
   await page.goto(`/challenges/${slug}`);
-  await page.locator("#app .stage svg text").first().waitFor();
+  for (let nMoves = 0; nMoves < OPENING_MOVES; nMoves += 1) {
+    const before = page.url();
+    await page.getByRole("group", { name: "Moves" }).getByRole("button", { disabled: false }).first().press("Enter");
+    await page.waitForURL((url) => url.href !== before);
+  }
+  await page.locator("#stage .step-band").waitFor();
   return photograph(page, "Challenge");
 }
 

@@ -1,4 +1,4 @@
-//! The animation clock for lease countdown rings.
+//! The animation clock for the diagram's countdowns.
 //!
 //! It shows the lab's current time when the cursor is at the latest event, and the current event's
 //! timestamp during playback. After playback it catches up smoothly. With reduced motion, it ticks
@@ -26,14 +26,31 @@ const LAG_MAX_MS: f64 = 30_000.0;
 const RING_MOVES_MS: f64 = 90_000.0;
 /// The redraw interval with reduced motion.
 const TICK_MS: u32 = 500;
+/// A pause is counted in tenths of a second.
+const PAUSE_TICK_MS: u32 = 100;
 
-/// The diagram's clock, in Unix milliseconds. While `is_frozen`, it stays at the snapshot's time.
+/// The time that a diagram shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Time {
+    /// The Unix time.
+    pub(crate) now_ms: u64,
+    pub(crate) is_running: bool,
+}
+
+impl Time {
+    pub(crate) fn still(now_ms: u64) -> Self {
+        Self { now_ms, is_running: false }
+    }
+}
+
+/// The diagram's clock. While `is_frozen`, it stays at the snapshot's time.
 pub(crate) fn diagram_clock(
     lab_view: LabView,
     snapshot: Memo<Snapshot>,
     is_frozen: Signal<bool>,
-) -> Signal<f64> {
-    let shown = RwSignal::new(0.0_f64);
+) -> Signal<Time> {
+    let shown = RwSignal::new(Time::still(0));
+    let show = move |now_ms: f64| shown.try_set(Time { now_ms: now_ms as u64, is_running: true });
     let frame = Rc::new(Frame::default());
     let holder = StoredValue::new_local(Rc::clone(&frame));
     let tick = move || {
@@ -43,24 +60,26 @@ pub(crate) fn diagram_clock(
         let is_now = lab_view.driver().is_some()
             && !untrack(|| is_frozen.get() || lab_view.is_replay() || lab_view.is_playing());
         if !is_now {
-            shown.try_set(at_ms);
+            shown.try_set(Time::still(snapshot.at_ms));
             return Some(Redraw::Never);
         }
         let real_ms = lab_view.now_ms() as f64;
-        let last_ms = shown.try_get_untracked()?.max(at_ms);
+        let last_ms = (shown.try_get_untracked()?.now_ms as f64).max(at_ms);
         if prefers_reduced_motion() {
             let next_ms = real_ms.max(last_ms);
-            shown.try_set(next_ms);
+            show(next_ms);
             return Some(match next_redraw(&snapshot, next_ms) {
-                Redraw::NextFrame => Redraw::AfterMs(TICK_MS),
+                Redraw::NextFrame | Redraw::AfterMs(..TICK_MS) => Redraw::AfterMs(TICK_MS),
                 later => later,
             });
         }
         let lag_ms = real_ms - last_ms;
-        // Jump instead of animating if the lag is very large.
+        // Jump instead of animating if the lag is very large, or if no ring would show the motion.
         let gained_ms = lag_ms.clamp(0.0, FRAME_MS) + (lag_ms - FRAME_MS).max(0.0) * CATCH_UP;
-        let next_ms = if lag_ms > LAG_MAX_MS { real_ms } else { last_ms + gained_ms };
-        shown.try_set(next_ms);
+        let is_smooth =
+            lag_ms <= LAG_MAX_MS && next_redraw(&snapshot, last_ms) == Redraw::NextFrame;
+        let next_ms = if is_smooth { last_ms + gained_ms } else { real_ms.max(last_ms) };
+        show(next_ms);
         Some(next_redraw(&snapshot, next_ms))
     };
     *frame.tick.borrow_mut() = Some(Box::new(tick));
@@ -87,18 +106,12 @@ enum Redraw {
 }
 
 fn next_redraw(snapshot: &Snapshot, now_ms: f64) -> Redraw {
-    let mut redraw = Redraw::Never;
-    for lease in snapshot.leases() {
-        match lease.remaining_ms(now_ms) {
-            left_ms if left_ms <= 0.0 => {}
-            left_ms if left_ms < RING_MOVES_MS => return Redraw::NextFrame,
-            _ => redraw = Redraw::AfterMs(1_000),
-        }
+    match snapshot.next_expiry_ms(now_ms as u64) {
+        Some(expiry_ms) if expiry_ms as f64 - now_ms < RING_MOVES_MS => Redraw::NextFrame,
+        _ if snapshot.clients.iter().any(Client::is_paused) => Redraw::AfterMs(PAUSE_TICK_MS),
+        Some(_) => Redraw::AfterMs(1_000),
+        None => Redraw::Never,
     }
-    if snapshot.clients.iter().any(Client::is_paused) {
-        return Redraw::NextFrame;
-    }
-    redraw
 }
 
 type Tick = Box<dyn Fn() -> Option<Redraw>>;

@@ -1,98 +1,49 @@
-//! Selection of nodes and held messages in the diagram.
+//! Selection of the diagram's cards.
 //!
-//! The diagram handles position and focus. The page passes in a [`Selection`], which defines the
-//! selectable targets and their actions. Other targets are drawn but are not interactive.
+//! The diagram handles position and focus. The page passes in a [`Selection`], which says which nodes
+//! can be selected, and what that does.
 
 use leptos::prelude::*;
 use protocol::ids::NodeId;
-use protocol::trace::MessageId;
 
-use super::messages::VisibleMessages;
 use crate::browser::focus::focus;
-use crate::layout::placement::Layout;
-use crate::playback::Snapshot;
-
-/// A part of the diagram that can be selected.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Target {
-    /// A client or an object.
-    Node(NodeId),
-    /// A message that is held for manual delivery.
-    Message(MessageId),
-}
-
-impl Target {
-    /// The DOM ID of the target's button.
-    pub(super) fn control_id(&self) -> String {
-        match self {
-            Self::Node(node) => format!("hold-{node}"),
-            Self::Message(message) => format!("hold-{message}"),
-        }
-    }
-}
 
 /// The selection state of a diagram, and the page's rules for it.
 #[derive(Clone, Copy)]
 pub struct Selection {
-    /// The selected target.
-    pub(crate) selected: RwSignal<Option<Target>>,
-    /// Whether a target can be selected.
-    pub(crate) is_selectable: Callback<Target, bool>,
-    /// The action menus, or `None` if selecting a target opens no menu.
-    pub(crate) menus: Option<Menus>,
+    /// The nodes of the selected card. Empty if there is none.
+    pub(crate) selected: RwSignal<Vec<NodeId>>,
+    pub(crate) is_selectable: Callback<NodeId, bool>,
+    /// Renders a node's actions. Without it, selecting a card opens no menu.
+    pub(crate) actions: Option<Callback<NodeId, AnyView>>,
 }
 
 impl Selection {
-    /// A selection in which no target is selectable.
-    pub(crate) fn disabled() -> Self {
-        Self { selected: RwSignal::new(None), is_selectable: Callback::new(|_| false), menus: None }
+    pub(crate) fn new(is_selectable: impl Fn(NodeId) -> bool + Send + Sync + 'static) -> Self {
+        Self {
+            selected: RwSignal::default(),
+            is_selectable: Callback::new(is_selectable),
+            actions: None,
+        }
+    }
+
+    /// Those of `nodes` that can be selected.
+    pub(super) fn selectable(self, nodes: &[NodeId]) -> Vec<NodeId> {
+        nodes.iter().filter(|node| self.is_selectable.run((*node).clone())).cloned().collect()
+    }
+
+    pub(crate) fn clear(self) {
+        self.selected.set(Vec::new());
     }
 }
 
-/// The diagram state that menus and message buttons need.
-#[derive(Clone, Copy)]
-pub struct DiagramState {
-    pub(super) snapshot: Signal<Snapshot>,
-    pub(super) layout: Memo<Layout>,
-    pub(super) visible: Memo<VisibleMessages>,
+/// The DOM ID of the button on the card whose first selectable node is `node`.
+pub(super) fn control_id(node: &NodeId) -> String {
+    format!("card-{node}")
 }
 
-/// Renderers for the action menus. Pages pass them in, so that the home page's wasm bundle can omit
-/// the code.
-#[derive(Clone, Copy)]
-pub struct Menus {
-    /// Renders the actions for one target.
-    pub(super) actions: Callback<Target, AnyView>,
-    /// Renders the buttons that open the menus of held messages.
-    pub(super) message_controls: fn(DiagramState, Selection) -> AnyView,
-    /// Renders the open menu.
-    pub(super) open: fn(DiagramState, Selection, Callback<Target, AnyView>) -> AnyView,
-}
-
-impl Selection {
-    /// Selects `target`, or deselects it if it is already selected.
-    pub(super) fn toggle(self, target: &Target) {
-        self.selected.update(|selected| {
-            *selected = if selected.as_ref() == Some(target) { None } else { Some(target.clone()) };
-        });
-    }
-
-    pub(super) fn is_selected(self, target: &Target) -> bool {
-        self.selected.with(|selected| selected.as_ref() == Some(target))
-    }
-}
-
-/// Focuses the first selectable node in the diagram.
+/// Focuses the first selectable card in the diagram.
 pub(crate) fn focus_first() {
-    let first = document().query_selector(".stage .hit[tabindex]").ok().flatten();
+    let first = document().query_selector("button.stage-card").ok().flatten();
     first.iter().for_each(|first| focus(&first.id()));
-}
-
-/// Calls `activate` on Enter or Space, as a native button would.
-pub(super) fn on_key(event: &web_sys::KeyboardEvent, activate: impl FnOnce()) {
-    if event.key() == "Enter" || event.key() == " " {
-        event.prevent_default();
-        event.stop_propagation();
-        activate();
-    }
 }

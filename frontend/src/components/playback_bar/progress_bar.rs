@@ -1,4 +1,4 @@
-//! One dot for each page of a lesson, in labeled groups: its parts, Compare and the takeaways.
+//! One dot for each page of a lesson, in groups: its parts, Compare and the takeaways.
 
 use leptos::prelude::*;
 
@@ -24,23 +24,22 @@ fn one_part(session: Session, mut titles: Vec<String>) -> AnyView {
     let dots =
         titles.into_iter().zip(1..).map(|(title, step)| dot(session, None, step, step, title));
     let end_dot = dot(session, None, n_steps + 1, n_steps, end.clone());
-    lab(session, None, vec![group("Steps", "", dots.collect()), group(&end, "", vec![end_dot])])
+    lab(session, None, vec![group("Steps", dots.collect()), group(&end, vec![end_dot])])
 }
 
 fn two_parts(session: Session, outline: &Outline) -> AnyView {
     let script = session.script();
     let steps = |name, part, n_skipped| {
         let id = outline.variant(part);
-        let variant = script.variants.iter().find(|variant| variant.id == id);
         let dots = script.steps_of(id).zip(1..).skip(n_skipped).map(|(found, step)| {
             let title = format!("Step {}: {}", outline.number(part, step), found.title);
             dot(session, Some(part), step, step, title)
         });
-        group(name, variant.map_or("", |variant| &variant.title), dots.collect())
+        group(name, dots.collect())
     };
     let after = |label, part, nth, title: &str| {
         let n_steps = script.steps_of(outline.variant(part)).count();
-        group(label, "", vec![dot(session, Some(part), n_steps + nth, n_steps, title.to_owned())])
+        group(label, vec![dot(session, Some(part), n_steps + nth, n_steps, title.to_owned())])
     };
     let first =
         vec![steps("Part 1", Part::One, 0), after("", Part::One, 1, "What changes in Part 2")];
@@ -67,12 +66,10 @@ fn lab(session: Session, part: Option<Part>, groups: Vec<AnyView>) -> AnyView {
     .into_any()
 }
 
-fn group(label: &str, detail: &str, dots: Vec<AnyView>) -> AnyView {
-    let detail = if detail.is_empty() { String::new() } else { format!(": {detail}") };
+fn group(label: &str, dots: Vec<AnyView>) -> AnyView {
     view! {
-        <div class="progress-group" class:between=label.is_empty()>
-            <p>{label.to_owned()} <span>{detail}</span></p>
-            <div>{dots}</div>
+        <div class="progress-group" class:between=label.is_empty() role="group" aria-label=label.to_owned()>
+            {dots}
         </div>
     }
     .into_any()

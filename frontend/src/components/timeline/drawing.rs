@@ -8,7 +8,7 @@ use crate::layout::timeline::{
     TimelineLayout, Tone, View,
 };
 use crate::playback::tracks::EdgeStatus;
-use crate::wording::span;
+use crate::wording::round_span;
 use protocol::transaction::Decision;
 
 /// Draws the visible part of the lanes.
@@ -80,7 +80,7 @@ fn band(span: &CollapsedSpan, top: f64, bottom: f64) -> AnyView {
 /// The center and text of a band's label, if one fits.
 fn band_name(collapsed: &CollapsedSpan, view: View) -> Option<(f64, String)> {
     let CollapsedSpan { left, right, ms, n_retries } = collapsed;
-    let time = span(*ms).replace(".0 s", " s");
+    let time = round_span(*ms);
     let texts = match n_retries {
         0 => [format!("{time} idle"), "idle".to_owned()],
         1 => [format!("1 retry in {time}"), "1 retry".to_owned()],

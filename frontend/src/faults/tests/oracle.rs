@@ -9,12 +9,13 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
 use protocol::sim::World;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceEvent, TraceKind};
 
 use super::books::{Books, stores_money};
 use super::promises::is_transfer;
 use super::run::{Run, Screen, random};
 use crate::faults::Experiment;
+use crate::layout::grid::tests::all_rows;
 use crate::playback::Tone;
 use crate::test_logs::COURSE;
 
@@ -95,7 +96,7 @@ impl Turn<'_> {
     }
 
     fn check_ledger(&mut self, ledger: &NodeId, expected: i64) {
-        let (snapshot, caption) = (&self.screen.snapshot, &self.screen.summary.caption);
+        let (snapshot, caption) = (&self.screen.snapshot, &self.screen.caption);
         if snapshot.object(ledger).is_none() || snapshot.emphasis.upcoming.contains(ledger) {
             return;
         }
@@ -132,7 +133,7 @@ impl Turn<'_> {
         let snapshot = &self.screen.snapshot;
         let Some(money) = snapshot.money() else { return };
         let surplus = self.books.surplus_in_accounts(self.world);
-        self.require(money.surplus() == surplus, "the money line misstates the total");
+        self.require(money.surplus() == surplus, "the stake misstates the total");
         if surplus != 0 && surplus == self.before.accounts && money.pending == 0 {
             let is_new = self.books.unbalanced_transfers().len() > self.before.n_unbalanced;
             self.cases.push("accounts were damaged earlier");
@@ -152,29 +153,29 @@ impl Turn<'_> {
         self.require(are_true, "an account's label misstates the damage");
     }
 
-    /// The picture is about the entry, and not about its setup or an earlier fault.
+    /// The caption is about the entry, and not about its setup or an earlier fault.
     fn check_subject(&mut self, run: &Run) {
-        let (title, summary) = (&self.entry.title, &self.screen.summary);
+        let (title, caption) = (&self.entry.title, &self.screen.caption);
         let is_new = run.log.violations().len() > self.before.n_violations;
         let is_red = self.screen.snapshot.emphasis.has_harm() || !self.screen.violated.is_empty();
         self.require(is_new || !is_red, "an earlier violation looks new");
         let may_be_rejected = ["stale token", "Lose a", "Try to", "votes no"];
         if !may_be_rejected.iter().any(|words| title.contains(words)) {
-            let has_rejection = summary.marks.iter().any(|mark| mark.is_rejected());
-            self.require(summary.rejection.is_none(), "an incidental rejection is the headline");
-            self.require(!has_rejection, "an incidental rejection is drawn");
+            let is_rejection = caption.contains("is rejected") || caption.contains("votes no");
+            self.require(!is_rejection, "an incidental rejection is the headline");
         }
         let crashed = self.world.log().iter().rfind(|event| event.kind.tag() == "crashed");
         if let Some(crashed) = crashed.filter(|_| title.starts_with("Crash")) {
-            let is_named = summary.caption.contains(&format!("`{}`", crashed.node.name()));
+            let is_named = caption.contains(&format!("`{}`", crashed.node.name()));
             self.require(is_named, "the caption leaves out the crash");
         }
-        for mark in &summary.marks {
-            let is_renewal = matches!(run.log.event(mark.index).unwrap().kind,
-                TraceKind::ElectionStored { version, since, .. } if version != since);
-            let is_mislabeled = is_renewal && mark.labels[0].contains("elected");
-            self.require(!is_mislabeled, "a renewal is called an election");
-        }
+        let is_election = |event: &&TraceEvent| matches!(event.kind, TraceKind::ElectionStored { version, since, .. } if version == since);
+        let rows = all_rows(&run.log, &run.log.snapshot_at(run.log.len()));
+        let n_elected = rows.iter().filter(|row| row.text.contains("elected")).count();
+        self.require(
+            n_elected == run.log.events().filter(is_election).count(),
+            "a renewal is called an election",
+        );
     }
 }
 

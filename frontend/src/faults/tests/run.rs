@@ -12,9 +12,9 @@ use protocol::hash::fnv1a_64;
 use protocol::invariant::Invariant;
 
 use super::promises;
-use crate::explain::summary::summarize;
+use crate::explain::caption;
 use crate::faults::{Experiment, FaultList, Lab, WAIT_MAX_MS, list};
-use crate::playback::summary::Summary;
+use crate::layout::grid::tests::{assert_in_order, check, visible_rows};
 use crate::playback::{Playback, Snapshot};
 use crate::session::empty_playback;
 use crate::test_logs::START_MS;
@@ -38,7 +38,9 @@ pub(super) struct Run {
 /// What the page shows after an experiment.
 pub(super) struct Screen {
     pub(super) snapshot: Snapshot,
-    pub(super) summary: Summary,
+    pub(super) caption: String,
+    /// The rows that a laptop shows.
+    pub(super) rows: Vec<String>,
     /// The violated invariants that are not marked as earlier.
     pub(super) violated: Vec<Invariant>,
 }
@@ -100,19 +102,22 @@ impl Run {
             return Err(problem("too slow"));
         }
         promises::check(entry, self.driver.world().log(), start).map_err(problem)?;
-        self.screen(&Focus::default(), None).map(drop).ok_or(problem("nothing to draw"))
+        let screen = self.screen(&Focus::default(), None).ok_or(problem("nothing to draw"))?;
+        check(&self.log, &screen.snapshot, &entry.title);
+        Ok(())
     }
 
     pub(super) fn screen(&self, focus: &Focus, step: Option<&str>) -> Option<Screen> {
         let (_, events) = self.log.experiment_at(self.log.len())?;
-        let summary = summarize(&self.log, &events.clone().into())?;
+        let caption = caption::of_events(&self.log, events.clone())?;
         let mut snapshot = self.log.snapshot_at(events.end);
         self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
         let verdict = self.log.verdict_on(snapshot.emphasis.verdict_start..events.end);
         let violated = verdict.findings().map(|finding| finding.invariant);
         Some(Screen {
-            snapshot: summary.apply_to(&snapshot),
-            summary,
+            rows: visible_rows(&self.log, &snapshot),
+            snapshot,
+            caption,
             violated: violated.collect(),
         })
     }
@@ -137,9 +142,11 @@ impl Run {
 }
 
 impl Screen {
-    /// The numbered sentences below the diagram.
-    pub(super) fn causes(&self) -> Vec<&str> {
-        self.summary.causes().map(|mark| mark.sentence.as_str()).collect()
+    /// Checks that some rows start with `expected`, in this order.
+    #[track_caller]
+    pub(super) fn draws(self, expected: &[&str]) -> Self {
+        assert_in_order(&self.rows, expected);
+        self
     }
 
     #[track_caller]
@@ -150,8 +157,8 @@ impl Screen {
 
     /// The caption, and each label in brackets.
     pub(super) fn text(&self) -> String {
-        let shown = self.snapshot.emphasis.consequences.iter();
+        let shown = self.snapshot.emphasis.shown();
         let labels = shown.map(|shown| format!(" [{}: {}]", shown.node.name(), shown.label));
-        self.summary.caption.clone() + &labels.collect::<String>()
+        self.caption.clone() + &labels.collect::<String>()
     }
 }

@@ -35,15 +35,15 @@ fn a_working_fence_keeps_every_deposit() {
         .says("writes $180. B is paused, and doesn't know that it has lost the lease.");
     run.choose("Crash").says("its storage survives");
     run.choose("Restart").says("restarts from storage");
-    assert_eq!(
-        run.choose(STALE).causes(),
-        [
-            "B reads $160.",
-            "B pauses, and its lease expires.",
-            "A writes $180 with token 8. The mark was 6.",
-            "B's write of $155 is rejected: token 7 is below 8.",
-        ]
-    );
+    run.choose(STALE).draws(&[
+        "B to orders: acquire: token 7",
+        "B: pauses",
+        "orders: B's lease expires",
+        "A to ledger: write $180 · token 8",
+        "ledger: fence rises to 8",
+        "B to ledger: write $155 · token 7",
+        "ledger to B: rejected: token 7 < 8",
+    ]);
     run.choose("Lose").says("[ledger: retry not applied twice]");
     assert_eq!(run.log.violations(), []);
 }
@@ -106,10 +106,7 @@ fn a_clock_jumps_only_at_a_server_that_has_the_lock() {
     let mut run = lesson("redlock", "jump", "taken");
     run.choose("Jump the clock of server `three`").says("[B: two holders]");
     let second = run.choose("Jump the clock of server `three`").says("`three` jumps");
-    assert_eq!(
-        second.causes()[..2],
-        ["B locks 3 of 5.", "The clock of server `three` jumps ahead."]
-    );
+    second.draws(&["B: 3 of 5: has the lock", "three: clock is set"]);
     assert_eq!(run.entry("Jump the clock of server `three`"), None);
 }
 
@@ -150,14 +147,18 @@ fn money_in_doubt_is_no_cause_of_a_no_vote_that_it_could_not_have_changed() {
     run.enter("delivery auto");
     run.enter("App run tx-3 bob-500 alice+500");
     let screen = run.screen(&Focus::default(), None).unwrap().says("insufficient funds");
-    assert!(screen.causes().iter().all(|cause| !cause.contains("tx-1")), "{:?}", screen.causes());
+    assert!(
+        !screen.caption.contains("tx-1") && !screen.caption.contains("doubt"),
+        "{}",
+        screen.caption
+    );
 }
 
 #[test]
 fn a_rejection_during_the_setup_is_not_the_headline() {
     let screen = scenario(SCENARIOS[4]).choose("Crash the coordinator before it tells");
-    assert!(screen.summary.caption.starts_with("Coordinator `tx-3` crashes"), "{}", screen.text());
-    assert_eq!(screen.causes().last(), Some(&"Coordinator `tx-3` crashes."));
+    assert!(screen.caption.starts_with("Coordinator `tx-3` crashes"), "{}", screen.text());
+    screen.draws(&["tx-3: logs COMMIT", "tx-3: crashes"]);
 }
 
 #[test]
@@ -165,8 +166,9 @@ fn a_learned_outcome_shows_the_majority_that_accepted_it() {
     let screen = lesson("where-consensus-is-the-answer", "paxos", "same-cut")
         .choose("Restart coordinator")
         .says("It learns COMMIT from a majority of acceptors");
-    let senders: Vec<_> = screen.summary.causes().map(|mark| mark.node.name()).collect();
-    assert!(matches!(senders[..], ["north", "south", "tx-1"] | ["south", "north", "tx-1"]));
+    let accepted = ": ACCEPT: alice, bob voted yes · reaches 2 of 3";
+    assert!(screen.rows.iter().any(|row| row.contains(accepted)));
+    screen.draws(&["tx-1: restarts", "tx-1: learns COMMIT"]);
 }
 
 #[test]

@@ -2,8 +2,6 @@
 //! a phone, the diagram is above the moves.
 
 use leptos::prelude::*;
-use protocol::ids::ObjectKind;
-use protocol::transaction::coordinator::TxnCoordinator;
 use search::challenge::SLUGS;
 
 use super::game::Game;
@@ -14,15 +12,11 @@ use crate::browser::focus::focus_in_place;
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
-use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
-use crate::components::diagram::resting::Resting;
-use crate::components::diagram::{Diagram, objects};
-use crate::components::money_line::MoneyLine;
+use crate::components::diagram::Diagram;
+use crate::components::stake::Stake;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
-use crate::playback::summary::Scope;
-use crate::playback::{Phase, Snapshot};
 use crate::room::context::Role;
 use crate::wording::plain;
 
@@ -114,14 +108,8 @@ fn figure(game: Game) -> AnyView {
         let (mut staged, view) = (snapshot.get(), game.view.read());
         let step = game.lab.current_step().and_then(|step| view.replay.steps.get(step));
         lab_view.playback.read().stage(&mut staged, step.map(|step| step.id.as_str()), &[]);
-        if step.is_none() {
-            // The setup's requests are not the learner's moves.
-            staged.spotlight = None;
-            staged.messages.retain(|message| !message.is_over());
-        }
         staged.hide_timers();
         staged.emphasis.hides_epochs = !view.has_epochs;
-        label_epochs(&mut staged);
         // The model found this damage, but the event log's invariants cannot detect it.
         let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
         if let Some((node, label)) = staged.first_resource().zip(harm) {
@@ -152,39 +140,16 @@ fn figure(game: Game) -> AnyView {
         None if game.screen.read().is_playable() => Some(first_caption().to_owned()),
         None => Some(String::new()),
     });
-    let scope = Memo::new(move |_| {
-        let (view, log) = (game.view.read(), lab_view.playback.read());
-        let scope = log.scope_of_move(game.lab.current_step()?, view.ledger_harm.is_some())?;
-        let is_at_rest = lab_view.cursor.get() >= log.pause_position(scope.events.end);
-        is_at_rest.then_some(Scope { hides_epochs: !view.has_epochs, hides_clocks: true, ..scope })
-    });
-    let resting = Resting::new(lab_view.playback, lab_view.cursor.into(), scope, true.into())
-        .with_seek(move |cursor| game.lab.seek(cursor));
     view! {
         <section id="stage" class="challenge-figure" aria-label="Diagram">
-            <Diagram snapshot=staged now_ms=diagram_clock(lab_view, snapshot, false.into()) caption_override=caption resting draw_object=objects::draw />
-            <MoneyLine snapshot=snapshot />
+            <Diagram playback=lab_view.playback snapshot=staged opens_requests=true caption>
+                <Stake playback=lab_view.playback snapshot=staged />
+            </Diagram>
             <p class="sr-only" aria-live="polite">{move || caption.get().map(|text| plain(&text))}</p>
         </section>
         <Dock lab_view snapshot pane on_seek=move |n: usize| game.lab.seek(n) />
     }
     .into_any()
-}
-
-/// Once a second epoch has begun, labels every held message with its own. The log omits epoch 1.
-fn label_epochs(snapshot: &mut Snapshot) {
-    let mut records =
-        snapshot.objects.iter().filter_map(|object| object.record_of::<TxnCoordinator>());
-    if !records.any(|record| record.fence > 1) {
-        return;
-    }
-    for message in &mut snapshot.messages {
-        let is_from_coordinator = message.from.object_kind() == Some(ObjectKind::Transaction);
-        if message.phase == Phase::Held && is_from_coordinator && !message.request.contains("epoch")
-        {
-            message.request.push_str(" · epoch 1");
-        }
-    }
 }
 
 /// A rejected link or move, and a failure of the model checker.

@@ -4,7 +4,7 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::PATH_START;
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::NodeId;
 
 use super::scenario::{DemoState, Ending, Phase};
 use super::steps::{Position, RESTART_BUTTON, keep_focus, step_buttons};
@@ -12,15 +12,9 @@ use crate::browser::scroll;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
-use crate::components::diagram::context::Context;
-use crate::components::diagram::objects::{lease, resource};
-use crate::components::diagram::resting::Resting;
-use crate::components::diagram::selection::{Selection, Target};
+use crate::components::diagram::selection::Selection;
 use crate::components::notice::Notices;
 use crate::components::transcript::LiveSentence;
-use crate::layout::frame::Frame;
-use crate::playback::{Consequence, Snapshot, Tone};
-use crate::wording::title;
 
 const STEPS: [(&str, &str); 3] = [
     ("Pause A", "freeze client A, like a long GC pause"),
@@ -32,7 +26,7 @@ const STEPS: [(&str, &str); 3] = [
 #[component]
 pub(super) fn Demo(demo: DemoState) -> impl IntoView {
     let lab_view = demo.lab_view;
-    let snapshot = with_outcome(demo);
+    let snapshot = lab_view.snapshot();
     let selection = click_to_advance(demo);
     view! {
         <div class="opening">
@@ -40,7 +34,7 @@ pub(super) fn Demo(demo: DemoState) -> impl IntoView {
                 <Controls demo=demo />
             </div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) selection=selection resting=cause_of_ending(demo) draw_object=draw_object />
+                <Diagram playback=lab_view.playback snapshot clock=diagram_clock(lab_view, snapshot, false.into()) selection=Some(selection) />
                 <Badge lab_view />
                 <Verdict demo=demo />
             </div>
@@ -50,44 +44,10 @@ pub(super) fn Demo(demo: DemoState) -> impl IntoView {
     }
 }
 
-/// The lab's snapshot, with the outcome of A's write drawn on the ledger. This page doesn't load the
-/// invariant checkers, from which a lesson derives that label.
-fn with_outcome(demo: DemoState) -> Memo<Snapshot> {
-    let snapshot = demo.lab_view.snapshot();
-    Memo::new(move |_| {
-        let mut snapshot = snapshot.get();
-        // With four nodes, nothing needs to fade.
-        snapshot.involve_all();
-        let (tone, label) = match demo.ending.get().filter(|_| !demo.lab_view.is_playing()) {
-            Some(Ending::Lost) => (Tone::Harm, "B's $20 is lost"),
-            Some(Ending::Fenced) => (Tone::Protection, "stale write rejected"),
-            Some(Ending::Failed) | None => return snapshot,
-        };
-        let lost = (tone == Tone::Harm).then(|| "was $120, from B".to_owned());
-        let outcome =
-            |node| Consequence { lost, ..Consequence::new(node, tone, label.to_owned(), label) };
-        snapshot.emphasis.consequences.extend(snapshot.first_resource().map(outcome));
-        snapshot
-    })
-}
-
-/// Shows the latest action between the steps, and at the end its cause.
-fn cause_of_ending(demo: DemoState) -> Resting {
-    let lab_view = demo.lab_view;
-    let has_begun = Memo::new(move |_| demo.phase.get() != Phase::Initial);
-    let scope = Memo::new(move |_| {
-        let is_at_rest = demo.phase.get() == Phase::TakenOver || demo.ending.get().is_some();
-        let log = lab_view.playback.read();
-        (is_at_rest && !lab_view.is_playing()).then(|| log.latest_action(log.len()).into())
-    });
-    Resting::new(lab_view.playback, lab_view.cursor.into(), scope, has_begun.into())
-}
-
 /// Lets a click on client A or B in the diagram run that client's next step.
 fn click_to_advance(demo: DemoState) -> Selection {
-    let selected = RwSignal::new(None::<Target>);
-    let step_for = move |target: &Target| -> Option<fn(DemoState)> {
-        let Target::Node(NodeId::Client(name)) = target else { return None };
+    let step_for = move |node: &NodeId| -> Option<fn(DemoState)> {
+        let NodeId::Client(name) = node else { return None };
         if demo.ending.get().is_some() {
             return None;
         }
@@ -98,33 +58,15 @@ fn click_to_advance(demo: DemoState) -> Selection {
             _ => None,
         }
     };
+    let selection = Selection::new(move |node| step_for(&node).is_some());
     Effect::new(move |_| {
-        let run_step = selected.get().and_then(|target| untrack(|| step_for(&target)));
+        let run_step = selection.selected.get().first().and_then(|node| untrack(|| step_for(node)));
         if let Some(run_step) = run_step {
-            selected.set(None);
+            selection.clear();
             run_step(demo);
         }
     });
-    Selection {
-        selected,
-        is_selectable: Callback::new(move |target| step_for(&target).is_some()),
-        menus: None,
-    }
-}
-
-/// Draws the lease and the ledger. Other kinds appear only if an external client creates them in
-/// this lab. They get a plain title, which keeps their drawing code out of this page's wasm bundle.
-fn draw_object(
-    node: NodeId,
-    kind: ObjectKind,
-    context: Context,
-    frame: Memo<Option<Frame>>,
-) -> AnyView {
-    match kind {
-        ObjectKind::Lease => lease::draw(node, context, frame),
-        ObjectKind::Resource => resource::draw(node, context, frame),
-        _ => view! { <text class="title" text-anchor="middle">{title(&node)}</text> }.into_any(),
-    }
+    selection
 }
 
 #[component]

@@ -241,7 +241,7 @@ impl DemoState {
 
 /// An empty log whose diagram already shows both clients.
 fn empty_log() -> Playback {
-    Playback::diagram_only(PRESET).with_clients(&clients::names())
+    Playback::new(PRESET).with_clients(&clients::names())
 }
 
 /// The recorded opening events. The last one turns fencing on, so it is dropped unless `fenced`.

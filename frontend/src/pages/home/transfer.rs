@@ -3,18 +3,15 @@
 mod run;
 
 use leptos::prelude::*;
-use protocol::ids::{NodeId, ObjectKind};
 
 use super::steps::{Position, RESTART_BUTTON, keep_focus, step_buttons};
 use crate::browser::scroll;
 use crate::client::lab_view::Mode;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::badge::Badge;
-use crate::components::diagram::resting::Resting;
-use crate::components::diagram::{Diagram, objects};
+use crate::components::diagram::Diagram;
 use crate::components::notice::Notices;
 use crate::components::transcript::LiveSentence;
-use crate::playback::Snapshot;
 use run::TransferRun;
 
 const STEPS: [(&str, &str); 3] = [
@@ -28,22 +25,19 @@ const STEPS: [(&str, &str); 3] = [
 pub(super) fn TransferDemo() -> impl IntoView {
     let run = TransferRun::new();
     let lab_view = run.lab_view;
-    let full_snapshot = lab_view.snapshot();
-    let snapshot = Memo::new(move |_| without_setup_messages(full_snapshot.get()));
-    let scope = Memo::new(move |_| {
-        let is_at_rest =
-            !matches!(run.position.get(), Position::Running(_)) && !lab_view.is_playing();
+    let snapshot = Memo::new(move |_| {
         let log = lab_view.playback.read();
-        Some((log.steps().last().filter(|_| is_at_rest)?.start..log.len()).into())
+        let mut snapshot = log.snapshot_at(lab_view.cursor.get());
+        let step = log.steps()[..log.step_position(snapshot.cursor)].last();
+        log.stage(&mut snapshot, step.map(|span| span.id.as_str()), &[]);
+        snapshot
     });
-    let has_begun = Signal::derive(move || run.position.get() != Position::Ready(0));
-    let resting = Resting::new(lab_view.playback, lab_view.cursor.into(), scope, has_begun);
     let buttons = step_buttons(STEPS, move || run.position.get(), move |index| run.run_step(index));
     view! {
         <div class="opening">
             <div class="opening-controls">{buttons}</div>
             <div class="opening-figure" data-testid="opening-stage">
-                <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) resting draw_object=objects::draw />
+                <Diagram playback=lab_view.playback snapshot clock=diagram_clock(lab_view, snapshot, false.into()) />
                 <Badge lab_view />
                 <Verdict run />
             </div>
@@ -51,15 +45,6 @@ pub(super) fn TransferDemo() -> impl IntoView {
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
     }
-}
-
-/// Drops the messages that opened the accounts. They are the only ones without a coordinator.
-fn without_setup_messages(mut snapshot: Snapshot) -> Snapshot {
-    let is_coordinator = |node: &NodeId| node.object_kind() == Some(ObjectKind::Transaction);
-    snapshot
-        .messages
-        .retain(|message| is_coordinator(&message.from) || is_coordinator(&message.to));
-    snapshot
 }
 
 /// Narrates the current step, then shows the ending and a restart button.

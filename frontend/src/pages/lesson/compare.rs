@@ -12,10 +12,9 @@ use protocol::trace::TraceKind;
 use super::paper::variant_title;
 use crate::chunks::lazy_view;
 use crate::components::diagram::Diagram;
-use crate::components::diagram::objects;
 use crate::components::inline_code::with_code;
-use crate::components::invariant_strip::InvariantStrip;
 use crate::components::keys::Dialog;
+use crate::components::stake::Stake;
 use crate::figure::staging::{Staged, staged};
 use crate::narration;
 use crate::playback::rejection::rejection_outcome;
@@ -134,7 +133,7 @@ fn comparison(
     .into_any()
 }
 
-/// One run's diagram and invariants after `key_step`, or at its end if it has no such step.
+/// One run's diagram and stake after `key_step`, or at its end if it has no such step.
 fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> AnyView {
     let step = Memo::new(move |_| {
         let id = key_step.get();
@@ -142,8 +141,7 @@ fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> 
         index.map_or_else(|| session.n_run.get(), |index| index + 1)
     });
     let end = Memo::new(move |_| session.pause_position_of_step(step.get()));
-    let Staged { snapshot, caption, resting, .. } = staged(session, step.into(), end.into());
-    let now_ms = Signal::derive(move || snapshot.with(|snapshot| snapshot.at_ms as f64));
+    let Staged { snapshot, caption, .. } = staged(session, step.into(), end.into());
     let id = session.variant.get_untracked();
     let variant = lesson.variants.iter().find(|variant| variant.id == id);
     let titles: Vec<_> =
@@ -160,8 +158,9 @@ fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> 
                 <span class="compare-step">{step_title}</span>
                 <span class="eyebrow">{move || origin(session)}</span>
             </header>
-            <Diagram snapshot=snapshot now_ms=now_ms caption_override=caption resting draw_object=objects::draw />
-            <InvariantStrip playback=session.playback snapshot on_seek=|_: usize| {} />
+            <Diagram playback=session.playback snapshot caption>
+                <Stake playback=session.playback snapshot />
+            </Diagram>
         </section>
     }
     .into_any()

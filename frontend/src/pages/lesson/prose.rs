@@ -15,7 +15,7 @@ use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 use crate::session::outline::{Page, Part};
 
-mod step_result;
+mod grading;
 mod debrief;
 mod introduction;
 mod next_lesson;
@@ -23,8 +23,8 @@ pub(super) mod part_two;
 mod ttl_notice;
 
 use debrief::debrief;
+use grading::{grading, has_run};
 use introduction::introduction;
-use step_result::{grading, has_run};
 use ttl_notice::TtlNotice;
 
 /// The lesson's text column.
@@ -32,7 +32,6 @@ use ttl_notice::TtlNotice;
 pub(super) fn Prose(
     session: Session,
     lesson: Arc<Lesson>,
-    #[prop(into)] on_source: Callback<()>,
     /// The ID of the open detail panel.
     pane: RwSignal<&'static str>,
     narrow: RwSignal<bool>,
@@ -49,24 +48,11 @@ pub(super) fn Prose(
             request_animation_frame(super::scroll_up);
         }
     });
-    // Below a debrief, a panel would otherwise open off screen.
-    Effect::watch(
-        move || pane.track(),
-        move |(), _, _| {
-            // Resizing the window can change the panel too, and must not scroll.
-            let tab_has_focus =
-                document().active_element().is_some_and(|element| element.id().starts_with("tab-"));
-            if tab_has_focus && untrack(|| session.step.get() > session.n_steps()) {
-                scroll::page_to("tab-lanes");
-            }
-        },
-        false,
-    );
     let body = move || {
         let (step, variant) = page.get();
         match untrack(|| session.page()) {
             Page::Introduction => introduction(session, &lesson),
-            Page::Step => step_page(session, &lesson, step, &variant, on_source, narrow),
+            Page::Step => step_page(session, &lesson, step, &variant, narrow),
             Page::PartTwo => part_two::announcement(session, &lesson),
             Page::Compare => compare_page(session, Arc::clone(&lesson)),
             Page::Takeaways => debrief(session, &lesson, &variant),
@@ -110,7 +96,6 @@ fn step_page(
     lesson: &Arc<Lesson>,
     step: usize,
     variant: &str,
-    on_source: Callback<()>,
     narrow: RwSignal<bool>,
 ) -> AnyView {
     let ids = untrack(|| session.step_ids());
@@ -153,10 +138,6 @@ fn step_page(
             <TtlNotice session=session step=step />
         </div>
         {question}
-        <div class="aftermath">
-            <h2 class="sr-only">"What happened"</h2>
-            {step_result::cards(session, step, on_source)}
-        </div>
     }
     .into_any()
 }

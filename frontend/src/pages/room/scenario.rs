@@ -103,7 +103,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <p class="text">{step_title}</p>
                     </div>
                 </section>
-                <Figure session chapters newest />
+                <Figure session chapters newest pane />
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">

@@ -14,7 +14,7 @@ pub(super) fn current(finding: &Finding) -> Consequence {
     let (tone, lost) = match &finding.damage {
         // An invariant is violated, but a red card would call a correct balance wrong.
         Damage::Write(write) if write.is_harmless() => (Tone::Warning, None),
-        Damage::Write(write) => (Tone::Harm, replaced_value(write)),
+        Damage::Write(write) => (Tone::Harm, expected_value(write)),
         Damage::ReversedTo(Decision::Abort) => (Tone::Harm, Some("was COMMIT".to_owned())),
         Damage::ReversedTo(Decision::Commit) => (Tone::Harm, Some("was ABORT".to_owned())),
         _ => (Tone::Harm, None),
@@ -89,11 +89,11 @@ fn write_labels(write: &WriteEffect) -> (Option<String>, &'static str) {
     }
 }
 
-/// `was $120, from B`.
-fn replaced_value(write: &WriteEffect) -> Option<String> {
-    let replaced = write.replaced.as_ref()?;
-    let writer = replaced.writer.as_ref().map_or(String::new(), |name| format!(", from {name}"));
-    Some(format!("was {}{writer}", stored_value(write.key.as_str(), replaced.value)))
+/// `should be $115`, or `overwrote $120` if the log does not say what the value should be.
+fn expected_value(write: &WriteEffect) -> Option<String> {
+    let value = |value: i64| stored_value(write.key.as_str(), value);
+    let expected = write.books.map(|books| format!("should be {}", value(books.expected)));
+    expected.or_else(|| Some(format!("overwrote {}", value(write.replaced.as_ref()?.value))))
 }
 
 impl WriteEffect {

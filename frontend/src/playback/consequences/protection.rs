@@ -5,7 +5,6 @@ use protocol::transaction::account::Account;
 
 use crate::playback::Snapshot;
 use crate::playback::emphasis::{Consequence, Tone};
-use crate::playback::rejection::is_past_fence;
 use crate::wording::{dollars, is_money};
 
 /// The consequence of a safeguard's event. `is_repeated_outcome` is set when a coordinator reports
@@ -80,8 +79,7 @@ pub(super) fn of(
         }
         _ => return None,
     };
-    let consequence = Consequence::new(event.node.clone(), tone, label.to_owned(), short_label);
-    Some(Consequence { is_past_fence: is_past_fence(&event.kind), ..consequence })
+    Some(Consequence::new(event.node.clone(), tone, label.to_owned(), short_label))
 }
 
 /// What the event's account could spend if it were not in doubt: its prepared credits, and its

@@ -45,21 +45,6 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
 }
 
 #[test]
-fn the_fence_gets_credit_only_for_a_token_check() {
-    for (slug, variant, step, is_past_fence) in [
-        ("the-paused-holder", "strict", "wakes", false),
-        ("rare-responses", "", "unclaimed", false),
-        ("before-the-first-write", "claimed", "premise", true),
-        ("lost-replies", "repaired", "reused", true),
-        ("lost-replies", "repaired", "still", true),
-    ] {
-        let shown = after(&lesson(slug, variant), step);
-        let ledger = shown.iter().find(|one| one.node.name() == "ledger").expect("a protection");
-        assert_eq!(ledger.is_past_fence, is_past_fence, "{slug} {step}");
-    }
-}
-
-#[test]
 fn vanished_money_is_shown_on_the_account_that_was_not_paid() {
     let shown = after(&lesson("the-decision-you-make-twice", "published"), "again");
     let vanished = shown.iter().find(|one| one.label.ends_with("never credited")).expect("a loss");
@@ -78,13 +63,15 @@ fn every_stranded_participant_shows_its_money() {
 }
 
 #[test]
-fn a_mixed_outcome_stays_in_focus_and_its_retry_is_no_protection() {
+fn a_mixed_outcome_stays_on_display_and_its_retry_is_no_protection() {
     for variant in ["published", "repaired"] {
         let log = lesson("overdraft-by-two-honest-votes", variant);
         let mut snapshot = log.snapshot_at(log.len());
         log.stage(&mut snapshot, Some("incident"), &[]);
         assert!(snapshot.emphasis.consequences.iter().all(|one| one.tone != Tone::Protection));
-        assert!(snapshot.focused_nodes().iter().any(|node| node.name() == "bob"));
+        assert!(
+            snapshot.emphasis.shown().any(|one| one.node.name() == "bob" && one.tone == Tone::Harm)
+        );
     }
 }
 

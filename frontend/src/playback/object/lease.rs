@@ -32,14 +32,6 @@ impl Lease {
         self.holder_at(now_ms).is_some_and(|holder| holder.as_str() == client)
     }
 
-    /// The time left on the grant at `now_ms`.
-    pub fn remaining_ms(&self, now_ms: f64) -> f64 {
-        if self.holder.is_none() {
-            return 0.0;
-        }
-        (self.expires_at_ms as f64 - now_ms).max(0.0)
-    }
-
     /// `offset_before_ms` is the authority's clock offset before this event.
     pub(super) fn apply(&mut self, event: &TraceKind, offset_before_ms: i64) {
         match event {

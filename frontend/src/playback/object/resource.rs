@@ -17,7 +17,7 @@ pub struct Resource {
     /// The most recently written key, and the index of that event.
     pub last_write: Option<(String, usize)>,
     /// Writes that passed the token check but are not stored yet.
-    pub admitted: Vec<(MessageId, String)>,
+    pub admitted: Vec<MessageId>,
 }
 
 /// The fencing state of one scope.
@@ -57,11 +57,9 @@ impl Resource {
 
     pub(super) fn apply(&mut self, index: usize, event: &TraceEvent) {
         match (&event.kind, &event.request) {
-            (TraceKind::WriteAdmitted { key, value, .. }, Some(id)) => {
-                self.admitted.push((id.clone(), format!("{key} = {value}")));
-            }
+            (TraceKind::WriteAdmitted { .. }, Some(id)) => self.admitted.push(id.clone()),
             (TraceKind::WriteApplied { key, .. }, id) => {
-                self.admitted.retain(|(admitted, _)| Some(admitted) != id.as_ref());
+                self.admitted.retain(|admitted| Some(admitted) != id.as_ref());
                 self.last_write = Some((key.to_string(), index));
             }
             (TraceKind::RulesChanged { rules, .. }, _) => {

@@ -17,7 +17,6 @@ use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::client::lab_view::{LabView, Mode, PRESET};
 use crate::components::diagram::Diagram;
-use crate::components::diagram::objects;
 use crate::session;
 use crate::wording::span;
 
@@ -166,7 +165,7 @@ fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -
                             _ => "Running on Durable Objects, in a separate lab.",
                         }}
                     </p>
-                    <Diagram snapshot=snapshot now_ms=diagram_clock(lab_view, snapshot, false.into()) draw_object=objects::draw />
+                    <Diagram playback=lab_view.playback snapshot clock=diagram_clock(lab_view, snapshot, false.into()) />
                 </div>
             }
         })

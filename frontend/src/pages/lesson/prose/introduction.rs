@@ -7,7 +7,6 @@ use lessons::lesson::Lesson;
 
 use super::is_attendee;
 use crate::browser::storage;
-use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::{next, paper};
@@ -106,9 +105,7 @@ fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
     let choice = match positions {
         Some(positions) => view! {
             <p class="eyebrow">"Where the coordinator crashes"</p>
-            {lazy_view!(topics, |session: Session, lesson: Arc<Lesson>, positions: Vec<f64>| {
-                view! { <CrashPoints session lesson positions /> }
-            })}
+            <CrashPoints session lesson positions />
         }
         .into_any(),
         None => view! {

@@ -5,7 +5,7 @@ use lessons::lesson::Lesson;
 
 use super::is_attendee;
 use crate::chunks::lazy_view;
-use crate::components::diagram::{Diagram, objects};
+use crate::components::diagram::Diagram;
 use crate::components::icon::Icon;
 use crate::pages::lesson::next::CONTINUE_BUTTON;
 use crate::pages::lesson::paper::variant_title;
@@ -58,12 +58,11 @@ pub(in crate::pages::lesson) fn PartTwoPreview(session: Session) -> impl IntoVie
 fn preview(session: Session) -> Option<impl IntoView> {
     let outline = session.outline()?;
     let log = empty_playback(&session.script(), outline.variant(Part::Two));
-    let snapshot = Memo::new(move |_| log.snapshot_at(0));
-    let now_ms = Signal::derive(|| 0.0);
+    let (snapshot, playback) = (Signal::stored(log.snapshot_at(0)), Signal::stored(log));
     let caption = Signal::derive(|| Some("Part 2, before its first step.".to_owned()));
     Some(view! {
         <section class="figure preview" aria-label="Preview of Part 2">
-            <Diagram snapshot=snapshot now_ms=now_ms caption_override=caption draw_object=objects::draw />
+            <Diagram playback snapshot caption />
         </section>
     })
 }

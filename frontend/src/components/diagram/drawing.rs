@@ -1,0 +1,127 @@
+//! Renders a [`Grid`] as SVG. A row or a bar keeps its element for as long as it is drawn, so the style
+//! sheet can animate it: it slides when older rows fold, and a new message travels.
+
+use leptos::prelude::*;
+
+use crate::client::lab_view::clock::Time;
+use crate::kinds::card::Moment;
+use crate::layout::cards;
+use crate::layout::grid::{Entry, FOLD, Grid, Key};
+use crate::layout::shape::{Group, Shape};
+use crate::playback::Snapshot;
+
+/// The longest forward jump that is animated. One tick of playback may skip a few silent events.
+const TICK_EVENTS_MAX: usize = 8;
+
+/// Without a `description`, the drawing is hidden from screen readers, which have the controls.
+pub(super) fn svg(
+    grid: Memo<Grid>,
+    snapshot: Memo<Snapshot>,
+    time: Signal<Time>,
+    description: Option<String>,
+) -> AnyView {
+    // The cursor, and the first event that the latest tick has revealed.
+    let tick = Memo::new(move |previous: Option<&(usize, usize)>| {
+        let cursor = snapshot.read().cursor;
+        match previous {
+            Some(same) if same.0 == cursor => *same,
+            Some((before, _)) if (*before..=before + TICK_EVENTS_MAX).contains(&cursor) => {
+                (cursor, *before)
+            }
+            _ => (cursor, usize::MAX),
+        }
+    });
+    let is_new = move |key: Key| key != FOLD && key.0 >= tick.get_untracked().1;
+    let bar_keys = move || {
+        tick.track();
+        grid.read().bars.iter().map(|bar| bar.key).collect::<Vec<_>>()
+    };
+    let row_keys = move || {
+        let grid = grid.read();
+        grid.entries
+            .iter()
+            .filter(|entry| entry.group.is_some())
+            .map(|entry| entry.key)
+            .collect::<Vec<_>>()
+    };
+    let cards = Memo::new(move |_| {
+        let (grid, snapshot, time) = (grid.read(), snapshot.read(), time.get());
+        let moment =
+            Moment { snapshot: &snapshot, now_ms: time.now_ms, is_running: time.is_running };
+        let columns = grid.columns.iter();
+        columns.flat_map(|column| cards::draw(&grid, column, moment)).collect::<Vec<_>>()
+    });
+    let size = Memo::new(move |_| grid.with(|grid| (grid.view.width, grid.view.height)));
+    view! {
+        <svg
+            class="stage-drawing sequence"
+            viewBox=move || format!("0 0 {} {}", size.get().0, size.get().1)
+            width=move || size.get().0
+            height=move || size.get().1
+            role=description.is_some().then_some("img")
+            aria-hidden=description.is_none().then_some("true")
+            aria-label=description
+        >
+            {move || group(&grid.read().ground, "", None)}
+            <For each=bar_keys key=|key| *key children=move |key| bar(grid, key, is_new(key)) />
+            {move || group(&grid.read().links, "", None)}
+            <For each=row_keys key=|key| *key children=move |key| row(grid, key, is_new(key)) />
+            {move || cards.read().iter().map(|card| group(card, "", None)).collect_view()}
+        </svg>
+    }
+    .into_any()
+}
+
+fn bar(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
+    let own =
+        Memo::new(move |_| Some(grid.read().bars.iter().find(|bar| bar.key == key)?.group.clone()));
+    (move || Some(group(own.read().as_ref()?, if is_new { "new" } else { "" }, None))).into_any()
+}
+
+fn row(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
+    let own = Memo::new(move |_| {
+        let grid = grid.read();
+        let entry = grid.entries.iter().find(|entry| entry.key == key)?;
+        Some((entry.group.clone()?, age(&grid, entry), style(&grid, entry)))
+    });
+    let content = move || {
+        let (shapes, age, style) = own.get()?;
+        Some(group(&shapes, &format!("{age}{}", if is_new { " new" } else { "" }), Some(style)))
+    };
+    content.into_any()
+}
+
+/// The open step's rows stand out, if there is such a step.
+fn age(grid: &Grid, entry: &Entry) -> &'static str {
+    match (entry.is_in_step, grid.entries.iter().any(|other| other.is_in_step)) {
+        (true, _) => "current",
+        (false, true) => "past",
+        (false, false) => "",
+    }
+}
+
+fn style(grid: &Grid, entry: &Entry) -> String {
+    let travel =
+        entry.travel.map(|(from, to)| format!(";--from:{from:.0}px;--travel:{:.0}px", from - to));
+    format!("transform:translateY({}px){}", grid.y_of(entry.slot), travel.unwrap_or_default())
+}
+
+fn group(group: &Group, more_classes: &str, style: Option<String>) -> AnyView {
+    let class = format!("{} {more_classes}", group.class).trim_end().to_owned();
+    view! {
+        <g class=class data-tone=group.tone.class() style=style>
+            {group.shapes.iter().map(shape).collect_view()}
+        </g>
+    }
+    .into_any()
+}
+
+fn shape(shape: &Shape) -> AnyView {
+    match shape.clone() {
+        Shape::Path { class, d } => view! { <path class=class d=d /> }.into_any(),
+        Shape::Text { class, x, y, size, text } => {
+            let [x, y, size] = [x, y, size].map(|number| format!("{number:.1}"));
+            view! { <text class=class x=x y=y font-size=size>{text}</text> }.into_any()
+        }
+    }
+}

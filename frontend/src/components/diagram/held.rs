@@ -1,0 +1,97 @@
+//! The Deliver, Drop and Duplicate buttons on a held message's row. Each runs one script command.
+//!
+//! Invariant: a message has buttons only while it is held in the lab's latest state, wherever the cursor
+//! is, because the buttons act on that state.
+
+use leptos::prelude::*;
+use lessons::runner::delivery::HeldMessage;
+use wasm_bindgen::JsCast as _;
+
+use super::inspection::Inspection;
+use crate::browser::focus::{self, focus_in_place};
+use crate::browser::scroll::after_paint;
+use crate::components::playback_bar::NEXT_BUTTON;
+use crate::layout::grid::Held;
+
+/// The held messages of a lab that the learner controls.
+#[derive(Clone, Copy)]
+pub struct Deliveries {
+    pub(crate) held: Memo<Vec<HeldMessage>>,
+    /// Runs a script command.
+    pub(crate) on_command: Callback<String>,
+}
+
+pub(super) fn controls(
+    row: Memo<Option<Held>>,
+    deliveries: Deliveries,
+    inspection: Inspection,
+) -> AnyView {
+    let message = Memo::new(move |_| {
+        let Held { from, number, .. } = row.get()?;
+        deliveries
+            .held
+            .read()
+            .iter()
+            .find(|held| held.from == from && held.number == number)
+            .cloned()
+    });
+    let content = move || {
+        let message = message.get()?;
+        let has_acted = StoredValue::new(false);
+        on_cleanup(move || {
+            if has_acted.try_get_value() == Some(true) {
+                after_paint(pass_focus_on);
+            }
+        });
+        let button = |label: &'static str, verb: &'static str| {
+            let name = format!(
+                "{label}: {} from {} to {}",
+                message.summary,
+                message.from.name(),
+                message.to.name()
+            );
+            let message = message.clone();
+            let on_click = move |event: web_sys::MouseEvent| {
+                // The second click of a double click would hit the row that has taken this one's place.
+                if event.detail() <= 1 {
+                    has_acted.set_value(true);
+                    inspection.follow();
+                    let selector = selector(&deliveries.held.read_untracked(), &message);
+                    deliveries.on_command.run(format!("{verb} {selector}"));
+                }
+            };
+            view! { <button type="button" aria-label=name on:click=on_click>{label}</button> }
+        };
+        Some(view! {
+            <span class="held-controls" style=move || row.get().map(|held| format!("left:{:.0}px", held.left))>
+                {button("Deliver", "deliver")}
+                {button("Drop", "drop waiting")}
+                {button("Duplicate", "duplicate waiting")}
+            </span>
+        })
+    };
+    content.into_any()
+}
+
+/// Moves a focus that went with its buttons to the next held message, or else to Next.
+fn pass_focus_on() {
+    let next = document().query_selector(".held-controls button").ok().flatten();
+    match next.and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok()) {
+        _ if !focus::is_lost() => {}
+        Some(next) => drop(next.focus()),
+        None => focus_in_place(NEXT_BUTTON),
+    }
+}
+
+/// The script syntax that identifies `message`, such as `t commit to=bob nth=2`.
+fn selector(held: &[HeldMessage], message: &HeldMessage) -> String {
+    let before = held.iter().take_while(|other| *other != message);
+    let is_alike = |other: &&HeldMessage| {
+        (&other.from, &other.to, &other.operation)
+            == (&message.from, &message.to, &message.operation)
+    };
+    let n_before = before.filter(is_alike).count();
+    let selector =
+        format!("{} {} to={}", message.from.name(), message.operation, message.to.name());
+    if n_before == 0 { selector } else { format!("{selector} nth={}", n_before + 1) }
+}

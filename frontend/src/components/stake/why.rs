@@ -1,0 +1,98 @@
+//! The "Why?" dialog: the latest step's rejections, every invariant, and the lesson's sources.
+
+use std::ops::Range;
+
+use leptos::prelude::*;
+use protocol::invariant::Invariant;
+
+use super::{Standing, Why};
+use crate::components::inline_code::with_code;
+use crate::components::rejection_card::RejectionCard;
+use crate::explain;
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::{Playback, Snapshot, Status};
+
+pub(super) fn content(
+    playback: Signal<Playback>,
+    snapshot: Memo<Snapshot>,
+    standings: Memo<Vec<Standing>>,
+    why: Why,
+    open: RwSignal<bool>,
+) -> AnyView {
+    let go_to = move |index: usize| {
+        open.set(false);
+        why.on_seek.run(index + 1);
+    };
+    let rejected = Memo::new(move |_| {
+        let (log, snapshot) = (playback.read(), snapshot.read());
+        let start = snapshot
+            .emphasis
+            .step_start
+            .unwrap_or_else(|| log.latest_action(snapshot.cursor).start);
+        distinct_rejections(&log, start..snapshot.cursor)
+    });
+    let card = move |(index, n_alike): (usize, usize)| {
+        let rejection = explain::rejection(&playback.read_untracked(), index)?;
+        let on_source = Callback::new(move |()| {
+            go_to(index);
+            why.on_source.run(());
+        });
+        Some(view! { <RejectionCard rejection n_alike on_source /> })
+    };
+    let invariants =
+        move || standings.get().into_iter().map(|it| invariant(it, go_to)).collect_view();
+    view! {
+        <div class="why">
+            {move || rejected.get().into_iter().map(card).collect_view()}
+            <h3>"Invariants"</h3>
+            <p class="soft" hidden=move || !standings.read().is_empty()>"No event so far applies to an invariant."</p>
+            <ul class="invariants" aria-label="Invariants">{invariants}</ul>
+            {why.sources.map(|sources| view! { <h3>"In the papers"</h3> <p>{sources.run(())}</p> })}
+        </div>
+    }
+    .into_any()
+}
+
+/// The index of the first rejection of each kind, and how many the same rule made.
+fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usize)> {
+    let kind_at = |index: usize| {
+        let event = log.event(index)?;
+        Some((event.kind.tag(), rejection_outcome(&event.kind)?, &event.decided_by))
+    };
+    let mut cards: Vec<(usize, usize)> = Vec::new();
+    for index in events.filter(|index| kind_at(*index).is_some()) {
+        match cards.iter_mut().find(|(first, _)| kind_at(*first) == kind_at(index)) {
+            Some((_, n_alike)) => *n_alike += 1,
+            None => cards.push((index, 1)),
+        }
+    }
+    cards
+}
+
+/// An invariant's status, which opens to what it means. A violation starts open.
+fn invariant(standing: Standing, go_to: impl Fn(usize) + Send + 'static) -> AnyView {
+    let (tone, mut line) = standing.line();
+    if (standing.invariant, standing.status) == (Invariant::OneHolder, Status::Holds) {
+        line += ", but only at the authority";
+    }
+    let violation = standing.violation.filter(|_| standing.status == Status::Violated);
+    let is_open = violation.is_some() && standing.is_current;
+    let violation = violation.map(|(index, sentence)| {
+        view! {
+            <p class="invariant-broken">
+                {with_code(&sentence)} " "
+                <button class="link-button" type="button" on:click=move |_| go_to(index)>"Go to this event"</button>
+            </p>
+        }
+    });
+    view! {
+        <li>
+            <details open=is_open>
+                <summary class="stake" data-tone=tone.class()>{line}</summary>
+                <p>{standing.invariant.explanation()}</p>
+                {violation}
+            </details>
+        </li>
+    }
+    .into_any()
+}

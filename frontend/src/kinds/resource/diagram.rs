@@ -1,0 +1,123 @@
+//! A resource's labels and card in the diagram.
+
+use protocol::fence::{Guard, Store};
+use protocol::ids::FencingToken;
+use protocol::trace::TraceKind;
+
+use crate::kinds::Place::{self, Note, Request, Response};
+use crate::kinds::card::{Card, Icon, Moment};
+use crate::playback::{Fence, Object, Resource, State, Tone};
+use crate::wording::{keyed_value, short_token, token_label};
+
+pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
+    use TraceKind::*;
+    Some(match (place, event) {
+        (Request, ValueRead { key, value: Some(value), .. }) => {
+            format!(": {}", keyed_value(key.as_str(), *value))
+        }
+        (Request, ValueRead { key, value: None, .. }) => format!(": no {key}"),
+        (
+            Request,
+            WriteApplied { write_id: Some(id), .. }
+            | WriteRepeated { write_id: id, .. }
+            | WriteConflicted { write_id: id, .. },
+        ) => format!(" · key {id}"),
+        (Request, WriteAdmitted { .. }) => ": passes the check".to_owned(),
+        (Request, StoreFailed { .. }) => ": the store fails".to_owned(),
+        (Response, WriteRefused { presented, high_water_mark, outcome, .. }) => {
+            match outcome.as_str() {
+                "not_claimed" => format!("rejected: {} has no claim", token_label(presented.get())),
+                "gap" => "rejected: out of sequence".to_owned(),
+                "changed" => "rejected: the version has changed".to_owned(),
+                _ => fenced(*presented, *high_water_mark),
+            }
+        }
+        (
+            Response,
+            ClaimRefused { presented, high_water_mark, .. }
+            | ReadRefused { presented, high_water_mark, .. },
+        ) => fenced(*presented, *high_water_mark),
+        (Response, WriteRepeated { .. }) => "duplicate: not applied again".to_owned(),
+        (Response, WriteConflicted { write_id, .. }) => {
+            format!("rejected: key {write_id} is in use")
+        }
+        (Note, WriteApplied { key, value, .. }) => {
+            format!("stores {}", keyed_value(key.as_str(), *value))
+        }
+        (Note, StoreFailed { .. }) => "the store fails".to_owned(),
+        _ => return None,
+    })
+}
+
+/// The comparison that a token failed. Only a strict fence rejects a token that equals its mark.
+pub(in crate::kinds) fn fenced(presented: FencingToken, mark: FencingToken) -> String {
+    let relation = if presented == mark { "is not above" } else { "<" };
+    format!("rejected: {} {relation} {}", token_label(presented.get()), short_token(mark.get()))
+}
+
+pub(in crate::kinds) fn card(object: &Object, _: Moment<'_>) -> Card {
+    let State::Resource(resource) = &object.state else { return Card::default() };
+    let latest = resource.last_write.as_ref().map(|(key, _)| key);
+    let mut stored: Vec<_> = resource.values.iter().collect();
+    stored.sort_by_key(|stored| Some(&stored.key) != latest);
+    let mut card = match stored.first() {
+        Some(first) => Card::new(keyed_value(&first.key, first.value), Tone::Plain),
+        None => Card::new("empty", Tone::Plain),
+    };
+    card.icon = Some(Icon::Fence { is_open: resource.guard == Guard::None });
+    match resource.guard {
+        Guard::None if object.is_on("fence_reads") => {
+            card.add_either("no fence on writes", "no fence", Tone::Plain);
+        }
+        Guard::None => card.add("no fence", Tone::Plain),
+        _ => add_fences(&mut card, resource),
+    }
+    if !resource.admitted.is_empty() {
+        card.add_either("a write is not stored yet", "not stored yet", Tone::Warning);
+    }
+    for other in stored.iter().skip(1) {
+        card.add(format!("{} = {}", other.key, other.value), Tone::Plain);
+    }
+    match resource.store {
+        Store::Table => card.add_either("external table", "table", Tone::Plain),
+        Store::Bucket => card.add_either("external bucket", "bucket", Tone::Plain),
+        _ => {}
+    }
+    card
+}
+
+/// Says which tokens pass. Several fences are each named by their key or lease.
+fn add_fences(card: &mut Card, resource: &Resource) {
+    let sign = match resource.guard {
+        Guard::Strict => '>',
+        Guard::Claimed => '=',
+        Guard::AtLeast | Guard::None => '≥',
+    };
+    let check = |fence: &Fence| format!("{sign} {}", short_token(fence.high_water_mark));
+    match resource.fences.as_slice() {
+        [] => card.add_either("fence: no token yet", "fence", Tone::Held),
+        [only] if resource.guard == Guard::Claimed => {
+            let token = short_token(only.high_water_mark);
+            card.add_either(
+                format!("fence: only token {token}"),
+                format!("only token {token}"),
+                Tone::Held,
+            );
+        }
+        [only] => {
+            let check = check(only);
+            card.add_either(format!("fence: token {check}"), format!("fence {check}"), Tone::Held);
+        }
+        several => {
+            for fence in several {
+                let (name, check) =
+                    (fence.scope.rsplit('/').next().unwrap_or_default(), check(fence));
+                card.add_either(
+                    format!("{name}: token {check}"),
+                    format!("{name} {check}"),
+                    Tone::Held,
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! Draws the card at the foot of each column, which shows the present state of its nodes.
+
+use protocol::ids::{NodeId, ObjectKind};
+
+use super::columns::Column;
+use super::grid::Grid;
+use super::measure;
+use super::shape::{Group, Rect, circle, fence};
+use crate::kinds;
+use crate::kinds::card::{Card, Detail, Icon, Moment};
+use crate::playback::Tone;
+
+const N_LINES: usize = 2;
+const ICON_WIDTH: f64 = 28.0;
+
+/// The groups of a column's card, from back to front.
+pub fn draw(grid: &Grid, column: &Column, moment: Moment<'_>) -> Vec<Group> {
+    let members: Vec<_> =
+        column.nodes.iter().map(|node| (node, kinds::card(node, moment))).collect();
+    let card = match members.as_slice() {
+        [(_, only)] => only.clone(),
+        _ => kinds::card::shared(&members, moment),
+    };
+    let (area, size) = (grid.card_area(column), grid.metrics.text);
+    let (x, width) = (column.x, area.width - if grid.metrics.is_compact { 3.0 } else { 8.0 });
+    let [title_y, value_y, line_y] =
+        if grid.metrics.is_compact { [15.0, 34.0, 55.0] } else { [18.0, 41.0, 63.0] }
+            .map(|y| area.top + y);
+
+    let mut frame = Group::new(if card.is_down { "state down" } else { "state" }, card.tone);
+    frame.path("box", area.path(10.0));
+    frame.text("title", (x, title_y), size, column.name(size, area.width - 2.0));
+    let mut groups = Vec::new();
+    match column.is_shared() {
+        true => {
+            groups.extend(cells(&members, Rect::centered(x, value_y - 16.0, width, 20.0), size))
+        }
+        false => value(&mut frame, &card, (x, value_y), width, size),
+    }
+    if let Some(shares) = card.funds {
+        funds(&mut frame, shares, Rect::centered(x, value_y + 4.0, width - 12.0, 5.0));
+    }
+    // Without a bar of funds, the lines move up.
+    let line_y = line_y - if card.funds.is_some() { 0.0 } else { 2.0 };
+    for (position, (text, tone)) in lines(&card.details, size, width).into_iter().enumerate() {
+        let mut line = Group::new("detail", tone);
+        line.text("label", (x, line_y + (size + 2.0) * position as f64), size, text);
+        groups.push(line);
+    }
+    elapsed(grid, column, &card).into_iter().chain([frame]).chain(groups).collect()
+}
+
+/// Fills a lock's bar as its TTL elapses.
+fn elapsed(grid: &Grid, column: &Column, card: &Card) -> Option<Group> {
+    let mut open = grid.bars.iter().filter_map(|bar| bar.open_lock.as_ref());
+    let (_, area) = open.find(|(node, _)| column.nodes.contains(node))?;
+    let Icon::Ring(left) = card.icon? else { return None };
+    let mut group = Group::new("elapsed", Tone::Held);
+    group.path("span", Rect { height: area.height * (1.0 - left), ..*area }.path(4.0));
+    Some(group)
+}
+
+fn value(frame: &mut Group, card: &Card, (x, y): (f64, f64), width: f64, size: f64) {
+    let large = size * 1.36;
+    let fits =
+        |size: f64, icon_width: f64| measure::sans(&card.value, size) * 1.04 + icon_width <= width;
+    let icon = card.icon.filter(|_| fits(size, ICON_WIDTH));
+    let icon_width = if icon.is_some() { ICON_WIDTH } else { 0.0 };
+    let size = if fits(large, icon_width) { large } else { size };
+    let text = measure::fit(&card.value, size, width - icon_width);
+    let center = (x - (measure::sans(&text, size) + icon_width) / 2.0 + 11.0, y - 7.0);
+    match icon {
+        Some(Icon::Ring(left)) => {
+            frame.path("ring", circle(center, 8.0));
+            frame.path("ring left", arc(center, 8.0, left));
+            frame.path("hand", format!("M{:.1} {:.1}v-4.5m0 4.5l3 2", center.0, center.1));
+        }
+        Some(Icon::Fence { is_open }) => {
+            frame.path(if is_open { "fence open" } else { "fence" }, fence(center))
+        }
+        None => {}
+    }
+    frame.text("value", (x + icon_width / 2.0, y), size, text);
+}
+
+/// This fraction of a circle, clockwise from its top.
+fn arc((x, y): (f64, f64), r: f64, fraction: f64) -> String {
+    let angle = fraction.clamp(0.0, 0.999) * std::f64::consts::TAU;
+    let is_large = u8::from(fraction > 0.5);
+    format!(
+        "M{x:.1} {:.1}A{r} {r} 0 {is_large} 1 {:.2} {:.2}",
+        y - r,
+        x + r * angle.sin(),
+        y - r * angle.cos()
+    )
+}
+
+fn funds(frame: &mut Group, shares: [f64; 3], bar: Rect) {
+    frame.path("funds", bar.path(2.5));
+    let mut left = bar.left;
+    for (class, share) in
+        ["funds available", "funds reserved", "funds incoming"].into_iter().zip(shares)
+    {
+        let width = share * bar.width;
+        if width > 0.0 {
+            frame.path(class, Rect { left, width, ..bar }.path(1.5));
+        }
+        left += width;
+    }
+}
+
+/// A cell for each member that fits, with the initial of its lock's holder or of its own name.
+fn cells(members: &[(&NodeId, Card)], row: Rect, size: f64) -> Vec<Group> {
+    let shown = &members[..members.len().min((row.width / (size + 1.0)) as usize)];
+    let pitch = (row.width / shown.len() as f64).min(row.height + 4.0);
+    let cell = |(position, (node, card)): (usize, &(&NodeId, Card))| {
+        let x =
+            row.left + row.width / 2.0 + (position as f64 - (shown.len() - 1) as f64 / 2.0) * pitch;
+        let initial = match node.object_kind() {
+            Some(ObjectKind::Server) => {
+                card.value.chars().next().filter(|_| card.tone == Tone::Held)
+            }
+            // Numbered names, such as `tx-1`, differ at their end.
+            _ => node
+                .name()
+                .chars()
+                .next_back()
+                .filter(char::is_ascii_digit)
+                .or(node.name().chars().next()),
+        };
+        let mut group = Group::new(if card.is_down { "cell down" } else { "cell" }, card.tone);
+        group.path("box", Rect::centered(x, row.top, pitch - 3.0, row.height).path(4.0));
+        let baseline = row.top + row.height / 2.0 + size * 0.35;
+        group.text("label", (x, baseline), size, initial.map(String::from).unwrap_or_default());
+        group
+    };
+    shown.iter().enumerate().map(cell).collect()
+}
+
+/// The details that fit. One that is too wide even in its short form continues on the next line.
+fn lines(details: &[Detail], size: f64, width: f64) -> Vec<(String, Tone)> {
+    let fits = |text: &str| measure::sans(text, size) <= width;
+    let mut lines = Vec::new();
+    for Detail { text, short, tone } in details {
+        let text = if fits(text) || short.is_empty() { text } else { short };
+        let mut breaks = text.match_indices(' ').map(|(at, _)| at);
+        match breaks.rfind(|at| fits(&text[..*at])).filter(|_| !fits(text)) {
+            Some(at) if lines.len() + 2 <= N_LINES => {
+                lines.push((text[..at].to_owned(), *tone));
+                lines.push((measure::fit(&text[at + 1..], size, width), *tone));
+            }
+            // A stump would say less than nothing.
+            _ if !fits(text) && !lines.is_empty() => {}
+            _ => lines.push((measure::fit(text, size, width), *tone)),
+        }
+    }
+    lines.truncate(N_LINES);
+    lines
+}

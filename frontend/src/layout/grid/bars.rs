@@ -1,0 +1,124 @@
+//! Draws the intervals: a bar on a lifeline for a lock, a pause, a crash or a doubt, and a wall beside
+//! it for a partition.
+
+use super::rows::line_y;
+use super::{Bar, Grid, Placed};
+use crate::layout::shape::{Group, Rect};
+use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::{Playback, Snapshot, Tone};
+use crate::sequence::Part;
+
+/// The distance between a lifeline and the wall that cuts it off.
+pub(super) const WALL_DISTANCE: f64 = 16.0;
+const BAR_WIDTH: f64 = 12.0;
+
+pub(super) fn draw(
+    grid: &Grid,
+    log: &Playback,
+    snapshot: &Snapshot,
+    placed: &[Placed<'_, '_>],
+) -> Vec<Bar> {
+    let first = placed.first().map_or(snapshot.cursor, |first| first.row.index);
+    let intervals = log.intervals().before(snapshot.cursor).iter();
+    let mut bars: Vec<(&Interval, Bar)> = Vec::new();
+    for interval in intervals.filter(|interval| interval.end.is_none_or(|end| end >= first)) {
+        let Some(column) = grid.column_of(&interval.node) else { continue };
+        let is_open = interval.is_open_at(snapshot.cursor);
+        let y_of = |index: usize| grid.clip(y_of_event(grid, placed, interval, index));
+        let top = y_of(interval.start);
+        let bottom = interval.end.filter(|_| !is_open).map_or(grid.floor(), y_of);
+        let is_drawn =
+            |index: usize| placed.iter().any(|placed| placed.row.events.contains(&index));
+        let has_folded =
+            !is_open && !is_drawn(interval.start) && !interval.end.is_some_and(is_drawn);
+        if bottom - top < 1.0 || has_folded {
+            continue;
+        }
+        // Bars that overlap on one lifeline are staggered.
+        let overlaps = |(other, _): &&(&Interval, Bar)| {
+            other.node == interval.node
+                && other.end.is_none_or(|end| end > interval.start)
+                && !is_wall(other)
+        };
+        let width = if column.is_shared() {
+            (column.spacing() - 5.0).clamp(2.0, BAR_WIDTH)
+        } else {
+            BAR_WIDTH
+        };
+        let x = grid.x_of(&interval.node)
+            + bars.iter().filter(overlaps).count().min(3) as f64 * width / 2.0;
+        let area = Rect::centered(x, top, width, bottom - top);
+        let (class, tone) = match interval.kind {
+            IntervalKind::Held(_) => ("interval", Tone::Held),
+            IntervalKind::Doubt(_) => ("interval", Tone::Warning),
+            IntervalKind::Paused => ("interval", Tone::Fault),
+            IntervalKind::Down => ("interval down", Tone::Fault),
+            IntervalKind::Partition(_) => ("interval wall", Tone::Fault),
+        };
+        let mut group = Group::new(class, tone);
+        group.path(
+            "span",
+            if is_wall(interval) { walls(grid, interval, top, bottom) } else { area.path(4.0) },
+        );
+        let n_alike = bars.iter().filter(|(other, _)| other.start == interval.start).count();
+        let is_open_lock = is_open && interval.tenure().is_some() && !column.is_shared();
+        let open_lock = is_open_lock.then(|| (interval.node.clone(), area));
+        bars.push((interval, Bar { key: (interval.start, n_alike), group, open_lock }));
+    }
+    bars.into_iter().map(|(_, bar)| bar).collect()
+}
+
+fn is_wall(interval: &Interval) -> bool {
+    matches!(interval.kind, IntervalKind::Partition(_))
+}
+
+/// The height at which the event at `index` begins or ends `interval`: at its row or, if that has
+/// folded, between the rows around it.
+fn y_of_event(grid: &Grid, placed: &[Placed<'_, '_>], interval: &Interval, index: usize) -> f64 {
+    let is_own = |placed: &&Placed<'_, '_>| {
+        let row = placed.row;
+        row.events.contains(&index)
+            && row.nodes().contains(&&interval.node)
+            && row.arrow().is_none_or(|arrow| arrow.part == Part::Request)
+    };
+    let mut own = placed.iter().filter(is_own);
+    // A lock begins with its arrow, and everything else ends or begins with its note, if it has one.
+    let is_grant = interval.start == index && !matches!(interval.kind, IntervalKind::Down);
+    let note = own.clone().find(|placed| placed.row.arrow().is_none()).filter(|_| !is_grant);
+    match note.or_else(|| own.next()) {
+        Some(Placed { row, slot }) if row.arrow().is_some() => {
+            grid.y_of(*slot) + line_y(grid) + if interval.start == index { -6.0 } else { 5.0 }
+        }
+        Some(Placed { slot, .. }) => grid.y_of(*slot) + grid.metrics.pitch / 2.0,
+        None => {
+            let next = placed.iter().find(|placed| placed.row.index > index);
+            grid.y_of(next.map_or(grid.n_used(), |next| next.slot))
+        }
+    }
+}
+
+/// A zigzag on the side of the sender that is cut off, or on each side that has a column.
+fn walls(grid: &Grid, interval: &Interval, top: f64, bottom: f64) -> String {
+    let x = grid.x_of(&interval.node);
+    let IntervalKind::Partition(sender) = &interval.kind else { return String::new() };
+    let others = grid.columns.iter().flat_map(|column| &column.nodes);
+    let others =
+        others.filter(|node| sender.as_ref().is_none_or(|sender| sender.as_str() == node.name()));
+    let column = grid.column_of(&interval.node).filter(|column| column.is_shared());
+    let (distance, swing) =
+        column.map_or((WALL_DISTANCE, 5.0), |column| (column.spacing() / 2.0, 3.0));
+    let wall = |side: &f64| {
+        let n_teeth = ((bottom - top) / 6.0).ceil();
+        let tooth = |n: usize| {
+            format!(
+                "l{} {:.2}",
+                if n.is_multiple_of(2) { swing } else { -swing },
+                (bottom - top) / n_teeth
+            )
+        };
+        format!("M{:.1} {top:.1}", x + side * distance - swing / 2.0)
+            + &(0..n_teeth as usize).map(tooth).collect::<String>()
+    };
+    let has_other = |side: &&f64| others.clone().any(|node| (grid.x_of(node) - x) * **side > 0.0);
+    [-1.0, 1.0].iter().filter(has_other).map(wall).collect()
+}

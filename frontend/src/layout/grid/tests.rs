@@ -1,0 +1,199 @@
+//! Checks the diagram of every lesson step and every shortest win. The tests of the fault list run the
+//! same checks on each chain of faults.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::path::Path;
+use std::{env, fs};
+
+use super::*;
+use crate::kinds::card::Moment;
+use crate::layout::shape::Shape;
+use crate::layout::{cards, measure};
+use crate::playback::rejection::rejection_outcome;
+use crate::test_logs::{all_lessons, scripted_lessons, shortest_wins, transfers};
+
+/// The drawing in a 1366×680 window, beside a vote on a projector, and on a phone.
+const FRAMES: [(f64, f64); 3] = [(878.0, 424.0), (642.0, 408.0), (390.0, 312.0)];
+
+/// The events that change an object's state, and the faults. Every rejection must be drawn too.
+const DRAWN: &str = "lease_granted lease_renewed lease_expired lease_released waiter_queued \
+    waiter_timed_out waiter_left lock_delay_begun claimed write_admitted write_applied \
+    operation_numbered operation_applied work_begun work_done shard_sealed shard_opened \
+    account_opened prepared precommitted hold_committed hold_aborted hold_resolved tombstone_left \
+    decided_alone outcome_learned mixed_found preparing_recorded precommit_recorded \
+    decision_recorded transaction_done transaction_forgotten written_off ballot_promised \
+    votes_accepted locked unlocked election_stored election_deleted \
+    client_paused client_resumed crashed restarted clock_set request_dropped request_delayed \
+    request_duplicated reply_dropped reply_failed message_held message_delayed message_dropped \
+    message_duplicated message_failed call_disturbed store_failed";
+
+fn view((width, height): (f64, f64)) -> View {
+    View { width, height, has_controls: true, ..View::default() }
+}
+
+/// The label of each row, with all of them unfolded.
+pub(crate) fn all_rows(log: &Playback, snapshot: &Snapshot) -> Vec<Entry> {
+    Grid::new(log, snapshot, View { n_opened: 100, ..view(FRAMES[0]) }).entries
+}
+
+/// The labels that a laptop shows.
+pub(crate) fn visible_rows(log: &Playback, snapshot: &Snapshot) -> Vec<String> {
+    Grid::new(log, snapshot, view(FRAMES[0])).entries.into_iter().map(|entry| entry.text).collect()
+}
+
+/// Checks that some rows start with `expected`, in this order.
+#[track_caller]
+pub(crate) fn assert_in_order(rows: &[String], expected: &[&str]) {
+    let mut rest = rows.iter();
+    for start in expected {
+        assert!(rest.any(|row| row.starts_with(start)), "no “{start}” in {rows:#?}");
+    }
+}
+
+/// Fails if the diagram at `snapshot` leaves something out, or draws it in the wrong place.
+#[track_caller]
+pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
+    let start = sequence::window_start(log, snapshot, 1);
+    let mut rows = sequence::rows(log, snapshot, start);
+    assert!(rows.is_sorted_by_key(|row| row.index), "{place}: the rows are out of order");
+    let drawn: BTreeSet<_> = rows.iter().flat_map(|row| &row.events).collect();
+    for index in start..snapshot.cursor {
+        let kind = &log.at(index).kind;
+        let is_hidden = snapshot.emphasis.hides_timers && kind.tag() == "clock_set";
+        let matters =
+            DRAWN.split(' ').any(|tag| tag == kind.tag()) || rejection_outcome(kind).is_some();
+        assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
+    }
+    rows.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
+    for frame in FRAMES {
+        let (grid, place) =
+            (Grid::new(log, snapshot, view(frame)), format!("{place} at {frame:?}"));
+        check_fold(&grid, &rows, snapshot, &place);
+        check_text(&grid, snapshot, &place);
+    }
+}
+
+fn check_fold(grid: &Grid, rows: &[Row<'_>], snapshot: &Snapshot, place: &str) {
+    let keys: BTreeSet<_> = grid.entries.iter().map(|entry| entry.key).collect();
+    assert_eq!(keys.len(), grid.entries.len(), "{place}: two rows have one key");
+    let n_shown = keys.iter().filter(|key| **key != FOLD).count();
+    let n_events = rows.iter().filter(|row| row.n_times > 0).count();
+    assert!(n_shown >= n_events || keys.contains(&FOLD), "{place}: rows are gone without a fold");
+    let n_held = rows.iter().filter(|row| fold::is_deliverable(row, snapshot)).count();
+    let held = grid.entries.iter().filter(|entry| entry.held.is_some());
+    assert!(held.clone().count() >= n_held, "{place}: a held message has folded");
+    assert!(grid.n_used() <= grid.n_slots || n_held > 2, "{place}: the rows do not fit");
+    assert!(grid.y_of(grid.first_slot + grid.n_slots) <= grid.floor(), "{place}");
+}
+
+fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
+    let check = |group: &Group, area: Rect| {
+        for shape in &group.shapes {
+            let Shape::Text { x, y, size, text, class } = shape else { continue };
+            let half = measure::sans(text, *size) / 2.0;
+            let is_inside = area.left <= x - half + 0.01
+                && x + half <= area.left + area.width + 0.01
+                && area.top <= y - size * 0.8
+                && y + size * 0.2 <= area.top + area.height;
+            assert!(is_inside, "{place}: “{text}” is outside {area:?}");
+            assert!(*size >= grid.metrics.text, "{place}: “{text}” has shrunk");
+            let is_row = area.height == grid.metrics.pitch;
+            assert!(
+                !is_row || !text.is_empty() && !text.ends_with('…'),
+                "{place}: {class} “{text}”"
+            );
+        }
+    };
+    let (width, height) = (grid.view.width, grid.view.height);
+    check(&grid.ground, Rect { left: 0.0, top: 0.0, width, height });
+    for group in grid.entries.iter().filter_map(|entry| entry.group.as_ref()) {
+        check(group, Rect { left: 0.0, top: 0.0, width, height: grid.metrics.pitch });
+    }
+    let moment = Moment { snapshot, now_ms: snapshot.at_ms, is_running: true };
+    for column in &grid.columns {
+        let groups = cards::draw(grid, column, moment);
+        groups.iter().for_each(|group| check(group, grid.card_area(column)));
+    }
+}
+
+#[test]
+fn every_step_and_every_win_is_complete_and_fits() {
+    for lesson in scripted_lessons() {
+        for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
+            check(&lesson.log, &snapshot, &format!("{} {}", lesson.name, step.step));
+        }
+    }
+    for (name, log, snapshot) in shortest_wins() {
+        check(&log, &snapshot, &name);
+    }
+}
+
+#[test]
+fn every_golden_log_is_complete_and_fits_at_any_event() {
+    for (name, log) in all_lessons() {
+        for cursor in (0..=log.len()).rev().step_by(3) {
+            check(&log, &log.snapshot_at(cursor), &format!("{name} at {cursor}"));
+        }
+    }
+}
+
+#[test]
+fn a_row_keeps_its_key_while_the_log_grows() {
+    for (name, log) in all_lessons() {
+        let notes = |cursor| {
+            let rows = all_rows(&log, &log.snapshot_at(cursor)).into_iter();
+            rows.filter(|entry| entry.text.contains(": pauses"))
+                .map(|entry| (entry.key, entry.text))
+                .collect::<Vec<_>>()
+        };
+        let (half, all) = (notes(log.len() / 2), notes(log.len()));
+        assert_eq!(half, all[..half.len()], "{name}");
+    }
+}
+
+#[test]
+fn a_long_log_has_rows_and_columns_only_for_its_end() {
+    let log = transfers(200);
+    let snapshot = log.snapshot_at(log.len());
+    let grid = Grid::new(&log, &snapshot, view(FRAMES[0]));
+    assert_eq!(grid.entries[0].text, "Earlier events");
+    assert!(grid.columns.iter().map(|column| column.nodes.len()).sum::<usize>() < 12);
+
+    let opened = |n_opened| Grid::new(&log, &snapshot, View { n_opened, ..view(FRAMES[0]) });
+    assert!(opened(2).entries.len() > opened(1).entries.len());
+    let n_drawn = opened(2).entries.iter().filter(|entry| entry.group.is_some()).count();
+    assert_eq!(n_drawn, grid.n_slots);
+}
+
+/// Lets a reviewer read what every step adds to its diagram.
+#[test]
+fn diagrams_match_the_golden_file() {
+    let mut text = String::new();
+    for lesson in scripted_lessons() {
+        for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
+            let caption =
+                step.caption.as_ref().unwrap_or_else(|| panic!("{step:?} has no caption"));
+            writeln!(text, "{} {}: {caption}", lesson.name, step.step).unwrap();
+            let mut rows = all_rows(&lesson.log, &snapshot);
+            rows.retain(|row| row.is_in_step);
+            rows.iter().for_each(|row| writeln!(text, "  {}", row.text).unwrap());
+            for label in step.row_labels.iter().flat_map(|own| &own.labels) {
+                let is_used = rows.iter().any(|row| row.text.contains(label));
+                assert!(is_used, "{} {}: “{label}” matches no row", lesson.name, step.step);
+            }
+        }
+    }
+    for (name, log, snapshot) in shortest_wins() {
+        writeln!(text, "{name}").unwrap();
+        all_rows(&log, &snapshot).iter().for_each(|row| writeln!(text, "  {}", row.text).unwrap());
+    }
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("diagrams.txt");
+    if env::var_os("UPDATE_GOLDEN").is_some() {
+        fs::write(&file, &text).unwrap();
+    }
+    assert!(
+        fs::read_to_string(file).unwrap() == text,
+        "run with UPDATE_GOLDEN=1, and read the diff"
+    );
+}

@@ -1,0 +1,279 @@
+//! Makes the arrows of a message's trip: one as a rule, and more if it is late or its response matters.
+
+use std::ops::Range;
+
+use protocol::ids::NodeId;
+use protocol::trace::{TraceEvent, TraceKind};
+
+use super::trips::{Fate, Trip};
+use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Rank, Row};
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::{Playback, Tone};
+
+/// A client's response that takes this long has its own arrow.
+const SLOW_RESPONSE_MS: u64 = 1_000;
+
+struct Context<'a, 'b> {
+    log: &'a Playback,
+    trips: &'b [Trip<'a>],
+    notes: &'b [Row<'a>],
+}
+
+/// The arrows of `trips`. `notes` are the other rows, in log order.
+pub(super) fn rows<'a>(log: &'a Playback, trips: &[Trip<'a>], notes: &[Row<'a>]) -> Vec<Row<'a>> {
+    let context = Context { log, trips, notes };
+    trips.iter().flat_map(|trip| context.rows_of(trip)).collect()
+}
+
+impl<'a> Context<'a, '_> {
+    fn rows_of(&self, trip: &Trip<'a>) -> Vec<Row<'a>> {
+        let request = self.request_of(trip);
+        if request.is_some_and(|request| self.is_drawn_by(trip, request)) {
+            return Vec::new();
+        }
+        let (index, end) = match trip.fate {
+            Fate::Arrived(index) => (index, End::Arrived),
+            Fate::Lost(index, loss) => (index, End::Lost(loss)),
+            // A message that has been released keeps its row until it arrives.
+            Fate::Held | Fate::InTransit
+                if trip.number.is_some() || trip.is_delayed || trip.born != trip.sent =>
+            {
+                let end = trip
+                    .number
+                    .filter(|_| trip.fate == Fate::Held)
+                    .map_or(End::InTransit, End::Held);
+                return vec![Row { events: trip.events.clone(), ..self.departure(trip, end) }];
+            }
+            _ if trip.from.is_client() => (trip.born, End::InTransit),
+            // It may still be in the outbox of a sender that has crashed.
+            _ => return Vec::new(),
+        };
+        let is_late = index > trip.born && self.is_late(trip, index);
+        let (rank, tone) = self.style(trip, end);
+        let mut arrow = self.arrow(trip, Part::Request, end);
+        arrow.departure = is_late.then_some(trip.born);
+        let response = self.responses_to(trip).find(|response| self.is_drawn_by(response, trip));
+        if let Some(response) = response {
+            arrow.call.response = Some(self.log.at(response.sent));
+        }
+        let events = trip.events.iter().chain(response.into_iter().flat_map(|it| &it.events));
+        let row = Row {
+            born: if trip.from.is_client() && !is_late { trip.born } else { index },
+            events: events.copied().collect(),
+            ..Row::new(index, if is_late { Rank::Key } else { rank }, tone, Content::Arrow(arrow))
+        };
+        let departure = is_late.then(|| self.departure(trip, End::Late));
+        departure.into_iter().chain([row]).chain(self.response(trip)).collect()
+    }
+
+    fn arrow(&self, trip: &Trip<'a>, part: Part, end: End) -> Arrow<'a> {
+        let is_same_transfer = |other: &Trip<'_>| {
+            other.sent < trip.sent && other.to == trip.to && other.operation == trip.operation
+        };
+        let call = Call {
+            id: trip.id,
+            operation: trip.operation,
+            sent: self.log.at(trip.sent),
+            response: trip.response.map(|(index, _)| self.log.at(index)),
+            reports: self.request_of(trip).and_then(|request| self.rejection_of(request)),
+            is_duplicate: trip.born != trip.sent,
+            is_retry: trip.operation == "run" && self.trips.iter().any(is_same_transfer),
+        };
+        let (mut from, mut to) = (trip.from.clone(), trip.to.clone());
+        if part == Part::Response {
+            std::mem::swap(&mut from, &mut to);
+        }
+        let result = trip.result.map(|index| self.log.at(index));
+        Arrow { part, call, legs: vec![Leg { from, to, end, result }], departure: None }
+    }
+
+    fn departure(&self, trip: &Trip<'a>, end: End) -> Row<'a> {
+        let arrow = self.arrow(trip, Part::Departure, end);
+        Row::new(trip.born, Rank::Routine, Tone::Fault, Content::Arrow(arrow))
+    }
+
+    /// Whether the order of departure and arrival matters: the network delayed the message or, while it
+    /// was held, either end decided something or a later message overtook it.
+    fn is_late(&self, trip: &Trip<'a>, arrival: usize) -> bool {
+        let is_decision = |(rank, event): (Rank, &TraceEvent)| {
+            rank == Rank::Key
+                && !matches!(event.kind, TraceKind::Crashed { .. } | TraceKind::Restarted { .. })
+        };
+        let decides = |node: &NodeId| self.noted_at(node, trip.born..arrival).any(is_decision);
+        let overtakes = |other: &Trip<'_>| {
+            (&other.from, &other.to) == (&trip.from, &trip.to)
+                && other.sent > trip.sent
+                && matches!(other.fate, Fate::Arrived(at) if at < arrival)
+        };
+        trip.is_delayed
+            || trip.number.is_some()
+                && trip.operation != "ack"
+                && (decides(&trip.from) || decides(&trip.to) || self.trips.iter().any(overtakes))
+    }
+
+    fn style(&self, trip: &Trip<'a>, end: End) -> (Rank, Tone) {
+        let reported = self.request_of(trip).and_then(|request| request.result);
+        match (end, trip.result) {
+            (End::Lost(_), _) if trip.operation == "inquire" => (Rank::Routine, Tone::Fault),
+            (End::Lost(Loss::Dropped), _) => (Rank::Key, Tone::Fault),
+            // It only acknowledges an ACCEPT, which has a row too.
+            (End::Lost(_), _) if trip.operation == "accepted" => (Rank::Minor, Tone::Fault),
+            _ if trip.operation == "accepted" && trip.born == trip.sent => {
+                (Rank::Minor, Tone::Plain)
+            }
+            // The crash or the partition is the fault.
+            (End::Lost(_), _) => (Rank::Change, Tone::Fault),
+            _ if trip.born != trip.sent => (Rank::Key, Tone::Fault),
+            _ if let Some(index) =
+                reported.filter(|index| needs_own_response(&self.log.at(*index).kind)) =>
+            {
+                (Rank::Key, self.tone_of_response(index))
+            }
+            (_, Some(index)) => (self.rank_of_result(trip, index), Tone::Plain),
+            (_, None) if trip.operation == "forget" => (Rank::Minor, Tone::Plain),
+            (_, None) if matches!(trip.operation, "promise" | "status") => {
+                (Rank::Change, Tone::Plain)
+            }
+            (_, None) => (Rank::Routine, Tone::Plain),
+        }
+    }
+
+    fn rank_of_result(&self, trip: &Trip<'a>, index: usize) -> Rank {
+        use TraceKind::*;
+        match &self.log.at(index).kind {
+            kind if needs_own_response(kind) => Rank::Key,
+            LeaseGranted { .. } | ElectionStored { .. } if self.changes_holder(index) => Rank::Key,
+            LeaseReleased { holder, .. } if holder.as_str() != trip.from.name() => Rank::Key,
+            ElectionDeleted { .. }
+            | HoldResolved { .. }
+            | ResolveSent { .. }
+            | WrittenOff { .. } => Rank::Key,
+            ElectionStored { version, since, .. } if version != since => Rank::Routine,
+            ValueRead { .. }
+            | LeaseRenewed { .. }
+            | InquiryAnswered { .. }
+            | VoteReceived { .. } => Rank::Routine,
+            AckReceived { .. } | Unlocked { .. } | AccountOpened { .. } => Rank::Minor,
+            _ => Rank::Change,
+        }
+    }
+
+    /// Whether the event at `index` began a tenure that follows another client's.
+    fn changes_holder(&self, index: usize) -> bool {
+        let begun = self.log.intervals().before(index + 1).iter().rev();
+        let own = begun.filter(|interval| interval.node == self.log.at(index).node);
+        let mut tenures =
+            own.filter_map(|interval| Some((interval.start, &interval.tenure()?.holder)));
+        let (latest, previous) = (tenures.next(), tenures.next());
+        latest.zip(previous).is_some_and(|((start, new), (_, old))| start == index && new != old)
+    }
+
+    /// The response's own arrow, if the response was lost, is a rejection or is worth waiting for.
+    fn response(&self, trip: &Trip<'a>) -> Option<Row<'a>> {
+        let row = |index, rank, tone, end| {
+            Row::new(index, rank, tone, Content::Arrow(self.arrow(trip, Part::Response, end)))
+        };
+        let rejection = trip.result.filter(|index| needs_own_response(&self.log.at(*index).kind));
+        match (trip.response, rejection) {
+            (Some((index, Some(loss))), _) => {
+                let rank = if loss == Loss::Dropped { Rank::Key } else { Rank::Routine };
+                Some(row(index, rank, Tone::Fault, End::Lost(loss)))
+            }
+            // Playback pauses at a rejection, so its arrow cannot wait for the response's own event.
+            (_, Some(index)) => {
+                let is_own = |response: &Trip<'a>| self.is_drawn_by(response, trip);
+                let tone = self.tone_of_response(index);
+                self.responses_to(trip)
+                    .all(is_own)
+                    .then(|| row(index, Rank::Key, tone, End::Arrived))
+            }
+            (Some((index, None)), None) => {
+                let handled_ms = self.log.at(trip.result.unwrap_or(index)).at_ms;
+                let is_slow = self.log.at(index).at_ms >= handled_ms + SLOW_RESPONSE_MS;
+                let is_worth_a_row = trip.operation == "run"
+                    || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
+                is_worth_a_row.then(|| row(index, Rank::Routine, Tone::Plain, End::Arrived))
+            }
+            (None, None) => None,
+        }
+    }
+
+    fn tone_of_response(&self, index: usize) -> Tone {
+        let default = match self.log.at(index).kind {
+            TraceKind::LossNoticed { .. }
+            | TraceKind::DecisionRefused { .. }
+            | TraceKind::RunRefused { .. }
+            | TraceKind::RequestExpired { .. } => Tone::Warning,
+            _ => Tone::Protection,
+        };
+        self.log.protection_at(index).map_or(default, |shown| shown.tone)
+    }
+
+    fn rejection_of(&self, trip: &Trip<'a>) -> Option<&'a TraceEvent> {
+        trip.result.map(|index| self.log.at(index)).filter(|it| needs_own_response(&it.kind))
+    }
+
+    fn request_of(&self, response: &Trip<'a>) -> Option<&Trip<'a>> {
+        response.request.map(|position| &self.trips[position])
+    }
+
+    fn responses_to(&self, request: &Trip<'a>) -> impl Iterator<Item = &Trip<'a>> {
+        request.responses.iter().map(|position| &self.trips[*position])
+    }
+
+    /// The events of the notes at `node` among `events`.
+    fn noted_at(
+        &self,
+        node: &NodeId,
+        events: Range<usize>,
+    ) -> impl Iterator<Item = (Rank, &'a TraceEvent)> {
+        let later = &self.notes[self.notes.partition_point(|note| note.index < events.start)..];
+        later.iter().take_while(move |note| note.index < events.end).filter_map(move |note| {
+            match note.content {
+                Content::Note(_, Note::Event(event)) if event.node == *node => {
+                    Some((note.rank, event))
+                }
+                _ => None,
+            }
+        })
+    }
+
+    /// Whether the rows of `request` show `response` too: it came back undisturbed, says nothing new,
+    /// and nothing happened to its recipient meanwhile.
+    fn is_drawn_by(&self, response: &Trip<'a>, request: &Trip<'a>) -> bool {
+        let is_undisturbed =
+            response.number.is_none() && !response.is_delayed && response.born == response.sent;
+        if !is_undisturbed || matches!(response.fate, Fate::Lost(..)) {
+            return false;
+        }
+        if self.rejection_of(request).is_some() {
+            return true;
+        }
+        let Fate::Arrived(arrival) = response.fate else { return false };
+        let params = self.log.at(response.sent).kind.message_params().unwrap_or_default();
+        let is_news = match response.operation {
+            "status" => params.decision.is_some() || params.is_log_lost,
+            operation => operation == "promise",
+        };
+        // An acknowledgment is no news, whenever it comes.
+        let is_ack = matches!(response.operation, "ack" | "accepted" | "precommitted" | "resolved");
+        !is_news && (is_ack || self.noted_at(&response.to, response.sent..arrival).next().is_none())
+    }
+}
+
+/// Whether an object rejected a request, or recognized it as a duplicate.
+pub(super) fn needs_own_response(kind: &TraceKind) -> bool {
+    use TraceKind::*;
+    rejection_outcome(kind).is_some()
+        || matches!(
+            kind,
+            WriteRepeated { .. }
+                | OperationRepeated { .. }
+                | RequestRepeated { .. }
+                | ReleaseRepeated { .. }
+        )
+}
+
+fn is_grant(event: &TraceEvent) -> bool {
+    matches!(event.kind, TraceKind::LeaseGranted { .. } | TraceKind::Locked { .. })
+}

@@ -1,0 +1,182 @@
+//! Makes the notes: what happens at one node, whether or not a message led to it.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::trace::{GrantedBy, TraceEvent, TraceKind};
+use protocol::transaction::Decision;
+
+use super::trips::Trip;
+use super::{Content, Note, Rank, Row};
+use crate::kinds;
+use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::{Consequence, Playback, Snapshot, Tone};
+
+struct Context<'a, 'b> {
+    log: &'a Playback,
+    snapshot: &'b Snapshot,
+    /// The trip that each event belongs to.
+    trips: BTreeMap<usize, &'b Trip<'a>>,
+    /// The intervals that have no event of their own.
+    intervals: Vec<&'a Interval>,
+}
+
+/// The notes of `events`, in log order.
+pub(super) fn rows<'a>(
+    log: &'a Playback,
+    snapshot: &Snapshot,
+    events: Range<usize>,
+    trips: &[Trip<'a>],
+) -> Vec<Row<'a>> {
+    let intervals = log.intervals().before(events.end).iter();
+    let has_note =
+        |it: &&Interval| it.has_expired_silently || matches!(it.kind, IntervalKind::Partition(_));
+    let intervals = intervals
+        .filter(|it| it.end.is_none_or(|end| end >= events.start))
+        .filter(has_note)
+        .collect();
+    let trips =
+        trips.iter().flat_map(|trip| trip.events.iter().map(move |index| (*index, trip))).collect();
+    let context = Context { log, snapshot, trips, intervals };
+    let verdict = log.verdict(events.end);
+    let mut rows: Vec<Row<'a>> = Vec::new();
+    for index in events.clone() {
+        let node = &log.at(index).node;
+        match rows.last_mut().filter(|last| carries_out(log.at(index), last)) {
+            Some(decision) => decision.events.push(index),
+            None => rows.extend(context.of_event(index)),
+        }
+        rows.extend(context.of_intervals(index));
+        let rise = log.intervals().fence_rise_at(index).map(Note::FenceRises);
+        rows.extend(rise.map(|rise| note(index, node, rise, (Rank::Change, Tone::Held))));
+        for (finding, mut shown) in log.damage_at(index) {
+            if verdict.is_earlier(finding) {
+                shown.tone = Tone::Earlier;
+            }
+            // Each card names the worst damage of an action. The rest folds first.
+            let is_outdone = snapshot
+                .emphasis
+                .consequence(&shown.node)
+                .and_then(|worst| worst.since)
+                .is_some_and(|worst| {
+                    worst != index
+                        && log.step_position(worst) == log.step_position(index)
+                        && !log.steps().is_empty()
+                });
+            rows.push(Row {
+                rank: if is_outdone { Rank::Minor } else { Rank::Key },
+                ..damage(index, shown)
+            });
+        }
+    }
+    // A lesson can name damage that no invariant detects.
+    let named = snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none());
+    for shown in named {
+        // It follows the node's latest change, which can be in an earlier step.
+        let changes =
+            |index: &usize| log.at(*index).node == shown.node && log.at(*index).record.is_some();
+        let index = events.clone().rfind(changes).or(events.clone().next_back());
+        rows.extend(index.map(|index| damage(index, shown.clone())));
+    }
+    rows.sort_by_key(|row| row.index);
+    rows
+}
+
+/// Whether `event` only carries out the decision to abort that `last` notes.
+fn carries_out(event: &TraceEvent, last: &Row<'_>) -> bool {
+    let Content::Note(_, Note::Event(noted)) = last.content else { return false };
+    matches!(event.kind, TraceKind::HoldAborted { .. })
+        && matches!(noted.kind, TraceKind::DecidedAlone { .. } | TraceKind::OutcomeLearned { .. })
+        && (&noted.node, noted.at_ms) == (&event.node, event.at_ms)
+}
+
+fn note<'a>(index: usize, node: &NodeId, note: Note<'a>, (rank, tone): (Rank, Tone)) -> Row<'a> {
+    Row::new(index, rank, tone, Content::Note(vec![node.clone()], note))
+}
+
+fn damage<'a>(index: usize, shown: Consequence) -> Row<'a> {
+    note(index, &shown.node.clone(), Note::Damage(shown.clone()), (Rank::Key, shown.tone))
+}
+
+impl<'a> Context<'a, '_> {
+    fn of_event(&self, index: usize) -> Option<Row<'a>> {
+        use Rank::*;
+        use TraceKind::*;
+        let event = self.log.at(index);
+        let trip = self.trips.get(&index);
+        let is_result = trip.is_some_and(|trip| trip.result == Some(index));
+        let style = match &event.kind {
+            ClockSet { .. } if self.snapshot.emphasis.hides_timers => return None,
+            ClientPaused
+            | ClientResumed { .. }
+            | ClockSet { .. }
+            | Crashed { .. }
+            | Restarted { .. } => (Key, Tone::Fault),
+            MajorityGained { .. } | LeaseGranted { by: GrantedBy::Queue, .. } => (Key, Tone::Held),
+            DecisionRecorded { decision, .. } | OutcomeLearned { decision, .. } => {
+                (Key, if *decision == Decision::Commit { Tone::Held } else { Tone::Plain })
+            }
+            PrecommitRecorded { .. } | DecidedAlone { .. } | MixedFound { .. } => {
+                (Key, Tone::Warning)
+            }
+            LeaseExpired { .. } | MajorityMissed { .. } => (Key, Tone::Plain),
+            LeaseReleased { holder, .. }
+                if trip.is_none_or(|it| it.from.name() != holder.as_str()) =>
+            {
+                (Key, Tone::Fault)
+            }
+            HoldCommitted { .. } if !is_result => (Change, Tone::Held),
+            HoldAborted { .. } if trip.is_none() => (Routine, Tone::Plain),
+            LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => {
+                (Change, Tone::Plain)
+            }
+            WriteApplied { .. }
+            | OperationApplied { .. }
+            | WorkBegun { .. }
+            | StoreFailed { .. }
+            | PreparingRecorded { .. }
+            | TransactionForgotten
+                if !is_result =>
+            {
+                (Change, Tone::Plain)
+            }
+            TransactionDone { .. } if trip.is_none() => (Minor, Tone::Plain),
+            AlarmFired { .. } if event.node.object_kind() == Some(ObjectKind::Transaction) => {
+                (Routine, Tone::Plain)
+            }
+            // The check that follows says why the client skipped its request.
+            ClientRefrained { .. } if self.is_followed_by_check(index) => return None,
+            kind if event.node.is_client() && kinds::client::note(kind).is_some() => {
+                (Minor, Tone::Plain)
+            }
+            _ => return None,
+        };
+        Some(note(index, &event.node, Note::Event(event), style))
+    }
+
+    fn is_followed_by_check(&self, index: usize) -> bool {
+        self.log.event(index + 1).is_some_and(|next| {
+            next.node == self.log.at(index).node
+                && matches!(next.kind, TraceKind::BeliefLost { .. })
+        })
+    }
+
+    fn of_intervals(&self, index: usize) -> Vec<Row<'a>> {
+        let of_interval = |interval: &&'a Interval| {
+            let has_ended = interval.end == Some(index);
+            let (content, tone) = match &interval.kind {
+                IntervalKind::Partition(from) if interval.start == index => {
+                    (Note::Partition(from.as_ref().map(Label::as_str)), Tone::Fault)
+                }
+                IntervalKind::Partition(_) if has_ended => (Note::Healed, Tone::Fault),
+                IntervalKind::Held(tenure) if has_ended && interval.has_expired_silently => {
+                    (Note::Expiry(&tenure.holder), Tone::Plain)
+                }
+                _ => return None,
+            };
+            Some(note(index, &interval.node, content, (Rank::Key, tone)))
+        };
+        self.intervals.iter().filter_map(of_interval).collect()
+    }
+}

@@ -1,0 +1,169 @@
+//! What the rows say after particular faults.
+
+use lessons::script::parse;
+use protocol::host::Envelope;
+use protocol::rules::Preset;
+
+use crate::explain::caption;
+use crate::layout::grid::tests::{all_rows, assert_in_order, check, visible_rows};
+use crate::narration::sentence_in_log;
+use crate::playback::Playback;
+use crate::test_logs::{TestLab, acquire, label, lesson, node, play, write};
+
+const LEASE: &str = "clients A B C\nlease orders\nresource ledger other\nrules ledger guard=none\n";
+const BANK: &str = "clients A\naccount alice bob\ntransaction t u\n\
+    A open alice balance=100\nA open bob balance=100\n";
+
+fn run(cast: &str, lines: &str) -> Playback {
+    let log = play(parse(&format!("{cast}step one \"One\"\n{lines}")).unwrap(), "");
+    (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), lines));
+    log
+}
+
+fn rows(log: &Playback) -> Vec<String> {
+    all_rows(log, &log.snapshot_at(log.len())).into_iter().map(|entry| entry.text).collect()
+}
+
+#[test]
+fn a_forced_release_shows_how_the_holder_lost_its_lease() {
+    let log = run(
+        LEASE,
+        "A acquire orders ttl=1h\nA write ledger balance=100\nA read ledger balance\n\
+         B force-release orders token=1 reason=\"stuck\"\nC acquire orders ttl=1h\n\
+         C write ledger balance=120\nA write ledger balance=95",
+    );
+    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
+    assert_in_order(
+        &visible,
+        &["B to orders: force release", "orders: A loses the lease", "ledger: C's"],
+    );
+}
+
+#[test]
+fn a_failed_renewal_and_the_expiry_are_shown_and_a_later_pause_is_not_blamed() {
+    let log = run(
+        LEASE,
+        "A acquire orders ttl=1s\nA write ledger balance=100\nA read ledger balance\n\
+         unreachable orders renew times=1\nA renew orders ttl=1s\nwait until orders expires\n\
+         B acquire orders ttl=1h\nB write ledger balance=120\npause A\nresume A\n\
+         A write ledger balance=95",
+    );
+    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
+    let renewal = "A to orders: renew · token 1 fails: unreachable";
+    assert_in_order(&visible, &[renewal, "orders: A's lease expires after 1 s", "A: pauses"]);
+    assert!(!caption::of_events(&log, 0..log.len()).unwrap().contains("pause"));
+}
+
+#[test]
+fn a_delayed_request_shows_its_departure_and_its_arrival() {
+    let log =
+        run(LEASE, "A acquire orders ttl=1h\ndelay request from A 2s\nA write ledger balance=5");
+    let write = "write $5 · token 1";
+    assert_in_order(
+        &rows(&log),
+        &[&format!("A to ledger: {write} sent"), "2 s later", "A to ledger: late write"],
+    );
+}
+
+#[test]
+fn a_duplicated_request_arrives_twice() {
+    let log =
+        run(LEASE, "A acquire orders ttl=1h\nduplicate request from A\nA write ledger balance=5");
+    assert_in_order(&rows(&log), &["A to ledger: write $5", "A to ledger: duplicate write $5"]);
+}
+
+#[test]
+fn a_held_message_that_is_overtaken_shows_its_departure() {
+    let log = lesson("two-accounts-one-decision", "repaired");
+    let expected = [
+        "tx-3 to alice: PREPARE -$60 sent",
+        "tx-3: logs ABORT",
+        "tx-3 to alice: late PREPARE",
+        "alice to tx-3: NO",
+    ];
+    assert_in_order(&rows(&log), &expected);
+}
+
+#[test]
+fn each_copy_of_a_held_message_has_its_own_row() {
+    let log =
+        run(BANK, "hold t commit to=bob\nA run t alice-5 bob+5\nduplicate waiting t commit to=bob");
+    let held =
+        all_rows(&log, &log.snapshot_at(log.len())).into_iter().filter_map(|entry| entry.held);
+    let mut numbers: Vec<_> = held.map(|held| held.number).collect();
+    numbers.dedup();
+    assert_eq!(numbers.len(), 2);
+}
+
+#[test]
+fn forgetting_withdraws_a_held_message() {
+    let log = run(BANK, "hold t prepare to=alice\nA run t alice-5 bob+5\nwait 1s\nA forget t");
+    assert_in_order(&rows(&log), &["t to alice: PREPARE -$5 · epoch 1 is withdrawn"]);
+    let dropped = log.events().position(|event| event.kind.tag() == "message_dropped").unwrap();
+    assert!(sentence_in_log(&log, dropped).starts_with("Forgetting the transaction withdraws"));
+}
+
+#[test]
+fn inquiries_merge_and_never_push_out_the_crash() {
+    let log = run(BANK, "crash t at after_decision and stay down\nA run t alice-5 bob+5\nwait 60s");
+    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
+    assert_in_order(&visible, &["t to alice: PREPARE", "t: logs COMMIT", "t: crashes"]);
+    let inquiries: Vec<_> = visible.iter().filter(|row| row.contains("INQUIRE")).collect();
+    assert!(inquiries.len() == 2 && inquiries.iter().all(|row| row.contains('×')), "{visible:#?}");
+}
+
+#[test]
+fn faults_fold_after_routine_traffic() {
+    let reads = "A read ledger balance\nA read ledger stock\n".repeat(12);
+    let log = run(LEASE, &format!("crash other\nA acquire orders ttl=1h\npause C\n{reads}"));
+    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
+    assert!(visible[0].ends_with("earlier events"), "{visible:#?}");
+    assert_in_order(
+        &visible,
+        &["other: crashes", "A to orders: acquire", "C: pauses", "A to ledger: read"],
+    );
+}
+
+#[test]
+fn a_lost_response_never_stays_without_its_request() {
+    let retry = |n| format!("drop reply to A\nA write ledger stock={n} id=w{n}\n");
+    let writes: String = (1..=9).map(retry).collect();
+    let log = run(LEASE, &format!("A acquire orders ttl=1h\n{writes}"));
+    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
+    let count = |part: &str| visible.iter().filter(|row| row.contains(part)).count();
+    assert!((1..9).contains(&count("response is lost")), "{visible:#?}");
+    assert_eq!(count("A to ledger: write"), count("response is lost"), "{visible:#?}");
+}
+
+#[test]
+fn a_partition_of_one_message_begins_when_it_stops_one() {
+    let log = lesson("where-consensus-is-the-answer", "told");
+    let expected = [
+        "tx-1 to bob: PREPARE",
+        "tx-1: logs PRECOMMIT",
+        "bob: partitioned",
+        "tx-1 to bob: PRECOMMIT fails",
+    ];
+    assert_in_order(&rows(&log), &expected);
+}
+
+#[test]
+fn a_client_that_logs_nothing_has_arrows() {
+    let mut lab = TestLab::new(Preset::Repaired);
+    for (number, to, request) in
+        [(1, "lease/orders", acquire("A", 5_000)), (2, "resource/ledger", write("balance", 5, 1))]
+    {
+        let envelope = Envelope {
+            request: Some(label(&format!("A.1.{number}"))),
+            is_silent: true,
+            ..Envelope::default()
+        };
+        lab.world.submit(&node(to), &envelope, request);
+    }
+    let log = Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
+    check(&log, &log.snapshot_at(log.len()), "untraced");
+    assert_in_order(
+        &rows(&log),
+        &["A to orders: acquire: token 1", "A to ledger: write $5 · token 1"],
+    );
+}
