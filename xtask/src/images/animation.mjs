@@ -71,12 +71,35 @@ async function recordScene(page, { link, title, result, speed }) {
   do {
     if (frames.length === FRAMES_MAX) throw new Error(`The replay of ${link} never ends.`);
     await page.clock.runFor(Math.round(FRAME_MS * speed));
+    await page.evaluate(advanceAnimations, FRAME_MS * speed);
     const clip = (await stage.boundingBox()) ?? undefined;
-    frames.push({ image: await page.screenshot({ clip, animations: "disabled" }), delayMs: FRAME_MS });
-  } while ((await lesson.next.getAttribute("data-walking")) !== null);
+    frames.push({ image: await page.screenshot({ clip }), delayMs: FRAME_MS });
+  } while (
+    (await lesson.next.getAttribute("data-walking")) !== null ||
+    (await page.evaluate(() => document.getAnimations().some(({ playState }) => playState === "paused")))
+  );
   await stage.locator("svg").getByText(result).first().waitFor();
+  // Playback goes on through events that change nothing.
+  while (frames[frames.length - 1].image.equals(frames[frames.length - 2].image)) frames.pop();
   frames[0].delayMs = READ_TITLE_MS;
   frames[frames.length - 1].delayMs = READ_RESULT_MS;
   await page.clock.resume();
   return frames;
+}
+
+/**
+ * Moves the style sheet's animations by one frame, because the paused clock doesn't control them. Runs
+ * in the browser.
+ *
+ * @param {number} ms
+ */
+function advanceAnimations(ms) {
+  for (const animation of document.getAnimations()) {
+    const endMs = Number(animation.effect?.getComputedTiming().endTime);
+    if (!Number.isFinite(endMs)) continue;
+    const nextMs = animation.playState === "paused" ? Number(animation.currentTime) + ms : ms;
+    animation.pause();
+    animation.currentTime = nextMs;
+    if (nextMs >= endMs) animation.finish();
+  }
 }
