@@ -50,7 +50,7 @@ use consequences::Consequences;
 use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
-use steps::StepSpan;
+pub(crate) use steps::StepSpan;
 use tracks::Tracks;
 use verdict::Findings;
 

@@ -1,8 +1,8 @@
 //! Turns a part of the log into the rows of a sequence diagram, in plain Rust.
 //!
 //! [`trips`] follows each message from its sender to its end. [`arrows`] and [`notes`] make rows of
-//! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit.
-//! A row has only typed fields. [`labels`] words it, and [`crate::layout::grid`] places it.
+//! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit,
+//! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and [`crate::layout::grid`] places it.
 //!
 //! Invariant: rows are in log order, and fixed rules decide what each shows. Nothing here guesses
 //! which event caused another.
@@ -20,8 +20,10 @@ pub(crate) mod fold;
 pub(crate) mod labels;
 mod merge;
 mod notes;
+mod relevance;
 mod trips;
 
+pub(crate) use relevance::fenced_by;
 pub(crate) use trips::Loss;
 
 /// How many events a diagram has rows for, until the reader asks for more.
@@ -169,6 +171,13 @@ impl<'a> Row<'a> {
             Content::Note(nodes, _) => nodes.iter().collect(),
             Content::Gap(_) => Vec::new(),
         }
+    }
+
+    /// Whether this is the PREPARE to which a participant voted yes.
+    pub(crate) fn begins_doubt(&self) -> bool {
+        let request = self.arrow().filter(|arrow| arrow.part == Part::Request);
+        let result = request.and_then(|arrow| arrow.legs[0].result);
+        result.is_some_and(|result| matches!(result.kind, TraceKind::Prepared { .. }))
     }
 
     /// The number of the held message that the row shows.

@@ -134,8 +134,7 @@ pub(crate) fn shared(members: &[(&NodeId, Card)], moment: Moment<'_>) -> Card {
     // Two members have a line each.
     if members.len() == 2 && !is_one_host {
         for (node, own) in members {
-            let text = format!("{}: {}", node.name(), own.value);
-            card.add_either(text, format!("{} {}", node.name(), own.value), own.tone);
+            card.add_either(format!("{}: {}", node.name(), own.value), &own.value, own.tone);
         }
         return card;
     }

@@ -73,7 +73,12 @@ fn belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) -> Optio
         (None, None) => return None,
     };
     let mut card = Card::new(value, if is_true { Tone::Held } else { Tone::Warning });
-    card.add(if is_true { role.to_owned() } else { format!("stale {role}") }, card.tone);
+    match is_true {
+        // Its consequence, such as "two holders", says more.
+        true if snapshot.emphasis.consequence(&client.node).is_some() => {}
+        true => card.add(role, card.tone),
+        false => card.add(format!("stale {role}"), card.tone),
+    }
     Some(card)
 }
 
@@ -104,6 +109,9 @@ fn without_belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) 
 /// A script may collect a transfer's outcome only in a later step, long after it has ended.
 fn is_awaiting_outcome(client: &Client, snapshot: &Snapshot) -> bool {
     let Activity::Waiting { on } = &client.activity else { return false };
+    let is_answered =
+        client.last_outcome.as_ref().is_some_and(|(.., at)| at + 1 == snapshot.cursor);
     on.object_kind() == Some(ObjectKind::Transaction)
+        && !is_answered
         && !snapshot.object(on).is_some_and(Object::is_finished)
 }

@@ -22,9 +22,9 @@ pub fn draw(grid: &Grid, column: &Column, moment: Moment<'_>) -> Vec<Group> {
         _ => kinds::card::shared(&members, moment),
     };
     let (area, size) = (grid.card_area(column), grid.metrics.text);
-    let (x, width) = (column.x, area.width - if grid.metrics.is_compact { 3.0 } else { 8.0 });
+    let (x, width) = (column.x, area.width * 0.93);
     let [title_y, value_y, line_y] =
-        if grid.metrics.is_compact { [15.0, 34.0, 55.0] } else { [18.0, 41.0, 63.0] }
+        if grid.metrics.is_compact { [14.0, 34.0, 56.0] } else { [18.0, 40.0, 64.0] }
             .map(|y| area.top + y);
 
     let mut frame = Group::new(if card.is_down { "state down" } else { "state" }, card.tone);
@@ -33,12 +33,13 @@ pub fn draw(grid: &Grid, column: &Column, moment: Moment<'_>) -> Vec<Group> {
     let mut groups = Vec::new();
     match column.is_shared() {
         true => {
-            groups.extend(cells(&members, Rect::centered(x, value_y - 16.0, width, 20.0), size))
+            let row = Rect::centered(x, value_y - 15.0, width, 20.0);
+            groups.extend(cells(&members, row, column.spacing(), size));
         }
         false => value(&mut frame, &card, (x, value_y), width, size),
     }
     if let Some(shares) = card.funds {
-        funds(&mut frame, shares, Rect::centered(x, value_y + 4.0, width - 12.0, 5.0));
+        funds(&mut frame, shares, Rect::centered(x, value_y + 5.0, width - 12.0, 5.0));
     }
     // Without a bar of funds, the lines move up.
     let line_y = line_y - if card.funds.is_some() { 0.0 } else { 2.0 };
@@ -109,10 +110,11 @@ fn funds(frame: &mut Group, shares: [f64; 3], bar: Rect) {
     }
 }
 
-/// A cell for each member that fits, with the initial of its lock's holder or of its own name.
-fn cells(members: &[(&NodeId, Card)], row: Rect, size: f64) -> Vec<Group> {
+/// A cell for each member that fits, with the initial of its lock's holder or of its own name. The
+/// cells are below their lifelines, unless the `spacing` of those is too tight for a letter.
+fn cells(members: &[(&NodeId, Card)], row: Rect, spacing: f64, size: f64) -> Vec<Group> {
     let shown = &members[..members.len().min((row.width / (size + 1.0)) as usize)];
-    let pitch = (row.width / shown.len() as f64).min(row.height + 4.0);
+    let pitch = (row.width / shown.len() as f64).min(spacing.max(row.height));
     let cell = |(position, (node, card)): (usize, &(&NodeId, Card))| {
         let x =
             row.left + row.width / 2.0 + (position as f64 - (shown.len() - 1) as f64 / 2.0) * pitch;

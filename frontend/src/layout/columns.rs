@@ -4,14 +4,14 @@ use protocol::ids::{NodeId, ObjectKind};
 
 use super::measure;
 use super::shape::first_fit;
-use crate::playback::{Object, Snapshot};
+use crate::playback::{Client, Object, Snapshot};
 use crate::sequence::is_quorum_member;
 use crate::wording::{heading, role};
 
 /// With more columns than this, the nodes that are not involved start to share.
 const COMFORTABLE: usize = 5;
 /// The greatest distance between the lifelines in a shared column.
-const MEMBER_SPACING: f64 = 26.0;
+const MEMBER_SPACING: f64 = 30.0;
 
 /// One node, or several with a thin lifeline each.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,7 +29,7 @@ impl Column {
 
     /// The distance between its lifelines.
     pub fn spacing(&self) -> f64 {
-        MEMBER_SPACING.min(self.width * 0.7 / self.nodes.len() as f64)
+        MEMBER_SPACING.min(self.width * 0.8 / self.nodes.len() as f64)
     }
 
     /// The position of a member's lifeline.
@@ -82,22 +82,45 @@ pub fn titles(columns: &[Column], size: f64, width: f64) -> Vec<String> {
     columns.iter().zip(&titles).map(fitted).collect()
 }
 
-/// At most `n_max` columns that fill `width`. `drawn` are the nodes that a visible row touches.
-pub fn arrange(snapshot: &Snapshot, drawn: &[&NodeId], n_max: usize, width: f64) -> Vec<Column> {
+/// Whether the nodes need more than `n_max` columns, even if the idle ones share.
+pub fn is_crowded(snapshot: &Snapshot, n_max: usize) -> bool {
+    let involved: Vec<_> = snapshot.emphasis.involved.iter().collect();
+    groups(snapshot, &involved, n_max).len() > n_max
+}
+
+/// The nodes that share a column even if there is room: a quorum, a host's objects, and idle nodes.
+fn groups(snapshot: &Snapshot, drawn: &[&NodeId], n_max: usize) -> Vec<Vec<NodeId>> {
     let mut groups = ordered(snapshot, drawn, n_max.min(COMFORTABLE));
     let same_host = |a: &NodeId, b: &NodeId| {
         snapshot.host_groups.iter().any(|host| host.contains(a) && host.contains(b))
     };
     share(&mut groups, 0, |a, b| is_quorum_member(a) && is_same_kind(a, b) || same_host(a, b));
-    let involved = &snapshot.emphasis.involved;
-    let is_idle = |node: &NodeId| !involved.contains(node) && !drawn.contains(&node);
-    let is_uninvolved = |node: &NodeId| !involved.contains(node);
-    let is_hosted = |node: &NodeId| snapshot.host_groups.iter().any(|host| host.contains(node));
-    let both = |a: &NodeId, b: &NodeId, matches: &dyn Fn(&NodeId) -> bool| {
-        is_same_kind(a, b) && [a, b].iter().all(|node| matches(node) && !is_hosted(node))
-    };
-    share(&mut groups, n_max.min(COMFORTABLE), |a, b| both(a, b, &is_idle));
-    share(&mut groups, n_max, |a, b| both(a, b, &is_uninvolved));
+    let is_idle = |node: &NodeId| is_uninvolved(snapshot, node) && !drawn.contains(&node);
+    share(&mut groups, n_max.min(COMFORTABLE), |a, b| {
+        is_same_kind(a, b) && is_idle(a) && is_idle(b)
+    });
+    groups
+}
+
+/// Whether the open step leaves out the node, and the node has no column with the others on its host.
+fn is_uninvolved(snapshot: &Snapshot, node: &NodeId) -> bool {
+    !snapshot.emphasis.involved.contains(node)
+        && !snapshot.host_groups.iter().any(|host| host.contains(node))
+}
+
+/// At most `n_max` columns that fill `width`. `drawn` are the nodes that a visible row touches.
+pub fn arrange(snapshot: &Snapshot, drawn: &[&NodeId], n_max: usize, width: f64) -> Vec<Column> {
+    let mut groups = groups(snapshot, drawn, n_max);
+    // A client that only asks for transfers gives up its column before the objects share one.
+    if groups.len() > n_max && snapshot.money().is_some() {
+        let is_spare =
+            |client: &&Client| client.beliefs.is_empty() && !drawn.contains(&&client.node);
+        let spare: Vec<_> = snapshot.clients.iter().filter(is_spare).map(|it| &it.node).collect();
+        groups.retain(|group| !group.iter().all(|node| spare.contains(&node)));
+    }
+    let is_uninvolved = |node: &NodeId| is_uninvolved(snapshot, node);
+    let is_idle = |node: &NodeId| is_uninvolved(node) && !drawn.contains(&node);
+    share(&mut groups, n_max, |a, b| is_same_kind(a, b) && is_uninvolved(a) && is_uninvolved(b));
     for kind in [Some(ObjectKind::Transaction), Some(ObjectKind::Account), None] {
         share(&mut groups, n_max, |a, b| a.object_kind() == kind && is_same_kind(a, b));
     }
@@ -137,8 +160,8 @@ fn share(
     }
 }
 
-/// A group for each node, from left to right. Rivals are on opposite sides of what they compete for:
-/// clients around the objects, and coordinators around their participants.
+/// A group for each node, from left to right. Clients are on opposite sides of the objects that they
+/// compete for.
 fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<Vec<NodeId>> {
     use ObjectKind::*;
     let emphasis = &snapshot.emphasis;
@@ -146,30 +169,47 @@ fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<
         snapshot.objects.iter().filter(|object| !emphasis.upcoming.contains(&object.node));
     let is_crowded = snapshot.clients.len() + objects.clone().count() > n_comfortable;
     // A finished coordinator gives up its column once its rows have folded.
+    let has_successor = drawn.iter().any(|node| node.object_kind() == Some(Transaction));
     let has_left = |object: &Object| {
-        is_crowded
+        (is_crowded || has_successor)
             && object.is_finished()
             && !drawn.contains(&&object.node)
             && emphasis.consequence(&object.node).is_none()
     };
     let mut nodes = Vec::new();
-    let mut has_coordinator = false;
     for object in objects.filter(|object| !has_left(object)) {
         let place = match object.kind {
-            Lease | Server | Apiserver => 1,
-            Resource | Shard => 2,
-            Transaction if std::mem::replace(&mut has_coordinator, true) => 6,
-            Transaction => 3,
-            Account => 4,
-            Acceptor => 5,
+            Lease | Server | Apiserver => (1, 0),
+            Resource | Shard => (2, 0),
+            Transaction | Account | Acceptor => (3, place_in_transfers(object, snapshot)),
         };
         nodes.push((place, &object.node));
     }
     let n_left = snapshot.clients.len().div_ceil(2);
     let clients = snapshot.clients.iter().enumerate();
     nodes.extend(
-        clients.map(|(position, client)| (if position < n_left { 0 } else { 7 }, &client.node)),
+        clients
+            .map(|(position, client)| ((if position < n_left { 0 } else { 4 }, 0), &client.node)),
     );
     nodes.sort_by_key(|(place, _)| *place);
     nodes.into_iter().map(|(_, node)| vec![node.clone()]).collect()
+}
+
+/// Puts each coordinator between two accounts, so that its messages cross no participant's bar. What
+/// serves all accounts is in their middle. The order depends only on the cast, because a column must
+/// not move when its transfer starts.
+fn place_in_transfers(object: &Object, snapshot: &Snapshot) -> usize {
+    let of_kind = |kind| snapshot.objects.iter().filter(move |other| other.kind == kind);
+    let n_accounts = of_kind(ObjectKind::Account).count();
+    let nth = of_kind(object.kind).take_while(|other| other.node != object.node).count();
+    let is_hosted = snapshot.host_groups.iter().any(|host| host.contains(&object.node));
+    // The account to its left, and its place after that account.
+    let (account, offset) = match object.kind {
+        // Of three accounts, the first pays the other two.
+        ObjectKind::Account if n_accounts == 3 && nth < 2 => (1 - nth, 0),
+        ObjectKind::Account => (nth, 0),
+        ObjectKind::Transaction if !is_hosted => ((2 * nth).min(n_accounts.saturating_sub(2)), 1),
+        _ => (n_accounts.saturating_sub(1) / 2, 2),
+    };
+    3 * account + offset
 }

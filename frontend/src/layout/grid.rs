@@ -8,9 +8,9 @@ use protocol::ids::NodeId;
 use protocol::trace::MessageId;
 
 use super::columns::{self, Column};
-use super::shape::{Group, Rect};
+use super::shape::{Group, Rect, circle};
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::sequence::{self, Content, Part, Row, fold, labels};
+use crate::sequence::{self, Content, Part, Rank, Row, fold, labels};
 use crate::wording::round_span;
 
 mod bars;
@@ -19,6 +19,8 @@ mod rows;
 /// A narrower diagram has smaller text.
 const COMPACT_WIDTH: f64 = 480.0;
 const CARD_WIDTH_MAX: f64 = 184.0;
+/// The greatest height of a row, as a multiple of its text size.
+const PITCH_MAX_EM: f64 = 3.0;
 
 /// The sizes that a frame's rows and cards have, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -52,10 +54,15 @@ impl Metrics {
                     pitch,
                     head: 24.0,
                     card: 86.0,
-                    column_min: 104.0,
+                    column_min: 96.0,
                 }
             }
         }
+    }
+
+    /// Lets each row use up to `height`, if there are few.
+    fn spread(&mut self, height: f64) {
+        self.pitch = height.min(self.text * PITCH_MAX_EM).floor().max(self.pitch);
     }
 }
 
@@ -139,20 +146,23 @@ struct Placed<'a, 'b> {
 impl Grid {
     /// The diagram of `log` at `snapshot`.
     pub fn new(log: &Playback, snapshot: &Snapshot, view: View) -> Self {
-        let metrics = Metrics::of(view.width, view.height);
-        let n_slots =
-            ((view.height - metrics.head - metrics.card - 6.0) / metrics.pitch).max(2.0) as usize;
+        let mut metrics = Metrics::of(view.width, view.height);
+        let rows_height = view.height - metrics.head - metrics.card - 6.0;
+        let n_slots = |pitch: f64| (rows_height / pitch).max(2.0) as usize;
         let start = sequence::window_start(log, snapshot, view.n_opened.max(1));
         let mut all = sequence::rows(log, snapshot, start);
         // A lesson's setup can involve nodes that its scenario leaves out.
         all.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
         // On a phone, the buttons need a slot of their own.
-        let slots_of = |row: &Row<'_>| {
+        let slots_of = move |row: &Row<'_>| {
             1 + usize::from(row.held().is_some() && view.has_controls && metrics.is_compact)
         };
         let is_cut = start > snapshot.emphasis.scenario_start;
+        let n_columns_max = (view.width / metrics.column_min) as usize;
+        let is_crowded = columns::is_crowded(snapshot, n_columns_max);
+        let space = fold::Space { n_slots: n_slots(metrics.pitch), has_fold: is_cut, is_crowded };
         let kept = match view.n_opened {
-            0 => fold::kept(log, snapshot, &all, n_slots, is_cut, slots_of),
+            0 => fold::kept(log, snapshot, &all, space, slots_of),
             _ => vec![true; all.len()],
         };
         let n_folded: usize =
@@ -166,17 +176,17 @@ impl Grid {
             positions.push(position);
             n_used += slots_of(row);
         }
+        // A button must stay under the pointer when a row is added.
+        if !view.has_controls || !all.iter().any(|row| fold::is_deliverable(row, snapshot)) {
+            metrics.spread(rows_height / n_used.max(1) as f64);
+        }
+        let n_slots = n_slots(metrics.pitch);
         let drawn: Vec<_> = placed.iter().flat_map(|placed| placed.row.nodes()).collect();
         let last_start = n_used.saturating_sub(n_slots);
         let mut grid = Self {
             view,
             metrics,
-            columns: columns::arrange(
-                snapshot,
-                &drawn,
-                (view.width / metrics.column_min) as usize,
-                view.width,
-            ),
+            columns: columns::arrange(snapshot, &drawn, n_columns_max, view.width),
             n_slots,
             first_slot: view.first_slot.unwrap_or(last_start).min(last_start),
             ground: Group::new("ground", Tone::Plain),
@@ -207,10 +217,11 @@ impl Grid {
             rows::draw(&grid, row, &label, &mut entry);
             grid.entries.push(entry);
         }
-        // The fold is at the top, so a gap further down needs a mark.
+        // The fold is at the top, so a change that has folded further down needs a mark.
         let skips = positions.windows(2).zip(&placed[placed.len().min(1)..]);
-        let skips =
-            skips.filter(|(pair, _)| all[pair[0] + 1..pair[1]].iter().any(|row| row.n_times > 0));
+        let skips = skips.filter(|(pair, _)| {
+            all[pair[0] + 1..pair[1]].iter().any(|row| row.rank > Rank::Routine)
+        });
         grid.ground = grid.draw_ground(&skips.map(|(_, placed)| placed.slot).collect::<Vec<_>>());
         grid.bars = bars::draw(&grid, log, snapshot, &placed);
         grid.links = rows::links(&grid, &placed);
@@ -229,7 +240,7 @@ impl Grid {
 
     /// The area of a column's card.
     pub fn card_area(&self, column: &Column) -> Rect {
-        let gap = if self.metrics.is_compact { 3.0 } else { 10.0 };
+        let gap = (column.width / 20.0).min(10.0).floor();
         Rect::centered(
             column.x,
             self.floor(),
@@ -247,6 +258,12 @@ impl Grid {
     /// The number of slots that the rows fill.
     pub fn n_used(&self) -> usize {
         self.entries.last().map_or(0, |last| last.slot + last.n_slots)
+    }
+
+    /// Whether a band separates the open step's rows from earlier ones.
+    pub fn has_band(&self) -> bool {
+        let mut rows = self.entries.iter().filter(|entry| entry.key != FOLD);
+        rows.next().is_some_and(|first| !first.is_in_step) && rows.any(|entry| entry.is_in_step)
     }
 
     fn is_visible(&self, slot: usize) -> bool {
@@ -292,9 +309,8 @@ impl Grid {
     fn draw_ground(&self, skips: &[usize]) -> Group {
         let (Metrics { head, text, .. }, width) = (self.metrics, self.view.width);
         let mut ground = Group::new("ground", Tone::Plain);
-        let mut rows = self.entries.iter().filter(|entry| entry.key != FOLD);
-        if let Some(first) = rows.clone().find(|entry| entry.is_in_step)
-            && rows.any(|entry| !entry.is_in_step)
+        if let Some(first) = self.entries.iter().find(|entry| entry.is_in_step)
+            && self.has_band()
         {
             let top = self.clip(self.y_of(first.slot));
             ground.path(
@@ -303,8 +319,17 @@ impl Grid {
             );
             rows::name_band(self, first, &mut ground);
         }
+        // A stripe joins a held message to its buttons.
+        let held = self.entries.iter().filter(|it| it.held.is_some() && it.group.is_some());
+        for entry in held.filter(|_| self.view.has_controls) {
+            let height = entry.n_slots as f64 * self.metrics.pitch - 1.0;
+            let stripe = Rect { left: 0.0, top: self.y_of(entry.slot) + 1.0, width, height };
+            ground.path("stripe", stripe.path(0.0));
+        }
         for slot in skips.iter().filter(|slot| self.is_visible(**slot)) {
-            ground.path("elision", format!("M8 {:.1}H{:.1}", self.y_of(*slot) + 0.5, width - 8.0));
+            let dots =
+                [-5.0, 0.0, 5.0].map(|offset| circle((10.0, self.y_of(*slot) + offset), 1.25));
+            ground.path("ellipsis", dots.concat());
         }
         for (column, name) in self.columns.iter().zip(self.titles()) {
             ground.text("name", (column.x, head - 7.0), text, name);

@@ -10,6 +10,9 @@ use super::object::Object;
 use super::rejection::rejection_outcome;
 use super::snapshot::Snapshot;
 
+/// A client's outcome for a rejected request. The transaction itself may well have committed.
+const RETRY_REJECTED: &str = "retry rejected";
+
 impl Snapshot {
     /// Advances the snapshot by one event.
     pub(super) fn apply(&mut self, entry: &Entry) {
@@ -87,8 +90,7 @@ impl Snapshot {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
                     let outcome = match (has_reply, outcome.as_str()) {
                         (false, _) => "unknown".to_owned(),
-                        // The transaction itself may well have committed.
-                        (true, "refused") => "retry rejected".to_owned(),
+                        (true, "refused") => RETRY_REJECTED.to_owned(),
                         (true, outcome) => outcome.replace('_', " "),
                     };
                     client.last_outcome = Some((from.name().to_owned(), outcome, index));
@@ -198,8 +200,11 @@ impl Snapshot {
                 reads.retain(|read| read.key != key || read.resource != resource);
                 reads.push(ReadValue { resource, key, value, version, index });
             }
-            // Playback pauses here, where an earlier outcome would seem to be this request's.
-            TraceKind::RunRefused { .. } => self.client_mut(&sender).last_outcome = None,
+            // Playback pauses here, with the rejection drawn as if it had reached the client.
+            TraceKind::RunRefused { .. } => {
+                let outcome = (event.node.name().to_owned(), RETRY_REJECTED.to_owned(), index);
+                self.client_mut(&sender).last_outcome = Some(outcome);
+            }
             _ => {}
         }
     }

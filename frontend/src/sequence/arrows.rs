@@ -149,6 +149,8 @@ impl<'a> Context<'a, '_> {
             | ResolveSent { .. }
             | WrittenOff { .. } => Rank::Key,
             ElectionStored { version, since, .. } if version != since => Rank::Routine,
+            // A lesson holds a vote where voting is its subject.
+            VoteReceived { .. } if trip.number.is_some() => Rank::Change,
             ValueRead { .. }
             | LeaseRenewed { .. }
             | InquiryAnswered { .. }
@@ -192,10 +194,24 @@ impl<'a> Context<'a, '_> {
                 let is_slow = self.log.at(index).at_ms >= handled_ms + SLOW_RESPONSE_MS;
                 let is_worth_a_row = trip.operation == "run"
                     || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
-                is_worth_a_row.then(|| row(index, Rank::Routine, Tone::Plain, End::Arrived))
+                is_worth_a_row.then(|| Row {
+                    index: self.sent_before_crash(trip, index).unwrap_or(index),
+                    ..row(index, Rank::Routine, Tone::Plain, End::Arrived)
+                })
             }
             (None, None) => None,
         }
+    }
+
+    /// The event that sent a transfer's outcome, if the coordinator crashed before its `arrival`. An
+    /// arrow at the arrival would start from a node that is down.
+    fn sent_before_crash(&self, trip: &Trip<'a>, arrival: usize) -> Option<usize> {
+        let is_told = |event: &TraceEvent| {
+            event.node == trip.to && matches!(event.kind, TraceKind::OutcomeTold { .. })
+        };
+        let told = (trip.sent..arrival).rfind(|index| is_told(self.log.at(*index)))?;
+        let mut meanwhile = self.noted_at(&trip.to, told..arrival);
+        meanwhile.any(|(_, event)| matches!(event.kind, TraceKind::Crashed { .. })).then_some(told)
     }
 
     fn tone_of_response(&self, index: usize) -> Tone {

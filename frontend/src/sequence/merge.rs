@@ -3,7 +3,7 @@
 use std::mem::discriminant;
 
 use protocol::ids::NodeId;
-use protocol::trace::TraceKind;
+use protocol::trace::{TraceEvent, TraceKind};
 
 use super::{Arrow, Content, End, Note, Part, Rank, Row, is_quorum_member};
 use crate::playback::{Playback, Snapshot, Tone};
@@ -25,7 +25,7 @@ pub(super) fn merged<'a>(
         rows,
         |earlier, row| step_of(earlier) == step_of(row),
         |earlier, row| join_members(earlier, row, snapshot),
-        is_quorum_traffic,
+        may_interleave,
     );
     let rows = join(rows, |earlier, row| step_of(earlier) == step_of(row), join_repeat, is_polling);
     if snapshot.emphasis.hides_timers { rows } else { with_gaps(log, rows, step_of) }
@@ -87,8 +87,19 @@ fn changes_data(result: &TraceKind) -> bool {
     !matches!(result, TraceKind::VoteReceived { .. } | TraceKind::AckReceived { .. })
 }
 
-fn is_quorum_traffic(row: &Row<'_>) -> bool {
-    row.nodes().into_iter().any(is_quorum_member) || is_polling(row)
+/// Whether the row can come between the rows of peers that act at once.
+fn may_interleave(row: &Row<'_>) -> bool {
+    let is_decision = matches!(
+        row.content,
+        Content::Note(_, Note::Event(TraceEvent { kind: TraceKind::DecisionRecorded { .. }, .. }))
+    );
+    let is_outcome =
+        row.arrow().is_some_and(|it| (it.part, it.call.operation) == (Part::Response, "run"));
+    row.nodes().into_iter().any(is_quorum_member)
+        || is_polling(row)
+        || row.held().is_some()
+        || is_decision
+        || is_outcome
 }
 
 /// Joins the same message to or from another member of a quorum, or the same note on another member

@@ -113,6 +113,15 @@ fn inquiries_merge_and_never_push_out_the_crash() {
 }
 
 #[test]
+fn an_outcome_leaves_a_coordinator_before_its_crash() {
+    let log = run(
+        BANK,
+        "crash t at after_nth_ack n=1 and stay down\nstart A run t alice-5 bob+5\nwait 1s\nfinish A",
+    );
+    assert_in_order(&rows(&log), &["t: logs COMMIT", "t to A: committed", "t: crashes"]);
+}
+
+#[test]
 fn faults_fold_after_routine_traffic() {
     let reads = "A read ledger balance\nA read ledger stock\n".repeat(12);
     let log = run(LEASE, &format!("crash other\nA acquire orders ttl=1h\npause C\n{reads}"));

@@ -91,9 +91,10 @@ fn row(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
     content.into_any()
 }
 
-/// The open step's rows stand out, if there is such a step.
+/// The open step's rows stand out, if there is such a step. They lie on a band if others are drawn too.
 fn age(grid: &Grid, entry: &Entry) -> &'static str {
     match (entry.is_in_step, grid.entries.iter().any(|other| other.is_in_step)) {
+        (true, _) if grid.has_band() => "current banded",
         (true, _) => "current",
         (false, true) => "past",
         (false, false) => "",

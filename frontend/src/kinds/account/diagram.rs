@@ -57,7 +57,7 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
     let is_stuck = snapshot.emphasis.consequence(&object.node).is_some_and(Consequence::is_stuck);
     let deltas = || record.in_doubt().map(|(_, hold)| hold.delta);
     let sums = [deltas().map(|it| it.min(0)).sum::<i64>(), deltas().map(|it| it.max(0)).sum()];
-    for sum in sums.into_iter().filter(|sum| *sum != 0 && (!is_stuck || n_in_doubt > 1)) {
+    for sum in sums.into_iter().filter(|sum| *sum != 0 && !is_stuck) {
         let text = format!("{} in doubt", signed_dollars(sum));
         // Alone, the amount of another transfer would seem to belong to the one that is drawn.
         match record.in_doubt().next().filter(|_| n_in_doubt == 1) {

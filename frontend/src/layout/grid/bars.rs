@@ -34,25 +34,33 @@ pub(super) fn draw(
         if bottom - top < 1.0 || has_folded {
             continue;
         }
-        // Bars that overlap on one lifeline are staggered.
-        let overlaps = |(other, _): &&(&Interval, Bar)| {
+        let overlaps = |other: &&Interval| {
             other.node == interval.node
                 && other.end.is_none_or(|end| end > interval.start)
                 && !is_wall(other)
         };
+        // A participant has one bar, however many transactions it is in doubt about.
+        let (doubts, others): (Vec<_>, Vec<_>) = (bars.iter().map(|(other, _)| *other))
+            .filter(overlaps)
+            .partition(|other| is_doubt(other) && is_doubt(interval));
+        let end_of = |it: &Interval| it.end.unwrap_or(usize::MAX).min(snapshot.cursor);
+        if doubts.iter().any(|other| end_of(other) >= end_of(interval)) {
+            continue;
+        }
         let width = if column.is_shared() {
             (column.spacing() - 5.0).clamp(2.0, BAR_WIDTH)
         } else {
             BAR_WIDTH
         };
-        let x = grid.x_of(&interval.node)
-            + bars.iter().filter(overlaps).count().min(3) as f64 * width / 2.0;
+        // Other bars that overlap on one lifeline are staggered.
+        let x = grid.x_of(&interval.node) + others.len().min(3) as f64 * width / 2.0;
         let area = Rect::centered(x, top, width, bottom - top);
         let (class, tone) = match interval.kind {
             IntervalKind::Held(_) => ("interval", Tone::Held),
             IntervalKind::Doubt(_) => ("interval", Tone::Warning),
             IntervalKind::Paused => ("interval", Tone::Fault),
             IntervalKind::Down => ("interval down", Tone::Fault),
+            IntervalKind::Partition(_) if column.is_shared() => ("interval wall thin", Tone::Fault),
             IntervalKind::Partition(_) => ("interval wall", Tone::Fault),
         };
         let mut group = Group::new(class, tone);
@@ -66,6 +74,10 @@ pub(super) fn draw(
         bars.push((interval, Bar { key: (interval.start, n_alike), group, open_lock }));
     }
     bars.into_iter().map(|(_, bar)| bar).collect()
+}
+
+fn is_doubt(interval: &Interval) -> bool {
+    matches!(interval.kind, IntervalKind::Doubt(_))
 }
 
 fn is_wall(interval: &Interval) -> bool {

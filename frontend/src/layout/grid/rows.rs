@@ -6,7 +6,7 @@ use super::{Entry, Grid, Held, Placed};
 use crate::layout::measure;
 use crate::layout::shape::{Group, Rect, Shape, circle, fence};
 use crate::playback::Tone;
-use crate::sequence::{Arrow, Content, End, Loss, Note, Part, Row, fold};
+use crate::sequence::{Arrow, Content, End, Loss, Note, Part, Row, fenced_by};
 use crate::wording::round_span;
 
 /// The space between a label and the frame.
@@ -14,7 +14,7 @@ const MARGIN: f64 = 4.0;
 /// An arrow starts and ends this far from a lifeline, which leaves room for a bar.
 const CLEARANCE: f64 = 7.0;
 /// The width of a held message's three buttons.
-const CONTROLS_WIDTH: f64 = 190.0;
+pub(super) const CONTROLS_WIDTH: f64 = 190.0;
 
 /// Gives `entry` its shapes and the place of its buttons.
 pub(super) fn draw(grid: &Grid, row: &Row<'_>, label: &str, entry: &mut Entry) {
@@ -61,8 +61,12 @@ pub(super) fn across(grid: &Grid, class: &'static str, label: &str) -> Group {
 }
 
 /// The name of a node whose lifeline is one of several in its column.
-fn member_name<'a>(grid: &Grid, node: &'a NodeId) -> Option<&'a str> {
-    grid.column_of(node)?.is_shared().then(|| node.name())
+fn member_name(grid: &Grid, node: &NodeId) -> Option<String> {
+    grid.column_of(node)?.is_shared().then(|| match node.object_kind() {
+        // A name such as `three` would read as a number.
+        Some(ObjectKind::Server) => format!("server {}", node.name()),
+        _ => node.name().to_owned(),
+    })
 }
 
 fn draw_note(grid: &Grid, tone: Tone, nodes: &[NodeId], note: &Note<'_>, label: &str) -> Group {
@@ -120,10 +124,14 @@ fn draw_arrow(
     entry: &mut Entry,
 ) -> Group {
     let (route, y) = (Route::of(grid, arrow), line_y(grid));
-    let Route { start, target, direction } = route;
+    let Route { start, direction, .. } = route;
     let is_response = arrow.part == Part::Response || arrow.call.reports.is_some();
-    let mut group =
-        Group::new(if is_response { "event arrow response" } else { "event arrow" }, row.tone);
+    let class = match is_response {
+        _ if row.held().is_some() && grid.view.has_controls => "event arrow striped",
+        true => "event arrow response",
+        false => "event arrow",
+    };
+    let mut group = Group::new(class, row.tone);
     let is_lost = |end: End| matches!(end, End::Lost(_));
     let end = arrow
         .legs
@@ -145,6 +153,8 @@ fn draw_arrow(
         }
         End::Lost(_) => route.waiting_place(grid),
     };
+    // The label comes first, so that its backing hides no part of the arrow.
+    let (x, width) = draw_label(grid, arrow, route, label, &mut group);
     let line = if arrow.part == Part::Departure || is_lost(end) { "line dashed" } else { "line" };
     group.path(line, format!("M{from:.1} {y}H{to:.1}"));
     match end {
@@ -154,55 +164,87 @@ fn draw_arrow(
         End::InTransit | End::Held(_) => group.path("tip", circle((to, y), 4.0)),
     }
     draw_members(grid, arrow, route, &mut group);
-    let is_fenced =
-        arrow.part == Part::Response && arrow.legs[0].result.and_then(fold::fenced_by).is_some();
-    if is_fenced {
+    if is_fenced(arrow) {
         group.path("fence", fence((start, y - 12.0)));
     }
     entry.travel = Some((from, to));
 
-    let (text, width) = fitted(grid, &with_members(grid, arrow, label), 3.0);
-    // A label starts at its sender. That of a late message ends where the message has waited.
-    let x = match arrow.departure {
-        Some(_) => from - direction * (width / 2.0 + 2.0),
-        None => {
-            let column =
-                grid.column_of(&arrow.legs[0].from).map_or(&[][..], |column| &column.nodes);
-            let senders = column.iter().map(|node| grid.x_of(node) * direction);
-            senders.fold(f64::MIN, f64::max) * direction
-                + direction * (width / 2.0 + if is_fenced { 14.0 } else { 10.0 })
-        }
-    };
-    let (x, size) = (inside(grid, x, width), grid.metrics.text);
-    let baseline = if arrow.departure.is_some() { y + 1.0 } else { y - 6.0 };
-    group.path("backing", Rect::centered(x, baseline - size + 1.0, width, size + 2.0).path(3.0));
-    group.text("label", (x, baseline), size, text);
-
-    if let Some(took_ms) = row.took_ms {
-        let is_doubt = arrow.legs[0].to.object_kind() == Some(ObjectKind::Account);
-        let text = format!(
-            "{} {}",
-            if is_doubt { "in doubt for" } else { "held for" },
-            round_span(took_ms)
-        );
-        let (text, took_width) = fitted(grid, &text, 3.0);
-        let label_end = (x + direction * width / 2.0) * direction;
-        let beside = (target * direction + 10.0).max(label_end + 4.0) * direction
-            + direction * took_width / 2.0;
-        if inside(grid, beside, took_width) == beside {
-            group.path(
-                "backing",
-                Rect::centered(beside, y - size + 1.0, took_width, size + 2.0).path(3.0),
-            );
-            group.text("duration", (beside, y), size, text);
-        }
+    let label_end = x + direction * width / 2.0;
+    if let Some(name) = bar_name(row, arrow) {
+        draw_beyond(grid, route, label_end, name, &mut group);
     }
+    let extent = (from.min(to).min(x - width / 2.0), from.max(to).max(x + width / 2.0));
     entry.held = row.held().map(|number| Held {
         from: arrow.legs[0].from.clone(),
         number,
-        left: controls_middle(grid, route, (x, width)) - CONTROLS_WIDTH / 2.0,
+        left: controls_left(grid, extent),
     });
     group
+}
+
+fn is_fenced(arrow: &Arrow<'_>) -> bool {
+    arrow.part == Part::Response && arrow.legs[0].result.and_then(fenced_by).is_some()
+}
+
+/// Writes an arrow's label, and returns its middle and its width. A label starts at its sender. That of a
+/// late message ends where the message has waited.
+fn draw_label(
+    grid: &Grid,
+    arrow: &Arrow<'_>,
+    route: Route,
+    label: &str,
+    group: &mut Group,
+) -> (f64, f64) {
+    let (text, width) = fitted(grid, &with_members(grid, arrow, label), 3.0);
+    let (Route { target, direction, .. }, sender) = (route, &arrow.legs[0].from);
+    let (x, baseline) = match arrow.departure {
+        Some(_) => {
+            (route.waiting_place(grid) - direction * (width / 2.0 + 2.0), line_y(grid) + 1.0)
+        }
+        None => {
+            // These positions grow in the arrow's direction.
+            let members = grid.column_of(sender).into_iter().flat_map(|column| &column.nodes);
+            let start = members.map(|node| grid.x_of(node) * direction).fold(f64::MIN, f64::max);
+            let mut end = start + width + if is_fenced(arrow) { 14.0 } else { 10.0 };
+            // A coordinator that sends has no bar for a long label to hide, but its target has.
+            if sender.object_kind() == Some(ObjectKind::Transaction) {
+                end = end.min(target * direction - CLEARANCE - 2.0);
+            }
+            ((end - width / 2.0) * direction, line_y(grid) - 6.0)
+        }
+    };
+    let (x, size) = (inside(grid, x, width), grid.metrics.text);
+    group.path("backing", Rect::centered(x, baseline - size + 1.0, width, size + 2.0).path(3.0));
+    group.text("label", (x, baseline), size, text);
+    (x, width)
+}
+
+/// The class and the text that explain the bar which an arrow begins or ends.
+fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str, String)> {
+    match (row.took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
+        (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
+        (Some(took), _) => Some(("duration", format!("held for {took}"))),
+        (None, _) => row.begins_doubt().then(|| ("duration doubt", "in doubt".to_owned())),
+    }
+}
+
+/// Writes `text` beyond an arrow's target, if it fits between the label and the next lifeline.
+fn draw_beyond(
+    grid: &Grid,
+    Route { target, direction, .. }: Route,
+    label_end: f64,
+    (class, text): (&'static str, String),
+    group: &mut Group,
+) {
+    let (size, y) = (grid.metrics.text, line_y(grid));
+    let width = measure::sans(&text, size);
+    let near = ((label_end - target) * direction + 4.0).max(CLEARANCE + 6.0);
+    let x = target + direction * (near + width / 2.0);
+    let mut nodes = grid.columns.iter().flat_map(|column| &column.nodes);
+    let is_crossed = nodes.any(|node| (grid.x_of(node) - x).abs() < width / 2.0 + CLEARANCE);
+    if !is_crossed && near <= 2.0 * CLEARANCE && inside(grid, x, width) == x {
+        group.text(class, (x, y + 2.0), size, text);
+    }
 }
 
 fn cross(x: f64, y: f64, r: f64) -> String {
@@ -237,17 +279,15 @@ fn with_members(grid: &Grid, arrow: &Arrow<'_>, label: &str) -> String {
     }
 }
 
-/// Puts a held message's buttons behind its sender, or else beyond its tip, or else on its arrow. On a
-/// phone, they are below the label.
-fn controls_middle(grid: &Grid, route: Route, (x, width): (f64, f64)) -> f64 {
-    let reach = route.direction * (CONTROLS_WIDTH / 2.0 + 14.0);
-    let label_end = x + route.direction * width / 2.0;
-    let tip = route.waiting_place(grid);
-    let front = if (tip - label_end) * route.direction > 0.0 { tip } else { label_end };
-    let fits = |middle: &f64| inside(grid, *middle, CONTROLS_WIDTH) == *middle;
-    let beside = [route.start - reach, front + reach].into_iter().find(fits);
-    let middle = if grid.metrics.is_compact { x } else { beside.unwrap_or(label_end + reach) };
-    inside(grid, middle, CONTROLS_WIDTH)
+/// Lines up the held messages' buttons at the left edge. They go to the right edge if this message, which
+/// reaches from `left` to `right`, is in the way. On a phone, they are below it.
+fn controls_left(grid: &Grid, (left, right): (f64, f64)) -> f64 {
+    let middle = match grid.metrics.is_compact {
+        true => (left + right) / 2.0,
+        false if left > CONTROLS_WIDTH + MARGIN || left > grid.view.width - right => 0.0,
+        false => grid.view.width,
+    };
+    inside(grid, middle, CONTROLS_WIDTH) - CONTROLS_WIDTH / 2.0
 }
 
 /// Says how to read a diagram that has no rows yet, around an arrow that points down. A thumbnail has
@@ -295,35 +335,34 @@ pub(super) fn links(grid: &Grid, placed: &[Placed<'_, '_>]) -> Group {
         let Some(arrow) = own.row.arrow() else { continue };
         let mut earlier = placed[..position].iter().rev();
         let route = Route::of(grid, arrow);
-        let (class, x, from) = match (arrow.departure, arrow.broadcast()) {
+        let to = y_of(own);
+        match (arrow.departure, arrow.broadcast()) {
             (Some(index), _) => {
                 let is_departure = |it: &&Placed<'_, '_>| {
                     it.row.index == index
                         && it.row.arrow().is_some_and(|it| it.part == Part::Departure)
                 };
-                (
-                    "waiting",
-                    route.waiting_place(grid),
-                    earlier.find(is_departure).map_or(grid.metrics.head, y_of),
-                )
+                let from = earlier.find(is_departure).map_or(grid.metrics.head, y_of);
+                if from < to {
+                    let x = route.waiting_place(grid);
+                    links.path("waiting", format!("M{x:.1} {from:.1}V{to:.1}"));
+                }
             }
             (None, Some(broadcast)) => {
                 // A note between them shows that they did not arrive together.
-                let mut arrows = earlier.map_while(|it| Some((it, it.row.arrow()?)));
+                let mut arrows = earlier.map_while(|it| Some((y_of(it), it.row.arrow()?)));
                 let sibling = arrows.find(|(_, other)| other.broadcast() == Some(broadcast));
-                let Some((sibling, _)) = sibling else { continue };
-                ("bracket", route.start, y_of(sibling))
+                if let Some((from, sibling)) = sibling.filter(|(from, _)| *from < to) {
+                    let x = route.start;
+                    let [top, bottom] =
+                        [Route::of(grid, sibling), route].map(|it| x + it.direction * CLEARANCE);
+                    let d = format!("M{top:.1} {from:.1}H{x:.1}V{to:.1}H{bottom:.1}");
+                    links.path("bracket", d);
+                    // Without these dots, two opposite arrows would read as one between their targets.
+                    links.path("member", [from, to].map(|y| circle((x, y), 3.5)).concat());
+                }
             }
-            (None, None) => continue,
-        };
-        let (to, stub) = (y_of(own), route.direction * CLEARANCE);
-        if from < to {
-            let ends = if class == "bracket" {
-                format!("h{stub:.0}M{x:.1} {from:.1}h{stub:.0}")
-            } else {
-                String::new()
-            };
-            links.path(class, format!("M{x:.1} {from:.1}V{to:.1}{ends}"));
+            (None, None) => {}
         }
     }
     links

@@ -7,11 +7,11 @@ use std::path::Path;
 use std::{env, fs};
 
 use super::*;
-use crate::kinds::card::Moment;
+use crate::kinds::{self, card::Moment};
 use crate::layout::shape::Shape;
 use crate::layout::{cards, measure};
 use crate::playback::rejection::rejection_outcome;
-use crate::test_logs::{all_lessons, scripted_lessons, shortest_wins, transfers};
+use crate::test_logs::{all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers};
 
 /// The drawing in a 1366×680 window, beside a vote on a projector, and on a phone.
 const FRAMES: [(f64, f64); 3] = [(878.0, 424.0), (642.0, 408.0), (390.0, 312.0)];
@@ -71,6 +71,7 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
             (Grid::new(log, snapshot, view(frame)), format!("{place} at {frame:?}"));
         check_fold(&grid, &rows, snapshot, &place);
         check_text(&grid, snapshot, &place);
+        check_buttons(&grid, &place);
     }
 }
 
@@ -114,6 +115,19 @@ fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
     for column in &grid.columns {
         let groups = cards::draw(grid, column, moment);
         groups.iter().for_each(|group| check(group, grid.card_area(column)));
+    }
+}
+
+/// A held message's buttons must not cover its label. On a phone, they have a slot of their own.
+fn check_buttons(grid: &Grid, place: &str) {
+    for entry in grid.entries.iter().filter(|entry| entry.n_slots == 1) {
+        let (Some(held), Some(group)) = (&entry.held, &entry.group) else { continue };
+        for shape in &group.shapes {
+            let Shape::Text { x, size, text, .. } = shape else { continue };
+            let distance = (held.left + rows::CONTROLS_WIDTH / 2.0 - x).abs();
+            let needed = (rows::CONTROLS_WIDTH + measure::sans(text, *size)) / 2.0;
+            assert!(distance >= needed, "{place}: buttons cover “{text}”");
+        }
     }
 }
 
@@ -163,7 +177,63 @@ fn a_long_log_has_rows_and_columns_only_for_its_end() {
     let opened = |n_opened| Grid::new(&log, &snapshot, View { n_opened, ..view(FRAMES[0]) });
     assert!(opened(2).entries.len() > opened(1).entries.len());
     let n_drawn = opened(2).entries.iter().filter(|entry| entry.group.is_some()).count();
-    assert_eq!(n_drawn, grid.n_slots);
+    assert_eq!(n_drawn, opened(2).n_slots);
+}
+
+/// The diagram at the end of a lesson's step.
+fn grid_of(lesson: &str, step: &str, frame: (f64, f64)) -> Grid {
+    let lesson = scripted_lessons().into_iter().find(|it| it.name == lesson).unwrap();
+    let position = lesson.steps.iter().position(|it| it.step == step).unwrap();
+    Grid::new(&lesson.log, &lesson.snapshots()[position], view(frame))
+}
+
+fn column_names(grid: &Grid) -> String {
+    let name =
+        |column: &Column| column.nodes.iter().map(NodeId::name).collect::<Vec<_>>().join("+");
+    grid.columns.iter().map(name).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_coordinator_stands_between_its_participants() {
+    let blocked = |frame| column_names(&grid_of("the-coordinator-dies decided", "second", frame));
+    assert_eq!(blocked(FRAMES[0]), "App bob tx-1 alice tx-2 carol");
+    assert_eq!(blocked(FRAMES[2]), "bob tx-1 alice tx-2 carol");
+    let three = grid_of("blast-radius own", "dies", FRAMES[0]);
+    assert_eq!(column_names(&three), "alice tx-1 bob carol tx-2 dave erin tx-3 frank");
+}
+
+#[test]
+fn a_finished_transfer_folds_whole_and_leaves() {
+    let grid = grid_of("blast-radius own", "back", FRAMES[0]);
+    assert_eq!(column_names(&grid), "App alice tx-1 bob carol+dave+erin+frank");
+    assert!(grid.entries[1..].iter().all(|entry| entry.text.contains("tx-1")));
+}
+
+#[test]
+fn a_rejection_keeps_the_decision_that_it_refers_to() {
+    let grid = grid_of("two-accounts-one-decision repaired", "late", FRAMES[2]);
+    let rows: Vec<_> = grid.entries.into_iter().map(|entry| entry.text).collect();
+    assert_in_order(&rows, &["tx-3: logs ABORT", "tx-3 to alice: ABORT", "alice to tx-3: NO"]);
+}
+
+#[test]
+fn held_messages_keep_their_height_and_line_up_their_buttons() {
+    let steps = ["first", "second"];
+    let [few, more] =
+        steps.map(|it| grid_of("overdraft-by-two-honest-votes repaired", it, FRAMES[0]));
+    assert!(few.n_used() < more.n_used());
+    assert_eq!(few.metrics.pitch, more.metrics.pitch);
+    let lefts: Vec<_> = more.entries.iter().filter_map(|it| Some(it.held.as_ref()?.left)).collect();
+    assert_eq!(lefts, [lefts[0]; 4]);
+}
+
+#[test]
+fn a_rejected_client_is_not_shown_as_waiting() {
+    let log = lesson("the-coordinator-dies", "decided");
+    let index = log.events().position(|event| event.kind.tag() == "run_refused").unwrap();
+    let snapshot = log.snapshot_at(index + 1);
+    let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
+    assert_eq!(kinds::card(&node("client/App"), moment).value, "retry rejected");
 }
 
 /// Lets a reviewer read what every step adds to its diagram.

@@ -1,0 +1,286 @@
+//! Classifies each row by how it relates to the present, which decides when it folds.
+
+use std::ops::Range;
+
+use protocol::ids::{FencingToken, NodeId};
+use protocol::trace::{TraceEvent, TraceKind};
+
+use super::{Rank, Row, is_quorum_member};
+use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::verdict::{Damage, transaction_of};
+use crate::playback::{Playback, Snapshot, StepSpan, Tone};
+
+/// The order in which rows fold. "Earlier" means before the latest step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Class {
+    /// Before the first step, or without a column. It folds even if it fits.
+    Setup,
+    /// Part of an earlier transfer that has finished.
+    Finished,
+    /// Older than everything that is still in force.
+    Settled,
+    EarlierMinor,
+    EarlierRoutine,
+    /// A fault or a change of holder that is settled, in a log without steps.
+    SettledKey,
+    Minor,
+    EarlierChange,
+    /// A request for a transfer, or its outcome. The coordinator's rows say the same.
+    Transfer,
+    /// A PREPARE that began a doubt, whose bar is clear without it.
+    EarlierPrepare,
+    Routine,
+    Prepare,
+    EarlierKey,
+    /// A change in the latest step, or the start of something that is still in force.
+    Change,
+    /// A key row of the latest step, or one that its result refers to.
+    Key,
+}
+
+/// Rows fold in the order of their keys, and those with the same key fold together.
+pub(super) type Key = (Class, usize);
+
+/// What matters at a snapshot. Numbers are indexes of events.
+pub(super) struct Present<'a> {
+    log: &'a Playback,
+    /// The steps that have begun.
+    steps: &'a [StepSpan],
+    /// The start of the latest step.
+    latest: usize,
+    /// The latest step's first row.
+    opening: Option<usize>,
+    /// The first row that is in force or cited.
+    horizon: usize,
+    in_force: Vec<usize>,
+    cited: Vec<usize>,
+    /// The coordinators that have finished, and that the latest step does not involve.
+    finished: Vec<&'a NodeId>,
+    has_one_client: bool,
+    is_crowded: bool,
+}
+
+impl<'a> Present<'a> {
+    /// `is_crowded` is set if some nodes get no column of their own.
+    pub(super) fn new(
+        log: &'a Playback,
+        snapshot: &'a Snapshot,
+        rows: &[Row<'_>],
+        is_crowded: bool,
+    ) -> Self {
+        let steps = &log.steps()[..log.steps().partition_point(|it| it.start < snapshot.cursor)];
+        let latest = steps
+            .last()
+            .map_or_else(|| log.latest_action(snapshot.cursor).start, |span| span.start);
+        let in_force = in_force(log, snapshot, rows, latest);
+        let cited = cited(log, snapshot, rows.first().map_or(latest, |row| row.index), latest);
+        let oldest = rows.iter().find(|row| shows(log, row, &in_force) || shows(log, row, &cited));
+        let recent = &rows[rows.partition_point(|row| row.index < latest)..];
+        let is_involved = |node: &NodeId| recent.iter().any(|row| row.nodes().contains(&node));
+        let finished = snapshot.objects.iter().filter(|object| object.is_finished());
+        Self {
+            log,
+            steps,
+            latest,
+            opening: recent.first().map(|row| row.index),
+            horizon: oldest.map_or(latest, |row| row.index.min(latest)),
+            in_force,
+            cited,
+            finished: finished.map(|object| &object.node).filter(|it| !is_involved(it)).collect(),
+            has_one_client: snapshot.clients.len() == 1,
+            is_crowded,
+        }
+    }
+
+    /// The oldest rows of a class fold first, unless half of them would only puzzle the reader.
+    pub(super) fn key_of(&self, row: &Row<'_>) -> Key {
+        use Class::*;
+        match self.class_of(row) {
+            class @ (Finished | EarlierMinor | Minor | Transfer | EarlierPrepare | Prepare) => {
+                (class, 0)
+            }
+            Settled if let Some(step) = self.steps.iter().rfind(|it| it.start <= row.index) => {
+                (Settled, step.start)
+            }
+            class => (class, row.index),
+        }
+    }
+
+    fn class_of(&self, row: &Row<'_>) -> Class {
+        let arrow = row.arrow();
+        let is_latest = row.index >= self.latest;
+        // The note of a majority stands for the arrow that locked its servers.
+        let is_in_force = shows(self.log, row, &self.in_force)
+            && arrow.is_none_or(|it| !is_quorum_member(&it.legs[0].to));
+        let is_finished = row.nodes().into_iter().any(|node| self.finished.contains(&node));
+        let is_transfer = self.has_one_client
+            && row.tone == Tone::Plain
+            && arrow.is_some_and(|it| it.call.operation == "run" && !it.call.is_retry);
+        // A held message folds only while its sender is down, and the sender's card mentions it.
+        let rank = if row.held().is_some() { Rank::Minor } else { row.rank };
+        match rank {
+            _ if shows(self.log, row, &self.cited) => Class::Key,
+            _ if is_transfer && self.is_crowded => Class::Setup,
+            _ if row.index < self.horizon => match self.steps.first() {
+                Some(first) if row.index < first.start => Class::Setup,
+                None if rank == Rank::Key => Class::SettledKey,
+                _ if is_finished => Class::Finished,
+                _ => Class::Settled,
+            },
+            _ if is_finished && !is_in_force => Class::Finished,
+            Rank::Minor if !is_latest => Class::EarlierMinor,
+            Rank::Key if is_latest => Class::Key,
+            _ if is_latest && is_transfer => Class::Transfer,
+            _ if is_latest && row.begins_doubt() => Class::Prepare,
+            _ if is_in_force && row.begins_doubt() => Class::EarlierPrepare,
+            _ if is_in_force || Some(row.index) == self.opening => Class::Change,
+            Rank::Minor => Class::Minor,
+            Rank::Routine if is_latest => Class::Routine,
+            Rank::Change if is_latest => Class::Change,
+            Rank::Routine => Class::EarlierRoutine,
+            Rank::Change => Class::EarlierChange,
+            Rank::Key => Class::EarlierKey,
+        }
+    }
+}
+
+/// Whether `row` shows one of `events`. A decision has its own note, apart from the last vote.
+fn shows(log: &Playback, row: &Row<'_>, events: &[usize]) -> bool {
+    let is_decision =
+        |index: usize| matches!(log.at(index).kind, TraceKind::DecisionRecorded { .. });
+    let mut own = row.events.iter().filter(|index| events.contains(index));
+    own.any(|index| row.arrow().is_none() || !is_decision(*index))
+}
+
+/// The events that began what still matters in the latest step: a bar that lasts into it, the decision
+/// that a participant in doubt is waiting for, and a lock that a client believed in when that step
+/// began, with its expiry.
+fn in_force(log: &Playback, snapshot: &Snapshot, rows: &[Row<'_>], latest: usize) -> Vec<usize> {
+    let before = log.snapshot_at(latest);
+    let majorities = before.clients.iter().filter_map(|client| client.majority.as_ref());
+    let mut events: Vec<_> = majorities.map(|majority| majority.index).collect();
+    let mut in_doubt = Vec::new();
+    for interval in log.intervals().before(snapshot.cursor) {
+        let is_believed = is_believed(interval, &before);
+        if !is_believed && interval.end.is_some_and(|end| end < latest) {
+            continue;
+        }
+        events.push(interval.start);
+        events.extend(interval.end.filter(|end| is_believed && *end < latest));
+        if let IntervalKind::Doubt(transaction) = &interval.kind {
+            in_doubt.push(transaction);
+        }
+    }
+    let is_awaited = |index: &usize| {
+        let event = log.at(*index);
+        matches!(event.kind, TraceKind::DecisionRecorded { .. })
+            && in_doubt.iter().any(|name| name.as_str() == event.node.name())
+    };
+    events.extend(rows.iter().map(|row| row.index).filter(is_awaited));
+    events
+}
+
+/// Whether `interval` is a lock that its holder still believes in.
+fn is_believed(interval: &Interval, snapshot: &Snapshot) -> bool {
+    let Some(tenure) = interval.tenure() else { return false };
+    let holder = snapshot.clients.iter().find(|client| client.node.name() == tenure.holder);
+    holder.is_some_and(|client| {
+        let mut beliefs = client.beliefs.iter();
+        beliefs.any(|it| it.lease == interval.node && it.token.get() == tenure.token)
+            || is_quorum_member(&interval.node)
+                && client.majority.as_ref().is_some_and(|it| interval.is_open_at(it.index))
+    })
+}
+
+/// The events that the damage on display, or the latest step's result, itself refers to.
+fn cited(log: &Playback, snapshot: &Snapshot, start: usize, latest: usize) -> Vec<usize> {
+    let mut events = Vec::new();
+    let harms = snapshot.emphasis.shown().filter(|shown| shown.tone != Tone::Earlier);
+    for (finding, _) in harms.filter_map(|shown| shown.since).flat_map(|index| log.damage_at(index))
+    {
+        events.extend([finding.index, finding.violated_at]);
+        let earlier = (start..finding.index).map(|index| (index, log.at(index)));
+        match &finding.damage {
+            Damage::Write(write) => {
+                events.extend(write.lost.iter().chain(&write.replaced).map(|update| update.index));
+                events.extend(write.basis.filter(|_| !write.lost.is_empty()));
+                events.extend(write.original);
+            }
+            Damage::RepeatedLeg(_) | Damage::OverdrawnBy(_) => {
+                let mut own = earlier.filter(|(_, event)| event.node == finding.node);
+                events.extend(
+                    own.rfind(|(_, it)| matches!(it.kind, TraceKind::HoldCommitted { .. }))
+                        .map(|(index, _)| index),
+                );
+            }
+            _ => events.extend(outcomes(log, start..finding.index, log.at(finding.index))),
+        }
+    }
+    // A lesson names a payment that is made twice, which no invariant detects.
+    for shown in snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none())
+    {
+        let is_payment = |index: &usize| {
+            let event = log.at(*index);
+            event.node == shown.node && matches!(event.kind, TraceKind::HoldCommitted { .. })
+        };
+        events.extend((start..snapshot.cursor).rev().filter(is_payment).take(2));
+    }
+    let mut latest_events = (latest..snapshot.cursor).map(|index| (index, log.at(index)));
+    let is_learned =
+        |(_, event): &(usize, &TraceEvent)| matches!(event.kind, TraceKind::OutcomeLearned { .. });
+    // The row of the majority's acceptance has this event.
+    events.extend(latest_events.clone().rfind(is_learned).map(|(index, _)| index));
+    // A participant that rejects a message for a decided transaction refers to that decision.
+    let is_rejection = |(_, event): &(usize, &TraceEvent)| rejection_outcome(&event.kind).is_some();
+    if let Some((index, rejection)) = latest_events.clone().rfind(is_rejection) {
+        events.extend(outcomes(log, start..index, rejection));
+    }
+    if let Some((index, event)) = latest_events.rfind(|(_, event)| fenced_by(event).is_some()) {
+        let (presented, mark) =
+            fenced_by(event).map_or((0, 0), |(it, mark)| (it.get(), mark.get()));
+        let is_mark = |at: usize, to: u64| to == mark && log.at(at).node == event.node;
+        events.extend(log.intervals().last_fence_rise(index, is_mark));
+        let mut earlier = log.intervals().before(index).iter();
+        let grant = earlier.rfind(|it| it.tenure().is_some_and(|tenure| tenure.token == presented));
+        events.extend(grant.into_iter().flat_map(|it| [Some(it.start), it.end]).flatten());
+    }
+    events
+}
+
+/// The `events` that decide the transaction of `subject`, or apply its decision.
+fn outcomes(log: &Playback, events: Range<usize>, subject: &TraceEvent) -> Vec<usize> {
+    let Some(transaction) = transaction_of(subject) else { return Vec::new() };
+    let is_own = |event: &TraceEvent| transaction_of(event) == Some(transaction);
+    events.filter(|index| is_outcome(&log.at(*index).kind) && is_own(log.at(*index))).collect()
+}
+
+fn is_outcome(kind: &TraceKind) -> bool {
+    use TraceKind::*;
+    matches!(
+        kind,
+        DecisionRecorded { .. }
+            | DecidedAlone { .. }
+            | HoldResolved { .. }
+            | HoldCommitted { .. }
+            | HoldAborted { .. }
+            | TombstoneLeft { .. }
+    )
+}
+
+/// The token that a fence rejected, and that fence's high-water mark.
+pub(crate) fn fenced_by(event: &TraceEvent) -> Option<(FencingToken, FencingToken)> {
+    match &event.kind {
+        TraceKind::WriteRefused { outcome, .. }
+            if matches!(outcome.as_str(), "changed" | "gap") =>
+        {
+            None
+        }
+        TraceKind::WriteRefused { presented, high_water_mark, .. }
+        | TraceKind::ClaimRefused { presented, high_water_mark, .. }
+        | TraceKind::ReadRefused { presented, high_water_mark, .. } => {
+            Some((*presented, *high_water_mark))
+        }
+        _ => None,
+    }
+}
