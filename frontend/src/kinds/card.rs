@@ -74,10 +74,12 @@ impl Card {
         if host.clock_offset_ms != 0 {
             self.add(clock_offset_label(host.clock_offset_ms), Tone::Fault);
         }
-        self.details.extend(own);
         if host.is_partitioned() {
             self.add("partitioned", Tone::Fault);
-        } else if !host.faults.is_empty() && host.faults.iter().all(|fault| fault.times.is_none()) {
+        }
+        self.details.extend(own);
+        let is_lasting = host.faults.iter().all(|fault| fault.times.is_none());
+        if !host.is_partitioned() && !host.faults.is_empty() && is_lasting {
             self.add_either("network faults", "faults", Tone::Fault);
         }
         if host.will_crash {

@@ -17,12 +17,13 @@ const ICON_WIDTH: f64 = 28.0;
 pub fn draw(grid: &Grid, column: &Column, moment: Moment<'_>) -> Vec<Group> {
     let members: Vec<_> =
         column.nodes.iter().map(|node| (node, kinds::card(node, moment))).collect();
-    let card = match members.as_slice() {
+    let mut card = match members.as_slice() {
         [(_, only)] => only.clone(),
         _ => kinds::card::shared(&members, moment),
     };
     let (area, size) = (grid.card_area(column), grid.metrics.text);
     let (x, width) = (column.x, area.width * 0.93);
+    wrap_value(&mut card, size, width);
     let [title_y, value_y, line_y] =
         if grid.metrics.is_compact { [14.0, 34.0, 56.0] } else { [18.0, 40.0, 64.0] }
             .map(|y| area.top + y);
@@ -61,10 +62,24 @@ fn elapsed(grid: &Grid, column: &Column, card: &Card) -> Option<Group> {
     Some(group)
 }
 
+/// A value that is too wide continues on the first line, because `tickets = 1…` would be wrong for 15.
+fn wrap_value(card: &mut Card, size: f64, width: f64) {
+    let (value, tone) = (card.value.clone(), card.tone);
+    if let Some((start, end)) = value.rsplit_once(' ').filter(|_| value_width(&value, size) > width)
+    {
+        card.value = start.to_owned();
+        card.details.insert(0, Detail { text: end.to_owned(), short: String::new(), tone });
+    }
+}
+
+/// A value is bolder than the text that [`measure`] knows.
+fn value_width(text: &str, size: f64) -> f64 {
+    measure::sans(text, size) * 1.04
+}
+
 fn value(frame: &mut Group, card: &Card, (x, y): (f64, f64), width: f64, size: f64) {
     let large = size * 1.36;
-    let fits =
-        |size: f64, icon_width: f64| measure::sans(&card.value, size) * 1.04 + icon_width <= width;
+    let fits = |size: f64, icon_width: f64| value_width(&card.value, size) + icon_width <= width;
     let icon = card.icon.filter(|_| fits(size, ICON_WIDTH));
     let icon_width = if icon.is_some() { ICON_WIDTH } else { 0.0 };
     let size = if fits(large, icon_width) { large } else { size };

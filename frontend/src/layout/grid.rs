@@ -8,7 +8,7 @@ use protocol::ids::NodeId;
 use protocol::trace::MessageId;
 
 use super::columns::{self, Column};
-use super::shape::{Group, Rect, circle};
+use super::shape::{Group, Rect};
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::sequence::{self, Content, Part, Rank, Row, fold, labels};
 use crate::wording::round_span;
@@ -291,7 +291,7 @@ impl Grid {
             Some(n) => format!("{n} earlier events"),
             None => "Earlier events".to_owned(),
         };
-        let group = self.is_visible(0).then(|| rows::across(self, "event fold", &text));
+        let group = self.is_visible(0).then(|| rows::fold(self, &text));
         Entry {
             key: FOLD,
             slot: 0,
@@ -327,9 +327,7 @@ impl Grid {
             ground.path("stripe", stripe.path(0.0));
         }
         for slot in skips.iter().filter(|slot| self.is_visible(**slot)) {
-            let dots =
-                [-5.0, 0.0, 5.0].map(|offset| circle((10.0, self.y_of(*slot) + offset), 1.25));
-            ground.path("ellipsis", dots.concat());
+            ground.path("ellipsis", rows::ellipsis(self.y_of(*slot)));
         }
         for (column, name) in self.columns.iter().zip(self.titles()) {
             ground.text("name", (column.x, head - 7.0), text, name);

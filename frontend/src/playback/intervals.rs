@@ -33,6 +33,8 @@ pub enum IntervalKind {
     Partition(Option<Label>),
     /// The participant is in doubt about this transaction.
     Doubt(Name),
+    /// The shard is running a batch of operations.
+    Busy,
 }
 
 /// One client's hold on a lease, a lock server's lock or a Kubernetes Lease.
@@ -226,6 +228,7 @@ fn begun_by(event: &TraceEvent) -> Vec<IntervalKind> {
             held(holder, *since, lease, event.at_ms..event.at_ms + lasts_ms)
         }
         TraceKind::ClientPaused => IntervalKind::Paused,
+        TraceKind::WorkBegun { .. } => IntervalKind::Busy,
         TraceKind::Crashed { .. } => IntervalKind::Down,
         TraceKind::Prepared { transaction, .. } => IntervalKind::Doubt(transaction.clone()),
         kind => {
@@ -247,6 +250,7 @@ fn ends(event: &TraceKind, interval: &IntervalKind, begun: &[IntervalKind]) -> b
         (Held(_), LeaseGranted { .. } | LeaseExpired { .. } | LeaseReleased { .. })
         | (Held(_), Locked { .. } | Unlocked { .. })
         | (Paused, ClientResumed { .. })
+        | (Busy, WorkDone { .. } | Crashed { .. })
         | (Down, Restarted { .. }) => true,
         (Doubt(own), HoldCommitted { transaction, .. } | HoldAborted { transaction, .. }) => {
             own == transaction

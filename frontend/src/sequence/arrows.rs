@@ -92,8 +92,8 @@ impl<'a> Context<'a, '_> {
         Row::new(trip.born, Rank::Routine, Tone::Fault, Content::Arrow(arrow))
     }
 
-    /// Whether the order of departure and arrival matters: the network delayed the message or, while it
-    /// was held, either end decided something or a later message overtook it.
+    /// Whether the order of departure and arrival matters: the network delayed the message, its sender
+    /// is down by then or, while it was held, either end decided something or a later message overtook it.
     fn is_late(&self, trip: &Trip<'a>, arrival: usize) -> bool {
         let is_decision = |(rank, event): (Rank, &TraceEvent)| {
             rank == Rank::Key
@@ -106,6 +106,8 @@ impl<'a> Context<'a, '_> {
                 && matches!(other.fate, Fate::Arrived(at) if at < arrival)
         };
         trip.is_delayed
+            || matches!(trip.fate, Fate::Arrived(_))
+                && self.goes_down(&trip.from, trip.born..arrival)
             || trip.number.is_some()
                 && trip.operation != "ack"
                 && (decides(&trip.from) || decides(&trip.to) || self.trips.iter().any(overtakes))
@@ -210,8 +212,16 @@ impl<'a> Context<'a, '_> {
             event.node == trip.to && matches!(event.kind, TraceKind::OutcomeTold { .. })
         };
         let told = (trip.sent..arrival).rfind(|index| is_told(self.log.at(*index)))?;
-        let mut meanwhile = self.noted_at(&trip.to, told..arrival);
-        meanwhile.any(|(_, event)| matches!(event.kind, TraceKind::Crashed { .. })).then_some(told)
+        self.goes_down(&trip.to, told..arrival).then_some(told)
+    }
+
+    /// Whether `node` crashes during `events`, and has not restarted at their end.
+    fn goes_down(&self, node: &NodeId, events: Range<usize>) -> bool {
+        self.noted_at(node, events).fold(false, |is_down, (_, event)| match event.kind {
+            TraceKind::Crashed { .. } => true,
+            TraceKind::Restarted { .. } => false,
+            _ => is_down,
+        })
     }
 
     fn tone_of_response(&self, index: usize) -> Tone {

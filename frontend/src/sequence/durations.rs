@@ -23,7 +23,9 @@ pub(super) fn add(log: &Playback, snapshot: &Snapshot, rows: &mut [Row<'_>]) {
         // A crash that erases a lease is no measure of that lease.
         let is_erased =
             matches!(log.at(end).kind, TraceKind::Crashed { .. }) && !interval.has_expired_silently;
-        if took_ms >= DURATION_MIN_MS && !is_erased && !snapshot.emphasis.hides_timers {
+        // A batch's note states its own duration.
+        let has_duration = !is_erased && interval.kind != IntervalKind::Busy;
+        if took_ms >= DURATION_MIN_MS && has_duration && !snapshot.emphasis.hides_timers {
             let n_before = rows.partition_point(|row| row.index <= end);
             let ending = rows[..n_before].iter_mut().rfind(|row| ends(row, interval, end));
             ending.into_iter().for_each(|row| row.took_ms = Some(took_ms));

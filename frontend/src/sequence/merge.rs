@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::{Arrow, Content, End, Note, Part, Rank, Row, is_quorum_member};
+use super::{Arrow, Content, End, Leg, Note, Part, Rank, Row, is_quorum_member};
 use crate::playback::{Playback, Snapshot, Tone};
 
 /// A shorter wait gets no row.
@@ -21,12 +21,13 @@ pub(super) fn merged<'a>(
 ) -> Vec<Row<'a>> {
     mark_damage(&mut rows);
     let step_of = |row: &Row<'_>| log.step_position(row.index);
-    let rows = join(
+    let mut rows = join(
         rows,
         |earlier, row| step_of(earlier) == step_of(row),
         |earlier, row| join_members(earlier, row, snapshot),
         may_interleave,
     );
+    put_restarts_first(&mut rows);
     let rows = join(rows, |earlier, row| step_of(earlier) == step_of(row), join_repeat, is_polling);
     if snapshot.emphasis.hides_timers { rows } else { with_gaps(log, rows, step_of) }
 }
@@ -56,6 +57,27 @@ fn join<'a>(
         joined.push(row);
     }
     joined
+}
+
+/// A member that restarts on its next call does so while a message goes round its quorum. That message
+/// has one row, which must not show it reaching a member that is still down.
+fn put_restarts_first(rows: &mut [Row<'_>]) {
+    for position in 0..rows.len() {
+        let Content::Note(_, Note::Event(event)) = rows[position].content else { continue };
+        if !matches!(event.kind, TraceKind::Restarted { .. }) || !is_quorum_member(&event.node) {
+            continue;
+        }
+        let restart = rows[position].index;
+        let spans_restart = |row: &Row<'_>| {
+            let reaches = |leg: &Leg<'_>| leg.to == event.node && leg.end == End::Arrived;
+            row.arrow().is_some_and(|it| it.legs.len() > 1 && it.legs.iter().any(reaches))
+                && row.events.iter().any(|index| *index > restart)
+        };
+        if let Some(first) = rows[..position].iter().rposition(spans_restart) {
+            rows[position].index = rows[first].index;
+            rows[first..=position].rotate_right(1);
+        }
+    }
 }
 
 /// Colors the message that did the damage like the note that names it.

@@ -112,7 +112,7 @@ impl<'a> Present<'a> {
         let is_latest = row.index >= self.latest;
         // The note of a majority stands for the arrow that locked its servers.
         let is_in_force = shows(self.log, row, &self.in_force)
-            && arrow.is_none_or(|it| !is_quorum_member(&it.legs[0].to));
+            && arrow.is_none_or(|it| it.call.operation != "lock");
         let is_finished = row.nodes().into_iter().any(|node| self.finished.contains(&node));
         let is_transfer = self.has_one_client
             && row.tone == Tone::Plain
@@ -154,7 +154,7 @@ fn shows(log: &Playback, row: &Row<'_>, events: &[usize]) -> bool {
 }
 
 /// The events that began what still matters in the latest step: a bar that lasts into it, the decision
-/// that a participant in doubt is waiting for, and a lock that a client believed in when that step
+/// or the accepted votes that a participant in doubt is waiting for, and a lock that a client believed in when that step
 /// began, with its expiry.
 fn in_force(log: &Playback, snapshot: &Snapshot, rows: &[Row<'_>], latest: usize) -> Vec<usize> {
     let before = log.snapshot_at(latest);
@@ -174,10 +174,14 @@ fn in_force(log: &Playback, snapshot: &Snapshot, rows: &[Row<'_>], latest: usize
     }
     let is_awaited = |index: &usize| {
         let event = log.at(*index);
-        matches!(event.kind, TraceKind::DecisionRecorded { .. })
-            && in_doubt.iter().any(|name| name.as_str() == event.node.name())
+        let transaction = match &event.kind {
+            TraceKind::DecisionRecorded { .. } => transaction_of(event),
+            TraceKind::VotesAccepted { transaction, .. } => Some(transaction),
+            _ => None,
+        };
+        transaction.is_some_and(|transaction| in_doubt.contains(&transaction))
     };
-    events.extend(rows.iter().map(|row| row.index).filter(is_awaited));
+    events.extend(rows.iter().flat_map(|row| &row.events).copied().filter(is_awaited));
     events
 }
 

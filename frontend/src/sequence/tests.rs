@@ -122,6 +122,12 @@ fn an_outcome_leaves_a_coordinator_before_its_crash() {
 }
 
 #[test]
+fn a_server_restarts_before_it_grants_a_lock() {
+    let log = run("clients A\nserver one two three\n", "crash two\nA redlock ttl=1h");
+    assert_in_order(&rows(&log), &["two: crashes", "two: restarts", "A to one, two, three: lock"]);
+}
+
+#[test]
 fn faults_fold_after_routine_traffic() {
     let reads = "A read ledger balance\nA read ledger stock\n".repeat(12);
     let log = run(LEASE, &format!("crash other\nA acquire orders ttl=1h\npause C\n{reads}"));

@@ -1,5 +1,5 @@
-//! Draws the intervals: a bar on a lifeline for a lock, a pause, a crash or a doubt, and a wall beside
-//! it for a partition.
+//! Draws the intervals: a bar on a lifeline for a lock, a batch, a pause, a crash or a doubt, and a wall
+//! beside it for a partition.
 
 use super::rows::line_y;
 use super::{Bar, Grid, Placed};
@@ -58,6 +58,7 @@ pub(super) fn draw(
         let (class, tone) = match interval.kind {
             IntervalKind::Held(_) => ("interval", Tone::Held),
             IntervalKind::Doubt(_) => ("interval", Tone::Warning),
+            IntervalKind::Busy => ("interval", Tone::Plain),
             IntervalKind::Paused => ("interval", Tone::Fault),
             IntervalKind::Down => ("interval down", Tone::Fault),
             IntervalKind::Partition(_) if column.is_shared() => ("interval wall thin", Tone::Fault),

@@ -11,6 +11,8 @@ use crate::wording::round_span;
 
 /// The space between a label and the frame.
 const MARGIN: f64 = 4.0;
+/// Where a line across the diagram starts, after the marks of folded rows.
+const TEXT_LEFT: f64 = 18.0;
 /// An arrow starts and ends this far from a lifeline, which leaves room for a bar.
 const CLEARANCE: f64 = 7.0;
 /// The width of a held message's three buttons.
@@ -21,7 +23,7 @@ pub(super) fn draw(grid: &Grid, row: &Row<'_>, label: &str, entry: &mut Entry) {
     let group = match &row.content {
         Content::Arrow(arrow) => draw_arrow(grid, row, arrow, label, entry),
         Content::Note(nodes, note) => draw_note(grid, row.tone, nodes, note, label),
-        Content::Gap(_) => across(grid, "event gap", label),
+        Content::Gap(_) => across(grid, "event gap", grid.view.width / 2.0, label),
     };
     entry.group = grid.is_visible(entry.slot).then_some(group);
 }
@@ -52,11 +54,24 @@ fn pill(grid: &Grid, group: &mut Group, x: f64, label: &str) {
     group.text("label", (x, top + height / 2.0 + size * 0.35), size, text);
 }
 
-pub(super) fn across(grid: &Grid, class: &'static str, label: &str) -> Group {
+/// The row that opens the folded rows. It starts with the mark that shows where they were.
+pub(super) fn fold(grid: &Grid, label: &str) -> Group {
+    let (_, width) = fitted(grid, label, grid.metrics.text * 0.6);
+    let mut group = across(grid, "event fold", TEXT_LEFT + width / 2.0, label);
+    group.path("ellipsis", ellipsis(grid.metrics.pitch / 2.0 + 1.0));
+    group
+}
+
+/// Three dots in the left margin, around `y`.
+pub(super) fn ellipsis(y: f64) -> String {
+    [-5.0, 0.0, 5.0].map(|offset| circle((TEXT_LEFT / 2.0, y + offset), 1.25)).concat()
+}
+
+fn across(grid: &Grid, class: &'static str, x: f64, label: &str) -> Group {
     let mut group = Group::new(class, Tone::Plain);
     let y = grid.metrics.pitch / 2.0 + 1.0;
-    group.path("elision", format!("M8 {y:.1}H{:.1}", grid.view.width - 8.0));
-    pill(grid, &mut group, grid.view.width / 2.0, label);
+    group.path("elision", format!("M{TEXT_LEFT} {y:.1}H{:.1}", grid.view.width - 8.0));
+    pill(grid, &mut group, x, label);
     group
 }
 
@@ -157,11 +172,13 @@ fn draw_arrow(
     let (x, width) = draw_label(grid, arrow, route, label, &mut group);
     let line = if arrow.part == Part::Departure || is_lost(end) { "line dashed" } else { "line" };
     group.path(line, format!("M{from:.1} {y}H{to:.1}"));
+    let head = format!("M{to:.1} {y}l{:.0} -4.5v9z", -9.0 * direction);
     match end {
-        End::Arrived => group.path("tip", format!("M{to:.1} {y}l{:.0} -4.5v9z", -9.0 * direction)),
+        End::Arrived => group.path("tip", head),
         End::Lost(_) => group.path("tip cross", cross(to, y, 4.5)),
         End::Late => {}
-        End::InTransit | End::Held(_) => group.path("tip", circle((to, y), 4.0)),
+        End::InTransit => group.path("tip", circle((to, y), 4.0)),
+        End::Held(_) => group.path("tip hollow", head),
     }
     draw_members(grid, arrow, route, &mut group);
     if is_fenced(arrow) {

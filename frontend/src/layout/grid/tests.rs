@@ -10,7 +10,9 @@ use super::*;
 use crate::kinds::{self, card::Moment};
 use crate::layout::shape::Shape;
 use crate::layout::{cards, measure};
+use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
+use crate::sequence::{End, Leg};
 use crate::test_logs::{all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers};
 
 /// The drawing in a 1366×680 window, beside a vote on a projector, and on a phone.
@@ -65,6 +67,7 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
             DRAWN.split(' ').any(|tag| tag == kind.tag()) || rejection_outcome(kind).is_some();
         assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
     }
+    check_senders(log, &rows, place);
     rows.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
     for frame in FRAMES {
         let (grid, place) =
@@ -72,6 +75,23 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
         check_fold(&grid, &rows, snapshot, &place);
         check_text(&grid, snapshot, &place);
         check_buttons(&grid, &place);
+    }
+}
+
+/// A message that arrives must not be drawn as leaving a node that is down.
+fn check_senders(log: &Playback, rows: &[Row<'_>], place: &str) {
+    for row in rows {
+        let Some(arrow) = row.arrow().filter(|arrow| arrow.departure.is_none()) else { continue };
+        let Leg { from, end, .. } = &arrow.legs[0];
+        let mut intervals = log.intervals().before(row.index).iter();
+        let is_down = intervals.any(|it| {
+            (&it.node, &it.kind) == (from, &IntervalKind::Down) && it.is_open_at(row.index)
+        });
+        assert!(
+            !is_down || *end != End::Arrived,
+            "{place}: {from} is down, but sends {:?}",
+            arrow.call
+        );
     }
 }
 
@@ -99,6 +119,9 @@ fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
                 && y + size * 0.2 <= area.top + area.height;
             assert!(is_inside, "{place}: “{text}” is outside {area:?}");
             assert!(*size >= grid.metrics.text, "{place}: “{text}” has shrunk");
+            let is_cut_number =
+                text.strip_suffix('…').is_some_and(|it| it.ends_with(char::is_numeric));
+            assert!(*class != "value" || !is_cut_number, "{place}: the value “{text}”");
             let is_row = area.height == grid.metrics.pitch;
             assert!(
                 !is_row || !text.is_empty() && !text.ends_with('…'),
@@ -225,6 +248,12 @@ fn held_messages_keep_their_height_and_line_up_their_buttons() {
     assert_eq!(few.metrics.pitch, more.metrics.pitch);
     let lefts: Vec<_> = more.entries.iter().filter_map(|it| Some(it.held.as_ref()?.left)).collect();
     assert_eq!(lefts, [lefts[0]; 4]);
+}
+
+#[test]
+fn batches_on_two_shards_overlap_as_bars() {
+    let grid = grid_of("one-hot-key own", "both", FRAMES[0]);
+    assert_eq!(grid.bars.len(), 3);
 }
 
 #[test]
