@@ -2,7 +2,8 @@
 //!
 //! [`trips`] follows each message from its sender to its end. [`arrows`] and [`notes`] make rows of
 //! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit,
-//! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and [`crate::layout::grid`] places it.
+//! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and
+//! [`crate::layout::grid`] places it.
 //!
 //! Invariant: rows are in log order, and fixed rules decide what each shows. Nothing here guesses
 //! which event caused another.

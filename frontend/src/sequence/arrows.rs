@@ -93,7 +93,8 @@ impl<'a> Context<'a, '_> {
     }
 
     /// Whether the order of departure and arrival matters: the network delayed the message, its sender
-    /// is down by then or, while it was held, either end decided something or a later message overtook it.
+    /// is down by then or, while it was held, either end decided something or a later message
+    /// overtook it.
     fn is_late(&self, trip: &Trip<'a>, arrival: usize) -> bool {
         let is_decision = |(rank, event): (Rank, &TraceEvent)| {
             rank == Rank::Key

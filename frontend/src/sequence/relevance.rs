@@ -1,5 +1,6 @@
 //! Classifies each row by how it relates to the present, which decides when it folds.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use protocol::ids::{FencingToken, NodeId};
@@ -56,7 +57,7 @@ pub(super) struct Present<'a> {
     in_force: Vec<usize>,
     cited: Vec<usize>,
     /// The coordinators that have finished, and that the latest step does not involve.
-    finished: Vec<&'a NodeId>,
+    finished: BTreeSet<&'a NodeId>,
     has_one_client: bool,
     is_crowded: bool,
 }
@@ -77,7 +78,7 @@ impl<'a> Present<'a> {
         let cited = cited(log, snapshot, rows.first().map_or(latest, |row| row.index), latest);
         let oldest = rows.iter().find(|row| shows(log, row, &in_force) || shows(log, row, &cited));
         let recent = &rows[rows.partition_point(|row| row.index < latest)..];
-        let is_involved = |node: &NodeId| recent.iter().any(|row| row.nodes().contains(&node));
+        let involved: BTreeSet<_> = recent.iter().flat_map(Row::nodes).collect();
         let finished = snapshot.objects.iter().filter(|object| object.is_finished());
         Self {
             log,
@@ -87,7 +88,10 @@ impl<'a> Present<'a> {
             horizon: oldest.map_or(latest, |row| row.index.min(latest)),
             in_force,
             cited,
-            finished: finished.map(|object| &object.node).filter(|it| !is_involved(it)).collect(),
+            finished: finished
+                .map(|object| &object.node)
+                .filter(|it| !involved.contains(it))
+                .collect(),
             has_one_client: snapshot.clients.len() == 1,
             is_crowded,
         }
@@ -113,7 +117,7 @@ impl<'a> Present<'a> {
         // The note of a majority stands for the arrow that locked its servers.
         let is_in_force = shows(self.log, row, &self.in_force)
             && arrow.is_none_or(|it| it.call.operation != "lock");
-        let is_finished = row.nodes().into_iter().any(|node| self.finished.contains(&node));
+        let is_finished = row.nodes().into_iter().any(|node| self.finished.contains(node));
         let is_transfer = self.has_one_client
             && row.tone == Tone::Plain
             && arrow.is_some_and(|it| it.call.operation == "run" && !it.call.is_retry);
@@ -154,8 +158,8 @@ fn shows(log: &Playback, row: &Row<'_>, events: &[usize]) -> bool {
 }
 
 /// The events that began what still matters in the latest step: a bar that lasts into it, the decision
-/// or the accepted votes that a participant in doubt is waiting for, and a lock that a client believed in when that step
-/// began, with its expiry.
+/// or the accepted votes that a participant in doubt is waiting for, and a lock that a client believed
+/// in when that step began, with its expiry.
 fn in_force(log: &Playback, snapshot: &Snapshot, rows: &[Row<'_>], latest: usize) -> Vec<usize> {
     let before = log.snapshot_at(latest);
     let majorities = before.clients.iter().filter_map(|client| client.majority.as_ref());

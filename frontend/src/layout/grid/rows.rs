@@ -203,8 +203,8 @@ fn is_fenced(arrow: &Arrow<'_>) -> bool {
     arrow.part == Part::Response && arrow.legs[0].result.and_then(fenced_by).is_some()
 }
 
-/// Writes an arrow's label, and returns its middle and its width. A label starts at its sender. That of a
-/// late message ends where the message has waited.
+/// Writes an arrow's label, and returns its middle and its width. A label starts at its sender.
+/// That of a late message ends where the message has waited.
 fn draw_label(
     grid: &Grid,
     arrow: &Arrow<'_>,
@@ -296,8 +296,8 @@ fn with_members(grid: &Grid, arrow: &Arrow<'_>, label: &str) -> String {
     }
 }
 
-/// Lines up the held messages' buttons at the left edge. They go to the right edge if this message, which
-/// reaches from `left` to `right`, is in the way. On a phone, they are below it.
+/// Lines up the held messages' buttons at the left edge. They go to the right edge if this
+/// message, which reaches from `left` to `right`, is in the way. On a phone, they are below it.
 fn controls_left(grid: &Grid, (left, right): (f64, f64)) -> f64 {
     let middle = match grid.metrics.is_compact {
         true => (left + right) / 2.0,
