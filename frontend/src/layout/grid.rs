@@ -19,6 +19,8 @@ mod rows;
 /// A narrower diagram has smaller text.
 const COMPACT_WIDTH: f64 = 480.0;
 const CARD_WIDTH_MAX: f64 = 184.0;
+/// The distance between a lifeline and the wall that cuts it off.
+const WALL_DISTANCE: f64 = 16.0;
 /// The greatest height of a row, as a multiple of its text size.
 const PITCH_MAX_EM: f64 = 3.0;
 

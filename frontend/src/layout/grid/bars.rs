@@ -2,14 +2,12 @@
 //! beside it for a partition.
 
 use super::rows::line_y;
-use super::{Bar, Grid, Placed};
+use super::{Bar, Grid, Placed, WALL_DISTANCE};
 use crate::layout::shape::{Group, Rect};
 use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::sequence::Part;
 
-/// The distance between a lifeline and the wall that cuts it off.
-pub(super) const WALL_DISTANCE: f64 = 16.0;
 const BAR_WIDTH: f64 = 12.0;
 
 pub(super) fn draw(

@@ -2,7 +2,7 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::{Entry, Grid, Held, Placed};
+use super::{Entry, Grid, Held, Placed, WALL_DISTANCE};
 use crate::layout::measure;
 use crate::layout::shape::{Group, Rect, Shape, circle, fence};
 use crate::playback::Tone;
@@ -163,9 +163,7 @@ fn draw_arrow(
         End::Arrived => route.before_target(CLEARANCE),
         End::InTransit if arrow.part == Part::Request => route.before_target(2.0 * CLEARANCE),
         End::InTransit | End::Held(_) | End::Late => route.waiting_place(grid),
-        End::Lost(Loss::Down | Loss::Unreachable) => {
-            route.before_target(super::bars::WALL_DISTANCE + 9.0)
-        }
+        End::Lost(Loss::Down | Loss::Unreachable) => route.before_target(WALL_DISTANCE + 9.0),
         End::Lost(_) => route.waiting_place(grid),
     };
     // The label comes first, so that its backing hides no part of the arrow.
