@@ -78,7 +78,7 @@ test("a run saved with another script reopens in a new lab, with its answers and
     await lesson.open("the-fence");
     await page.locator("[data-testid=prediction][data-state=answered]").waitFor();
     assert.equal(await lesson.step(), RETRY.number);
-    assert.ok(await lesson.prediction.getByRole("radio").first().isChecked());
+    assert.ok(await lesson.prediction.getByRole("radio", { includeHidden: true }).first().isChecked());
     assert.notEqual(await lab(page), before);
     await lesson.run();
     await page.goto("/");
@@ -141,6 +141,8 @@ test("a question that was passed over can be answered later, and no step runs by
     const stale = FENCE.step("stale");
     await lesson.openAt(stale);
     while ((await lesson.step()) > RETRY.number) await lesson.back.click();
+    await lesson.settled();
+    assert.doesNotMatch(await lesson.prediction.innerText(), /Right answer/);
     await lesson.answer(/./);
     assert.equal(await lesson.step(), RETRY.number);
     const steps = (await log(await lab(page))).filter((event) => event.text?.startsWith("step: "));

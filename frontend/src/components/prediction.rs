@@ -32,7 +32,10 @@ pub(crate) fn PredictionCard(
     on_answer: Callback<usize>,
 ) -> impl IntoView {
     let right_option = prediction.options.iter().position(|option| option.right);
-    let right = Memo::new(move |_| right_option.filter(|_| grading.get() == Some(Grading::Graded)));
+    // A link can pass over a question. It stays open, and must not give away its answer.
+    let right = Memo::new(move |_| {
+        right_option.filter(|_| chosen.get().is_some() && grading.get() == Some(Grading::Graded))
+    });
     let is_ungraded = move || grading.get() == Some(Grading::Ungraded);
     let n_options = prediction.options.len();
     let heading = move || match (chosen.get(), right.get()) {
