@@ -90,7 +90,7 @@ test("somebody else looks on, and has nothing to act with", () =>
     await guest.goto(await page.getByTestId("view").getAttribute("href"));
     await guest.getByText("This view is read-only").waitFor();
     await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
-    await guest.getByRole("img", { name: /^lease job: .*\bA\b/ }).waitFor();
+    await guest.getByLabel("lease job: held by A").waitFor();
     for (const name of ["Quickstart", "Inject faults"]) {
       assert.equal(await guest.getByRole("tab", { name }).count(), 0);
     }

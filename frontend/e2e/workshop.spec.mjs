@@ -108,8 +108,8 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await press("PageDown", "Invoices");
       await lesson.ready();
       await press("PageDown", "A <i>acquires</i>");
-      await sees(phone, "holds the lease");
-      await reload("holds the lease");
+      await sees(phone, "acquire: token 1");
+      await reload("acquire: token 1");
       await lesson.ready();
       await press("PageDown", "The paused holder");
       await lesson.ready();
