@@ -173,7 +173,7 @@ export async function trial([name, ...more], options, command, version) {
     take(quiet);
     if (quiet.verdict.outcome === "held" && one !== cases[0]) {
       const rest = (one ? [one] : cases.slice(1)).map((next) => fitted(next, session.counts)).filter(Boolean);
-      if (rest.length === 0 && one) refuse(`Your client never calls \`${one.operation}\`, so this case does not apply.`);
+      if (rest.length === 0 && one) refuse(`Your client did not call \`${one.operation}\` in the baseline, so this case does not apply.`);
       if (rest.length === 0) refuse("Your client never acquires or renews a lease, so no fault can be injected.");
       for await (const result of inOrder(rest, (next) => session.play(next), AT_ONCE)) take(result);
     }

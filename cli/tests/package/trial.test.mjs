@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 
+import { createStorageFolder } from "../../check/storage.mjs";
 import { CODE, Computer, LIMIT, PACKAGE } from "./support.mjs";
 
 const FIXTURES = join(import.meta.dirname, "../trial");
@@ -12,7 +13,10 @@ const CASES = { count: "answer-lost-takeover", pay: "unreachable", lead: "renewa
 
 test("each starter client fails a case that its fixed version passes", LIMIT, async (t) => {
   const computer = new Computer(t);
-  const { url } = await computer.serve();
+  // `lead` has a 2 s lease, and an fsync can wait longer than that while another test installs packages.
+  const storage = createStorageFolder();
+  const { url } = await computer.serve(["--data", storage.path]);
+  t.after(storage.remove);
   // Python is optional.
   const interpreters = Object.entries({ mjs: process.execPath, sh: "sh", py: "python3" }).filter(
     ([, program]) => !spawnSync(program, ["-c", ""]).error,

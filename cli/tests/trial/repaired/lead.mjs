@@ -10,11 +10,11 @@ async function ask(path, body) {
 
 const end = performance.now() + Number(SECONDS) * 1000;
 const lease = { holder: NAME, ttl_ms: Number(TTL) };
-let until = performance.now() + Number(TTL);
+let renewed = performance.now();
+let until = renewed + Number(TTL);
 const { token } = await ask("leases/job/acquire", { ...lease, request_id: NAME });
 const mine = { lease: "job", token };
 await ask("resources/ledger/claim", mine);
-let renewed = performance.now();
 while (performance.now() < end) {
   if (performance.now() > renewed + Number(TTL) / 3) {
     renewed = performance.now();

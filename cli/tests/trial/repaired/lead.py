@@ -13,11 +13,11 @@ def ask(path, body):
 
 
 end = time.monotonic() + int(os.environ["SECONDS"])
-until = time.monotonic() + TTL / 1000
+renewed = time.monotonic()
+until = renewed + TTL / 1000
 grant = ask("leases/job/acquire", {"holder": NAME, "ttl_ms": TTL, "request_id": NAME})
 mine = {"lease": "job", "token": grant["token"]}
 ask("resources/ledger/claim", mine)
-renewed = time.monotonic()
 while time.monotonic() < end:
     if time.monotonic() > renewed + TTL / 3000:
         renewed = time.monotonic()
