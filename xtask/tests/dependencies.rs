@@ -80,6 +80,17 @@ fn lessons_adds_only_strsim_to_protocol() {
     check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
+/// One different feature of `syn` makes cargo compile it and every derive macro a second time.
+#[test]
+fn xtask_shares_its_macros_with_the_workspace() {
+    let fullest_syn = |selection: &str| {
+        let found = tree(&[selection, "--edges", "normal,build"], "{p} {f}");
+        found.into_iter().filter(|line| line.starts_with("syn ")).max_by_key(String::len)
+    };
+    let own = fullest_syn("--package=xtask").expect("xtask depends on syn");
+    assert_eq!(Some(own), fullest_syn("--workspace"), "update xtask's build dependencies");
+}
+
 /// Permissive licenses that allow use, modification and redistribution with this project.
 const LICENSES: &[&str] = &[
     "MIT",
