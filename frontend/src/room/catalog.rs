@@ -45,11 +45,16 @@ pub(crate) fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -
     let short_version = |full: &Entry| {
         let slug = short_slug(&full.slug);
         // Without the subtitle, "The paused holder" in a plan file means only the full lesson.
-        let title = format!("{} (short version)", full.title.split(':').next()?);
+        let title = format!("{} (short version)", without_subtitle(&full.title));
         let minutes = guide.estimates.get(&slug)?.minutes();
         Some(Entry { number: 0, slug, title, minutes, ..full.clone() })
     };
     lessons.iter().flat_map(|full| [Some(full.clone()), short_version(full)]).flatten().collect()
+}
+
+/// An author writes a lesson's title as `Title: subtitle`.
+pub(crate) fn without_subtitle(title: &str) -> &str {
+    title.split_once(':').map_or(title, |(title, _)| title)
 }
 
 /// How long a room is expected to spend at a stop.

@@ -15,20 +15,15 @@ pub(super) fn citations(lesson: &Lesson) -> AnyView {
     papers.collect_view().into_any()
 }
 
-/// A variant's title. "Paper's version" in it becomes a link that says which paper.
+/// A variant's title. The paper's version is a link that says which paper.
 pub(super) fn variant_title(lesson: &Lesson, id: &str) -> AnyView {
-    const PHRASE: &str = "paper's version";
     let variant = lesson.variants.iter().find(|variant| variant.id == id);
     let title = variant.map_or("", |variant| &variant.title);
-    let Some((at, (paper, _))) =
-        title.to_ascii_lowercase().find(PHRASE).zip(by_paper(&lesson.paper).into_iter().next())
-    else {
-        return title.to_owned().into_any();
-    };
-    // The title may already name the paper.
-    let start = title.find(paper.name).unwrap_or(at).min(at);
-    let (before, after) = (title[..start].to_owned(), title[at + PHRASE.len()..].to_owned());
-    view! { {before} {link(paper, format!("{}'s version", paper.name))} {after} }.into_any()
+    let paper = by_paper(&lesson.paper).into_iter().next();
+    match paper.map(|(paper, _)| (paper, format!("{}'s version", paper.name))) {
+        Some((paper, named)) if title == "Paper's version" || title == named => link(paper, named),
+        _ => title.to_owned().into_any(),
+    }
 }
 
 fn link(paper: Paper, text: String) -> AnyView {

@@ -22,7 +22,7 @@ impl Candidate {
     /// The slug, the title and the title without its subtitle, in normalized form.
     fn names(&self) -> [String; 3] {
         let title = self.stop.title.as_str();
-        [self.slug.as_str(), title, title.split(':').next().unwrap_or(title)].map(normalize)
+        [self.slug.as_str(), title, catalog::without_subtitle(title)].map(normalize)
     }
 
     /// Whether `name` is one of the names, the number, or the number followed by a name.
