@@ -24,7 +24,6 @@ mod notes;
 mod relevance;
 mod trips;
 
-pub(crate) use relevance::fenced_by;
 pub(crate) use trips::Loss;
 
 /// How many events a diagram has rows for, until the reader asks for more.

@@ -111,6 +111,19 @@ impl Playback {
         (last..events.end).find(|index| is_timer(event(*index))).unwrap_or(events.end)
     }
 
+    /// The steps that have begun before `cursor`.
+    pub fn steps_before(&self, cursor: usize) -> &[StepSpan] {
+        &self.steps[..self.steps.partition_point(|span| span.start < cursor)]
+    }
+
+    /// Where the latest step before `cursor` starts. Outside a script, each action counts as a step.
+    pub fn latest_step_start(&self, cursor: usize) -> usize {
+        match self.steps_before(cursor).last() {
+            Some(span) if !span.is_off_script() => span.start,
+            span => self.latest_action(cursor).start.max(span.map_or(0, |span| span.start)),
+        }
+    }
+
     /// The events from the last command before `cursor`. Requests that were sent together count as
     /// one command.
     pub fn latest_action(&self, cursor: usize) -> Range<usize> {

@@ -10,10 +10,12 @@ use protocol::invariant::Invariant;
 
 use super::Playback;
 
+mod evidence;
 mod finding;
 mod ledger;
 mod promise;
 
+pub use evidence::fenced_by;
 pub(super) use finding::Findings;
 pub use finding::{Damage, Finding, transaction_of};
 pub use ledger::WriteEffect;
@@ -59,8 +61,8 @@ impl Playback {
     /// The verdict after `cursor` events. It covers the user's latest action, without the transfers
     /// that its setup let finish. If the user has not acted, it covers the whole log.
     pub fn verdict(&self, cursor: usize) -> Verdict<'_> {
-        let begun = &self.steps[..self.steps.partition_point(|span| span.start < cursor)];
-        let start = begun.iter().rfind(|span| span.is_user_action()).map_or(0, |span| {
+        let action = self.steps_before(cursor).iter().rfind(|span| span.is_user_action());
+        let start = action.map_or(0, |span| {
             span.transfer_start.filter(|start| *start < cursor).unwrap_or(span.start)
         });
         self.verdict_on(start..cursor)

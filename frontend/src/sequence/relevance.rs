@@ -1,15 +1,13 @@
 //! Classifies each row by how it relates to the present, which decides when it folds.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 
-use protocol::ids::{FencingToken, NodeId};
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::ids::NodeId;
+use protocol::trace::TraceKind;
 
 use super::{Rank, Row, is_quorum_member};
 use crate::playback::intervals::{Interval, IntervalKind};
-use crate::playback::rejection::rejection_outcome;
-use crate::playback::verdict::{Damage, transaction_of};
+use crate::playback::verdict::transaction_of;
 use crate::playback::{Playback, Snapshot, StepSpan, Tone};
 
 /// The order in which rows fold. "Earlier" means before the latest step.
@@ -70,10 +68,7 @@ impl<'a> Present<'a> {
         rows: &[Row<'_>],
         is_crowded: bool,
     ) -> Self {
-        let steps = &log.steps()[..log.steps().partition_point(|it| it.start < snapshot.cursor)];
-        let latest = steps
-            .last()
-            .map_or_else(|| log.latest_action(snapshot.cursor).start, |span| span.start);
+        let latest = log.latest_step_start(snapshot.cursor);
         let in_force = in_force(log, snapshot, rows, latest);
         let cited = cited(log, snapshot, rows.first().map_or(latest, |row| row.index), latest);
         let oldest = rows.iter().find(|row| shows(log, row, &in_force) || shows(log, row, &cited));
@@ -82,7 +77,7 @@ impl<'a> Present<'a> {
         let finished = snapshot.objects.iter().filter(|object| object.is_finished());
         Self {
             log,
-            steps,
+            steps: log.steps_before(snapshot.cursor),
             latest,
             opening: recent.first().map(|row| row.index),
             horizon: oldest.map_or(latest, |row| row.index.min(latest)),
@@ -203,92 +198,19 @@ fn is_believed(interval: &Interval, snapshot: &Snapshot) -> bool {
 
 /// The events that the damage on display, or the latest step's result, itself refers to.
 fn cited(log: &Playback, snapshot: &Snapshot, start: usize, latest: usize) -> Vec<usize> {
-    let mut events = Vec::new();
-    let harms = snapshot.emphasis.shown().filter(|shown| shown.tone != Tone::Earlier);
-    for (finding, _) in harms.filter_map(|shown| shown.since).flat_map(|index| log.damage_at(index))
-    {
-        events.extend([finding.index, finding.violated_at]);
-        let earlier = (start..finding.index).map(|index| (index, log.at(index)));
-        match &finding.damage {
-            Damage::Write(write) => {
-                events.extend(write.lost.iter().chain(&write.replaced).map(|update| update.index));
-                events.extend(write.basis.filter(|_| !write.lost.is_empty()));
-                events.extend(write.original);
+    let mut events = log.evidence_of_result(latest..snapshot.cursor, start);
+    for shown in snapshot.emphasis.shown().filter(|shown| shown.tone != Tone::Earlier) {
+        match shown.since {
+            Some(index) => {
+                let findings = log.damage_at(index).into_iter();
+                events.extend(findings.flat_map(|(finding, _)| log.evidence_of(finding, start)));
             }
-            Damage::RepeatedLeg(_) | Damage::OverdrawnBy(_) => {
-                let mut own = earlier.filter(|(_, event)| event.node == finding.node);
-                events.extend(
-                    own.rfind(|(_, it)| matches!(it.kind, TraceKind::HoldCommitted { .. }))
-                        .map(|(index, _)| index),
-                );
+            // A lesson names a payment that is made twice, which no invariant detects.
+            None if shown.tone == Tone::Harm => {
+                events.extend(log.payments(&shown.node, start..snapshot.cursor).take(2));
             }
-            _ => events.extend(outcomes(log, start..finding.index, log.at(finding.index))),
+            None => {}
         }
-    }
-    // A lesson names a payment that is made twice, which no invariant detects.
-    for shown in snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none())
-    {
-        let is_payment = |index: &usize| {
-            let event = log.at(*index);
-            event.node == shown.node && matches!(event.kind, TraceKind::HoldCommitted { .. })
-        };
-        events.extend((start..snapshot.cursor).rev().filter(is_payment).take(2));
-    }
-    let mut latest_events = (latest..snapshot.cursor).map(|index| (index, log.at(index)));
-    let is_learned =
-        |(_, event): &(usize, &TraceEvent)| matches!(event.kind, TraceKind::OutcomeLearned { .. });
-    // The row of the majority's acceptance has this event.
-    events.extend(latest_events.clone().rfind(is_learned).map(|(index, _)| index));
-    // A participant that rejects a message for a decided transaction refers to that decision.
-    let is_rejection = |(_, event): &(usize, &TraceEvent)| rejection_outcome(&event.kind).is_some();
-    if let Some((index, rejection)) = latest_events.clone().rfind(is_rejection) {
-        events.extend(outcomes(log, start..index, rejection));
-    }
-    if let Some((index, event)) = latest_events.rfind(|(_, event)| fenced_by(event).is_some()) {
-        let (presented, mark) =
-            fenced_by(event).map_or((0, 0), |(it, mark)| (it.get(), mark.get()));
-        let is_mark = |at: usize, to: u64| to == mark && log.at(at).node == event.node;
-        events.extend(log.intervals().last_fence_rise(index, is_mark));
-        let mut earlier = log.intervals().before(index).iter();
-        let grant = earlier.rfind(|it| it.tenure().is_some_and(|tenure| tenure.token == presented));
-        events.extend(grant.into_iter().flat_map(|it| [Some(it.start), it.end]).flatten());
     }
     events
-}
-
-/// The `events` that decide the transaction of `subject`, or apply its decision.
-fn outcomes(log: &Playback, events: Range<usize>, subject: &TraceEvent) -> Vec<usize> {
-    let Some(transaction) = transaction_of(subject) else { return Vec::new() };
-    let is_own = |event: &TraceEvent| transaction_of(event) == Some(transaction);
-    events.filter(|index| is_outcome(&log.at(*index).kind) && is_own(log.at(*index))).collect()
-}
-
-fn is_outcome(kind: &TraceKind) -> bool {
-    use TraceKind::*;
-    matches!(
-        kind,
-        DecisionRecorded { .. }
-            | DecidedAlone { .. }
-            | HoldResolved { .. }
-            | HoldCommitted { .. }
-            | HoldAborted { .. }
-            | TombstoneLeft { .. }
-    )
-}
-
-/// The token that a fence rejected, and that fence's high-water mark.
-pub(crate) fn fenced_by(event: &TraceEvent) -> Option<(FencingToken, FencingToken)> {
-    match &event.kind {
-        TraceKind::WriteRefused { outcome, .. }
-            if matches!(outcome.as_str(), "changed" | "gap") =>
-        {
-            None
-        }
-        TraceKind::WriteRefused { presented, high_water_mark, .. }
-        | TraceKind::ClaimRefused { presented, high_water_mark, .. }
-        | TraceKind::ReadRefused { presented, high_water_mark, .. } => {
-            Some((*presented, *high_water_mark))
-        }
-        _ => None,
-    }
 }

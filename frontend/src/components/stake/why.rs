@@ -24,12 +24,8 @@ pub(super) fn content(
         why.on_seek.run(index + 1);
     };
     let rejected = Memo::new(move |_| {
-        let (log, snapshot) = (playback.read(), snapshot.read());
-        let start = snapshot
-            .emphasis
-            .step_start
-            .unwrap_or_else(|| log.latest_action(snapshot.cursor).start);
-        distinct_rejections(&log, start..snapshot.cursor)
+        let (log, cursor) = (playback.read(), snapshot.read().cursor);
+        distinct_rejections(&log, log.latest_step_start(cursor)..cursor)
     });
     let card = move |(index, n_alike): (usize, usize)| {
         let rejection = explain::rejection(&playback.read_untracked(), index)?;

@@ -6,7 +6,8 @@ use super::{Entry, Grid, Held, Placed, WALL_DISTANCE};
 use crate::layout::measure;
 use crate::layout::shape::{Group, Rect, Shape, circle, fence};
 use crate::playback::Tone;
-use crate::sequence::{Arrow, Content, End, Loss, Note, Part, Row, fenced_by};
+use crate::playback::verdict::fenced_by;
+use crate::sequence::{Arrow, Content, End, Loss, Note, Part, Row};
 use crate::wording::round_span;
 
 /// The space between a label and the frame.
