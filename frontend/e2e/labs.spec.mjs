@@ -47,6 +47,7 @@ test("a program's mistakes are told where they were made", () =>
   browser.visit({}, async (page) => {
     const ask = await openLab(page);
     await assertAccessibleInBothThemes(page, "empty");
+    assert.equal(await page.getByRole("button", { name: "Why?" }).count(), 0, "an empty lab has nothing to explain");
     await ask("leases/job/acquire", { holder: "A", ttl_ms: 60_000 });
     const write = { lease: "job", token: 1, key: "n", value: 1 };
     await ask("resources/ledger/write", write);

@@ -94,13 +94,16 @@ pub fn Stake(
         Memo::new(move |_| stake(&standings.read(), &snapshot.read(), &featured.read_value()));
     let open = RwSignal::new(false);
     let why = why.map(|why| {
+        let is_empty = move || {
+            snapshot.with(|it| it.cursor == 0 || it.objects.is_empty() && why.sources.is_none())
+        };
         let content = move || {
             lazy_view!(panels, |playback: Signal<Playback>, snapshot: Memo<Snapshot>, standings: Memo<Vec<Standing>>, why: Why, open: RwSignal<bool>| {
                 why::content(playback, snapshot, standings, why, open)
             })
         };
         view! {
-            <button class="link-button" type="button" aria-haspopup="dialog" hidden=move || snapshot.read().cursor == 0 on:click=move |_| open.set(true)>"Why?"</button>
+            <button class="link-button" type="button" aria-haspopup="dialog" hidden=is_empty on:click=move |_| open.set(true)>"Why?"</button>
             <Dialog title="Why?" open>{move || open.get().then(content)}</Dialog>
         }
     });
