@@ -34,7 +34,7 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
 
     const deliver = inPicture(page, "Deliver: COMMIT from tx-1 to alice");
     const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from tx-1 to alice" }) });
-    assert.deepEqual(await row.locator(".held-controls button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
+    assert.deepEqual(await row.locator(".held-controls").getByRole("button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
     await assertAccessible(page, "a held message");
 
     await deliver.press("Enter");
@@ -63,6 +63,21 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
     await deliver.waitFor({ state: "detached" });
     await lesson.settled();
     await lesson.showsBalances({ alice: 70 });
+  }));
+
+test("on a phone, More actions shows Drop and Duplicate without moving Deliver", () =>
+  browser.visit({ viewport: { width: 390, height: 664 }, hasTouch: true }, async (page) => {
+    const lesson = await untilAliceIsTold(page);
+    await lesson.goOn();
+    const action = (name) => inPicture(page, `${name}: COMMIT from tx-1 to alice`);
+    const before = await action("Deliver").boundingBox();
+    assert.equal(await action("Drop").count(), 0);
+    await action("More actions").tap();
+    await action("Drop").waitFor();
+    assert.equal((await action("Deliver").boundingBox()).x, before.x);
+    await assertAccessible(page, "all of a held message's buttons");
+    await action("Duplicate").tap();
+    await action("Deliver").nth(1).waitFor();
   }));
 
 test("a client is paused where it stands, and a picture that is only looked at has no control", () =>

@@ -118,7 +118,6 @@ pub const FOLD: Key = (usize::MAX, 0);
 pub struct Entry {
     pub key: Key,
     pub slot: usize,
-    pub n_slots: usize,
     /// The label with the names of its nodes.
     pub text: String,
     pub request: Option<MessageId>,
@@ -135,11 +134,13 @@ pub struct Entry {
 pub struct Held {
     pub from: NodeId,
     pub number: u64,
-    /// The left edge of the buttons.
-    pub left: f64,
+    /// Whether the buttons are at the right edge, because the message is in the way at the left.
+    pub is_at_right: bool,
+    /// Whether only Deliver fits beside the message, so that the other buttons open on request.
+    pub is_collapsed: bool,
 }
 
-/// A row and its first slot.
+/// A row and its slot.
 struct Placed<'a, 'b> {
     row: &'b Row<'a>,
     slot: usize,
@@ -155,29 +156,23 @@ impl Grid {
         let mut all = sequence::rows(log, snapshot, start);
         // A lesson's setup can involve nodes that its scenario leaves out.
         all.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
-        // On a phone, the buttons need a slot of their own.
-        let slots_of = move |row: &Row<'_>| {
-            1 + usize::from(row.held().is_some() && view.has_controls && metrics.is_compact)
-        };
         let is_cut = start > snapshot.emphasis.scenario_start;
         let n_columns_max = (view.width / metrics.column_min) as usize;
         let is_crowded = columns::is_crowded(snapshot, n_columns_max);
         let space = fold::Space { n_slots: n_slots(metrics.pitch), has_fold: is_cut, is_crowded };
         let kept = match view.n_opened {
-            0 => fold::kept(log, snapshot, &all, space, slots_of),
+            0 => fold::kept(log, snapshot, &all, space),
             _ => vec![true; all.len()],
         };
         let n_folded: usize =
             all.iter().zip(&kept).filter(|(_, kept)| !**kept).map(|(row, _)| row.n_times).sum();
         let has_fold = is_cut || n_folded > 0;
 
-        let (mut placed, mut positions, mut n_used) =
-            (Vec::new(), Vec::new(), usize::from(has_fold));
-        for (position, row) in all.iter().enumerate().filter(|(position, _)| kept[*position]) {
-            placed.push(Placed { row, slot: n_used });
-            positions.push(position);
-            n_used += slots_of(row);
-        }
+        let positions: Vec<_> = (0..all.len()).filter(|position| kept[*position]).collect();
+        let slots = positions.iter().zip(usize::from(has_fold)..);
+        let placed: Vec<_> =
+            slots.map(|(position, slot)| Placed { row: &all[*position], slot }).collect();
+        let n_used = placed.len() + usize::from(has_fold);
         // A button must stay under the pointer when a row is added.
         if !view.has_controls || !all.iter().any(|row| fold::is_deliverable(row, snapshot)) {
             metrics.spread(rows_height / n_used.max(1) as f64);
@@ -208,7 +203,6 @@ impl Grid {
             let mut entry = Entry {
                 key: (row.born, n_alike),
                 slot: *slot,
-                n_slots: slots_of(row),
                 text: with_names(row, &label),
                 request: row.arrow().map(|arrow| arrow.call.id.clone()),
                 held: None,
@@ -259,7 +253,7 @@ impl Grid {
 
     /// The number of slots that the rows fill.
     pub fn n_used(&self) -> usize {
-        self.entries.last().map_or(0, |last| last.slot + last.n_slots)
+        self.entries.len()
     }
 
     /// Whether a band separates the open step's rows from earlier ones.
@@ -297,7 +291,6 @@ impl Grid {
         Entry {
             key: FOLD,
             slot: 0,
-            n_slots: 1,
             text,
             request: None,
             held: None,
@@ -324,7 +317,7 @@ impl Grid {
         // A stripe joins a held message to its buttons.
         let held = self.entries.iter().filter(|it| it.held.is_some() && it.group.is_some());
         for entry in held.filter(|_| self.view.has_controls) {
-            let height = entry.n_slots as f64 * self.metrics.pitch - 1.0;
+            let height = self.metrics.pitch - 1.0;
             let stripe = Rect { left: 0.0, top: self.y_of(entry.slot) + 1.0, width, height };
             ground.path("stripe", stripe.path(0.0));
         }

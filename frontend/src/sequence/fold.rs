@@ -19,20 +19,18 @@ pub(crate) struct Space {
     pub(crate) is_crowded: bool,
 }
 
-/// For each row, whether it stays. `slots_of` gives a row's slots.
+/// For each row, whether it stays.
 pub(crate) fn kept(
     log: &Playback,
     snapshot: &Snapshot,
     rows: &[Row<'_>],
     Space { n_slots, has_fold, is_crowded }: Space,
-    slots_of: impl Fn(&Row<'_>) -> usize,
 ) -> Vec<bool> {
     let order = fold_order(&Present::new(log, snapshot, rows, is_crowded), snapshot, rows);
     let mut keys: Vec<_> = order.iter().flatten().copied().collect();
     keys.sort_unstable();
     let needed = |last_folded: Option<Key>| {
-        let kept = rows.iter().zip(&order).filter(|(_, key)| key.is_none() || **key > last_folded);
-        kept.map(|(row, _)| slots_of(row)).sum::<usize>()
+        order.iter().filter(|key| key.is_none() || **key > last_folded).count()
             + usize::from(has_fold || last_folded.is_some())
     };
     // The setup always folds.

@@ -66,9 +66,10 @@ pub(super) fn list(
     let style = move || {
         grid.with(|grid| {
             format!(
-                "top:{}px;height:{}px",
+                "top:{}px;height:{}px;--pitch:{}px",
                 grid.metrics.head,
-                grid.n_slots as f64 * grid.metrics.pitch
+                grid.n_slots as f64 * grid.metrics.pitch,
+                grid.metrics.pitch
             )
         })
     };
@@ -96,11 +97,10 @@ fn item(list: List, key: Key) -> AnyView {
     let entry = Memo::new(move |previous: Option<&Option<_>>| {
         let grid = grid.read();
         let found = grid.entries.iter().find(|entry| entry.key == key);
-        let own = found
-            .map(|it| (it.text.clone(), it.n_slots as f64 * grid.metrics.pitch, it.held.clone()));
+        let own = found.map(|it| (it.text.clone(), it.held.clone()));
         own.or_else(|| previous?.clone())
     });
-    let label = move || entry.get().map(|(text, ..)| text);
+    let label = move || entry.get().map(|(text, _)| text);
     let request =
         grid.with_untracked(|grid| grid.entries.iter().find(|it| it.key == key)?.request.clone());
     let tabindex = move || if list.tab_stop.get() == Some(key) { "0" } else { "-1" };
@@ -130,9 +130,9 @@ fn item(list: List, key: Key) -> AnyView {
         .into_any(),
         None => view! { <span class="stage-event" role="img" aria-label=label></span> }.into_any(),
     };
-    let held = Memo::new(move |_| entry.get()?.2);
+    let held = Memo::new(move |_| entry.get()?.1);
     view! {
-        <li style=move || entry.get().map(|(_, height, _)| format!("height:{height}px"))>
+        <li>
             {control}
             {list.deliveries.map(|deliveries| held::controls(held, deliveries, inspection))}
         </li>

@@ -43,13 +43,14 @@ pub(super) fn controls(
                 after_paint(pass_focus_on);
             }
         });
+        let name = |label: &str| {
+            let HeldMessage { summary, from, to, .. } = &message;
+            format!("{label}: {summary} from {} to {}", from.name(), to.name())
+        };
+        let is_open = RwSignal::new(false);
+        let is_collapsed = move || row.read().as_ref().is_some_and(|held| held.is_collapsed);
         let button = |label: &'static str, verb: &'static str| {
-            let name = format!(
-                "{label}: {} from {} to {}",
-                message.summary,
-                message.from.name(),
-                message.to.name()
-            );
+            let name = name(label);
             let message = message.clone();
             let on_click = move |event: web_sys::MouseEvent| {
                 // The second click of a double click would hit the row that has taken this one's place.
@@ -63,8 +64,19 @@ pub(super) fn controls(
             view! { <button type="button" aria-label=name on:click=on_click>{label}</button> }
         };
         Some(view! {
-            <span class="held-controls" style=move || row.get().map(|held| format!("left:{:.0}px", held.left))>
+            <span
+                class="held-controls"
+                data-at-right=move || row.read().as_ref().is_some_and(|held| held.is_at_right)
+                data-collapsed=is_collapsed
+            >
                 {button("Deliver", "deliver")}
+                <button
+                    class="held-more"
+                    type="button"
+                    aria-label=name("More actions")
+                    aria-expanded=move || is_open.get().to_string()
+                    on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+                >"…"</button>
                 {button("Drop", "drop waiting")}
                 {button("Duplicate", "duplicate waiting")}
             </span>

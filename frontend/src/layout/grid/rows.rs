@@ -16,8 +16,10 @@ const MARGIN: f64 = 4.0;
 const TEXT_LEFT: f64 = 18.0;
 /// An arrow starts and ends this far from a lifeline, which leaves room for a bar.
 const CLEARANCE: f64 = 7.0;
-/// The width of a held message's three buttons.
-pub(super) const CONTROLS_WIDTH: f64 = 190.0;
+/// The room for a held message's three buttons.
+const CONTROLS_WIDTH: f64 = 190.0;
+/// The room for Deliver and the button that shows the other two.
+const COLLAPSED_WIDTH: f64 = 84.0;
 
 /// Gives `entry` its shapes and the place of its buttons.
 pub(super) fn draw(grid: &Grid, row: &Row<'_>, label: &str, entry: &mut Entry) {
@@ -189,12 +191,9 @@ fn draw_arrow(
     if let Some(name) = bar_name(row, arrow) {
         draw_beyond(grid, route, label_end, name, &mut group);
     }
-    let extent = (from.min(to).min(x - width / 2.0), from.max(to).max(x + width / 2.0));
-    entry.held = row.held().map(|number| Held {
-        from: arrow.legs[0].from.clone(),
-        number,
-        left: controls_left(grid, extent),
-    });
+    let label = (x - width / 2.0, x + width / 2.0);
+    let whole = (from.min(to).min(label.0), from.max(to).max(label.1));
+    entry.held = row.held().map(|number| held(grid, &arrow.legs[0].from, number, [whole, label]));
     group
 }
 
@@ -229,10 +228,20 @@ fn draw_label(
             ((end - width / 2.0) * direction, line_y(grid) - 6.0)
         }
     };
-    let (x, size) = (inside(grid, x, width), grid.metrics.text);
+    let (mut x, size) = (inside(grid, x, width), grid.metrics.text);
+    if grid.view.has_controls && matches!(arrow.legs[0].end, End::Held(_)) {
+        x = clear_of_buttons(grid, x, width);
+    }
     group.path("backing", Rect::centered(x, baseline - size + 1.0, width, size + 2.0).path(3.0));
     group.text("label", (x, baseline), size, text);
     (x, width)
+}
+
+/// Moves a held message's label off center, if neither side would have room for its buttons.
+fn clear_of_buttons(grid: &Grid, x: f64, width: f64) -> f64 {
+    let offset = x - grid.view.width / 2.0;
+    let room = (grid.view.width - width) / 2.0 + offset.abs() - MARGIN;
+    inside(grid, x + (COLLAPSED_WIDTH - room).max(0.0).ceil().copysign(offset), width)
 }
 
 /// The class and the text that explain the bar which an arrow begins or ends.
@@ -295,15 +304,19 @@ fn with_members(grid: &Grid, arrow: &Arrow<'_>, label: &str) -> String {
     }
 }
 
-/// Lines up the held messages' buttons at the left edge. They go to the right edge if this
-/// message, which reaches from `left` to `right`, is in the way. On a phone, they are below it.
-fn controls_left(grid: &Grid, (left, right): (f64, f64)) -> f64 {
-    let middle = match grid.metrics.is_compact {
-        true => (left + right) / 2.0,
-        false if left > CONTROLS_WIDTH + MARGIN || left > grid.view.width - right => 0.0,
-        false => grid.view.width,
-    };
-    inside(grid, middle, CONTROLS_WIDTH) - CONTROLS_WIDTH / 2.0
+/// Places a held message's buttons. They keep clear of its whole extent if they can, and else of its
+/// label. They line up at the left edge wherever they fit there.
+fn held(grid: &Grid, from: &NodeId, number: u64, extents: [(f64, f64); 2]) -> Held {
+    let rooms = extents.map(|(left, right)| [left - MARGIN, grid.view.width - right - MARGIN]);
+    let is_collapsed = grid.metrics.is_compact || rooms[0].iter().all(|it| *it < CONTROLS_WIDTH);
+    let fits = |room: &f64| *room >= controls_width(is_collapsed);
+    let is_at_right = rooms.iter().find_map(|sides| sides.iter().position(fits)) == Some(1);
+    Held { from: from.clone(), number, is_at_right, is_collapsed }
+}
+
+/// The room that a held message's buttons need.
+pub(super) fn controls_width(is_collapsed: bool) -> f64 {
+    if is_collapsed { COLLAPSED_WIDTH } else { CONTROLS_WIDTH }
 }
 
 /// Says how to read a diagram that has no rows yet, around an arrow that points down. A thumbnail has

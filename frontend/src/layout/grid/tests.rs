@@ -141,15 +141,16 @@ fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
     }
 }
 
-/// A held message's buttons must not cover its label. On a phone, they have a slot of their own.
+/// A held message's buttons must not cover its label.
 fn check_buttons(grid: &Grid, place: &str) {
-    for entry in grid.entries.iter().filter(|entry| entry.n_slots == 1) {
+    for entry in &grid.entries {
         let (Some(held), Some(group)) = (&entry.held, &entry.group) else { continue };
         for shape in &group.shapes {
             let Shape::Text { x, size, text, .. } = shape else { continue };
-            let distance = (held.left + rows::CONTROLS_WIDTH / 2.0 - x).abs();
-            let needed = (rows::CONTROLS_WIDTH + measure::sans(text, *size)) / 2.0;
-            assert!(distance >= needed, "{place}: buttons cover “{text}”");
+            let from_edge = if held.is_at_right { grid.view.width - x } else { *x };
+            let room = from_edge - measure::sans(text, *size) / 2.0;
+            let needed = rows::controls_width(held.is_collapsed);
+            assert!(room >= needed, "{place}: buttons cover “{text}”");
         }
     }
 }
@@ -246,8 +247,18 @@ fn held_messages_keep_their_height_and_line_up_their_buttons() {
         steps.map(|it| grid_of("overdraft-by-two-honest-votes repaired", it, FRAMES[0]));
     assert!(few.n_used() < more.n_used());
     assert_eq!(few.metrics.pitch, more.metrics.pitch);
-    let lefts: Vec<_> = more.entries.iter().filter_map(|it| Some(it.held.as_ref()?.left)).collect();
-    assert_eq!(lefts, [lefts[0]; 4]);
+    let held = more.entries.iter().filter_map(|it| it.held.as_ref());
+    let places: Vec<_> = held.map(|it| (it.is_at_right, it.is_collapsed)).collect();
+    assert_eq!(places, [(false, false); 4]);
+}
+
+#[test]
+fn four_held_messages_leave_room_for_their_cause_on_a_phone() {
+    let grid = grid_of("overdraft-by-two-honest-votes repaired", "second", FRAMES[2]);
+    let (held, others): (Vec<_>, Vec<_>) = grid.entries.iter().partition(|it| it.held.is_some());
+    assert_eq!(held.len(), 4);
+    assert!(others.iter().filter(|it| it.key != FOLD).count() >= 2, "{others:?}");
+    assert!(grid.n_used() <= grid.n_slots);
 }
 
 #[test]
