@@ -1,7 +1,7 @@
 //! Finds the earlier events that a finding or a rejection itself refers to. No other event counts as
 //! a cause.
 //!
-//! Events are indexes. Each search goes back no further than `start`.
+//! Events are indexes. The searches for payments and decisions go back no further than `start`.
 
 use std::ops::Range;
 
