@@ -28,6 +28,7 @@ mod expiry;
 mod flight;
 mod gateway;
 mod injected;
+mod manual;
 mod objects;
 mod step_id;
 mod step_title;
@@ -268,28 +269,6 @@ impl<D: Driver + 'static> Runner<D> {
         self.in_flight.iter().filter(|pending| pending.outcome.is_some()).count()
     }
 
-    /// Runs a manual command, such as one from the sandbox.
-    pub async fn perform(&mut self, command: Command) -> Result<CommandReport, RunError> {
-        self.ensure_set_up().await?;
-        match self.recording {
-            // `wait 0ms` only triggers setup, so it is not recorded.
-            Some(position) if command != Command::Wait(0) => {
-                self.perform_and_record(command, position).await
-            }
-            _ => self.perform_manual(command).await,
-        }
-    }
-
-    async fn perform_manual(&mut self, command: Command) -> Result<CommandReport, RunError> {
-        let line = Line { number: 0, only: Default::default(), command, replies: Vec::new() };
-        self.is_manual = true;
-        let report = self.perform_line(&line).await;
-        self.is_manual = false;
-        let report = report?;
-        self.flush(None).await.map_err(|error| RunError::at(&line, error.0))?;
-        Ok(report)
-    }
-
     /// Logs the variant and runs the commands before the first step, unless that is done.
     pub async fn ensure_set_up(&mut self) -> Result<(), RunError> {
         if self.is_set_up {
@@ -416,7 +395,10 @@ impl<D: Driver + 'static> Runner<D> {
             }
             Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
-            Command::Note(text) => self.note(text.clone()).await?,
+            Command::Note(text) => {
+                self.queue_lab_event(TraceKind::user_note(text));
+                self.flush(None).await?;
+            }
         }
         Ok((None, None, Vec::new()))
     }
@@ -427,7 +409,7 @@ impl<D: Driver + 'static> Runner<D> {
         act: &ClientCommand,
         start: bool,
     ) -> Result<Option<Outcome>, String> {
-        if self.client_mut(client)?.paused_since_ms().is_some() {
+        if self.is_paused(client)? {
             return Err(format!("{client} is paused: resume it first"));
         }
         self.flush(Some(client)).await?;
@@ -489,15 +471,23 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     async fn finish(&mut self, client: &Label) -> Result<Outcome, String> {
-        if self.client_mut(client)?.paused_since_ms().is_some() {
+        let id = self.oldest_request(client)?;
+        self.await_response(id).await
+    }
+
+    /// The ID of the request whose response `finish` reads.
+    fn oldest_request(&mut self, client: &Label) -> Result<u64, String> {
+        if self.is_paused(client)? {
             return Err(format!("{client} is paused and cannot read a response: resume it first"));
         }
         let oldest = self.in_flight.iter().find(|pending| pending.client == *client);
-        let id = oldest.map(|pending| pending.id);
-        let id = id.ok_or_else(|| {
+        oldest.map(|pending| pending.id).ok_or_else(|| {
             format!("{client} has no request in progress: first use start {client} write …")
-        })?;
-        self.await_response(id).await
+        })
+    }
+
+    fn is_paused(&mut self, client: &Label) -> Result<bool, String> {
+        Ok(self.client_mut(client)?.paused_since_ms().is_some())
     }
 
     fn resume(&mut self, client: &Label) -> Result<(), String> {

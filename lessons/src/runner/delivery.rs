@@ -171,7 +171,7 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// Finds a held message, waiting briefly in case it has not been logged yet.
-    async fn await_held(
+    pub(super) async fn await_held(
         &mut self,
         from: &NodeId,
         selector: Selector<'_>,

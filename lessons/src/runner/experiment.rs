@@ -5,6 +5,7 @@
 
 use protocol::trace::TraceKind;
 
+use super::recording::line;
 use super::step_id::EXPERIMENT_PREFIX;
 use super::{RunError, Runner};
 use crate::client::Outcome;
@@ -44,7 +45,7 @@ impl<D: Driver + 'static> Runner<D> {
                 let waits = self.waits_before(&first, recording).await?;
                 let name = outcome.map_or(String::new(), |outcome| format!("{outcome}-"));
                 let prefix = format!("{EXPERIMENT_PREFIX}{name}");
-                Some((self.begin_step(&prefix, title.to_owned()), waits))
+                Some((self.begin_step(&prefix), waits))
             }
             None => {
                 self.queue_lab_event(TraceKind::step_begun_with_outcome(OFF_SCRIPT_STEP, outcome));
@@ -56,7 +57,10 @@ impl<D: Driver + 'static> Runner<D> {
         let result = self.perform_while_expected(commands, &mut done).await;
         self.scaler.is_suspended = false;
         match recorded {
-            Some((index, waits)) => self.append_to_step(index, waits, done, &first).await?,
+            Some((destination, waits)) => {
+                let done = done.into_iter().map(line).collect();
+                self.append_to_script(destination, title.to_owned(), waits, done).await?;
+            }
             // If the marker is still queued, nothing has happened, and the run is on its script.
             None if done.is_empty() => self.withdraw_marker(OFF_SCRIPT_STEP),
             None => {}

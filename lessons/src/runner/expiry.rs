@@ -10,9 +10,14 @@ use crate::driver::Driver;
 pub(super) const EXPIRY_MARGIN_MS: u64 = 60;
 
 impl<D: Driver + 'static> Runner<D> {
-    pub(super) async fn wait_for_expiry(&mut self, lease: &Name) -> Result<(), String> {
+    /// When the lease expires, by the driver's clock.
+    pub(super) fn expiry_ms(&self, lease: &Name) -> Result<u64, String> {
         let until_ms = self.expiries_ms.get(lease).copied();
-        let until_ms = until_ms.ok_or("the lease has never been granted: acquire it first")?;
+        Ok(until_ms.ok_or("the lease has never been granted: acquire it first")?)
+    }
+
+    pub(super) async fn wait_for_expiry(&mut self, lease: &Name) -> Result<(), String> {
+        let until_ms = self.expiry_ms(lease)?;
         // The driver's clock can lag behind the lab's. The next client event would then have a
         // timestamp from before the expiry. With an event stream, this read costs no request.
         self.read_log().await?;

@@ -2,6 +2,8 @@
 //!
 //! Invariant: replaying the script gives the same outcomes. So the recording includes a wait
 //! wherever a lease expired, or an object acted by itself, between two commands.
+//!
+//! Invariant: the script changes only after a command has succeeded.
 
 use std::rc::Rc;
 
@@ -34,6 +36,13 @@ pub(super) struct Recording {
     seq: u64,
 }
 
+/// The step that commands are recorded into, if they succeed.
+pub(super) enum Destination {
+    LastStep,
+    /// A step with this ID, which replaces the steps that have not run.
+    NewStep(String),
+}
+
 impl<D: Driver + 'static> Runner<D> {
     /// Starts recording manual commands into the script.
     pub fn start_recording(&mut self) {
@@ -42,7 +51,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Adds a client, or an object with `rules`, to the running script. Fails if the name is taken.
     pub async fn declare(&mut self, node: NodeId, rules: RulesUpdate) -> Result<(), String> {
-        let declarations = &mut self.script.cast;
+        let declarations = &self.script.cast;
         let is_taken = declarations.objects.iter().any(|object| object.name() == node.name())
             || declarations.clients.iter().any(|client| client.as_str() == node.name());
         if is_taken {
@@ -50,19 +59,19 @@ impl<D: Driver + 'static> Runner<D> {
         }
         match &node {
             NodeId::Client(name) => {
-                declarations.clients.push(name.clone());
+                self.script.cast.clients.push(name.clone());
                 // An experiment may have used this client before a reload.
                 let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log);
                 self.clients.insert(name.clone(), client);
             }
             NodeId::Object(..) => {
-                declarations.objects.push(node.clone());
                 let preset = self.script.preset(&self.variant);
                 let rules = RulesUpdate { preset: Some(rules.preset.unwrap_or(preset)), ..rules };
                 if rules != RulesUpdate::from(preset) {
                     let driver = Rc::clone(&self.driver);
                     self.while_polling(driver.set_rules(&node, rules.clone())).await?;
                 }
+                self.script.cast.objects.push(node.clone());
                 // A `rules` line in the setup makes the diagram show the object from the start.
                 self.script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
             }
@@ -78,40 +87,59 @@ impl<D: Driver + 'static> Runner<D> {
         previous: Recording,
     ) -> Result<CommandReport, RunError> {
         let waits = self.waits_before(&command, previous).await?;
-        let index = self.step_for(short_title(&command));
+        let destination = self.destination_of_command();
         let result = self.perform_manual(command.clone()).await;
         let report = result.as_ref().ok().filter(|report| report.accepted().is_ok());
-        let done = report.map(|_| command.clone()).into_iter().collect();
-        self.append_to_step(index, waits, done, &command).await?;
-        if let Some(report) = report {
-            let step = &mut self.script.steps[index];
-            step.title = short_title(&command);
-            if let (Some(line), Some(outcome)) = (step.lines.last_mut(), &report.outcome) {
-                line.replies.push(ReplyExpected {
-                    number: 0,
-                    only: Default::default(),
-                    outcome: outcome.word().to_owned(),
-                    fields: Vec::new(),
-                });
-            }
-        }
+        let done = report.map(|report| {
+            let replies = report.outcome.iter().map(|outcome| ReplyExpected {
+                number: 0,
+                only: Default::default(),
+                outcome: outcome.word().to_owned(),
+                fields: Vec::new(),
+            });
+            Line { replies: replies.collect(), ..line(command.clone()) }
+        });
+        self.append_to_script(
+            destination,
+            short_title(&command),
+            waits,
+            done.into_iter().collect(),
+        )
+        .await?;
         result
     }
 
-    /// Appends the commands that succeeded to the step at `index`, after their `waits`.
-    pub(super) async fn append_to_step(
+    /// Records the lines that succeeded, after their `waits`. Without any, the script is unchanged.
+    pub(super) async fn append_to_script(
         &mut self,
-        index: usize,
+        destination: Destination,
+        title: String,
         waits: Vec<Command>,
-        done: Vec<Command>,
-        first: &Command,
+        done: Vec<Line>,
     ) -> Result<(), RunError> {
-        if done.is_empty() {
-            self.discard_empty_step(index);
+        let Some(first) = done.first().map(|line| line.command.clone()) else {
+            if let Destination::NewStep(id) = destination {
+                self.withdraw_marker(&id);
+            }
             return Ok(());
+        };
+        if let Destination::NewStep(id) = destination {
+            // The remaining steps assume a history that no longer applies.
+            self.script.steps.truncate(self.next_step);
+            self.script.steps.push(Step {
+                number: 0,
+                id,
+                title: String::new(),
+                only: Default::default(),
+                predicts: Vec::new(),
+                lines: Vec::new(),
+            });
+            self.next_step += 1;
         }
-        self.script.steps[index].lines.extend(waits.into_iter().chain(done).map(line));
-        self.read_log_for(first).await?;
+        let step = &mut self.script.steps[self.next_step - 1];
+        step.title = title;
+        step.lines.extend(waits.into_iter().map(line).chain(done));
+        self.read_log_for(&first).await?;
         if let Some(recording) = &mut self.recording {
             recording.at_ms = self.driver.now_ms();
             recording.seq = self.log.last().map_or(0, |event| event.seq);
@@ -124,48 +152,24 @@ impl<D: Driver + 'static> Runner<D> {
         self.read_log().await.map_err(|problem| RunError::at(&line(command.clone()), problem))
     }
 
-    /// Returns the index of the step to record into: the current recorded step if it has not ended
-    /// (see [`ends_step`]), or else a new one.
-    fn step_for(&mut self, title: String) -> usize {
-        let before = self.next_step.checked_sub(1);
+    /// A command continues the script's last step, if that was recorded and has not ended (see
+    /// [`ends_step`]). A step in the middle is never changed, because later steps depend on it.
+    fn destination_of_command(&mut self) -> Destination {
         let is_open =
             |step: &Step| step.id.starts_with(MANUAL_PREFIX) && !step.lines.iter().any(ends_step);
-        if let Some(index) = before.filter(|index| is_open(&self.script.steps[*index])) {
-            return index;
+        let steps = &self.script.steps;
+        if self.next_step == steps.len() && steps.last().is_some_and(is_open) {
+            return Destination::LastStep;
         }
-        self.begin_step(MANUAL_PREFIX, title)
+        self.begin_step(MANUAL_PREFIX)
     }
 
-    /// Appends an empty step, queues its marker, and returns its index.
-    pub(super) fn begin_step(&mut self, id_prefix: &str, title: String) -> usize {
+    /// Chooses an unused step ID, and queues its marker.
+    pub(super) fn begin_step(&mut self, id_prefix: &str) -> Destination {
         let is_new = |id: &String| self.script.steps.iter().all(|step| step.id != *id);
         let id = (1_u32..).map(|n| format!("{id_prefix}{n}")).find(is_new).unwrap_or_default();
         self.queue_lab_event(step_marker(&id));
-        let step = Step {
-            number: 0,
-            id,
-            title,
-            only: Default::default(),
-            predicts: Vec::new(),
-            lines: Vec::new(),
-        };
-        // The remaining steps assume a history that no longer applies.
-        self.script.steps.truncate(self.next_step);
-        self.script.steps.push(step);
-        self.next_step += 1;
-        self.next_step - 1
-    }
-
-    /// Removes a step if it has no commands and its start has not been logged.
-    fn discard_empty_step(&mut self, index: usize) {
-        let step = &self.script.steps[index];
-        let is_logged =
-            !self.lab_events.iter().any(|event| event.kind.step() == Some(step.id.as_str()));
-        if step.lines.is_empty() && !is_logged {
-            let step = self.script.steps.remove(index);
-            self.withdraw_marker(&step.id);
-            self.next_step -= 1;
-        }
+        Destination::NewStep(id)
     }
 
     /// The wait commands that reproduce the time since the last manual command.
@@ -231,7 +235,7 @@ fn was_released(log: &[TraceEvent], lease: &Name) -> bool {
     matches!(last, Some(TraceKind::LeaseReleased { .. }))
 }
 
-fn line(command: Command) -> Line {
+pub(super) fn line(command: Command) -> Line {
     Line { number: 0, only: Default::default(), command, replies: Vec::new() }
 }
 
@@ -255,64 +259,4 @@ impl<D: Driver + 'static> Runner<D> {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::pin::pin;
-    use std::task::{Context, Waker};
-
-    use protocol::ids::ObjectKind;
-    use protocol::rules::Preset;
-
-    use super::*;
-    use crate::script::{parse, parse_command};
-    use crate::sim_driver::{SimDriver, block_on};
-
-    /// Advances the simulated clock without running a command.
-    fn advance_clock(driver: &SimDriver, ms: u64) {
-        let mut sleep = pin!(driver.sleep(ms));
-        while sleep.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending() {
-            assert!(driver.idle(), "the clock advances");
-        }
-    }
-
-    const SCENARIO: &str = "title \"Late\"\nclients A\nlease orders\nrules orders repaired\n";
-
-    #[test]
-    fn recorded_commands_replay_with_the_same_outcomes() {
-        let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-        let mut runner = Runner::new(parse(SCENARIO).expect("valid script"), Rc::clone(&driver));
-        runner.start_recording();
-        let store = NodeId::Object(ObjectKind::Resource, "ledger".try_into().expect("a name"));
-        let mut declare = |node| block_on(runner.declare(node, RulesUpdate::default()));
-        declare(store.clone()).expect("the name is free");
-        declare(store).expect_err("the name is taken");
-        let name = name_for_client(&runner.script().cast.clients).expect("a name");
-        let client = runner.declare(NodeId::Client(name), RulesUpdate::default());
-        block_on(client).expect("the name is free");
-        let mut act = |text: &str| {
-            let command = parse_command(&runner.script().cast, text).expect(text);
-            let result = block_on(runner.perform(command));
-            advance_clock(&driver, 1_500);
-            result.map(|report| report.outcome.map(|outcome| outcome.word()))
-        };
-        assert_eq!(act("A acquire orders ttl=2s"), Ok(Some("granted")));
-        assert_eq!(act("A claim ledger"), Ok(Some("claimed")));
-        assert_eq!(act("pause A"), Ok(None));
-        act("pause A").expect_err("A is already paused");
-        assert_eq!(act("B acquire orders ttl=1min"), Ok(Some("granted")));
-        assert_eq!(act("B claim ledger"), Ok(Some("claimed")));
-        assert_eq!(act("resume A"), Ok(None));
-        assert_eq!(act("A write ledger balance=1"), Ok(Some("fenced")));
-
-        let text = runner.script().to_string();
-        assert!(text.contains("wait until orders expires\n  pause A\n"), "{text}");
-        assert!(!text.contains("wait until orders expires\n  B"), "waited for once: {text}");
-        assert!(text.contains("step hand-1 \"A requests the lease on orders\""), "{text}");
-        let reparsed = parse(&text).expect(&text);
-        assert_eq!(reparsed.to_string(), text);
-        let driver = Rc::new(SimDriver::new(5_000_000, Preset::Repaired));
-        let reports = block_on(Runner::new(reparsed, driver).run_to_end()).expect("a run");
-        assert_eq!(reports.len(), 5, "one step per response: {text}");
-        let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
-        assert!(unmet.is_none(), "{unmet:?} in {text}");
-    }
-}
+mod tests;

@@ -26,6 +26,9 @@ use crate::ids::NodeId;
 pub use crate::object::ObjectRecord;
 pub use records::{DeltaEncoder, RecordChanges, Records, TableChanges};
 
+/// The maximum length of a note, in characters.
+pub const NOTE_LENGTH_MAX: usize = 2000;
+
 /// An event at one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

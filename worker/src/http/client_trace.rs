@@ -7,7 +7,7 @@
 use protocol::host::Envelope;
 use protocol::ids::{Label, MAX_SAFE_INTEGER, NodeId};
 use protocol::object::Request;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{NOTE_LENGTH_MAX, TraceEvent, TraceKind};
 use serde::Deserialize;
 
 use crate::http::body;
@@ -16,9 +16,6 @@ use crate::problem::Problem;
 /// The largest Lamport time accepted from a client. It is half the safe integer range, so later
 /// increments stay in range.
 const LAMPORT_MAX: u64 = MAX_SAFE_INTEGER / 2;
-
-/// The maximum length of a note, in characters.
-const NOTE_LENGTH_MAX: usize = 2000;
 
 /// The body of `POST /api/labs/{lab}/events`.
 #[derive(Debug, Deserialize)]

@@ -13,6 +13,8 @@ use crate::transaction::{Leg, Legs};
 
 const STEP: &str = "step: ";
 const VARIANT: &str = "variant: ";
+/// The `outcome` of a note whose text must not be parsed.
+const VERBATIM: &str = "verbatim";
 
 /// The meaning of a [`TraceKind::Noted`] event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +50,19 @@ impl TraceKind {
         Self::Noted { text, step: None, variant: None, outcome: None, program: None }
     }
 
+    /// A user's note. It stays free text even if it reads like a marker, as `step: two` does.
+    pub fn user_note(text: &str) -> Self {
+        let plain = Self::noted(text.to_owned());
+        let is_ambiguous = plain.annotation() != Some(Annotation::Text(text))
+            || plain.conclusion().is_some()
+            || plain.divergence().is_some();
+        if is_ambiguous { Self::noted_with_outcome(text.to_owned(), VERBATIM) } else { plain }
+    }
+
+    pub(super) fn is_verbatim(&self) -> bool {
+        matches!(self, Self::Noted { outcome: Some(outcome), step: None, .. } if outcome == VERBATIM)
+    }
+
     /// An annotation with the result of a client's local check, such as `valid` or `no_route`.
     pub fn noted_with_outcome(text: String, outcome: &str) -> Self {
         Self::Noted {
@@ -62,6 +77,9 @@ impl TraceKind {
     /// The meaning of a `Noted` event; `None` for any other event.
     pub fn annotation(&self) -> Option<Annotation<'_>> {
         let Self::Noted { text, step, variant, .. } = self else { return None };
+        if self.is_verbatim() {
+            return Some(Annotation::Text(text));
+        }
         let step = step.as_deref().or_else(|| text.strip_prefix(STEP));
         let variant = variant.as_deref().or_else(|| text.strip_prefix(VARIANT));
         Some(match (step, variant) {
@@ -85,6 +103,7 @@ impl TraceKind {
     /// The outcome that a client determined locally, as its script keyword.
     pub fn conclusion(&self) -> Option<&str> {
         match self {
+            _ if self.is_verbatim() => None,
             Self::ClientRefrained { .. } => Some("expired"),
             Self::MajorityGained { .. } => Some("majority"),
             Self::MajorityMissed { .. } => Some("no_majority"),

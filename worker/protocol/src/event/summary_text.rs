@@ -124,7 +124,7 @@ impl TraceKind {
     /// The reason in a note that has a [`Self::divergence_text`].
     pub fn divergence(&self) -> Option<&str> {
         let Self::Noted { text, .. } = self else { return None };
-        text.strip_prefix(DIVERGENCE)
+        text.strip_prefix(DIVERGENCE).filter(|_| !self.is_verbatim())
     }
 
     fn request_word(&self, wanted: &str, position: usize) -> Option<&str> {
