@@ -63,6 +63,8 @@ pub(crate) enum Problem {
     Unavailable(Unavailable),
     /// A transient failure, such as a reset by the platform.
     Interrupted,
+    /// The platform reports that the Durable Object is overloaded.
+    Overloaded,
     /// The disk or the database is full.
     StorageFull,
     /// Storage failed for another reason.
@@ -97,7 +99,10 @@ impl Problem {
     /// The problem to report when a Durable Object did not respond.
     pub(crate) fn from_failed_call(error: &worker::Error) -> Self {
         let cause = CallError::from(error);
-        if matches!(cause, CallError::Interrupted | CallError::StorageFailed) {
+        if matches!(
+            cause,
+            CallError::Interrupted | CallError::Overloaded | CallError::StorageFailed
+        ) {
             worker::console_warn!("a request was interrupted: {error}");
         }
         Self::from_call_error(cause)
@@ -109,6 +114,7 @@ impl Problem {
         Some(match error {
             CallError::Crashed => Self::Unavailable(Unavailable::Crashed),
             CallError::Interrupted => Self::Interrupted,
+            CallError::Overloaded => Self::Overloaded,
             CallError::DailyQuota => Self::daily_quota(),
             CallError::SpendingLimit => Self::SpendingLimit,
             CallError::StorageFull => Self::StorageFull,
@@ -277,6 +283,15 @@ impl Problem {
                  server's log and its free disk space."
                     .to_owned(),
             ),
+            Self::Overloaded => (
+                503,
+                "interrupted",
+                "Durable Object overloaded",
+                "The Durable Object is overloaded. The request may or may not have taken effect. \
+                 An immediate retry adds to the load: send fewer requests, then retry with the \
+                 same idempotency key."
+                    .to_owned(),
+            ),
             Self::StorageFull => (
                 503,
                 "interrupted",
@@ -353,6 +368,7 @@ impl Problem {
             Self::MissingAccessCode => body["reason"] = json!("missing"),
             Self::WrongAccessCode => body["reason"] = json!("incorrect"),
             Self::DailyBudget { .. } => body["reason"] = json!("budget"),
+            Self::Overloaded => body["reason"] = json!("overloaded"),
             Self::SpendingLimit => body["reason"] = json!("spending-limit"),
             _ => {}
         }

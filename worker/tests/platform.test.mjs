@@ -154,7 +154,9 @@ test("objects still answer the release before, while this one spreads", async ()
 
 test("an object that has too much to do is not asked again", async () => {
   await trouble({ calls: [{ ...UPDATED, overloaded: true }] });
-  assertProblem(await lab.call("GET", ""), 503);
+  const answer = await lab.call("GET", "");
+  assertProblem(answer, 503);
+  assert.equal(answer.body.reason, "overloaded");
 });
 
 test("what a coordinator has sent arrives, even if it crashes before that", async () => {

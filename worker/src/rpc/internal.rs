@@ -48,7 +48,8 @@ impl From<RpcError> for Problem {
         let known = match &error {
             RpcError::Transport(error) => Self::from_call_error(*error),
             RpcError::Unexpected { body, .. } => {
-                let causes = [Self::StorageFull, Self::StorageFailed, Self::Interrupted];
+                let causes =
+                    [Self::StorageFull, Self::StorageFailed, Self::Interrupted, Self::Overloaded];
                 causes.into_iter().find(|cause| cause.to_json() == *body)
             }
             RpcError::Unavailable(_) | RpcError::Codec(_) => None,

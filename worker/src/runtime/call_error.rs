@@ -45,8 +45,10 @@ const DAY_MS: u64 = 86_400_000;
 pub(crate) enum CallError {
     /// An injected crash aborted it.
     Crashed,
-    /// A reset with no known cause, a lost connection or an overload.
+    /// A reset with no known cause, or a lost connection.
     Interrupted,
+    /// It has more requests than it can handle. A retry would add to them.
+    Overloaded,
     /// The Cloudflare account has reached its daily quota.
     DailyQuota,
     /// The Cloudflare account has reached its spending limit.
@@ -67,7 +69,7 @@ impl From<&Error> for CallError {
         if error.to_string().contains(INJECTED) {
             return Self::Crashed;
         }
-        let flags = ["durableObjectReset", "retryable", "overloaded"];
+        let flags = ["durableObjectReset", "retryable"];
         let text = error.to_string();
         if text.contains(SPENDING_CAP) {
             return Self::SpendingLimit;
@@ -78,9 +80,10 @@ impl From<&Error> for CallError {
         if STORAGE_FAILURES.iter().any(|phrase| text.contains(phrase)) {
             return Self::StorageFailed;
         }
-        let is_overloaded = OVERLOADED.iter().any(|phrase| text.contains(phrase));
+        if has_flag(error, "overloaded") || OVERLOADED.iter().any(|phrase| text.contains(phrase)) {
+            return Self::Overloaded;
+        }
         if is_older_release(error)
-            || is_overloaded
             || text.contains(UNDISCLOSED)
             || flags.iter().any(|flag| has_flag(error, flag))
         {
@@ -95,7 +98,6 @@ impl From<&Error> for CallError {
 pub(crate) fn is_retryable(error: &Error) -> bool {
     CallError::from(error) == CallError::Interrupted
         && (has_flag(error, "retryable") || is_older_release(error))
-        && !has_flag(error, "overloaded")
 }
 
 fn is_older_release(error: &Error) -> bool {

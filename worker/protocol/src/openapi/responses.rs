@@ -263,7 +263,7 @@ pub(super) struct Problem {
     detail: String,
     /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`. For `used-up`: `budget`,
     /// `spending-limit`, or absent for Cloudflare's quota. For `access-code`: `missing` or
-    /// `incorrect`.
+    /// `incorrect`. For `interrupted`: `overloaded`, or absent.
     reason: Option<String>,
     /// For a rate limit, quota or budget: when it resets, in Unix ms.
     until_ms: Option<u64>,
