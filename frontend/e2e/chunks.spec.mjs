@@ -62,9 +62,11 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
 
     await allowLesson();
     await page.reload();
+    await lesson.ready();
+    await lesson.next.click();
     await page.getByText("The simulator failed to load").waitFor();
     await allowSimulator();
-    await page.getByRole("button", { name: "Rerun up to here" }).click();
+    await page.getByRole("button", { name: "Retry" }).click();
     await lesson.ready();
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
 

@@ -20,7 +20,7 @@ test("a claim is one click from the step in which it can be tried", () =>
     const lesson = new LessonPage(page);
     await lesson.ready();
     assert.ok(address.startsWith("/lessons/"), address);
-    assert.match(await lesson.badge.innerText(), /LIVE/);
+    assert.match(await lesson.badge.innerText(), /SIMULATED/);
     assert.match(await lesson.stop(), /^Step \d+ of \d+$/);
   }));
 

@@ -16,13 +16,20 @@ const visit = (networkErrors, act) => browser.visit({ baseURL: holder.server.url
 const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
 const press = (page, name) => page.getByRole("button", { name }).click();
 
+/** Runs a lesson's first step, which asks the server for a lab. */
+async function startLesson(page) {
+  const lesson = new LessonPage(page);
+  await lesson.open("the-fence");
+  await lesson.run();
+}
+
 test("a visitor gets the simulated course until they enter the access code", () =>
   visit([401, 500], async (page) => {
     const home = new HomePage(page);
     await home.open();
     await home.play();
     await badge(page, "simulated");
-    await new LessonPage(page).open("the-fence");
+    await startLesson(page);
     await press(page, "Enter access code");
     const input = page.getByLabel("Access code", { exact: true });
     await input.fill("wrong");
@@ -35,7 +42,8 @@ test("a visitor gets the simulated course until they enter the access code", () 
     await input.press("Enter");
     await page.getByText(misconfigured.json.detail).waitFor();
     await input.fill(` ${CODE} `);
-    await input.press("Enter");
+    await Promise.all([page.waitForEvent("load"), input.press("Enter")]);
+    await new LessonPage(page).run();
     await badge(page, "live");
   }));
 
@@ -51,7 +59,7 @@ test("an invitation's code reaches no request URL, and attendees need only the r
     await visit([401], async (attendee) => {
       await attendee.goto(page.url());
       await attendee.getByTestId("waiting").waitFor();
-      await attendee.goto("/lessons/the-fence");
+      await startLesson(attendee);
       await badge(attendee, "live");
       await attendee.goto("/room");
       await attendee.getByTestId("open-room").click();
@@ -105,7 +113,7 @@ test("on Cloudflare, the status page shows the quota, and a lesson names the bud
 
     const json = { type: "urn:fencepost:problem:used-up", status: 429, reason: "budget" };
     await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
-    await new LessonPage(page).open("the-fence");
+    await startLesson(page);
     assert.match(await page.getByTestId("trouble").innerText(), reached);
   }));
 
@@ -113,7 +121,7 @@ test("at the spending limit, a lesson is simulated and says that the owner can r
   visit([429], async (page) => {
     const json = { type: "urn:fencepost:problem:used-up", status: 429, reason: "spending-limit" };
     await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
-    await new LessonPage(page).open("the-fence");
+    await startLesson(page);
     await badge(page, "simulated");
     const notice = await page.getByTestId("trouble").innerText();
     assert.match(notice, /reached its spending limit\. Its owner can raise it\./);

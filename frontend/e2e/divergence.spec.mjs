@@ -34,10 +34,10 @@ function outsider(page) {
 
 const STAY_DOWN = { at: "now", stay_down: true };
 
-/** Opens Part 2 of the 2PC lesson, just before the question about the late PREPARE. */
+/** Opens the question about the late PREPARE, in a live lab. */
 async function openPartTwo(page) {
   const lesson = new LessonPage(page);
-  await lesson.openAt(LATE_PREPARE.previous);
+  await lesson.openLiveAt(LATE_PREPARE);
   return lesson;
 }
 
@@ -59,7 +59,7 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       const control = outsider(page);
       const lesson = await openPartTwo(page);
       await control("transaction/tx-3/crash", STAY_DOWN);
-      await lesson.predict(LATE_PREPARE.question.right);
+      await lesson.answer(LATE_PREPARE.question.right);
       await assertUngraded(page);
       const text = await notice(page).innerText();
       assert.match(text, /Transaction tx-3 at account alice should have been prepared, but there was no record of it/);
@@ -72,8 +72,6 @@ for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       assert.equal(await notice(page).innerText(), text);
 
       await rerunFrom(page, LATE_PREPARE).click();
-      await lesson.ready();
-      await lesson.answer(LATE_PREPARE.question.right);
       await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
       assert.equal(await notice(page).count(), 0);
     }));
@@ -83,7 +81,7 @@ test("questions after a divergence are skipped, even after a reload", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const control = outsider(page);
-    await lesson.openAt(HOLDER.step("others").previous);
+    await lesson.openLiveAt(HOLDER.step("others").previous);
     await control("resource/ledger/fault", { action: "unreachable", message: "write", times: 1 });
     await lesson.run();
     await notice(page).waitFor();
@@ -120,6 +118,9 @@ test("Compare states no conclusion about a run that diverged", () =>
     await page.goto("/lessons/the-fencepost?rules=at_least&step=second");
     await notice(page).waitFor();
     const lesson = new LessonPage(page);
+    await lesson.ready();
+    // The step's question was withdrawn, so the first press runs the step.
+    await lesson.next.click();
     await lesson.goOn();
     await lesson.compare.getByText("Differences are highlighted").waitFor();
     assert.equal(await page.locator(".compare-lead").count(), 0);
@@ -130,7 +131,7 @@ test("a step that a fault stops is not graded", () =>
     const control = outsider(page);
     const lesson = await openPartTwo(page);
     await control("transaction/tx-3/outbox/1/drop");
-    await lesson.predict(/./);
+    await lesson.answer(/./);
     await notice(page).getByText("The run stopped.").waitFor();
     await assertUngraded(page);
     await assertNoticeCoversNothing(page);
@@ -193,40 +194,4 @@ test("attendees are told when the presenter's run diverges, and their votes are 
       await voteAndRun();
       await grades(attendee).first().waitFor();
     });
-  }));
-
-async function assertStartsPartOne(lesson) {
-  await lesson.ready();
-  await lesson.run();
-  assert.equal(await lesson.stop(), TRANSFER.first.label);
-}
-
-test("Start over in Part 2 returns to Part 1", () =>
-  browser.visit({}, async (page) => {
-    const lesson = await openPartTwo(page);
-    await lesson.runHalf();
-    await lesson.startOver();
-    await assertStartsPartOne(lesson);
-  }));
-
-test("a lab that expired in Part 2 restarts at Part 1", () =>
-  browser.visit({ networkErrors: [404] }, async (page) => {
-    const lesson = await openPartTwo(page);
-    const { lab } = await page.evaluate(() => JSON.parse(localStorage["fencepost.place.two-accounts-one-decision"]));
-    await page.route(new RegExp(`/api/labs/${lab}`), (route) => route.fulfill({ status: 404 }));
-    await page.reload();
-    await notice(page).getByRole("button", { name: "Start in a new lab" }).click();
-    await assertStartsPartOne(lesson);
-  }));
-
-test("Start over keeps a variant that the learner chose", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.open("the-coordinator-dies");
-    const point = page.getByRole("button", { name: /^PREPARING/ });
-    await point.click();
-    await lesson.ready();
-    await lesson.run();
-    await lesson.startOver();
-    assert.equal(await point.getAttribute("aria-pressed"), "true");
   }));

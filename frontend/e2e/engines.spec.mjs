@@ -47,7 +47,7 @@ async function visit(page, path, act) {
 }
 
 async function playLesson(page) {
-  await waitFor(page, "[data-testid=badge][data-state=live]");
+  await waitFor(page, NEXT);
 
   const underlines = new Set();
   let sawViolation = false;
@@ -66,6 +66,7 @@ async function playLesson(page) {
       [...document.querySelectorAll(".text dfn")].map((term) => getComputedStyle(term).textDecorationLine);
     for (const line of await page.evaluate(styles)) underlines.add(line);
   }
+  assert.ok(await has(page, "[data-testid=badge][data-state=live]"));
   assert.ok(sawViolation, "the stale write violates an invariant");
   assert.deepEqual([...underlines], ["underline"], "glossary terms are marked");
   assert.equal(await has(page, "[data-testid=trouble]"), false);

@@ -27,21 +27,17 @@ async function measure(page, slug) {
   const steps = (await get(`/lessons/${slug}.json`)).focus.steps;
   const last = steps.findLast(({ variant }) => variant === steps[0].variant);
   const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
-  const usage = async () => (await get(labs[labs.length - 1])).usage;
+  // The link is only previewed, so the fault's lab replays every step first, as it does after a return.
   await page.goto(`/lessons/${slug}?rules=${last?.variant}&step=${last?.step}`);
   await lesson.ready();
   if (await lesson.isAsked()) await lesson.answer(/./);
-  const before = await usage();
   await page.getByRole("button", { name: "Inject faults" }).click();
   await page.getByRole("group", { name: "Choose a fault" }).getByRole("button").first().click();
   await lesson.settled();
   assert.equal(await page.getByTestId("trouble").count(), 0, slug);
-  const after = await usage();
-  await page.getByRole("button", { name: /^Back to step/ }).click();
-  await lesson.ready();
-  const replay = await usage();
-  assert.equal(labs.length, 2);
-  return ["requests", "rows_written"].map((metric) => after[metric] - before[metric] + replay[metric]);
+  assert.equal(labs.length, 1);
+  const { usage } = await get(labs[0]);
+  return [usage.requests, usage.rows_written];
 }
 
 test("the cost of an hour's experiments", async () => {

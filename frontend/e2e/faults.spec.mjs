@@ -93,37 +93,6 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
 
-test("a question that is answered off the script is graded against a restored run", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.openAt(STALE_WRITE);
-    await button(page, "Inject faults").click();
-    await entries(page, "Crash resource").click();
-    await offScript(page).waitFor();
-    await page.keyboard.press("Escape");
-    await lesson.answer(STALE_WRITE.question.right);
-    assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.equal(await offScript(page).count(), 0);
-  }));
-
-test("a simulated lesson reaches its end with an experiment after every step", () =>
-  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
-    await page.route("**/api/labs", (route) => route.abort());
-    const lesson = new LessonPage(page);
-    await lesson.open("the-coordinator-dies");
-    for (let turn = 0; !(await lesson.debrief.isVisible()); turn += 1) {
-      assert.ok(turn < 12, "the lesson has no end");
-      await button(page, "Inject faults").click();
-      await entries(page)
-        .nth(turn % 4)
-        .click();
-      await offScript(page).waitFor();
-      await lesson.run();
-      if (await lesson.isAsked()) await lesson.answer(/./);
-      assert.equal(await offScript(page).or(page.getByTestId("trouble")).count(), 0);
-    }
-  }));
-
 test("a presenter's experiment reaches the phones, and costs no vote", () =>
   browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
     const lesson = new LessonPage(page);

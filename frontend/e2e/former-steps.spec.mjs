@@ -1,4 +1,4 @@
-// Links, saved runs and stored rooms that refer to steps that a lesson no longer has.
+// Links and stored rooms that refer to steps that a lesson no longer has.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -58,22 +58,6 @@ test("a link to a removed step opens its replacement, in a lesson and in the san
     await page.goto("/lab#lesson=the-lease&variant=kept&step=jump");
     await page.locator(".presented", { hasText: "The authority's clock jumps" }).waitFor({ state: "attached" });
   }));
-
-for (const [name, hasStepIds] of [
-  ["with its step IDs", true],
-  ["as a step number alone", false],
-]) {
-  test(`a run saved ${name} keeps its step after earlier steps are removed`, () =>
-    browser.visit({}, async (page) => {
-      await serveFormerLesson(page);
-      await page.goto("/lessons/lost-replies");
-      const forgetStepIds = () => {
-        const key = "fencepost.place.lost-replies";
-        localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), step_ids: undefined });
-      };
-      await assertKeepsItsStep(page, () => hasStepIds || page.evaluate(forgetStepIds));
-    }));
-}
 
 test("a stored room keeps its step after earlier steps are removed", () =>
   browser.visit({}, async (page) => {

@@ -6,9 +6,10 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests, openTab } from "./pages.mjs";
-import { HOLDER } from "./published.mjs";
+import { HOLDER, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
+const REPLIES = await publishedLesson("lost-replies");
 const permissions = ["clipboard-read", "clipboard-write"];
 
 class Inspector {
@@ -73,8 +74,7 @@ test("the inspector matches the browser's traffic, and its curl command and edit
       if (request.headers()["fencepost-trace"]) sent.push(request);
     });
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
-    await lesson.open("lost-replies?rules=published&step=retry");
-    await lesson.prediction.waitFor();
+    await lesson.openLiveAt(REPLIES.step("retry"));
 
     assert.equal(await inspector.panel.getByRole("tabpanel").count(), 0, "the dock starts closed");
     assert.match(await inspector.latest.innerText(), /^POST\s+…\/resources\/ledger\/write\s+→ response lost$/);
@@ -156,7 +156,7 @@ test("the bar summarizes the latest request, and opens it", () =>
     await inspector.details.waitFor({ state: "detached" });
 
     // Playback pauses on the rejection, before its response.
-    await lesson.open("lost-replies?rules=repaired&step=deposed");
+    await lesson.openLiveAt(REPLIES.step("deposed", "repaired"));
     await lesson.diagram.getByRole("button", { name: /^ledger to A: rejected: token/ }).waitFor();
     await lesson.settled();
     assert.match(await inspector.latest.innerText(), /ledger\/write\s+→ 200 fenced · \d+ ms$/);

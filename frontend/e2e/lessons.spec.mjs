@@ -13,9 +13,8 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
-    assert.match(await lesson.badge.innerText(), /LIVE/);
-
     await lesson.run();
+    assert.match(await lesson.badge.innerText(), /LIVE/);
     assert.equal(await lesson.heading(), HOLDER.first.title);
     await lesson.runTo(STALE_WRITE.previous);
     assert.match(await lesson.tables(), /balance\s+120/);
@@ -53,7 +52,7 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     await page.clock.install();
     const lesson = new LessonPage(page);
     const fence = await publishedLesson("the-fence");
-    await lesson.openAt(fence.step("survives"));
+    await lesson.openLiveAt(fence.step("survives"));
     await lesson.answer(/./);
     assert.match(await lesson.tables(), /token\s+4/);
     await lesson.runTo(fence.step("stale"));
@@ -106,7 +105,7 @@ test("back shows the recording, and says so; end returns to the lab", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const step = HOLDER.step("pause");
-    await lesson.openAt(step);
+    await lesson.openLiveAt(step);
     const sent = async () => (await lesson.transcript()).filter((line) => / sends a request to /.test(line));
     const sentOnce = await sent();
     assert.ok(sentOnce.length > 0);
@@ -167,7 +166,7 @@ test("both parts lead to Compare and the takeaways, and only then is the lesson 
       await other.getByText(`1 opened, ${n} finished`).waitFor();
       await other.close();
     };
-    await lesson.openAt(HOLDER.steps().at(-1));
+    await lesson.openLiveAt(HOLDER.steps().at(-1));
     await lesson.runHalf();
     await page.getByRole("region", { name: "Preview of Part 2" }).getByText("Resource ledger", { exact: true }).waitFor();
     assert.equal(await page.getByRole("main").getByText("no fence").filter({ visible: true }).count(), 0);

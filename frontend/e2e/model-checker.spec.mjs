@@ -20,10 +20,10 @@ test("one rule off is broken, and real objects break the same way", () =>
     await assertAccessibleInBothThemes(page, "found");
 
     const lesson = await search.replay();
-    assert.match(await lesson.badge.innerText(), /LIVE/);
     await assertAccessibleInBothThemes(page, "replay");
     for (let step = 1; step < 6; step += 1) {
       await lesson.run();
+      assert.match(await lesson.badge.innerText(), /LIVE/);
       assert.equal(await lesson.broken.count(), 0, `nothing is broken in step ${step}`);
     }
     await lesson.run();

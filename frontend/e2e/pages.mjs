@@ -200,10 +200,16 @@ export class LessonPage {
     await this.ready();
   }
 
-  /** Opens a step (see published.mjs) by its deep link. It runs, unless it starts with a question. */
+  /** Opens a step (see published.mjs) by its deep link. The simulator runs it, unless it starts with a question. */
   async openAt(step) {
     await this.page.goto(step.link);
     await this.shows(step);
+  }
+
+  /** Like `openAt`, but arrives by Next, so that the step has a live lab. */
+  async openLiveAt(step) {
+    await (step.previous ? this.openAt(step.previous) : this.open(step.slug));
+    await this.runTo(step);
   }
 
   /** Waits until this step is open and nothing runs. */

@@ -49,6 +49,7 @@ test("a lesson continues when its WebSocket goes silent, and stops polling when 
     const lesson = new LessonPage(page);
     await page.clock.install();
     await lesson.open("the-paused-holder");
+    await lesson.run();
     proxy.mode = "mute";
     for (let heartbeat = 0; heartbeat < 3; heartbeat += 1) await page.clock.fastForward(5_000);
     await badge(page, "RECONNECTING").waitFor();

@@ -150,7 +150,7 @@ test("a press or a vote that has no effect is reported within ten seconds, until
     [`${wifi.url}/room/${code}`, PHONE],
     [`${baseURL}/room/${code}`, PHONE],
   ];
-  await devices(screens, ["ERR_FAILED", ...GONE], async (projector, voter, bystander) => {
+  await devices(screens, ["ERR_FAILED"], async (projector, voter, bystander) => {
     const lesson = await presentPausedHolder(projector);
     await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
       await lesson.runTo(STALE_WRITE);
@@ -181,14 +181,15 @@ test("a press or a vote that has no effect is reported within ten seconds, until
       await sees(voter, /^Correct$/);
       await lesson.settled();
 
-      // The projector responds, but its lab is gone.
-      const observer = await joinRoom(baseURL, code, { key });
-      observer.close();
-      await new Lab(server, observer.room.workshop.backstage.bookmark.lab).call("DELETE", "");
-      await sees(projector, "This lab has expired");
+      // The projector responds, but its lab does not.
+      const json = { type: "urn:fencepost:problem:interrupted", reason: "overloaded" };
+      const overloaded = { status: 503, contentType: "application/problem+json", json };
+      await projector.route("**/api/labs/*/events", (route) => route.fulfill(overloaded), { times: 1 });
+      await button(remote, "Next").click();
+      await sees(projector, "The lab is unavailable");
       await button(remote, "Next").click();
       await sees(remote, "The run has stopped");
-      await button(projector, "Start in a new lab").click();
+      await button(projector, "Retry").click();
       await remote.getByTestId("room-notice").waitFor({ state: "detached" });
     });
   });

@@ -87,6 +87,7 @@ test("one steps out into a lab of one's own at that step, and is called back", (
       await own.ready();
       await other.getByTestId("next").waitFor();
       assert.equal(await stepOf(other).innerText(), await stepOf(page).innerText());
+      await own.run();
       assert.match(await own.badge.innerText(), /LIVE/);
       const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
       await sit(`${address}/lead#${key}`, (leader) => leader.getByTestId("apart").getByText(/0 min/).waitFor());
@@ -97,7 +98,9 @@ test("one steps out into a lab of one's own at that step, and is called back", (
       const crowd = await Promise.all(Array.from({ length: 40 }, () => sitByHand(address)));
       try {
         await other.getByTestId("step-out").click();
-        await other.locator("[data-testid=badge][data-state=simulated]").waitFor();
+        await own.badge.getByText("in your browser").waitFor({ state: "attached" });
+        await own.run();
+        assert.match(await own.badge.innerText(), /SIMULATED/);
       } finally {
         for (const one of crowd) one.terminate();
       }

@@ -93,6 +93,31 @@ test("two tabs that edit one scenario keep both versions", () =>
     ]);
   }));
 
+test("a rejected command keeps the later steps, and a command in the middle makes a copy", () =>
+  browser.visit({}, async (page) => {
+    const enter = async (command) => {
+      await page.getByLabel(/command/i).fill(command);
+      await page.keyboard.press("Enter");
+    };
+    await page.goto("/lab");
+    await enter("pause A");
+    await page.waitForURL(/step=1/);
+    await run(page, "Crash resource");
+    await page.waitForURL(/step=2/);
+    const [original] = await saved(page);
+
+    await page.goto(page.url().replace("step=2", "step=1"));
+    await page.getByText("You are at step 1 of 2").waitFor();
+    await enter("resume B");
+    await page.getByText("B is not paused").waitFor();
+    assert.deepEqual(await saved(page), [original]);
+    await enter("pause B");
+    await page.getByText("You are now editing a copy").waitFor();
+    const [copy, kept] = await saved(page);
+    assert.deepEqual(kept, original);
+    assert.match(copy.script, /pause A\s+step .*\s+pause B\s*$/);
+  }));
+
 test("a typed script survives a reload until it is discarded", () =>
   browser.visit({}, async (page) => {
     await page.goto("/lab");

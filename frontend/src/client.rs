@@ -8,6 +8,7 @@ pub(crate) mod lesson;
 pub(crate) mod live;
 pub(crate) mod polling;
 pub(crate) mod reconnect;
+pub(crate) mod retry;
 pub(crate) mod room_polling;
 pub(crate) mod searcher;
 pub(crate) mod simulated;

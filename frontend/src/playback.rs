@@ -162,6 +162,15 @@ impl Playback {
         playback
     }
 
+    /// A copy that has only the first `n_events`.
+    pub fn prefix(&self, n_events: usize) -> Self {
+        let initial = self.checkpoints[0].clone();
+        let mut prefix =
+            Self { checkpoints: vec![initial.clone()], latest: initial, ..Self::default() };
+        self.entries.iter().take(n_events).for_each(|entry| prefix.push(Arc::clone(&entry.event)));
+        prefix
+    }
+
     /// Appends the next event of the log.
     pub fn push(&mut self, event: impl Into<Arc<TraceEvent>>) {
         let entry = Entry::from(event.into());

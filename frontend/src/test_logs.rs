@@ -3,6 +3,7 @@
 //! The test clients are simpler than the lessons' client. They only assign message ids and count
 //! events, which is all that the diagrams need.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +16,7 @@ use lessons::runner::Runner;
 use lessons::script::{self, Script};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::control::{Control, Crash};
+use protocol::hash::fnv1a_64;
 use protocol::host::Envelope;
 use protocol::ids::{FencingToken, Label, NodeId};
 use protocol::lease::{Acquire, LeaseReply};
@@ -422,6 +424,15 @@ pub(crate) fn shortest_wins() -> Vec<(String, Playback, Snapshot)> {
         (format!("challenge {slug}"), log, snapshot)
     };
     SLUGS.map(win).into()
+}
+
+/// A seeded sequence of numbers.
+pub(crate) fn random(seed: u64) -> impl Fn() -> u64 {
+    let count = Cell::new(0_u64);
+    move || {
+        count.set(count.get() + 1);
+        fnv1a_64(count.get().to_le_bytes().into_iter().chain(seed.to_le_bytes())) >> 32
+    }
 }
 
 fn scripts() -> PathBuf {

@@ -29,6 +29,8 @@ pub(crate) use error::{ApiError, Problem, malformed};
 
 /// The request timeout. It exceeds the longest injected store delay, which is one minute.
 const TIMEOUT_MS: u32 = 70_000;
+/// The timeout of a request to the lab itself, which no injected fault delays.
+const LAB_TIMEOUT_MS: u32 = 15_000;
 
 /// The most events that the API allows per page of the log.
 const PAGE_LIMIT: u64 = 5_000;
@@ -80,12 +82,12 @@ type WithSeq<T> = (T, Option<u64>);
 /// `POST /api/labs`
 pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
     let body = to_json(&NewLab { preset })?;
-    json(call("POST", "/api/labs", Some(body), None).await?).await
+    json(call("POST", "/api/labs", Some(body), LAB_TIMEOUT_MS).await?).await
 }
 
 /// `GET /api/labs/{lab}`
 pub(crate) async fn lab_status(lab: &str) -> Result<LabStatus, ApiError> {
-    json(call("GET", &format!("/api/labs/{lab}"), None, None).await?).await
+    json(call("GET", &format!("/api/labs/{lab}"), None, LAB_TIMEOUT_MS).await?).await
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -97,7 +99,7 @@ pub(crate) struct Health {
 
 /// `GET /api/health`
 pub(crate) async fn health() -> Result<Health, ApiError> {
-    json(call("GET", "/api/health", None, None).await?).await
+    json(call("GET", "/api/health", None, TIMEOUT_MS).await?).await
 }
 
 /// A new room.
@@ -109,17 +111,17 @@ pub(crate) struct RoomOpened {
 
 /// `POST /api/rooms`
 pub(crate) async fn open_room() -> Result<RoomOpened, ApiError> {
-    json(call("POST", "/api/rooms", None, None).await?).await
+    json(call("POST", "/api/rooms", None, TIMEOUT_MS).await?).await
 }
 
 /// `GET /api/rooms/{code}`
 pub(crate) async fn room(code: &str) -> Result<RoomState, ApiError> {
-    json(call("GET", &format!("/api/rooms/{code}"), None, None).await?).await
+    json(call("GET", &format!("/api/rooms/{code}"), None, TIMEOUT_MS).await?).await
 }
 
 /// `DELETE /api/labs/{lab}`
 pub(crate) async fn delete_lab(lab: &str) -> Result<(), ApiError> {
-    call("DELETE", &format!("/api/labs/{lab}"), None, None).await.map(drop)
+    call("DELETE", &format!("/api/labs/{lab}"), None, TIMEOUT_MS).await.map(drop)
 }
 
 /// `GET /api/labs/{lab}/events`: fetches all pages after `seq`. Records may be delta-encoded.
@@ -139,7 +141,7 @@ pub(crate) async fn events_between(
         let limit = PAGE_LIMIT.min(last_seq - after);
         let query = format!("after={after}&limit={limit}&changes=1");
         let path = format!("/api/labs/{lab}/events?{query}");
-        let body = text(&call("GET", &path, None, None).await?).await?;
+        let body = text(&call("GET", &path, None, LAB_TIMEOUT_MS).await?).await?;
         // Parsed like the socket's frames, so that events are compiled for one deserializer.
         let page: EventsPage = serde_json::from_str(&body).map_err(malformed)?;
         let is_last = !page.more || page.next_after <= after || page.next_after >= last_seq;
@@ -155,7 +157,8 @@ pub(crate) async fn events_between(
 pub(crate) async fn report(lab: &str, events: &[TraceEvent]) -> Result<Option<u64>, ApiError> {
     let body = to_json(&Report { events })?;
     let path = format!("/api/labs/{lab}/events");
-    let reported: ReportResponse = json(call("POST", &path, Some(body), None).await?).await?;
+    let reported: ReportResponse =
+        json(call("POST", &path, Some(body), LAB_TIMEOUT_MS).await?).await?;
     Ok(reported.last_seq)
 }
 
@@ -177,7 +180,8 @@ pub(crate) fn object_path(lab: &str, object: &NodeId) -> String {
 
 /// `GET /api/labs/{lab}/{leases|resources|shards}/{name}?passive=1`
 pub(crate) async fn object_status(lab: &str, object: &NodeId) -> Result<ObjectStatus, ApiError> {
-    json(call("GET", &format!("{}?passive=1", object_path(lab, object)), None, None).await?).await
+    json(call("GET", &format!("{}?passive=1", object_path(lab, object)), None, TIMEOUT_MS).await?)
+        .await
 }
 
 /// `POST /api/labs/{lab}/{leases|resources|shards}/{name}/{operation}`
@@ -244,7 +248,7 @@ async fn send_control(
     request: serde_json::Result<ControlCall>,
 ) -> Result<Response, ApiError> {
     let ControlCall { method, path, body } = request.map_err(malformed)?;
-    call(method, &format!("/api/labs/{lab}{path}"), Some(body), None).await
+    call(method, &format!("/api/labs/{lab}{path}"), Some(body), TIMEOUT_MS).await
 }
 
 /// Sends a request of the polling transport, and returns the response body.
@@ -253,17 +257,17 @@ pub(super) async fn exchange(
     path: &str,
     body: Option<String>,
 ) -> Result<String, ApiError> {
-    text(&call(method, path, body, None).await?).await
+    text(&call(method, path, body, TIMEOUT_MS).await?).await
 }
 
 /// `GET` of a static file.
 pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
-    text(&call("GET", path, None, None).await?).await
+    text(&call("GET", path, None, TIMEOUT_MS).await?).await
 }
 
 /// `GET` of a static binary file.
 pub(crate) async fn bytes(path: &str) -> Result<Vec<u8>, ApiError> {
-    let response = call("GET", path, None, None).await?;
+    let response = call("GET", path, None, TIMEOUT_MS).await?;
     let reading = response.array_buffer().map_err(|_| ApiError::Unreachable)?;
     let buffer = JsFuture::from(reading).await.map_err(|_| ApiError::Unreachable)?;
     Ok(js_sys::Uint8Array::new(&buffer).to_vec())
@@ -278,9 +282,9 @@ async fn call(
     method: &str,
     path: &str,
     body: Option<String>,
-    trace: Option<String>,
+    timeout_ms: u32,
 ) -> Result<Response, ApiError> {
-    let response = fetch(TIMEOUT_MS, method, path, body, trace).await?;
+    let response = fetch(timeout_ms, method, path, body, None).await?;
     if response.ok() {
         return Ok(response);
     }

@@ -6,7 +6,7 @@
 //! and its children move the cursor.
 
 pub(crate) mod clock;
-mod open;
+pub(crate) mod open;
 mod play;
 
 use std::rc::Rc;
@@ -29,6 +29,10 @@ pub(crate) const PRESET: Preset = Preset::Repaired;
 /// Where the state machines run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Mode {
+    /// There is no lab until the user acts.
+    Ready,
+    /// The simulator shows what a lab would hold, until the user acts.
+    Preview,
     /// The lab is being created.
     Starting,
     /// A recording is shown, and nothing runs.
@@ -37,6 +41,13 @@ pub(crate) enum Mode {
     Live(String),
     /// In the browser.
     Simulated,
+}
+
+impl Mode {
+    /// Whether the events come from the simulator.
+    pub(crate) fn is_simulated(&self) -> bool {
+        matches!(self, Self::Preview | Self::Simulated)
+    }
 }
 
 /// The cursor's target.
@@ -53,10 +64,8 @@ pub(crate) enum CursorTarget {
 pub(crate) enum LabError {
     /// The lab no longer exists.
     Expired,
-    /// Another tab has taken over the lesson.
-    OtherTab,
-    /// A reload interrupted this step.
-    Interrupted(usize),
+    /// The server or the network has failed, and the page has stopped retrying.
+    Unavailable(String),
     /// The run could not continue.
     Failed(String),
     /// An assertion in the script failed.
@@ -103,8 +112,8 @@ struct Engine {
     timer: Option<Timeout>,
     on_arrival: Option<Rc<dyn Fn()>>,
     arrivals: Notify,
-    /// Use the simulator even if a server is available.
-    forces_simulator: bool,
+    /// Whether the socket retries without a time limit.
+    keeps_reconnecting: bool,
     /// Why the server did not create this lab.
     fallback_reason: Option<String>,
 }
@@ -112,7 +121,7 @@ struct Engine {
 impl Drop for Engine {
     fn drop(&mut self) {
         if let Some(driver) = &self.driver {
-            driver.end();
+            driver.log().unsubscribe();
         }
     }
 }
@@ -132,14 +141,9 @@ impl LabView {
         }
     }
 
-    /// Sets whether the next lab is simulated even if a server is available.
-    pub(crate) fn set_forces_simulator(self, forced: bool) {
-        self.engine.update_value(|engine| engine.forces_simulator = forced);
-    }
-
-    /// Whether the simulator was explicitly chosen.
-    pub(crate) fn forces_simulator(self) -> bool {
-        self.engine.try_with_value(|engine| engine.forces_simulator).unwrap_or(false)
+    /// Makes the socket retry without a time limit. In a room, a device must recover by itself.
+    pub(crate) fn keep_reconnecting(self) {
+        self.engine.update_value(|engine| engine.keeps_reconnecting = true);
     }
 
     /// Why the lab is simulated, if a live one was requested.
@@ -171,9 +175,12 @@ impl LabView {
         Memo::new(move |_| self.playback.with(|log| log.snapshot_at(self.cursor.get())))
     }
 
-    /// The Unix time by the lab's clock. Does not subscribe to any signal.
+    /// The Unix time by the lab's clock, or at the end of a recording. Does not subscribe to any
+    /// signal.
     pub(crate) fn now_ms(self) -> u64 {
-        self.driver().map_or(0, |driver| driver.now_ms())
+        let end_ms = |log: &Playback| Some(log.events().next_back()?.at_ms);
+        let recorded_ms = || self.playback.try_with_untracked(end_ms).flatten().unwrap_or(0);
+        self.driver().map_or_else(recorded_ms, |driver| driver.now_ms())
     }
 
     /// The driver, once a lab is attached.

@@ -5,6 +5,7 @@ use lessons::lesson::Lesson;
 use serde_json::Value;
 
 use super::api;
+use super::retry::Retry;
 
 /// The URL that opens a lesson at a step.
 pub(crate) fn step_url(slug: &str, variant: &str, step: &str) -> String {
@@ -21,7 +22,8 @@ pub(crate) async fn load_with_focus(slug: String) -> Result<(Lesson, Focus), Str
     if !slug.chars().all(is_name) {
         return Err("There is no lesson at this URL.".to_owned());
     }
-    let text = api::file(&format!("/lessons/{slug}.json")).await.map_err(|error| match error {
+    let download = async || api::file(&format!("/lessons/{slug}.json")).await;
+    let text = Retry::brief().run(download).await.map_err(|error| match error {
         other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
         other => other.to_string(),
     })?;

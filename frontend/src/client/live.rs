@@ -4,6 +4,7 @@
 
 mod in_browser;
 pub(crate) mod log;
+mod lost_response;
 mod server;
 
 use std::rc::Rc;
@@ -27,7 +28,7 @@ pub(crate) use server::ServerLab;
 /// A connection to one lab.
 pub(crate) enum LabDriver {
     /// Durable Objects on a server.
-    Live(ServerLab),
+    Live(Box<ServerLab>),
     /// State machines simulated in the browser.
     Simulated(Rc<SimulatedLab>),
 }
@@ -35,7 +36,7 @@ pub(crate) enum LabDriver {
 impl LabDriver {
     /// Connects to a newly created lab. `now_ms` is the server's current time.
     pub(crate) fn live(lab: String, now_ms: u64) -> Self {
-        Self::Live(ServerLab::new(lab, now_ms))
+        Self::Live(Box::new(ServerLab::new(lab, now_ms)))
     }
 
     /// Connects to an existing lab and fetches its log.
@@ -49,12 +50,18 @@ impl LabDriver {
             }
             fetched => fetched?,
         }
-        Ok((Self::Live(server), status))
+        Ok((Self::Live(Box::new(server)), status))
     }
 
     /// Creates a simulated lab. New objects start with the preset's rules.
     pub(crate) fn simulated(make_lab: SimulatorFactory, preset: Preset) -> Self {
         Self::Simulated(SimulatedLab::new(make_lab, preset))
+    }
+
+    /// The ID of a lab on a server.
+    pub(crate) fn lab(&self) -> Option<&str> {
+        let Self::Live(server) = self else { return None };
+        Some(&server.lab)
     }
 
     /// The local replica of the lab's event log.
@@ -84,14 +91,6 @@ impl LabDriver {
         }
     }
 
-    /// Unsubscribes from the log and stops retrying requests.
-    pub(crate) fn end(&self) {
-        self.log().unsubscribe();
-        if let Self::Live(server) = self {
-            server.ended.set(true);
-        }
-    }
-
     /// Turns fast-forward on or off. Has no effect on a server's lab.
     pub(crate) fn set_fast_forward(&self, enabled: bool) {
         if let Self::Simulated(lab) = self {
@@ -103,9 +102,18 @@ impl LabDriver {
         matches!(self, Self::Simulated(lab) if lab.is_fast_forwarding())
     }
 
-    /// Whether the server has reported that its daily quota is exhausted.
-    pub(crate) fn is_over_quota(&self) -> bool {
-        matches!(self, Self::Live(server) if server.is_over_quota.get())
+    /// The first error that left the lab unreachable or in an unknown state.
+    pub(crate) fn failure(&self) -> Option<ApiError> {
+        let Self::Live(server) = self else { return None };
+        server.failure()
+    }
+
+    /// Waits for a [`Self::failure`]. A simulated lab never fails.
+    pub(crate) async fn failed(&self) -> ApiError {
+        match self {
+            Self::Live(server) => server.failed().await,
+            Self::Simulated(_) => std::future::pending().await,
+        }
     }
 
     /// Like [`Driver::send`], with all the fields that the HTTP API accepts.

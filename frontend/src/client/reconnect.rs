@@ -1,4 +1,4 @@
-//! A connection that reconnects with exponential backoff, and falls back to HTTP polling.
+//! A connection that reconnects with exponential backoff and jitter, and falls back to HTTP polling.
 //!
 //! Each attempt starts with a WebSocket. If that fails or hangs, polling takes over until a later
 //! WebSocket opens. The connection closes when the tab has been hidden for a while, and reopens
@@ -17,12 +17,15 @@ use leptos::prelude::{
 use crate::browser::clock::Clock;
 use crate::client::idle;
 use crate::client::polling::{Channel, PollingTransport, is_polling};
+use crate::client::retry;
 use crate::client::transport::{Closed, Listener, TransportEvent};
 use crate::client::websocket::SocketTransport;
 
 /// The initial backoff, which doubles after each failure.
 const BACKOFF_FIRST_MS: u32 = 400;
 const BACKOFF_MAX_MS: u32 = 8_000;
+/// An endpoint that gives up does so after this many retries, which take about 30 seconds.
+const RETRIES_MAX: u32 = 8;
 /// How long a WebSocket may take to open before polling starts.
 const FALLBACK_AFTER_MS: u32 = 2_500;
 /// The backoff between attempts to replace polling with a WebSocket.
@@ -40,6 +43,8 @@ pub(crate) enum ConnectionState {
     Open,
     /// Disconnected and retrying.
     Lost,
+    /// Disconnected, and no longer retrying until the user or the network gives a reason to.
+    Stopped,
     /// Polling has stopped because the page is idle.
     Paused,
     /// The lab or room no longer exists.
@@ -84,6 +89,11 @@ pub(crate) trait Endpoint: 'static {
 
     /// Called when the connection is dropped. No state change is reported.
     fn on_suspend(&self) {}
+
+    /// Whether to stop retrying after about 30 seconds.
+    fn gives_up(&self) -> bool {
+        false
+    }
 
     /// Whether this close code rules out reconnecting.
     fn is_final_close(&self, _code: u16) -> bool {
@@ -138,7 +148,7 @@ impl<E: Endpoint> ReconnectingSocket<E> {
 
     /// Reconnects without waiting for the backoff.
     pub(crate) fn retry_now(&self) {
-        Inner::connect(&self.0);
+        Inner::resume(&self.0);
     }
 
     /// Sends a message. Returns `false` if disconnected. `true` does not guarantee delivery.
@@ -275,6 +285,10 @@ impl<E: Endpoint> Inner<E> {
             return;
         }
         state.disconnect();
+        if state.n_failures >= RETRIES_MAX && this.endpoint.gives_up() {
+            drop(state);
+            return this.report(ConnectionState::Stopped);
+        }
         let pause_ms = backoff_ms(BACKOFF_FIRST_MS, state.n_failures, BACKOFF_MAX_MS);
         state.n_failures += 1;
         drop(state);
@@ -330,6 +344,9 @@ impl<E: Endpoint> Inner<E> {
     /// Resets the backoff, and connects if disconnected.
     fn resume(this: &Rc<Self>) {
         this.state.borrow_mut().n_failures = 0;
+        if this.status.get() == ConnectionState::Stopped {
+            this.report(ConnectionState::Lost);
+        }
         Self::connect(this);
     }
 
@@ -390,5 +407,5 @@ impl<E: Endpoint> Inner<E> {
 }
 
 fn backoff_ms(first_ms: u32, n_attempts: u32, max_ms: u32) -> u32 {
-    first_ms.saturating_mul(2_u32.saturating_pow(n_attempts)).min(max_ms)
+    retry::backoff_ms(first_ms, n_attempts, max_ms, js_sys::Math::random())
 }

@@ -25,6 +25,7 @@ pub(crate) type Socket = ReconnectingSocket<LabEndpoint>;
 pub(crate) struct LabEndpoint {
     lab: String,
     log: Rc<EventLog>,
+    gives_up: bool,
     /// Called when the connection state changes.
     on_state: Box<dyn Fn(ConnectionState)>,
     /// Set once an event could not be parsed. The log then stays stale until a reload.
@@ -35,11 +36,13 @@ impl LabEndpoint {
     pub(crate) fn new(
         lab: &str,
         log: Rc<EventLog>,
+        gives_up: bool,
         on_state: impl Fn(ConnectionState) + 'static,
     ) -> Self {
         Self {
             lab: lab.to_owned(),
             log,
+            gives_up,
             on_state: Box::new(on_state),
             is_outdated: Cell::new(false),
         }
@@ -84,6 +87,10 @@ impl Endpoint for LabEndpoint {
 
     fn on_suspend(&self) {
         self.log.set_streaming(false);
+    }
+
+    fn gives_up(&self) -> bool {
+        self.gives_up
     }
 
     fn probe(&self) -> LocalBoxFuture<'static, EndpointStatus> {

@@ -70,7 +70,7 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
             }
         });
     let rows = rows.collect_view();
-    let is_running = move || run.has_started.get() && is_running(session);
+    let is_running = move || run.has_started.get() && session.is_busy();
     let label = move || match run.has_started.get() {
         false => run_label.clone(),
         true if is_running() => "Running…".to_owned(),
@@ -109,23 +109,23 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
     .into_any()
 }
 
-fn is_running(session: Session) -> bool {
-    let has_failed =
-        session.lab_error.with(|lab_error| matches!(lab_error, Some(LabError::Failed(_))));
-    !has_failed && (session.stepping.get() || session.mode.get() == Mode::Starting)
-}
-
 /// The status text beside the button.
 fn status_text(session: Session) -> String {
-    let is_running = is_running(session);
     match (session.lab_error.get(), session.mode.get()) {
-        (Some(LabError::Failed(message) | LabError::QuotaExceeded(message)), _) => message,
+        (
+            Some(
+                LabError::Failed(message)
+                | LabError::Unavailable(message)
+                | LabError::QuotaExceeded(message),
+            ),
+            _,
+        ) => message,
         (Some(LabError::NoStore), _) => "The database did not respond. Try again.".to_owned(),
         (Some(LabError::Unexpected(check)), _) => {
             format!("This run diverged from the script. {check}")
         }
         (_, Mode::Starting) => "Setting up a lab…".to_owned(),
-        _ if is_running => "Waiting for the lease to expire…".to_owned(),
+        _ if session.is_busy() => "Waiting for the lease to expire…".to_owned(),
         (_, Mode::Simulated) => {
             "Live labs are unavailable, so this run was simulated in your browser.".to_owned()
         }

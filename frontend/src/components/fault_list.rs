@@ -1,5 +1,7 @@
 //! The short list of faults. One press runs a whole experiment.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use wasm_bindgen::JsCast as _;
@@ -7,7 +9,7 @@ use wasm_bindgen::JsCast as _;
 use super::inline_code::with_code;
 use crate::browser::focus::focus_in_place;
 use crate::faults::{self, Experiment, FaultList};
-use crate::session::{LabError, Mode, Session};
+use crate::session::Session;
 
 /// The list's element ID. A page shows one list at a time.
 const FAULT_LIST: &str = "fault-list";
@@ -22,34 +24,36 @@ pub(crate) fn focus_first_entry() {
 
 /// `on_run` is called when an experiment starts.
 pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
-    let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
-    let plan = move || session.plan(&focus.read_value(), faults::list);
-    let is_busy = Memo::new(move |_| {
-        session.is_acting()
-            || session.stepping.get()
-            || session.mode.get() == Mode::Starting
-            || matches!(*session.lab_error.read(), Some(LabError::OtherTab | LabError::Expired))
-    });
+    // A queued experiment can outlive this list.
+    let focus = Arc::new(use_context::<Focus>().unwrap_or_default());
+    let plan = move || session.plan(&focus, faults::list);
+    let is_busy = Memo::new(move |_| session.is_busy());
     let replan = Trigger::new();
     // The entries keep their places while the lab is changing.
-    let list = Memo::new(move |shown: Option<&FaultList>| match shown {
-        Some(shown) if is_busy.get() => shown.clone(),
-        _ => {
-            is_busy.track();
-            replan.track();
-            plan()
+    let list = Memo::new({
+        let plan = plan.clone();
+        move |shown: Option<&FaultList>| match shown {
+            Some(shown) if is_busy.get() => shown.clone(),
+            _ => {
+                is_busy.track();
+                replan.track();
+                plan()
+            }
         }
     });
     let run = Callback::new(move |title: String| {
         // A lease may have expired since the list was drawn, and the entry may no longer be possible.
         replan.notify();
-        let FaultList { follow_ups, faults } = untrack(plan);
-        if let Some(experiment) =
+        let plan = plan.clone();
+        let find = move || {
+            let FaultList { follow_ups, faults } = plan();
             follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)
-        {
+        };
+        if let Some(chosen) = untrack(&find) {
             // The entry may not be in the next list.
             focus_in_place(FAULT_LIST);
-            session.run_experiment(experiment);
+            // The lab that runs it may be newer than the recording that it was chosen from.
+            session.run_experiment(move || find().unwrap_or_else(|| chosen.clone()));
             on_run.run(());
         }
     });

@@ -16,6 +16,7 @@ use crate::kinds;
 use crate::kinds::menu_action::MenuAction;
 use crate::kinds::scenario::Scenario;
 use crate::playback::{Client, Snapshot};
+use crate::session::machine::Runtime;
 use crate::session::{Mode, Session};
 use object::object_row;
 
@@ -29,7 +30,7 @@ pub(crate) fn FaultTray(
     open: RwSignal<bool>,
 ) -> impl IntoView {
     let scenario = Memo::new(move |_| {
-        session.script_changed.track();
+        session.track_script();
         snapshot.track();
         scenario(session)
     });
@@ -52,21 +53,22 @@ pub(crate) fn FaultTray(
         }
     });
     // Faults apply to the lab's latest state, so show that.
-    if untrack(|| session.is_replay()) {
-        session.show_newest();
+    let was_replay = untrack(|| session.is_replay());
+    session.show_latest();
+    if was_replay {
         session.skip();
     }
     // A lesson's next page, or its restored one, needs its text.
-    let position = Memo::new(move |_| (session.step.get(), session.is_off_script()));
+    let position = Memo::new(move |_| {
+        (session.step.get(), session.playback.read().off_script_start().is_some())
+    });
     Effect::new(move |before: Option<(usize, bool)>| {
-        let now = position.get();
-        let has_moved = |(step, was_off)| {
-            step != now.0 || was_off && untrack(|| session.mode.get()) == Mode::Starting
-        };
+        let (step, is_off_script) = position.get();
+        let has_moved = |(old_step, was_off)| old_step != step || was_off && !is_off_script;
         if before.is_some_and(has_moved) && !session.is_recording() {
             open.set(false);
         }
-        now
+        (step, is_off_script)
     });
     // On a phone, the panel covers the result's explanation.
     let narrow = narrow_screen();
@@ -127,7 +129,7 @@ pub(crate) fn scenario(session: Session) -> Scenario {
 /// Whether time can be fast-forwarded to a lease's expiry, which only the simulator can do.
 pub(crate) fn can_skip_time(session: Session) -> Signal<bool> {
     Signal::derive(move || {
-        session.mode.get() == Mode::Simulated && session.forces_simulator() && !session.is_preview()
+        session.mode.get() == Mode::Simulated && session.runtime() == Runtime::Simulator
     })
 }
 

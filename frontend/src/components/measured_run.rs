@@ -6,7 +6,8 @@ use protocol::trace::TraceEvent;
 
 use crate::playback::Playback;
 use crate::session::Session;
-use crate::session::open::Start;
+use crate::session::machine::{Intent, Role, Runtime};
+use crate::session::record::Record;
 
 /// A run that is independent of the lesson's run. This is a cheap, copyable handle.
 #[derive(Clone, Copy)]
@@ -21,14 +22,18 @@ pub(crate) struct MeasuredRun {
 impl MeasuredRun {
     pub(crate) fn new(script: Script) -> Self {
         let steps = StoredValue::new(script.steps.clone());
-        Self { steps, session: Session::new("", script), has_started: RwSignal::new(false) }
+        Self {
+            steps,
+            session: Session::new(Role::Learner, script),
+            has_started: RwSignal::new(false),
+        }
     }
 
     /// Runs all steps of the script.
     pub(crate) fn start(self) {
         self.has_started.set(true);
-        let up_to = self.steps.with_value(Vec::len);
-        self.session.start(Start { up_to, ..Start::default() });
+        let record = Record::after("", self.steps.with_value(Vec::len));
+        self.session.open(record, Runtime::Live, Intent::Run);
     }
 
     /// Applies `compute` to the log so far, and again after each new event.

@@ -6,17 +6,24 @@ use super::access::access_code_button;
 use super::icon::Icon;
 use super::inline_code::with_code;
 use super::polling_notice::PollingNotice;
+use crate::browser::focus::focus_in_place;
 use crate::browser::storage;
 use crate::client::lab_view::{LabError, LabView, Mode};
+use crate::client::retry;
 use crate::client::socket::ConnectionState;
+use crate::session::Session;
+use crate::session::machine::Runtime;
 
 /// Shows a lab's connection banner and its current error, if any.
 #[component]
 pub(crate) fn Notices(
     #[prop(into)] lab_view: LabView,
-    /// Restarts in a new lab and reruns this many steps. `None` reruns up to where the run stopped.
+    /// Continues after an error.
     #[prop(into)]
-    on_restart: Callback<Option<usize>>,
+    on_retry: Callback<()>,
+    /// Continues in the simulator, on a page that can.
+    #[prop(optional)]
+    on_simulate: Option<Callback<()>>,
 ) -> impl IntoView {
     let is_lost = move || {
         matches!(lab_view.mode.get(), Mode::Live(_))
@@ -36,36 +43,74 @@ pub(crate) fn Notices(
             show_lost_banner.set(false);
         }
     });
-    view! {
-        <div class="notices">
-            {move || if show_lost_banner.get() { connection_lost(lab_view) } else { PollingNotice().into_any() }}
-            {move || lab_view.lab_error.get().map(|lab_error| error_notice(lab_view, on_restart, lab_error))}
-        </div>
-    }
+    let is_stopped = Memo::new(move |_| lab_view.connection.get() == ConnectionState::Stopped);
+    let is_retrying = Memo::new(move |_| retry::n_retrying().get() > 0);
+    let connection_notice = move || match (is_stopped.get(), show_lost_banner.get()) {
+        (true, _) => {
+            let on_retry = Callback::new(move |()| lab_view.retry_now());
+            unavailable("The server did not respond.", on_retry, on_simulate)
+        }
+        (_, true) => connection_lost(lab_view),
+        _ if is_retrying.get() => retrying(),
+        _ => PollingNotice().into_any(),
+    };
+    let error = move || match lab_view.lab_error.get()? {
+        LabError::Unavailable(cause) => Some(unavailable(&cause, on_retry, on_simulate)),
+        lab_error => error_notice(lab_view, on_retry, lab_error),
+    };
+    view! { <div class="notices">{connection_notice} {error}</div> }
+}
+
+/// [`Notices`] for a page that runs a script.
+pub(crate) fn session_notices(session: Session) -> AnyView {
+    let on_simulate = Callback::new(move |()| session.set_runtime(Runtime::Simulator));
+    view! { <Notices lab_view=session on_retry=move |()| session.retry() on_simulate /> }.into_any()
+}
+
+fn action_button(label: &'static str, action: Callback<()>) -> AnyView {
+    let on_click = move |_| {
+        // The button is about to go away.
+        focus_in_place("main");
+        action.run(());
+    };
+    view! { <button class="button small" type="button" on:click=on_click>{label}</button> }
+        .into_any()
 }
 
 fn connection_lost(lab_view: LabView) -> AnyView {
     view! {
         <div class="notice" data-kind="amber" role="alert" data-testid="connection-lost">
-            <p>
-                <b>"Connection lost."</b>
-                " Your run so far is saved in the lab. Reconnecting…"
-            </p>
-            <button class="button small" type="button" on:click=move |_| lab_view.retry_now()>
-                "Retry now"
-            </button>
+            <p><b>"Connection lost."</b>" Reconnecting…"</p>
+            {action_button("Retry now", Callback::new(move |()| lab_view.retry_now()))}
         </div>
     }
     .into_any()
 }
 
-fn error_notice(
-    lab_view: LabView,
-    on_restart: Callback<Option<usize>>,
-    lab_error: LabError,
-) -> AnyView {
-    // The user must choose which tab continues.
-    let needs_decision = lab_error == LabError::OtherTab;
+fn retrying() -> AnyView {
+    view! {
+        <div class="notice" data-kind="amber" role="status" data-testid="retrying">
+            <p><b>"A request failed."</b>" Retrying with backoff, for up to 30 seconds…"</p>
+        </div>
+    }
+    .into_any()
+}
+
+/// Nothing happens until the user chooses, so this notice cannot be dismissed.
+fn unavailable(cause: &str, on_retry: Callback<()>, on_simulate: Option<Callback<()>>) -> AnyView {
+    view! {
+        <div class="notice" data-kind="red" role="alert" data-testid="trouble">
+            <p><b>"The lab is unavailable. "</b>{cause.to_owned()}</p>
+            <div class="notice-actions">
+                {action_button("Retry", on_retry)}
+                {on_simulate.map(|action| action_button("Use the simulator", action))}
+            </div>
+        </div>
+    }
+    .into_any()
+}
+
+fn error_notice(lab_view: LabView, on_retry: Callback<()>, lab_error: LabError) -> Option<AnyView> {
     let needs_code = lab_error == LabError::AccessRequired;
     let dismiss = move |_| {
         if needs_code {
@@ -74,32 +119,19 @@ fn error_notice(
         lab_view.lab_error.set(None);
     };
     let (kind, heading, text, button) = match lab_error {
+        LabError::Unavailable(_) => return None,
         LabError::Expired => (
             "amber",
             "This lab has expired.",
-            "Labs are deleted after a day of inactivity. Your progress is saved.".to_owned(),
-            Some(("Start in a new lab", Some(0))),
+            "Labs are deleted after a day of inactivity.".to_owned(),
+            Some("Start in a new lab"),
         ),
-        LabError::OtherTab => (
-            "amber",
-            "This lesson is running in another tab.",
-            "Both tabs share one lab, so only one of them can continue.".to_owned(),
-            Some(("Continue here", None)),
-        ),
-        LabError::Interrupted(step) => (
-            "amber",
-            "The reload interrupted this step.",
-            "Rerun the lesson through this step in a new lab.".to_owned(),
-            Some(("Rerun", Some(step))),
-        ),
-        LabError::Failed(message) => {
-            ("red", "The run stopped.", message, Some(("Rerun up to here", None)))
-        }
+        LabError::Failed(message) => ("red", "The run stopped.", message, Some("Rerun up to here")),
         LabError::Unexpected(check) => (
             "amber",
             "This run diverged from the script.",
             format!("{check} Later steps may also differ."),
-            Some(("Start in a new lab", Some(0))),
+            Some("Rerun in a new lab"),
         ),
         LabError::NoStore => (
             "amber",
@@ -135,27 +167,16 @@ fn error_notice(
         ),
     };
     // A failed run cannot continue, so its notice cannot be dismissed.
-    let can_dismiss = kind != "red" && !needs_decision;
+    let can_dismiss = kind != "red";
     let role = if kind == "red" { "alert" } else { "status" };
-    view! {
+    let notice = view! {
         <div class="notice" data-kind=kind role=role data-testid="trouble">
             <p>
                 <b>{heading}</b>
                 " "
                 {with_code(&text)}
             </p>
-            {button
-                .map(|(label, up_to)| {
-                    view! {
-                        <button
-                            class="button small"
-                            type="button"
-                            on:click=move |_| on_restart.run(up_to)
-                        >
-                            {label}
-                        </button>
-                    }
-                })}
+            {button.map(|label| action_button(label, on_retry))}
             {needs_code.then(access_code_button)}
             {can_dismiss
                 .then(|| {
@@ -171,6 +192,6 @@ fn error_notice(
                     }
                 })}
         </div>
-    }
-    .into_any()
+    };
+    Some(notice.into_any())
 }

@@ -10,7 +10,7 @@ pub(crate) fn off_script_notice(session: Session, is_attendee: bool) -> AnyView 
     let is_shown = Memo::new(move |_| {
         session.n_steps() > 0 && session.playback.read().off_script_start().is_some()
     });
-    let label = move || match session.return_step() {
+    let label = move || match session.latest_page() {
         0 => "Back to the start".to_owned(),
         step if step > session.n_steps() => "Back to the lesson".to_owned(),
         step => format!("Back to step {}", session.numbering(step).0),

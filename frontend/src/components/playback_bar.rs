@@ -9,7 +9,7 @@ use super::diagram::selection;
 use super::icon::Icon;
 use super::keys::KeyAction;
 use crate::session::Session;
-use crate::session::steps::Press;
+use crate::session::machine::Press;
 
 use more_menu::MoreMenu;
 pub(crate) use more_menu::menu_item;
@@ -58,11 +58,11 @@ pub(crate) fn PlaybackBar(
     };
     let works_at_start = back_handler.is_some_and(|handler| handler.works_at_start);
     let is_running = move || press.get() == Press::Wait;
-    let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer(_));
+    let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer);
     let next_label = move || match press.get() {
         Press::Continue => "Continue",
         Press::Wait => "Running…",
-        Press::Ask | Press::Answer(_) => ask_label.get(),
+        Press::Ask | Press::Answer => ask_label.get(),
         Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label,
         _ if session.step.get() == 0 => "Start",
         _ => "Next",
@@ -86,7 +86,7 @@ pub(crate) fn PlaybackBar(
                     id=NEXT_BUTTON
                     data-testid="next"
                     data-running=move || is_running().then_some("")
-                    data-walking=move || (session.is_playing() || session.is_acting()).then_some("")
+                    data-walking=move || (session.is_playing() || session.is_busy()).then_some("")
                     data-waits=move || awaits_answer().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || is_running().to_string()
@@ -101,7 +101,7 @@ pub(crate) fn PlaybackBar(
                 <button
                     class="button"
                     type="button"
-                    hidden=move || !session.autoplay.get()
+                    hidden=move || !session.is_autoplaying()
                     on:click=move |_| session.toggle_autoplay()
                 >
                     <Icon name="pause" />
@@ -134,7 +134,7 @@ pub(crate) fn handle_playback_key(session: Session, action: KeyAction) {
         KeyAction::PreviousEvent => session.show_event(cursor.saturating_sub(1)),
         KeyAction::Play => session.toggle_autoplay(),
         KeyAction::First => session.show_step(0),
-        KeyAction::Last => session.show_newest(),
+        KeyAction::Last => session.show_latest(),
         KeyAction::Chapter(number) => session.show_numbered_step(number),
         KeyAction::FocusDiagram => selection::focus_first(),
         _ => {}

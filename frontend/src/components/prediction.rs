@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::lesson::Prediction;
 
 use super::icon::Icon;
-use crate::session::steps::NO_GUESS;
+use crate::session::record::NO_GUESS;
 
 /// Whether a finished step can be used to grade its question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -16,7 +16,7 @@ use crate::wording::title;
 const WINDOW_LEN: usize = 240;
 
 /// One event in the transcript.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Line {
     index: usize,
     time: String,
@@ -74,7 +74,7 @@ pub fn Transcript(
                 </button>
             </Show>
             <ol node_ref=list start=move || range.get().0 + 1>
-                <For each=move || lines.get() key=|line| line.index let:line>
+                <For each=move || lines.get() key=Line::clone let:line>
                     <Entry line cursor on_seek />
                 </For>
             </ol>

@@ -1,4 +1,3 @@
-use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
 use lessons::scenarios::{READY_SCENARIOS, all_scenarios};
@@ -7,9 +6,8 @@ use lessons::sim_driver::block_on;
 use protocol::trace::TraceKind;
 
 use crate::playback::Playback;
-use crate::session::steps::Press;
-use crate::session::{Mode, Session};
-use crate::test_logs::{COURSE, START_MS};
+use crate::session::end_of_step;
+use crate::test_logs::{COURSE, START_MS, random};
 
 mod books;
 mod oracle;
@@ -17,7 +15,7 @@ mod promises;
 mod run;
 mod verdicts;
 
-use run::{Run, random};
+use run::Run;
 
 /// Returns from the experiments in `log` as the page does, and finishes the lesson.
 fn return_and_finish(
@@ -28,22 +26,12 @@ fn return_and_finish(
     step_end: usize,
     seed: u64,
 ) {
-    let plan = Owner::new().with(|| {
-        let session = Session::new("", script.clone());
-        session.variant.set(variant.to_owned());
-        session.mode.set(Mode::Simulated);
-        session.playback.set(log);
-        session.step.set(step);
-        untrack(|| {
-            assert_eq!(session.next_press(), Press::Restore(step + 1));
-            // The step's last messages may still arrive before the experiment begins.
-            let (log, end) = (session.playback.read(), session.end_of_step(step));
-            assert!(end >= step_end && log.experiment_at(end).is_none());
-            assert!(log.experiment_at(end + 1).is_some(), "grading sees only the step's events");
-            session.replay_plan(session.return_step(), true)
-        })
-    });
-    let rest = block_on(Run::at(script, variant, plan.up_to, seed).runner.run_to_end()).unwrap();
+    // The step's last messages may still arrive before the experiment begins.
+    let end = end_of_step(&log, script, variant, step);
+    assert!(end >= step_end && log.experiment_at(end).is_none());
+    assert!(log.experiment_at(end + 1).is_some(), "grading sees only the step's events");
+    assert_eq!(log.prefix(end).off_script_start(), None);
+    let rest = block_on(Run::at(script, variant, step, seed).runner.run_to_end()).unwrap();
     assert_eq!(step + rest.len(), script.steps_of(variant).count());
     assert!(rest.iter().all(|report| report.is_as_expected()));
 }

@@ -12,7 +12,7 @@ use crate::session::Session;
 /// Makes every node that the script declares selectable.
 pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
     let selection = Selection::new(move |node| {
-        session.script_changed.track();
+        session.track_script();
         match node {
             NodeId::Client(name) => session.declarations().clients.contains(&name),
             node => session.declarations().objects.contains(&node),

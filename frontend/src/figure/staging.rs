@@ -80,6 +80,9 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         snapshot
     });
     let caption = Memo::new(move |_| {
+        if session.awaits_lab() && session.n_run.get() > 0 {
+            return Some("Setting up a lab, which first repeats the steps so far…".to_owned());
+        }
         if session.awaits_manual_delivery(step.get())
             && !session.is_off_script()
             && !session.is_viewer()

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 
-use crate::client::lab_view::{LabView, Mode};
+use crate::client::lab_view::LabView;
 use crate::client::traffic::{Exchange, Received};
 use crate::playback::{Message, Phase, Playback, Snapshot};
 use crate::wording::span;
@@ -25,7 +25,7 @@ pub(super) fn LatestRequest(
         }
     });
     let line = move || {
-        let is_simulated = lab_view.mode.get() == Mode::Simulated;
+        let is_simulated = lab_view.mode.read().is_simulated();
         let message = &request.get()?;
         Some(match lab_view.driver() {
             Some(driver) => Summary::new(message, &driver.traffic().read(), is_simulated),

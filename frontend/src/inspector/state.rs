@@ -44,11 +44,11 @@ pub(super) struct Inspector {
 impl Inspector {
     fn new(lab_view: LabView, on_seek: Callback<usize>) -> Self {
         let access = Memo::new(move |_| match lab_view.mode.get() {
-            Mode::Starting => Access::Starting,
+            Mode::Ready | Mode::Starting => Access::Starting,
             Mode::Live(lab) if lab.len() == READ_ONLY_ID_LENGTH => Access::ReadOnly,
             Mode::Live(lab) => Access::Owner(lab),
-            Mode::Simulated => Access::Simulated,
-            Mode::Recorded => Access::Recording,
+            Mode::Preview | Mode::Simulated if lab_view.driver().is_some() => Access::Simulated,
+            Mode::Preview | Mode::Simulated | Mode::Recorded => Access::Recording,
         });
         let calls = Memo::new_owning(move |previous: Option<(u32, Calls)>| {
             let previous = previous.filter(|(generation, _)| lab_view.is_current(*generation));

@@ -14,7 +14,8 @@ use crate::components::transcript::LiveSentence;
 use crate::figure::staging::{Staged, staged};
 use crate::loading::start_loading;
 use crate::session::Session;
-use crate::session::open::Start;
+use crate::session::machine::{Intent, Role, Runtime};
+use crate::session::record::Record;
 use crate::sharing::initial_scenario::{self, InitialScenario};
 
 /// `/embed`
@@ -39,9 +40,8 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     set_title(&title);
     let heading = title.clone();
     let steps: Vec<String> = script.steps_of(&variant).map(|step| step.title.clone()).collect();
-    let session = Session::new("", script);
-    session.set_forces_simulator(true);
-    session.start(Start { variant: Some(variant), up_to: step, open_next: false });
+    let session = Session::new(Role::Learner, script);
+    session.open(Record::after(&variant, step), Runtime::Simulator, Intent::Look);
     let Staged { snapshot, caption, is_frozen } =
         staged(session, session.step.into(), session.cursor.into());
     let n_steps = steps.len();

@@ -21,6 +21,7 @@ use crate::client::api;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::client::lab_view::{LabError, LabView, Mode, PRESET};
 use crate::client::live::LabDriver;
+use crate::client::retry::Retry;
 use crate::components::access::error_alert;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
@@ -169,7 +170,11 @@ fn LabViewer(
     let tab = initial_tab(lab_view);
     let mistakes = track_mistakes(lab_view);
     let seek = move |n: usize| lab_view.jump(n);
-    let on_restart = Callback::new(|_: Option<usize>| go_to("/labs"));
+    // The user's own client drives this lab, so the page never replaces it.
+    let on_retry = Callback::new(move |()| match lab_view.lab_error.get_untracked() {
+        Some(LabError::Expired) => go_to("/labs"),
+        _ => _ = window().location().reload(),
+    });
     keys::listen(move |action| {
         let cursor = lab_view.cursor.get_untracked();
         match action {
@@ -234,7 +239,7 @@ fn LabViewer(
                 </section>
                 <Dock lab_view snapshot pane on_seek=seek object />
             </main>
-            <Notices lab_view=lab_view on_restart=on_restart />
+            <Notices lab_view=lab_view on_retry />
             <Scrubber lab_view=lab_view />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
@@ -310,7 +315,7 @@ fn owner_panels(
 
 /// Connects to the lab and follows its log, or jumps to the event in the URL fragment.
 async fn open(lab_view: LabView, lab: String, view_id: RwSignal<String>) {
-    match LabDriver::connect(&lab).await {
+    match Retry::patient().run(async || LabDriver::connect(&lab).await).await {
         Ok((driver, status)) => {
             view_id.set(status.view);
             lab_view.attach(Rc::new(driver), Mode::Live(lab));
@@ -322,7 +327,7 @@ async fn open(lab_view: LabView, lab: String, view_id: RwSignal<String>) {
             }
         }
         Err(error) if error.is_gone() => lab_view.lab_error.set(Some(LabError::Expired)),
-        Err(error) => lab_view.lab_error.set(Some(LabError::Failed(error.to_string()))),
+        Err(error) => lab_view.lab_error.set(Some(LabError::Unavailable(error.to_string()))),
     }
 }
 

@@ -26,7 +26,7 @@ use crate::browser::tab_title::set_title;
 use crate::client::lesson::load_with_focus;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction, KeySheet};
-use crate::components::notice::Notices;
+use crate::components::notice::session_notices;
 use crate::components::off_script_notice::off_script_notice;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key, menu_item};
 use crate::components::share_dialog::{Share, SharedScenario};
@@ -37,8 +37,10 @@ use crate::loading::start_loading;
 use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
+use crate::session::Session;
+use crate::session::machine::{self, Intent, Runtime};
 use crate::session::outline::Page;
-use crate::session::{LabError, Session};
+use crate::session::record::Record;
 
 use compare::CompareDialog;
 use divergence_notice::DivergenceNotice;
@@ -48,7 +50,7 @@ use prose::part_two::PartTwoPreview;
 /// `/lessons/{slug}`
 #[component]
 pub(crate) fn LessonPage(slug: String) -> impl IntoView {
-    let step = linked_step().map(|(_, step)| step).unwrap_or_default();
+    let step = linked_step().map(|link| link.step).unwrap_or_default();
     let current_slug = former_names::lesson_with(&slug, &step);
     if current_slug != slug {
         redirect_to(current_slug);
@@ -64,20 +66,30 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
     }
 }
 
-/// The variant and step in the URL's query string, such as `?rules=published&step=second`.
-fn linked_step() -> Option<(String, String)> {
-    let search = web_sys::window()?.location().search().ok()?;
-    let query = UrlSearchParams::new_with_str(&search).ok()?;
-    Some((query.get("rules")?, query.get("step")?))
+/// A step that the URL's query string names, such as `?rules=published&step=second`.
+struct LinkedStep {
+    variant: String,
+    step: String,
+    /// Whether to ask its question even if the learner has answered it.
+    asks_again: bool,
 }
 
-/// Returns the linked step and removes it from the URL, so that a reload resumes where the learner
+fn linked_step() -> Option<LinkedStep> {
+    let search = web_sys::window()?.location().search().ok()?;
+    let query = UrlSearchParams::new_with_str(&search).ok()?;
+    let (variant, step) = (query.get("rules")?, query.get("step")?);
+    Some(LinkedStep { variant, step, asks_again: query.has("again") })
+}
+
+/// Opens the linked step and removes it from the URL, so that a reload resumes where the learner
 /// left off.
-fn take_linked_step() -> Option<(String, String)> {
-    let linked = linked_step()?;
-    let path = web_sys::window()?.location().pathname().ok()?;
-    replace_url(&path)?;
-    Some(linked)
+fn follow_link(session: Session) {
+    let Some(LinkedStep { variant, step, asks_again }) = linked_step() else { return };
+    replace_url(&window().location().pathname().unwrap_or_default());
+    session.follow_link(&variant, &step);
+    if asks_again {
+        session.ask_again();
+    }
 }
 
 /// Redirects to the lesson that now contains the linked step, keeping the query string.
@@ -117,15 +129,18 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         Ok(script) => script,
         Err(error) => return error_view(&format!("This lesson's script is invalid: {error}")),
     };
-    let session = Session::for_lesson(&slug, script, &lesson);
     let room = use_context::<InRoom>();
     let is_attendee = room.is_some_and(|room| room.role == Role::Attendee);
-    match (room, take_linked_step()) {
-        (Some(room), _) => (room.hooks.begin)(room, session, &lesson, next::press_button),
-        (None, Some((rules, step))) => session.start_at(&rules, &step),
-        (None, None) => session.resume_or_start(),
+    let role = room.map_or(machine::Role::Learner, |room| room.role.into());
+    let session = Session::for_lesson(role, script, &lesson);
+    match room {
+        Some(room) => (room.hooks.begin)(room, session, &lesson, next::press_button),
+        None if slug.is_empty() => session.open(Record::default(), Runtime::Live, Intent::Look),
+        None => {
+            session.open_saved(&slug, &lesson.script);
+            follow_link(session);
+        }
     }
-    session.detect_other_tabs();
     let presenter_room = room.filter(|room| room.role == Role::Presenter);
     let may_advance =
         move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
@@ -144,16 +159,6 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let on_next = Callback::new(move |()| {
         if may_advance() {
             next::press_button(session);
-        }
-    });
-    let on_restart = Callback::new(move |up_to: Option<usize>| {
-        if session.lab_error.get_untracked() == Some(LabError::OtherTab) {
-            return session.resume_or_start();
-        }
-        match (up_to, session.step.get_untracked()) {
-            (Some(0), _) => session.restart(),
-            (Some(up_to), _) => session.run_again(up_to),
-            (None, step) => session.run_again(step.saturating_sub(1)),
         }
     });
     let lesson_for_keys = Arc::clone(&lesson);
@@ -256,7 +261,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 {room.map(|room| (room.hooks.notices)(room))}
                 {off_script_notice(session, is_attendee)}
                 <DivergenceNotice session is_attendee />
-                {(!is_attendee).then(|| view! { <Notices lab_view=session on_restart=on_restart /> })}
+                {(!is_attendee).then(|| session_notices(session))}
                 {is_attendee.then(|| attendee_lab_notice(session.connection))}
             </div>
             {match room {

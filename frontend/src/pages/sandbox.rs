@@ -24,7 +24,7 @@ use crate::browser::storage::scenarios;
 use crate::browser::tab_title::set_title;
 use crate::components::fault_list::focus_first_entry;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
-use crate::components::notice::Notices;
+use crate::components::notice::session_notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::share_dialog::{Share, SharePanel, SharedScenario};
 use crate::components::tabs::{Tab, Tabs};
@@ -33,8 +33,7 @@ use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
 use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
-use crate::session::open::Start;
-use crate::session::steps::Press;
+use crate::session::machine::{Intent, Press};
 use crate::session::{LabError, Session};
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link;
@@ -43,7 +42,7 @@ use crate::sharing::recording::Recording;
 use crate::sharing::initial_scenario::{self, InitialScenario};
 use builder::Builder;
 use editor::Editor;
-use runtime::Runtime;
+use runtime::RuntimeChoice;
 use saved::Autosave;
 
 /// The tabs beside the diagram.
@@ -105,7 +104,7 @@ struct SandboxState {
     /// The current script, including recorded actions.
     script: Memo<Script>,
     autosave: Autosave,
-    runtime: Runtime,
+    runtime: RuntimeChoice,
     /// The ID of the selected tab.
     tab: RwSignal<&'static str>,
     /// The text of an imported script that failed to parse, for the editor to show.
@@ -120,9 +119,7 @@ impl SandboxState {
             return;
         }
         self.autosave.open(&script);
-        self.runtime.prepare(&script, &variant);
-        let start = Start { variant: Some(variant), up_to: step, open_next: false };
-        self.session.play_script(script, start);
+        self.runtime.open(script, &variant, step, Intent::Look);
         // On a phone the diagram is above the tabs.
         scroll_up();
     }
@@ -130,25 +127,19 @@ impl SandboxState {
     /// Replaces this scenario's script and runs its first `up_to` steps.
     fn replace_script(self, script: Script, up_to: usize) {
         self.autosave.rewrite(&script);
-        self.runtime.prepare(&script, &self.session.variant.get_untracked());
-        if up_to > 0 {
-            self.session.end_preview();
-        }
-        let start = Start { variant: None, up_to, open_next: false };
-        self.session.play_script(script, start);
+        let intent = if up_to > 0 { Intent::Run } else { Intent::Look };
+        self.runtime.open(script, &self.session.variant.get_untracked(), up_to, intent);
     }
 }
 
 #[component]
 fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> impl IntoView {
     let InitialScenario { script, variant, step } = opening;
-    let session = Session::new("", script);
-    let runtime = Runtime::new(session);
-    runtime.prepare(&session.script(), &variant);
-    session.start_recording();
-    session.start(Start { variant: Some(variant), up_to: step, open_next: false });
+    let session = Session::for_author(script.clone());
+    let runtime = RuntimeChoice::new(session);
+    runtime.open(script, &variant, step, Intent::Look);
     let script = Memo::new(move |_| {
-        session.script_changed.track();
+        session.track_script();
         (*session.script()).clone()
     });
     let sandbox = SandboxState {
@@ -187,10 +178,6 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
         if session.step.get() > session.n_steps() && session.n_steps() > 0 {
             tab.set("along");
         }
-    });
-    let on_restart = Callback::new(move |up_to: Option<usize>| {
-        let before = || session.step.get_untracked().saturating_sub(1);
-        session.run_again(up_to.unwrap_or_else(before));
     });
     keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
@@ -255,7 +242,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
             <div class="lesson-notices">
                 {move || sandbox.autosave.notice()}
                 {move || runtime.notice()}
-                <Notices lab_view=session on_restart=on_restart />
+                {session_notices(session)}
             </div>
             <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
             <LiveSentence playback=session.playback cursor=session.cursor />

@@ -6,9 +6,11 @@ use protocol::room::{ClientMessage, Question, SoloPosition};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::{InRoom, Role};
-use super::position::start_at;
+use super::position::variant_id;
 use crate::client::api;
 use crate::session::Session;
+use crate::session::machine::{Intent, Runtime};
+use crate::session::record::{Record, Run};
 
 /// In larger rooms, solo runs use the simulator. One lab per attendee would exceed the free plan's
 /// daily quota.
@@ -51,16 +53,15 @@ impl InRoom {
         let Some((_, shown)) = self.solo.get_untracked() else { return };
         let code = self.connection.code.get_value();
         self.report_place(session);
+        let variant = variant_id(&session.script(), &shown.variant);
+        let record = Record::new(&variant, shown.step as usize, Run::default());
+        session.open(record, Runtime::Live, Intent::Look);
         spawn_local(async move {
             // Fetch the count, because attendees are not notified of every join.
             let n_present = api::room(&code).await.map_or(0, |state| state.n_present);
-            if session.step.is_disposed() {
-                return;
-            }
             if n_present > OWN_LABS_MAX {
-                session.set_forces_simulator(true);
+                session.set_runtime(Runtime::Simulator);
             }
-            start_at(session, &shown);
         });
     }
 

@@ -9,7 +9,7 @@ use protocol::room::presentation::Projection;
 
 use super::connection::RoomConnection;
 use crate::components::prediction::Grading;
-use crate::session::Session;
+use crate::session::{Session, machine};
 
 /// A page's role in its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -29,6 +29,16 @@ impl Role {
             Self::Presenter => "drives",
             Self::Attendee => "follows",
             Self::Solo => "apart",
+        }
+    }
+}
+
+impl From<Role> for machine::Role {
+    fn from(role: Role) -> Self {
+        match role {
+            Role::Presenter => Self::Presenter,
+            Role::Attendee => Self::Attendee,
+            Role::Solo => Self::Learner,
         }
     }
 }

@@ -16,13 +16,14 @@ use super::sustained::sustained;
 use crate::browser::clock::Clock;
 use crate::client::live::LabDriver;
 use crate::client::reconnect::ConnectionState;
-use crate::session::{Mode, Session};
+use crate::session::machine::{Intent, Runtime};
+use crate::session::record::{Record, Run};
+use crate::session::{Mode, Session, empty_playback};
 
 type Position = Memo<Option<PresenterPosition>>;
 
 impl InRoom {
     pub(super) fn follow(self, session: Session) {
-        session.become_viewer();
         let lesson_name = self.script_name.get_value();
         let shown = Memo::new(move |before: Option<&Option<PresenterPosition>>| {
             let shown = self.connection.presenter_position();
@@ -33,7 +34,8 @@ impl InRoom {
         let run = Memo::new(move |_| shown.get().map(|shown| (shown.variant, shown.view)));
         Effect::new(move |_| {
             let Some((variant, view)) = run.get() else { return };
-            session.reset(Some(&variant_id(&session.script(), &variant)));
+            session
+                .reset(empty_playback(&session.script(), &variant_id(&session.script(), &variant)));
             sync_position(session, shown);
             if let Some(view) = view {
                 spawn_local(attach(session, session.generation(), view.to_string(), shown));
@@ -112,8 +114,15 @@ async fn attach(session: Session, generation: u32, view: String, shown: Position
 }
 
 fn sync_position(session: Session, shown: Position) {
-    if let Some(PresenterPosition { step, until, .. }) = shown.get_untracked() {
-        session.sync_to(step as usize, until.map(|n| n as usize));
+    let Some(PresenterPosition { variant, step, until, .. }) = shown.get_untracked() else {
+        return;
+    };
+    let record =
+        Record::new(&variant_id(&session.script(), &variant), step as usize, Run::default());
+    session.open(record, Runtime::Live, Intent::Look);
+    match until {
+        Some(n) => session.play_to(n as usize),
+        None => session.follow(),
     }
 }
 

@@ -1,15 +1,10 @@
 //! Translates between a session's position and the room's.
 
-use leptos::prelude::*;
 use lessons::script::Script;
 use protocol::ids::Name;
-use protocol::room::{Bookmark, PresenterPosition};
+use protocol::room::Bookmark;
 
-use crate::browser::storage::Place;
-use crate::client::api;
-use crate::session::Session;
-use crate::session::open::Start;
-use crate::session::steps::NO_GUESS;
+use crate::session::record::{NO_GUESS, Record, Run};
 
 /// A variant's name in the room. A scenario may have no variants, or IDs that are not valid names.
 pub(super) fn variant_name(script: &Script, id: &str) -> Option<Name> {
@@ -24,35 +19,17 @@ pub(crate) fn variant_id(script: &Script, name: &Name) -> String {
     found.unwrap_or(script.default_variant()).to_owned()
 }
 
-/// Starts a new lab and opens the room's step in it.
-pub(super) fn start_at(session: Session, shown: &PresenterPosition) {
-    let (step, variant) = (shown.step as usize, variant_id(&session.script(), &shown.variant));
-    session.start(Start {
-        variant: Some(variant),
-        up_to: step.saturating_sub(1),
-        open_next: step > 0,
-    });
-}
-
-/// Continues in the room's lab. If that has expired or was interrupted mid-step, replays the run
-/// in a new one.
-pub(super) async fn resume(session: Session, Bookmark { shown, lab, is_running }: Bookmark) {
-    let lab = match lab.filter(|_| !is_running) {
-        Some(lab) => api::lab_status(lab.as_str()).await.ok().map(|_| lab.to_string()),
-        None => None,
-    };
-    if session.step.is_disposed() {
-        return;
-    }
-    let (step, was_pressed) = (shown.step as usize, session.next_queued.get_untracked());
-    if let Some(lab) = lab {
-        let variant = variant_id(&session.script(), &shown.variant);
-        session.resume_from(Place { lab, variant, step, ..Place::default() });
-        return session.next_queued.set(was_pressed);
-    }
-    start_at(session, &shown);
+/// The record that a presenter continues with. A lab that was left mid-step is not reused.
+pub(super) fn record_at(script: &Script, bookmark: &Bookmark) -> Record {
+    let Bookmark { shown, lab, is_running } = bookmark;
+    let (variant, step) = (variant_id(script, &shown.variant), shown.step as usize);
+    let lab = lab.as_ref().filter(|_| !is_running).map(Name::to_string);
+    let mut run = Run { lab, ..Run::default() };
+    let open_step = step.checked_sub(1).and_then(|index| script.steps_of(&variant).nth(index));
     // Don't ask a question whose answer the room has seen.
-    if let (None, Some(prediction)) = (&shown.question, untrack(|| session.prediction(step))) {
-        session.answers.set([(prediction.id, NO_GUESS)].into());
+    if let (None, Some(asked)) = (&shown.question, open_step.and_then(|it| it.prediction(&variant)))
+    {
+        run.answers.insert(asked.id.clone(), NO_GUESS);
     }
+    Record::new(&variant, step, run)
 }

@@ -13,14 +13,14 @@ use wasm_bindgen_futures::spawn_local;
 use super::advance::Advance;
 use super::context::InRoom;
 use super::paging;
-use super::position::{resume, variant_name};
+use super::position::{record_at, variant_name};
 use super::projection::cue;
 use super::sustained::sustained;
 use crate::client::api;
 use crate::components::playback_bar::BackHandler;
 use crate::playback::Client;
-use crate::session::open::Start;
-use crate::session::steps::{NO_GUESS, Press as NextPress};
+use crate::session::machine::{Intent, Press as NextPress, Runtime};
+use crate::session::record::NO_GUESS;
 use crate::session::{CursorTarget, Mode, Session};
 
 impl InRoom {
@@ -28,10 +28,8 @@ impl InRoom {
     pub(super) fn present(self, session: Session, questions: Vec<Question>, on_next: Callback<()>) {
         let bookmark = untrack(|| self.connection.backstage()).bookmark;
         self.report(session, questions, bookmark.as_ref());
-        match bookmark {
-            Some(bookmark) => spawn_local(resume(session, bookmark)),
-            None => session.start(Start::default()),
-        }
+        let record = bookmark.map(|bookmark| record_at(&session.script(), &bookmark));
+        session.open(record.unwrap_or_default(), Runtime::Live, Intent::Look);
         let track_text = move || {
             session.step.track();
             session.variant.track();
@@ -106,11 +104,7 @@ impl InRoom {
             let (lab, view) = match session.mode.get() {
                 _ if awaits_lab.get() && !is_overdue.get() => return None,
                 // A page that is still resuming must not overwrite the room's bookmark.
-                Mode::Starting
-                    if !has_reported.get_value() && session.lab_error.read().is_none() =>
-                {
-                    return None;
-                }
+                Mode::Starting if !has_reported.get_value() => return None,
                 Mode::Live(lab) => {
                     (lab.as_str().try_into().ok(), current_ids(&lab).map(|(_, view)| view))
                 }
@@ -179,7 +173,7 @@ impl InRoom {
         // The room's round belongs to the step that the room last heard about.
         let is_reported =
             self.connection.presenter_position().is_some_and(|at| at.step as usize == step);
-        is_reported && step >= session.n_run.get() && self.connection.can_reopen()
+        is_reported && step >= session.n_reached() && self.connection.can_reopen()
     }
 
     /// Has attendees skip the animation too, if that is what Next is about to do.
@@ -229,7 +223,7 @@ impl InRoom {
 }
 
 fn is_at_question(session: Session) -> bool {
-    matches!(session.next_press(), NextPress::Ask | NextPress::Answer(_))
+    matches!(session.next_press(), NextPress::Ask | NextPress::Answer)
 }
 
 /// The client that performs this command, if any.

@@ -1,15 +1,20 @@
 //! The learner's own actions: single commands, and experiments from the list of faults.
 
+use std::rc::Rc;
+
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
+use lessons::runner::delivery::{held_messages, target_of};
 use lessons::runner::{RunError, Runner};
 use lessons::script::{Command, ObjectCommand, parse_command};
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
+use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
-use super::run::Job;
+use super::jobs::Work;
+use super::machine::{Action, Input, Phase, Press, Runtime};
 use super::{LabError, Session};
 use crate::chunks::load;
 use crate::client::live::LabDriver;
@@ -20,24 +25,29 @@ const EXPERIMENT_PACE: f64 = 0.1;
 const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
 
 impl Session {
-    /// Whether a manual action is queued or running.
-    pub(crate) fn is_acting(self) -> bool {
-        self.n_actions.get() > 0
-    }
-
     /// Calls `plan` with the lab's latest state.
     pub(crate) fn plan<T>(self, focus: &Focus, plan: impl FnOnce(&Lab<'_>) -> T) -> T {
         let (script, variant) = (self.script(), self.variant.get());
-        let (log, step) = (self.playback.read(), self.step_id(self.return_step()));
+        let (log, step) = (self.playback.read(), self.step_id(self.latest_page()));
         plan(&Lab::new(&log, &script, &variant, focus, step.as_deref(), self.now_ms()))
     }
 
-    /// Runs an entry of the list of faults.
-    pub(crate) fn run_experiment(self, experiment: Experiment) {
-        self.act(async move |runner| {
+    /// Runs the experiment that `plan` returns when its turn comes, which may be in a new lab.
+    pub(crate) fn run_experiment(self, plan: impl Fn() -> Experiment + 'static) {
+        self.act(true, async move |runner| {
             self.skip();
             self.pace.set(EXPERIMENT_PACE);
-            experiment.run(runner).await
+            untrack(&plan).run(runner).await
+        });
+    }
+
+    /// Adds a client or object to an author's script.
+    pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
+        self.act(false, async move |runner| {
+            let failed = |problem| RunError { line: 0, command: String::new(), problem };
+            runner.declare(node.clone(), rules.clone()).await.map_err(failed)?;
+            self.playback.update(|log| log.declare(&node));
+            Ok(())
         });
     }
 
@@ -57,33 +67,54 @@ impl Session {
         spawn_local(async move {
             let perform = load!(panels, Session::perform_unscripted => fn(Session, Command)).await;
             match perform {
-                _ if self.step.is_disposed() => {}
+                _ if self.picked.is_disposed() => {}
                 Ok(perform) => perform(self, command),
                 Err(_) => self.lab_error.set(Some(LabError::Rejected(LOAD_FAILED.to_owned()))),
             }
         });
     }
 
+    /// Runs the next step if `command` matches its initial delivery. Returns whether it does.
+    fn run_step_if_matching(self, command: &Command) -> bool {
+        let step = match untrack(|| self.next_press()) {
+            Press::Run => self.step.get_untracked(),
+            Press::Open(step) => step,
+            _ => return false,
+        };
+        let held = held_messages(self.playback.read_untracked().events());
+        let is_match = self.machine.with_untracked(|machine| {
+            let first = machine.plan.initial_delivery(machine.variant(), step);
+            let target = first.and_then(|first| target_of(&held, first));
+            target.is_some() && target == target_of(&held, command)
+        });
+        if is_match {
+            self.dispatch(Input::RunStep(step));
+        }
+        is_match
+    }
+
     fn perform_unscripted(self, command: Command) {
         // A manual request may be waiting for this control. A scripted step is never disturbed, and
         // a recording needs its commands in order.
         let may_overtake =
-            !self.is_recording() && untrack(|| self.is_acting() && !self.stepping.get());
+            !self.is_recording() && self.machine.read_untracked().phase == Phase::Acting;
         if let (true, Command::Object(object, action)) = (may_overtake, &command)
             && let Some(control) = immediate_control(action)
         {
             return self.send_control(object.clone(), control);
         }
-        self.act(async move |runner| {
+        let waits = matches!(
+            command,
+            Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
+        );
+        self.act(true, async move |runner| {
             self.pace.set(1.0);
-            let waits = matches!(
-                command,
-                Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
-            );
-            self.fast_forward(waits && self.forces_simulator());
+            if let Some(driver) = self.driver() {
+                driver.set_fast_forward(waits && self.runtime() == Runtime::Simulator);
+            }
             match self.is_recording() {
-                true => runner.perform(command).await?.accepted(),
-                false => runner.run_experiment("", vec![command]).await,
+                true => runner.perform(command.clone()).await?.accepted(),
+                false => runner.run_experiment("", vec![command.clone()]).await,
             }
         });
     }
@@ -101,24 +132,19 @@ impl Session {
     }
 
     /// Queues `work` on the lab's latest state, and shows its events.
-    fn act(self, work: impl AsyncFnOnce(&mut Runner<LabDriver>) -> Result<(), RunError> + 'static) {
-        self.autoplay.set(false);
-        if self.end_preview() {
-            self.run_again(untrack(|| self.n_reached()));
-        }
-        *self.n_actions.write() += 1;
-        self.enqueue(Job::Action(Box::new(move |runner| {
-            Box::pin(async move {
-                self.leave_pause_position();
-                self.show_newest();
-                let result = work(runner).await;
-                self.fast_forward(false);
-                let can_continue = self.end_action(result).await;
-                self.sync_script(runner.script());
-                *self.n_actions.write() -= 1;
-                can_continue
-            })
-        })));
+    fn act(
+        self,
+        needs_lab: bool,
+        work: impl AsyncFn(&mut Runner<LabDriver>) -> Result<(), RunError> + 'static,
+    ) {
+        let work = Rc::new(work);
+        let boxed: Work = Rc::new(move |runner| {
+            let work = Rc::clone(&work);
+            Box::pin(async move { work(runner).await })
+        });
+        let id = self.shell.read_value().actions.len();
+        self.shell.write_value().actions.push(boxed);
+        self.dispatch(Input::Act(Action { id, needs_lab }));
     }
 }
 

@@ -14,12 +14,9 @@
 //! A short version, and parts that have no step in common, are not compared, so their takeaways come
 //! one page earlier. Any other variant has one part, and its takeaways follow its last step.
 
-use leptos::prelude::*;
 use lessons::lesson::{Lesson, SecondHalf};
 use lessons::script::Script;
 use lessons::short::is_short;
-
-use super::Session;
 
 /// The kind of page that is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,7 +98,7 @@ impl Outline {
     }
 
     /// The part that a variant is, if any.
-    fn part(&self, variant: &str) -> Option<Part> {
+    pub(super) fn part(&self, variant: &str) -> Option<Part> {
         [Part::One, Part::Two].into_iter().find(|part| self.variant(*part) == variant)
     }
 
@@ -118,41 +115,6 @@ impl Outline {
         match number.checked_sub(self.n_first) {
             None | Some(0) => (Part::One, number),
             Some(nth) => (Part::Two, self.n_shared + nth),
-        }
-    }
-}
-
-impl Session {
-    /// The lesson's outline, if it has two parts.
-    pub(crate) fn outline(self) -> Option<Outline> {
-        self.engine.with_value(|engine| engine.outline.clone())
-    }
-
-    /// The part that the current variant is, if any.
-    pub(crate) fn part(self) -> Option<Part> {
-        self.outline()?.part(&self.variant.get())
-    }
-
-    /// The step of the current variant's last page.
-    pub(super) fn last_page(self) -> usize {
-        self.n_steps() + 1 + usize::from(self.has_compare())
-    }
-
-    /// Whether Compare follows the current variant's last step.
-    fn has_compare(self) -> bool {
-        self.part() == Some(Part::Two) && self.outline().is_some_and(|outline| outline.has_compare)
-    }
-
-    /// The kind of page that is open.
-    pub(crate) fn page(self) -> Page {
-        Page::at(self.outline().as_ref(), &self.variant.get(), self.step.get(), self.n_steps())
-    }
-
-    /// The number that the learner sees for a step, and the lesson's number of steps.
-    pub(crate) fn numbering(self, step: usize) -> (usize, usize) {
-        match self.outline().zip(self.part()) {
-            Some((outline, part)) => (outline.number(part, step), outline.n_total),
-            None => (step, self.n_steps()),
         }
     }
 }

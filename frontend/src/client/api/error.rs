@@ -11,6 +11,10 @@ use crate::browser::clock;
 pub(crate) enum ApiError {
     /// A network failure, timeout or gateway error.
     Unreachable,
+    /// The platform reports that a Durable Object is overloaded.
+    Overloaded,
+    /// A request arrived, but its response was lost and is not in the lab's log.
+    OutcomeUnknown,
     /// An error response from the server.
     Problem(Problem),
     /// The account has reached Cloudflare's daily quota. Holds the reset time in Unix milliseconds.
@@ -50,6 +54,10 @@ impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreachable => f.write_str("The server did not respond."),
+            Self::Overloaded => f.write_str("A Durable Object is overloaded."),
+            Self::OutcomeUnknown => {
+                f.write_str("A response was lost, and the lab's log does not show its outcome.")
+            }
             Self::QuotaExceeded(_) => f.write_str(
                 "This deployment has reached Cloudflare's free daily quota. It resets at 00:00 UTC.",
             ),
@@ -78,6 +86,16 @@ impl fmt::Display for ApiError {
 }
 
 impl ApiError {
+    /// Whether the same request may succeed soon. A retry would only add to an overload.
+    pub(crate) fn is_transient(&self) -> bool {
+        matches!(self, Self::Unreachable | Self::Problem(Problem { status: 500, .. }))
+    }
+
+    /// Whether the server declined this one request, so that the lab is unchanged and still works.
+    pub(crate) fn is_rejection(&self) -> bool {
+        matches!(self, Self::Problem(_)) && !self.is_transient() && !self.is_gone()
+    }
+
     /// Whether a limit beyond one lab was reached, so that a new lab would not help.
     pub(crate) fn is_over_quota(&self) -> bool {
         matches!(
@@ -116,6 +134,9 @@ fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiErr
     problem.status = status;
     let problem_type = problem.kind.strip_prefix("urn:fencepost:problem:");
     match (status, problem_type, problem.until_ms) {
+        (_, Some("interrupted"), _) if problem.reason.as_deref() == Some("overloaded") => {
+            return ApiError::Overloaded;
+        }
         // The platform lost its connection to the Durable Object.
         (_, Some("interrupted"), _) => return ApiError::Unreachable,
         (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
@@ -144,6 +165,20 @@ pub(crate) fn malformed(error: impl fmt::Display) -> ApiError {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_overloaded_object_is_not_retried() {
+        let interrupted = |reason: Option<&str>| {
+            let kind = "urn:fencepost:problem:interrupted".to_owned();
+            classify_error(
+                503,
+                Problem { kind, reason: reason.map(Into::into), ..Problem::default() },
+                9,
+            )
+        };
+        assert!(interrupted(None).is_transient());
+        assert!(!interrupted(Some("overloaded")).is_transient());
+    }
 
     /// Only the daily quota affects every lab and triggers the fallback to the simulator.
     #[test]

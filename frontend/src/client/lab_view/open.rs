@@ -4,6 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
 use super::{CursorTarget, LabError, LabView, Mode};
@@ -11,35 +12,52 @@ use crate::browser::storage;
 use crate::chunks::load;
 use crate::client::api::{self, ApiError};
 use crate::client::live::{LabDriver, SimulatorFactory};
+use crate::client::retry::Retry;
 use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 use crate::playback::Playback;
 
-const SIMULATOR_FAILED: &str =
-    "The simulator failed to load. Check your connection, then rerun or reload the page.";
+pub(crate) const SIMULATOR_FAILED: &str =
+    "The simulator failed to load. Check your connection, then retry or reload the page.";
+
+/// A lab whose events are arriving. They are not shown until it is passed to [`LabView::show`].
+pub(crate) struct Connection {
+    driver: Rc<LabDriver>,
+    socket: Option<Socket>,
+}
 
 impl LabView {
     /// Detaches from the lab, replaces the log, and returns the new generation.
     pub(crate) fn reset(self, log: Playback) -> u32 {
-        let mut generation = 0;
+        self.detach(Mode::Starting);
+        self.lab_error.set(None);
+        self.replace_log(log)
+    }
+
+    /// Stops following the lab. The events so far stay on screen.
+    pub(crate) fn detach(self, mode: Mode) {
         self.engine.update_value(|engine| {
-            engine.generation += 1;
-            generation = engine.generation;
             if let Some(driver) = engine.driver.take() {
-                driver.end();
+                driver.log().unsubscribe();
             }
             engine.socket = None;
             engine.fallback_reason = None;
+        });
+        self.mode.set(mode);
+        self.connection.set(ConnectionState::Connecting);
+    }
+
+    /// Shows another log from its start, and returns the new generation.
+    pub(crate) fn replace_log(self, log: Playback) -> u32 {
+        self.engine.update_value(|engine| {
+            engine.generation += 1;
             engine.timer = None;
             engine.arrivals.notify_waiters();
         });
-        self.mode.set(Mode::Starting);
-        self.connection.set(ConnectionState::Connecting);
         self.playback.set(log);
         self.cursor.set(0);
         self.cursor_target.set(CursorTarget::Newest);
-        self.lab_error.set(None);
-        generation
+        self.generation()
     }
 
     /// Shows recorded events without contacting a lab.
@@ -59,43 +77,52 @@ impl LabView {
     /// has become stale or the simulator fails to load.
     pub(crate) async fn create_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
-        let forces_simulator = self.engine.try_with_value(|engine| engine.forces_simulator)?;
-        let live = if forces_simulator { None } else { Some(api::create_lab(preset).await) };
-        let (driver, mode) = match live {
-            Some(Ok(created)) => {
+        let (driver, mode) = match Retry::brief().run(async || api::create_lab(preset).await).await
+        {
+            Ok(created) => {
                 (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
             }
-            _ => {
-                let make_lab = load!(simulator, simulated::lab => SimulatorFactory).await;
-                let error = live.and_then(Result::err);
-                let notice = match make_lab {
-                    Ok(_) => error.as_ref().and_then(fallback_notice),
-                    Err(_) => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),
-                };
+            Err(error) => {
+                let simulated = simulated_lab(preset).await;
                 if !self.is_current(generation) {
                     return None;
                 }
-                let reason = error.map(|error| error.to_string());
-                self.engine.update_value(|engine| engine.fallback_reason = reason);
+                self.engine.update_value(|engine| engine.fallback_reason = Some(error.to_string()));
+                let notice = match simulated {
+                    Some(_) => fallback_notice(&error),
+                    None => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),
+                };
                 if notice.is_some() {
                     self.lab_error.set(notice);
                 }
-                (LabDriver::simulated(make_lab.ok()?, preset), Mode::Simulated)
+                (simulated?, Mode::Simulated)
             }
         };
         self.is_current(generation).then(|| (Rc::new(driver), mode))
     }
 
-    /// Subscribes to the lab's past and future events.
+    /// Shows the lab's past and future events.
     pub(crate) fn attach(self, driver: Rc<LabDriver>, mode: Mode) {
-        driver.log().subscribe(move |events| self.append(events));
+        self.show(self.connect(driver), mode);
+    }
+
+    /// Starts to receive the lab's events.
+    pub(crate) fn connect(self, driver: Rc<LabDriver>) -> Connection {
         let socket = match &*driver {
             LabDriver::Live(server) => {
                 let on_change = move |state| self.on_connection_change(state);
-                Some(Socket::open(LabEndpoint::new(&server.lab, Rc::clone(&server.log), on_change)))
+                let gives_up = !self.engine.read_value().keeps_reconnecting;
+                let log = Rc::clone(&server.log);
+                Some(Socket::open(LabEndpoint::new(&server.lab, log, gives_up, on_change)))
             }
             LabDriver::Simulated(_) => None,
         };
+        Connection { driver, socket }
+    }
+
+    /// Appends the lab's past and future events to the log on screen.
+    pub(crate) fn show(self, Connection { driver, socket }: Connection, mode: Mode) {
+        driver.log().subscribe(move |events| self.append(events));
         self.engine.update_value(|engine| {
             engine.driver = Some(driver);
             engine.socket = socket;
@@ -121,6 +148,12 @@ impl LabView {
             }
         });
     }
+}
+
+/// Creates a lab in the browser. Returns `None` if the simulator fails to load.
+pub(crate) async fn simulated_lab(preset: Preset) -> Option<LabDriver> {
+    let make_lab = load!(simulator, simulated::lab => SimulatorFactory).await.ok()?;
+    Some(LabDriver::simulated(make_lab, preset))
 }
 
 /// Explains why a lab is simulated, if the server gave a reason.

@@ -66,11 +66,6 @@ impl EventLog {
         new_events.unwrap_or_default().iter().map(|event| TraceEvent::clone(event)).collect()
     }
 
-    /// Whether any event matches the predicate.
-    pub(crate) fn has(&self, is_wanted: impl Fn(&TraceEvent) -> bool) -> bool {
-        self.events.borrow().iter().any(|event| is_wanted(event))
-    }
-
     /// Sets the only subscriber, which receives all past and future events.
     pub(crate) fn subscribe(&self, subscriber: impl Fn(Vec<Arc<TraceEvent>>) + 'static) {
         *self.subscriber.borrow_mut() = Some(Rc::new(subscriber));
@@ -94,6 +89,11 @@ impl EventLog {
     /// Records the server's latest sequence number, if the response included one.
     pub(crate) fn set_server_seq(&self, seq: Option<u64>) {
         self.server_seq.set(self.server_seq.get().max(seq.unwrap_or(0)));
+    }
+
+    /// The latest sequence number that the lab is known to have reached.
+    pub(crate) fn known_seq(&self) -> u64 {
+        self.last_seq().max(self.server_seq.get())
     }
 
     /// Whether the server is known to have newer events.

@@ -1,13 +1,11 @@
 //! A lab on a server: requests over HTTP, events over a WebSocket.
 //!
-//! Idempotent calls are retried after a lost connection. A state machine request may not be
-//! idempotent, so it is retried only if the log has no record of its arrival.
+//! Idempotent calls are retried. Any other is resent only if the log shows that this is safe.
 
-use std::cell::Cell;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use futures_util::future::try_join;
-use gloo_timers::future::TimeoutFuture;
 use lessons::driver::{Answer, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
@@ -17,15 +15,15 @@ use protocol::rules::RulesUpdate;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
-use crate::browser::clock::{Clock, uptime_ms};
+use super::lost_response::{self, Recovery};
+use crate::browser::clock::Clock;
 use crate::client::api::{self, ApiError};
 use crate::client::lab_polling::read_page;
 use crate::client::polling::WAIT_MS;
+use crate::client::retry::Retry;
 use crate::client::traffic::Traffic;
+use crate::notify::Notify;
 
-/// How long to keep retrying.
-const RETRY_TIMEOUT_MS: f64 = 300_000.0;
-const RETRY_DELAY_MS: u32 = 700;
 /// How long to wait for missing events before fetching them over HTTP. The socket may be half-open.
 const STALL_TIMEOUT_MS: u64 = 4_000;
 /// A log with fewer events than this fits in about one page.
@@ -37,10 +35,9 @@ pub(crate) struct ServerLab {
     pub(super) clock: Clock,
     pub(crate) log: Rc<EventLog>,
     pub(super) traffic: Traffic,
-    /// Set when the driver is closed, to stop retries.
-    pub(super) ended: Cell<bool>,
-    /// Whether the server has reported that its daily quota is exhausted.
-    pub(super) is_over_quota: Cell<bool>,
+    /// The first error that was more than the rejection of one request.
+    failure: RefCell<Option<ApiError>>,
+    has_failed: Notify,
 }
 
 impl ServerLab {
@@ -51,25 +48,49 @@ impl ServerLab {
             clock: Clock::from_server_time(now_ms),
             log: Rc::default(),
             traffic: Traffic::default(),
-            ended: Cell::new(false),
-            is_over_quota: Cell::new(false),
+            failure: RefCell::default(),
+            has_failed: Notify::default(),
+        }
+    }
+
+    pub(super) fn failure(&self) -> Option<ApiError> {
+        self.failure.borrow().clone()
+    }
+
+    /// Waits for a [`Self::failure`].
+    pub(super) async fn failed(&self) -> ApiError {
+        loop {
+            if let Some(error) = self.failure() {
+                return error;
+            }
+            _ = self.has_failed.notified().await;
         }
     }
 
     fn driver_error(&self, error: ApiError) -> DriverError {
-        if error.is_over_quota() {
-            self.is_over_quota.set(true);
+        let message = error.to_string();
+        if !error.is_rejection() {
+            self.failure.borrow_mut().get_or_insert(error);
+            self.has_failed.notify_waiters();
         }
-        DriverError(error.to_string())
+        DriverError(message)
     }
 
     pub(super) async fn send(
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        request: &RequestBody,
+        body: &RequestBody,
     ) -> Result<Answer, DriverError> {
-        self.operate_once(to, envelope, request).await.map_err(|error| self.driver_error(error))
+        let recover = |mut events: Vec<TraceEvent>| {
+            if envelope.request.is_none() {
+                return Recovery::Unknown;
+            }
+            events.retain(|event| event.request == envelope.request);
+            lost_response::of_request(body.request(), &events)
+        };
+        let attempt = async || api::operate(&self.lab, to, envelope, body, &self.traffic).await;
+        self.send_once(to, attempt, recover).await.map_err(|error| self.driver_error(error))
     }
 
     pub(super) async fn control(
@@ -77,10 +98,9 @@ impl ServerLab {
         to: &NodeId,
         control: &Control,
     ) -> Result<ControlReply, DriverError> {
-        let result = self.with_retry(|| api::control(&self.lab, to, control)).await;
-        let (reply, seq) = result.map_err(|error| self.driver_error(error))?;
-        self.log.set_server_seq(seq);
-        Ok(reply)
+        let recover = |events: Vec<TraceEvent>| lost_response::of_control(control, &events);
+        let attempt = async || api::control(&self.lab, to, control).await;
+        self.send_once(to, attempt, recover).await.map_err(|error| self.driver_error(error))
     }
 
     pub(super) async fn set_rules(
@@ -88,16 +108,14 @@ impl ServerLab {
         to: &NodeId,
         update: &RulesUpdate,
     ) -> Result<(), DriverError> {
-        let result = self.with_retry(|| api::set_rules(&self.lab, to, update)).await;
-        result.map_err(|error| self.driver_error(error))
+        self.send_idempotent(async || api::set_rules(&self.lab, to, update).await).await
     }
 
     pub(super) async fn report(&self, events: &[TraceEvent]) -> Result<(), DriverError> {
-        if events.is_empty() {
-            return Ok(());
+        if !events.is_empty() {
+            let seq = self.send_idempotent(async || api::report(&self.lab, events).await).await?;
+            self.log.set_server_seq(seq);
         }
-        let result = self.with_retry(|| api::report(&self.lab, events)).await;
-        self.log.set_server_seq(result.map_err(|error| self.driver_error(error))?);
         Ok(())
     }
 
@@ -109,7 +127,7 @@ impl ServerLab {
         if self.log.is_streaming() && !self.log.is_behind() {
             return Ok(());
         }
-        self.with_retry(|| self.fetch()).await.map_err(|error| self.driver_error(error))
+        self.send_idempotent(async || self.fetch().await).await
     }
 
     /// Fetches the events that the local log lacks.
@@ -136,47 +154,54 @@ impl ServerLab {
         read_page(&self.lab, seq, within_ms.min(WAIT_MS.into()) as u32).await.is_some()
     }
 
-    /// Retries an idempotent call while the server is unreachable.
-    async fn with_retry<T, F: Future<Output = Result<T, ApiError>>>(
+    async fn send_idempotent<T>(
         &self,
-        attempt: impl Fn() -> F,
+        attempt: impl AsyncFn() -> Result<T, ApiError>,
+    ) -> Result<T, DriverError> {
+        let mut retry = Retry::patient();
+        loop {
+            let error = match attempt().await {
+                Ok(response) => return Ok(response),
+                Err(error) => error,
+            };
+            self.back_off(&mut retry, error).await.map_err(|error| self.driver_error(error))?;
+        }
+    }
+
+    /// Sends a request that must not take effect twice. After a failure, `recover` gets the events
+    /// that object `to` has logged in the meantime.
+    async fn send_once<T>(
+        &self,
+        to: &NodeId,
+        attempt: impl AsyncFn() -> Result<(T, Option<u64>), ApiError>,
+        recover: impl Fn(Vec<TraceEvent>) -> Recovery<T>,
     ) -> Result<T, ApiError> {
-        let since_ms = uptime_ms();
+        let (mut retry, sent_at_seq) = (Retry::patient(), self.log.known_seq());
         loop {
             match attempt().await {
-                Err(ApiError::Unreachable)
-                    if !self.ended.get() && uptime_ms() - since_ms < RETRY_TIMEOUT_MS =>
-                {
-                    TimeoutFuture::new(RETRY_DELAY_MS).await;
+                Ok((response, seq)) => {
+                    self.log.set_server_seq(seq);
+                    return Ok(response);
                 }
-                other => return other,
+                Err(error) => self.back_off(&mut retry, error).await?,
+            }
+            while let Err(error) = self.fetch().await {
+                self.back_off(&mut retry, error).await?;
+            }
+            let mut events = self.log.after(sent_at_seq);
+            events.retain(|event| event.node == *to);
+            match recover(events) {
+                Recovery::Resend => {}
+                Recovery::Found(response) => return Ok(response),
+                Recovery::Unknown => return Err(ApiError::OutcomeUnknown),
             }
         }
     }
 
-    /// Sends a request. After a lost connection, resends it only if it is not in the log.
-    async fn operate_once(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        request: &RequestBody,
-    ) -> Result<Answer, ApiError> {
-        loop {
-            match api::operate(&self.lab, to, envelope, request, &self.traffic).await {
-                Err(ApiError::Unreachable) if !self.ended.get() => {}
-                other => {
-                    let (answer, seq) = other?;
-                    self.log.set_server_seq(seq);
-                    return Ok(answer);
-                }
-            }
-            TimeoutFuture::new(RETRY_DELAY_MS).await;
-            self.with_retry(|| self.fetch()).await?;
-            let arrived =
-                |event: &TraceEvent| event.node == *to && event.request == envelope.request;
-            if envelope.request.is_none() || self.log.has(arrived) {
-                return Err(ApiError::Unreachable);
-            }
-        }
+    /// Waits before a retry, or returns the error. A WebSocket that reconnects ends the wait.
+    async fn back_off(&self, retry: &mut Retry, error: ApiError) -> Result<(), ApiError> {
+        let (pause_ms, was_streaming) = (retry.pause_after(error)?, self.log.is_streaming());
+        self.log.wait_until(|log| !was_streaming && log.is_streaming(), pause_ms.into()).await;
+        Ok(())
     }
 }

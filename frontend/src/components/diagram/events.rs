@@ -5,6 +5,7 @@
 
 use leptos::html::Ol;
 use leptos::prelude::*;
+use protocol::trace::MessageId;
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, KeyboardEvent};
 
@@ -73,7 +74,10 @@ pub(super) fn list(
             )
         })
     };
-    let keys = move || grid.read().entries.iter().map(|entry| entry.key).collect::<Vec<_>>();
+    // Another lab's log can replace this one, with other requests at the same positions.
+    let keys = move || {
+        grid.read().entries.iter().map(|it| (it.key, it.request.clone())).collect::<Vec<_>>()
+    };
     let needs_tab_stop =
         move || tab_stop.get().is_none() && grid.with(|grid| grid.n_used() > grid.n_slots);
     view! {
@@ -86,13 +90,13 @@ pub(super) fn list(
             on:scroll=on_scroll
             on:keydown=move |event| on_key(list, &event)
         >
-            <For each=keys key=|key| *key children=move |key| item(list, key) />
+            <For each=keys key=Clone::clone children=move |(key, request)| item(list, key, request) />
         </ol>
     }
     .into_any()
 }
 
-fn item(list: List, key: Key) -> AnyView {
+fn item(list: List, key: Key, request: Option<MessageId>) -> AnyView {
     let List { grid, inspection, .. } = list;
     let entry = Memo::new(move |previous: Option<&Option<_>>| {
         let grid = grid.read();
@@ -101,8 +105,6 @@ fn item(list: List, key: Key) -> AnyView {
         own.or_else(|| previous?.clone())
     });
     let label = move || entry.get().map(|(text, _)| text);
-    let request =
-        grid.with_untracked(|grid| grid.entries.iter().find(|it| it.key == key)?.request.clone());
     let tabindex = move || if list.tab_stop.get() == Some(key) { "0" } else { "-1" };
     let control = match request.filter(|_| list.opens_requests) {
         _ if key == FOLD => {

@@ -41,12 +41,12 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
     let play = Callback::new(move |()| session.toggle_autoplay());
     let confirm = Callback::new(move |()| is_confirming.set(true));
     let undo = Callback::new(move |()| session.undo_start_over());
-    let play_item = move || match session.autoplay.get() {
+    let is_autoplaying = Memo::new(move |_| session.is_autoplaying());
+    let play_item = move || match is_autoplaying.get() {
         true => menu_item("pause", "Pause", "Space", play),
         false => menu_item("play", "Play all steps", "Space", play),
     };
-    let can_undo =
-        Memo::new(move |_| session.step.get() == 0 && session.previous_run.read().is_some());
+    let can_undo = Memo::new(move |_| session.step.get() == 0 && session.has_previous_record());
     let restart_item = move || match can_undo.get() {
         true => menu_item("back", "Back to previous run", "", undo),
         false => menu_item("first", "Start over", "", confirm),
@@ -66,7 +66,7 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
             {event_slider(session)}
         </div>
         <Dialog title="Start over?" open=is_confirming>
-            <p>"This run ends, and a new lab starts from the beginning."</p>
+            <p>"Your position and your answers here are cleared."</p>
             <div class="actions">
                 <button class="button primary" type="button" on:click=start_over>"Start over"</button>
                 <button class="button" type="button" on:click=move |_| is_confirming.set(false)>

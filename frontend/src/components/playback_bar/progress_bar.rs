@@ -75,7 +75,7 @@ fn group(label: &str, dots: Vec<AnyView>) -> AnyView {
     .into_any()
 }
 
-/// A button that opens `step`, once `n_needed` of its part's steps have run.
+/// A button that opens `step`, once the user has reached `n_needed` of its part's steps.
 fn dot(
     session: Session,
     part: Option<Part>,
@@ -84,16 +84,16 @@ fn dot(
     title: String,
 ) -> AnyView {
     let is_current = move || session.step.get() == step && session.part() == part;
-    let n_run = move || part.map_or_else(|| session.n_run.get(), |part| session.n_run_in(part));
-    let is_ahead = move || !is_current() && n_run() < n_needed;
+    let variant = move || match session.outline().zip(part) {
+        Some((outline, part)) => outline.variant(part).to_owned(),
+        None => session.variant.get(),
+    };
+    let is_ahead = move || !is_current() && session.n_unlocked(&variant()) < n_needed;
     let is_passed = move || match (part, session.part()) {
         (Some(Part::One), Some(Part::Two)) => true,
         (_, open) => open == part && session.step.get() > step,
     };
-    let open = move |_| match part {
-        Some(part) => session.show_in_part(part, step),
-        None => session.show_step(step),
-    };
+    let open = move |_| session.show_page(&untrack(variant), step);
     view! {
         <button
             type="button"

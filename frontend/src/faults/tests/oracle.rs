@@ -13,11 +13,11 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use super::books::{Books, stores_money};
 use super::promises::is_transfer;
-use super::run::{Run, Screen, random};
+use super::run::{Run, Screen};
 use crate::faults::Experiment;
 use crate::layout::grid::tests::all_rows;
 use crate::playback::Tone;
-use crate::test_logs::COURSE;
+use crate::test_logs::{COURSE, random};
 
 const CHAIN_LENGTH: usize = 6;
 const CHAINS_PER_SCENARIO: u64 = 24;

@@ -1,6 +1,5 @@
 //! Runs entries of the list of faults in the simulator, and reads what the page would show.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
 use lessons::driver::Driver as _;
@@ -8,7 +7,6 @@ use lessons::focus::Focus;
 use lessons::runner::Runner;
 use lessons::script::{Script, parse_command};
 use lessons::sim_driver::{SimDriver, block_on};
-use protocol::hash::fnv1a_64;
 use protocol::invariant::Invariant;
 
 use super::promises;
@@ -17,16 +15,7 @@ use crate::faults::{Experiment, FaultList, Lab, WAIT_MAX_MS, list};
 use crate::layout::grid::tests::{assert_in_order, check, visible_rows};
 use crate::playback::{Playback, Snapshot};
 use crate::session::empty_playback;
-use crate::test_logs::START_MS;
-
-/// A seeded sequence of numbers.
-pub(super) fn random(seed: u64) -> impl Fn() -> u64 {
-    let count = Cell::new(0_u64);
-    move || {
-        count.set(count.get() + 1);
-        fnv1a_64(count.get().to_le_bytes().into_iter().chain(seed.to_le_bytes())) >> 32
-    }
-}
+use crate::test_logs::{START_MS, random};
 
 /// A simulated run with seeded latencies.
 pub(super) struct Run {

@@ -38,7 +38,7 @@ pub(super) fn Demo(demo: DemoState) -> impl IntoView {
                 <Badge lab_view />
                 <Verdict demo=demo />
             </div>
-            <Notices lab_view=lab_view on_restart=move |_| demo.restart() />
+            <Notices lab_view=lab_view on_retry=move |()| demo.restart() />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
     }

@@ -41,7 +41,7 @@ pub(super) fn TransferDemo() -> impl IntoView {
                 <Badge lab_view />
                 <Verdict run />
             </div>
-            <Notices lab_view=lab_view on_restart=move |_| run.restart() />
+            <Notices lab_view=lab_view on_retry=move |()| run.restart() />
             <LiveSentence playback=lab_view.playback cursor=lab_view.cursor />
         </div>
     }

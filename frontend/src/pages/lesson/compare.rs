@@ -18,8 +18,9 @@ use crate::components::stake::Stake;
 use crate::figure::staging::{Staged, staged};
 use crate::narration;
 use crate::playback::rejection::rejection_outcome;
-use crate::session::open::Start;
+use crate::session::machine::{Intent, Role, Runtime};
 use crate::session::outline::Part;
+use crate::session::record::Record;
 use crate::session::{LabError, Mode, Session};
 
 /// The page after Part 2.
@@ -56,16 +57,13 @@ pub(super) fn CompareDialog(
 /// is simulated, so that a room's attendees do not each create a lab.
 fn both_parts(session: Session, lesson: Arc<Lesson>) -> AnyView {
     let Some(outline) = session.outline() else { return ().into_any() };
-    let first = Session::new("", (*session.script()).clone());
+    let first = Session::new(Role::Learner, (*session.script()).clone());
     match session.part_one_log() {
         Some((log, mode)) => {
             first.playback.set(log);
             first.mode.set(mode);
         }
-        None => {
-            first.set_forces_simulator(true);
-            first.start(Start { up_to: outline.n_first, ..Start::default() });
-        }
+        None => first.open(Record::after("", outline.n_first), Runtime::Simulator, Intent::Look),
     }
     let shared = session.step_ids().into_iter().take(outline.n_shared).collect();
     let conclusion = use_context::<Focus>().and_then(|focus| focus.comparison);
@@ -93,8 +91,8 @@ fn steps_so_far(session: Session, lesson: Arc<Lesson>) -> AnyView {
     let part_two = session.outline().map(|outline| outline.variant(Part::Two).to_owned());
     let variants = lesson.variants.iter().map(|variant| variant.id.clone());
     let variant = part_two.into_iter().chain(variants).find(|id| *id != current);
-    let other = Session::new("", (*session.script()).clone());
-    other.start(Start { variant, up_to, ..Start::default() });
+    let other = Session::new(Role::Learner, (*session.script()).clone());
+    other.open(Record::after(&variant.unwrap_or_default(), up_to), session.runtime(), Intent::Run);
     comparison([session, other], other, Vec::new(), lesson)
 }
 
@@ -113,7 +111,9 @@ fn comparison(
     let scripted = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
     let key_steps = Memo::new(move |_| Some(key_steps(runs, &outcomes.get()?, &scripted)));
     let note = move || match other.lab_error.get() {
-        Some(LabError::Failed(problem)) => format!("The other run stopped. {problem}"),
+        Some(LabError::Failed(problem) | LabError::Unavailable(problem)) => {
+            format!("The other run stopped. {problem}")
+        }
         _ if outcomes.read().is_none() => "Running the other variant…".to_owned(),
         _ => "Differences are highlighted in the list below.".to_owned(),
     };
@@ -169,8 +169,8 @@ fn side(session: Session, lesson: &Lesson, key_step: Signal<Option<String>>) -> 
 /// Where a side's events came from.
 fn origin(session: Session) -> &'static str {
     match session.mode.get() {
-        Mode::Starting => "",
-        Mode::Simulated => "Simulated",
+        Mode::Ready | Mode::Starting => "",
+        Mode::Preview | Mode::Simulated => "Simulated",
         Mode::Recorded | Mode::Live(_) => "Recorded",
     }
 }

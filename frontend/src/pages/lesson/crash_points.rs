@@ -12,7 +12,6 @@ use protocol::control::Crash;
 use protocol::trace::CrashPoint;
 
 use crate::session::Session;
-use crate::session::open::Start;
 
 const WIDTH: f64 = 300.0;
 const HEIGHT: f64 = 396.0;
@@ -92,7 +91,7 @@ pub(super) fn CrashPoints(
                 aria-pressed=move || (session.variant.get() == id).to_string()
                 on:click=move |_| {
                     if session.variant.get_untracked() != chosen {
-                        session.start(Start { variant: Some(chosen.clone()), ..Start::default() });
+                        session.choose_variant(&chosen);
                     }
                 }
             >

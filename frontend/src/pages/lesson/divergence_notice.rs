@@ -29,7 +29,7 @@ fn notice(session: Session, is_attendee: bool) -> impl IntoView {
     let is_superseded = Memo::new(move |_| {
         matches!(
             *session.lab_error.read(),
-            Some(LabError::Failed(_) | LabError::NoStore | LabError::OtherTab)
+            Some(LabError::Failed(_) | LabError::NoStore | LabError::Unavailable(_))
         )
     });
     move || {

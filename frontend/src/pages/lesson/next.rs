@@ -13,7 +13,8 @@ use crate::browser::scroll;
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::components::prediction::option_id;
 use crate::session::Session;
-use crate::session::steps::Press;
+use crate::session::machine::Press;
+use crate::session::record::NO_GUESS;
 
 /// The element ID of the current step's question.
 pub(super) const QUESTION: &str = "question";
@@ -24,7 +25,7 @@ pub(super) const CONTINUE_BUTTON: &str = "way-on";
 /// moves focus, because a pointer user answers on the question card.
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
-        Press::Ask | Press::Answer(_) => by_id(QUESTION).iter().for_each(reveal),
+        Press::Ask | Press::Answer => by_id(QUESTION).iter().for_each(reveal),
         Press::Continue => by_id(CONTINUE_BUTTON).iter().for_each(HtmlElement::click),
         _ => session.next(),
     }
@@ -40,7 +41,9 @@ pub(super) fn press_key(session: Session, narrow: RwSignal<bool>) {
                 session.mark_question_shown();
             }
         }
-        Press::Answer(option) => answer(session, narrow, option),
+        Press::Answer => {
+            answer(session, narrow, session.picked.get_untracked().unwrap_or(NO_GUESS))
+        }
         Press::Continue => continue_after_lesson(),
         _ => session.next(),
     }

@@ -120,7 +120,7 @@ fn step_page(
         let prediction = predictions.iter().find(|prediction| prediction.id == id)?;
         Some(untrack(|| match use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
             Some(room) => (room.hooks.vote)(room, prediction, outcome, narrow),
-            None => question_card(session, prediction.clone(), outcome, narrow),
+            None => question_card(session, step, prediction.clone(), outcome, narrow),
         }))
     };
     let (number, n_total) = untrack(|| session.numbering(step));
@@ -145,12 +145,12 @@ fn step_page(
 /// The learner's own question. It scrolls into view when the answer is graded.
 fn question_card(
     session: Session,
+    step: usize,
     prediction: Prediction,
     grading: Memo<Option<Grading>>,
     narrow: RwSignal<bool>,
 ) -> AnyView {
-    let id = prediction.id.clone();
-    let chosen = Memo::new(move |_| session.answers.read().get(&id).copied());
+    let chosen = Memo::new(move |_| session.answer_at(step));
     let node = NodeRef::<leptos::html::Div>::new();
     let on_answer = Callback::new(move |option: usize| next::answer(session, narrow, option));
     Effect::new(move |was_graded: Option<bool>| {

@@ -50,7 +50,7 @@ fn questions(lesson: &Lesson, answers: &Answers) -> Vec<Question> {
                     true => format!("{} ({})", prose.title, variant.title),
                     false => prose.title.clone(),
                 },
-                url: lesson::step_url(&lesson.entry.slug, &variant.id, &step.id),
+                url: lesson::step_url(&lesson.entry.slug, &variant.id, &step.id) + "&again",
                 is_correct: answers.get(&asked.id).map(is_right),
             });
         }
@@ -164,7 +164,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::session::steps::NO_GUESS;
+    use crate::session::record::NO_GUESS;
 
     #[test]
     fn every_question_on_the_path_is_graded_once_under_its_own_title() {

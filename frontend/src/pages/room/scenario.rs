@@ -8,7 +8,7 @@ use super::frame::unavailable;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::keys::{self, KeyAction};
-use crate::components::notice::Notices;
+use crate::components::notice::session_notices;
 use crate::components::off_script_notice::off_script_notice;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::toolbar::Toolbar;
@@ -20,14 +20,14 @@ use crate::room::menu::RoomMenu;
 use crate::room::notices::{RoomNotices, attendee_lab_notice};
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
-use crate::session::steps::Press;
+use crate::session::machine::Press;
 
 pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
     match script::parse(text) {
         Ok(mut script) => {
             // A script copied from a lesson refers to questions in that lesson's prose.
             script.steps.iter_mut().for_each(|step| step.predicts.clear());
-            page(room, title, Session::new("", script))
+            page(room, title, Session::new(room.role.into(), script))
         }
         Err(error) => unavailable(room, format!("The script is invalid: {error}."), ().into_any()),
     }
@@ -38,7 +38,6 @@ fn next(room: InRoom, session: Session) {
     room.announce_skip(session);
     let is_over = match session.next_press() {
         Press::Show(step) | Press::Restore(step) => step > session.n_steps(),
-        Press::Queue => session.n_steps() == 0,
         Press::Continue | Press::Stop => true,
         _ => false,
     };
@@ -64,9 +63,6 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
         KeyAction::Back if room.role == Role::Presenter && room.intercept_back(session) => {}
         KeyAction::InjectFaults => tray.update(|is_open| *is_open = !*is_open),
         action => handle_playback_key(session, action),
-    });
-    let on_restart = Callback::new(move |up_to: Option<usize>| {
-        session.run_again(up_to.unwrap_or(session.step.get_untracked().saturating_sub(1)));
     });
     let snapshot = session.snapshot();
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
@@ -112,7 +108,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                 {off_script_notice(session, is_attendee)}
                 {match is_attendee {
                     true => attendee_lab_notice(session.connection),
-                    false => view! { <Notices lab_view=session on_restart /> }.into_any(),
+                    false => session_notices(session),
                 }}
             </div>
             {match is_attendee {

@@ -17,7 +17,8 @@ use crate::components::fault_list::fault_list;
 use crate::faults;
 use crate::pages::model_checker;
 use crate::session::Session;
-use crate::session::open::Start;
+use crate::session::machine::Intent;
+use crate::session::record::Record;
 use crate::sharing::file;
 use crate::sharing::initial_scenario::InitialScenario;
 
@@ -105,9 +106,8 @@ fn add_object(session: Session, kind: ObjectKind, names: &[&str]) -> Option<()> 
         session.declare(node, default_rules(kind));
         return Some(());
     }
-    session.run_experiment(untrack(|| {
-        session.plan(&Focus::default(), |lab| faults::open_account(lab, node))
-    })?);
+    let open = untrack(|| session.plan(&Focus::default(), |lab| faults::open_account(lab, node)))?;
+    session.run_experiment(move || open.clone());
     Some(())
 }
 
@@ -186,9 +186,8 @@ fn VariantSwitch(sandbox: SandboxState) -> impl IntoView {
                 let id = choice.id.clone();
                 let play = move |_| {
                     // Run the new variant up to the current step.
-                    let up_to = untrack(|| session.step.get().min(session.n_steps()));
-                    let variant = Some(choice.id.clone());
-                    session.start(Start { variant, up_to, open_next: false });
+                    let up_to = session.step.get_untracked().min(session.script().steps_of(&choice.id).count());
+                    session.open(Record::after(&choice.id, up_to), session.runtime(), Intent::Look);
                 };
                 let is_on = move || (*session.variant.read() == id).to_string();
                 view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{choice.title}</button> }

@@ -6,6 +6,8 @@ use leptos::prelude::*;
 use lessons::script::{ClientCommand, Command, Script};
 
 use crate::components::badge::Badge;
+use crate::session::machine::{Intent, Runtime};
+use crate::session::record::Record;
 use crate::session::{Mode, Session};
 use crate::wording::span;
 
@@ -13,79 +15,55 @@ use crate::wording::span;
 const LIVE_WAIT_MAX_MS: u64 = 15_000;
 
 #[derive(Clone, Copy)]
-pub(super) struct Runtime {
+pub(super) struct RuntimeChoice {
     session: Session,
-    /// Whether the user has switched to the simulator.
-    prefers_simulator: StoredValue<bool>,
+    /// The runtime that the user last switched to.
+    preferred: StoredValue<Runtime>,
     /// Why the scenario is simulated although the user did not ask for that.
     reason: RwSignal<Option<String>>,
 }
 
-impl Runtime {
+impl RuntimeChoice {
     pub(super) fn new(session: Session) -> Self {
         let reason = RwSignal::new(None);
         Effect::new(move |_| {
             session.mode.track();
             if let Some(fallback) = session.fallback_reason() {
-                session.set_forces_simulator(true);
                 reason.set(Some(fallback));
             }
         });
-        Self { session, prefers_simulator: StoredValue::new(false), reason }
+        Self { session, preferred: StoredValue::new(Runtime::Live), reason }
     }
 
-    /// Makes the next lab a preview of `script`, or a simulation if it is not to run live.
-    pub(super) fn prepare(self, script: &Script, variant: &str) {
-        let wait_ms = total_wait_ms(script, variant);
-        let wants_live = !self.prefers_simulator.get_value();
-        let reason = (wants_live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
+    /// Opens `script` after its first `n_steps`, in the runtime that suits it.
+    pub(super) fn open(self, script: Script, variant: &str, n_steps: usize, intent: Intent) {
+        let (wait_ms, preferred) = (total_wait_ms(&script, variant), self.preferred.get_value());
+        let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
             format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
         });
-        self.session.set_forces_simulator(true);
-        self.session.set_preview(wants_live && reason.is_none());
+        let runtime = if reason.is_some() { Runtime::Simulator } else { preferred };
         self.reason.set(reason);
-    }
-
-    /// Whether the preview shows nothing but the setup.
-    fn is_ready(self) -> bool {
-        self.is_preview() && self.session.n_reached() == 0
-    }
-
-    fn is_preview(self) -> bool {
-        self.session.mode.get() == Mode::Simulated && self.session.is_preview()
+        self.session.open_script(script, Record::after(variant, n_steps), runtime, intent);
     }
 
     fn is_simulated(self) -> bool {
-        self.session.mode.get() == Mode::Simulated && !self.is_ready()
+        match self.session.mode.get() {
+            // A preview of the setup alone is labeled READY.
+            Mode::Preview => self.session.n_run.get() > 0,
+            mode => mode == Mode::Simulated,
+        }
     }
 
     /// Replays the scenario in the other runtime.
     fn switch(self) {
-        let (session, simulates) = (self.session, !self.is_simulated());
-        self.prefers_simulator.set_value(simulates);
+        let runtime = if self.is_simulated() { Runtime::Live } else { Runtime::Simulator };
+        self.preferred.set_value(runtime);
         self.reason.set(None);
-        session.set_preview(false);
-        session.set_forces_simulator(simulates);
-        session.run_again(session.n_reached());
+        self.session.set_runtime(runtime);
     }
 
     /// The badge, as a button that switches the runtime.
     pub(super) fn badge(self) -> AnyView {
-        let badge = move || {
-            let (state, label) = match (self.is_ready(), self.is_preview()) {
-                (true, _) => ("ready", "READY"),
-                (_, true) => ("simulated", "SIMULATED"),
-                _ => return view! { <Badge lab_view=self.session /> }.into_any(),
-            };
-            view! {
-                <span class="badge" data-testid="badge" data-state=state>
-                    <i aria-hidden="true"></i>
-                    <b>{label}</b>
-                    <span class="badge-place">"live from your first action"</span>
-                </span>
-            }
-            .into_any()
-        };
         let on_click = move |event: web_sys::MouseEvent| {
             if event.detail() < 2 {
                 untrack(|| self.switch());
@@ -93,7 +71,7 @@ impl Runtime {
         };
         view! {
             <button class="badge-switch" type="button" data-testid="real" on:click=on_click>
-                {badge}
+                <Badge lab_view=self.session />
                 <span>{move || if self.is_simulated() { "Go live" } else { "Simulate" }}</span>
             </button>
         }

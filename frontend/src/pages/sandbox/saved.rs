@@ -1,7 +1,7 @@
 //! Saves the open scenario after every change, and lists the saved ones.
 
 use leptos::prelude::*;
-use lessons::script::{Script, parse};
+use lessons::script::{Script, Step, parse};
 use protocol::ids::NodeId;
 
 use super::{SandboxState, title_of};
@@ -71,9 +71,7 @@ impl Autosave {
         if *script == base {
             return;
         }
-        // Acting from an earlier step drops the later ones, which the original keeps.
-        let is_fork = base.steps.len() > script.steps.len()
-            || base.steps.iter().zip(&script.steps).any(|(old, new)| old.id != new.id);
+        let is_fork = !extends(script, &base);
         let entry = self.entry.get_untracked();
         let result = scenarios::save(entry.as_ref().filter(|_| !is_fork), script.to_string());
         self.error.set(result.as_ref().err().copied());
@@ -122,6 +120,16 @@ impl Autosave {
             .into_any(),
         )
     }
+}
+
+/// Whether `script` keeps every command of `base`. Acting in the middle of a scenario drops its later
+/// steps, which the original must keep.
+fn extends(script: &Script, base: &Script) -> bool {
+    let commands =
+        |step: &Step| step.lines.iter().map(|line| line.command.clone()).collect::<Vec<_>>();
+    let is_kept =
+        |(old, new): (&Step, &Step)| old.id == new.id && commands(new).starts_with(&commands(old));
+    base.steps.len() <= script.steps.len() && base.steps.iter().zip(&script.steps).all(is_kept)
 }
 
 /// Has the browser ask before it leaves the page, while work would be lost.

@@ -6,8 +6,8 @@ use protocol::room::plan::Content;
 use crate::room::advance::Advance;
 use crate::room::context::InRoom;
 use crate::session::Session;
+use crate::session::machine::Press;
 use crate::session::outline::{Page, Part};
-use crate::session::steps::Press;
 
 /// The button's label, and the end of the sentence "The next press …".
 pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String) {
@@ -20,9 +20,8 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         false => (label, opening(session, step)),
     };
     let (label, effect) = match session.next_press() {
-        Press::Queue => return open(session.step.get() + 1),
         Press::Show(step) | Press::Open(step) | Press::Restore(step) => return open(step),
-        Press::Ask | Press::Answer(_) => match Advance::at_vote(connection) {
+        Press::Ask | Press::Answer => match Advance::at_vote(connection) {
             Some(Advance::Reveal) => {
                 (Advance::Reveal.label(), "runs the step and shows the answer")
             }
@@ -35,7 +34,7 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         Press::Run if session.awaits_manual_delivery(session.step.get()) => {
             (label, "releases the held message and plays this step")
         }
-        Press::Run => (label, "plays this step"),
+        Press::Run | Press::Retry => (label, "plays this step"),
         Press::Continue | Press::Stop if is_scenario => return open(usize::MAX),
         Press::Continue if session.page() == Page::PartTwo => {
             return ("Continue", part_two(session).unwrap_or_default());

@@ -10,16 +10,10 @@ use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::{next, paper};
-use crate::session::{LabError, Session};
+use crate::session::Session;
 
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let entry = &lesson.entry;
-    let is_expired = move || session.lab_error.get() == Some(LabError::Expired);
-    let label = move || match (is_expired(), session.next_queued.get()) {
-        (true, _) => "Start in a new lab",
-        (_, true) => "Starting…",
-        _ => "Start",
-    };
     view! {
         <div class="introduction">
             <p class="eyebrow">{entry.place()}</p>
@@ -33,17 +27,10 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
                 type="button"
                 data-testid="start"
                 data-start=""
-                data-pressed=move || session.next_queued.get().then_some("")
-                on:click=move |event| {
-                    if is_expired() {
-                        session.restart();
-                    } else {
-                        // `detail` is the click count, which is 0 for keyboard activation.
-                        next::press_start(session, event.detail() > 0);
-                    }
-                }
+                // `detail` is the click count, which is 0 for keyboard activation.
+                on:click=move |event| next::press_start(session, event.detail() > 0)
             >
-                {label}
+                "Start"
                 <Icon name="next" />
             </button>
             <p class="small soft">

@@ -1,6 +1,6 @@
 //! Tells the learner when a lease's TTL was extended.
 //!
-//! On a slow connection the runner scales TTLs up, so that the step can finish before the lease
+//! The runner scales TTLs to the measured latency, so that the step can finish before the lease
 //! expires. The lesson text quotes the scripted TTL, so this notice gives the actual one.
 
 use leptos::prelude::*;
@@ -31,8 +31,8 @@ pub(super) fn TtlNotice(session: Session, step: usize) -> impl IntoView {
         Some(view! {
             <p class="small soft" data-testid="stretched">
                 {format!(
-                    "Slow connection: the lab extended the short lease from {} to {}, so that this step has \
-                     time to finish.", span(scripted_ms), span(granted_ms)
+                    "This run's lease lasts {} instead of {}, to leave time for the step's round trips.",
+                    span(granted_ms), span(scripted_ms)
                 )}
             </p>
         })

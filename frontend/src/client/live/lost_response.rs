@@ -1,0 +1,110 @@
+//! Finds out from a lab's log what became of a request whose response was lost.
+//!
+//! A lost response does not say whether the request took effect. An object logs its events before
+//! it responds, so the log does.
+
+use lessons::driver::Answer;
+use protocol::control::{AlarmAction, Control, ControlReply, OutboxAction};
+use protocol::fence::FenceReply;
+use protocol::lease::LeaseReply;
+use protocol::object::{Reply, Request};
+use protocol::server::ServerReply;
+use protocol::shard::ShardReply;
+use protocol::trace::{CrashPoint, GrantedBy, TraceEvent, TraceKind};
+use protocol::transaction::account::AccountReply;
+
+/// What to do about a lost response.
+#[derive(Debug, PartialEq)]
+pub(super) enum Recovery<T> {
+    /// The request never arrived, or a second one is harmless.
+    Resend,
+    /// The log shows that this was the response.
+    Found(T),
+    /// The request arrived, but the log does not determine its response.
+    Unknown,
+}
+
+/// `events` are those that the request caused at its object.
+pub(super) fn of_request(request: &Request, events: &[TraceEvent]) -> Recovery<Answer> {
+    // An object may start, or notice an expiry, on the way to its response.
+    let is_incidental = |kind: &TraceKind| {
+        matches!(kind, TraceKind::Restarted { .. } | TraceKind::LeaseExpired { .. })
+    };
+    let decisive: Vec<_> = events.iter().filter(|event| !is_incidental(&event.kind)).collect();
+    match decisive[..] {
+        [] => Recovery::Resend,
+        [event] if matches!(event.kind, TraceKind::ValueRead { .. }) => Recovery::Resend,
+        [event] => reply(request, &event.kind).map_or(Recovery::Unknown, |reply| {
+            Recovery::Found(Answer::Reply { reply, lamport: event.lamport })
+        }),
+        _ => Recovery::Unknown,
+    }
+}
+
+/// The reply, if this event records all of its fields.
+fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
+    use TraceKind::*;
+    Some(match (request, kind.clone()) {
+        (_, LeaseGranted { by: GrantedBy::Queue, .. }) => return None,
+        (_, LeaseGranted { token, ttl_ms, expires_at_ms, .. }) => {
+            Reply::Lease(LeaseReply::Granted { token, ttl_ms, expires_at_ms })
+        }
+        (_, LeaseReleased { .. } | ReleaseRepeated { .. }) => Reply::Lease(LeaseReply::Released),
+        (_, RenewalRefused { current, .. }) => {
+            Reply::Lease(LeaseReply::Lost { current_token: current })
+        }
+        (_, ReleaseRefused { current, .. }) => {
+            Reply::Lease(LeaseReply::NotHolder { current_token: current })
+        }
+        (Request::Claim(_), Claimed { token, .. }) => {
+            Reply::Resource(FenceReply::Claimed { token })
+        }
+        (_, WriteApplied { version, .. }) => Reply::Resource(FenceReply::Applied { version }),
+        (_, WriteRefused { presented, high_water_mark, outcome, .. }) if outcome == "fenced" => {
+            Reply::Resource(FenceReply::Fenced { presented, high_water_mark })
+        }
+        (_, ShardOpened { map_epoch }) => Reply::Shard(ShardReply::Opened { map_epoch }),
+        (_, AccountOpened { balance }) => Reply::Account(AccountReply::Opened { balance }),
+        (_, Locked { ttl_ms, .. }) => Reply::Server(ServerReply::Locked { ttl_ms }),
+        (_, LockRefused { remaining_ms, .. }) => Reply::Server(ServerReply::Taken { remaining_ms }),
+        (_, Unlocked { .. }) => Reply::Server(ServerReply::Unlocked),
+        (_, UnlockRefused { .. }) => Reply::Server(ServerReply::NotYours),
+        _ => return None,
+    })
+}
+
+/// `events` are those that the control's object has logged since it was sent. Every control either
+/// is idempotent or logs an event, so its outcome is never unknown.
+pub(super) fn of_control(control: &Control, events: &[TraceEvent]) -> Recovery<ControlReply> {
+    let reply = |event: &TraceEvent| match (control, &event.kind) {
+        (Control::Crash(crash), TraceKind::Crashed { .. }) if crash.at == CrashPoint::Now => {
+            Some(ControlReply::Crashed)
+        }
+        (Control::Crash(_), TraceKind::CrashArmed { at, .. }) => {
+            Some(ControlReply::CrashArmed { at: *at })
+        }
+        (Control::AddFault(_), TraceKind::FaultsSet { faults, .. }) => {
+            Some(ControlReply::FaultsSet { n_faults: faults.len() as u64 })
+        }
+        (Control::Alarm(alarm), TraceKind::AlarmFired { forced: true }) => {
+            (alarm.action == AlarmAction::Fire).then_some(ControlReply::AlarmFired)
+        }
+        (&Control::Outbox { id, action }, kind) => match (action, kind) {
+            (OutboxAction::Deliver, TraceKind::MessageReleased { number, .. }) if *number == id => {
+                Some(ControlReply::MessageReleased { id })
+            }
+            (OutboxAction::Drop, TraceKind::MessageDropped { number, .. }) if *number == id => {
+                Some(ControlReply::MessageDropped { id })
+            }
+            (OutboxAction::Duplicate, TraceKind::MessageDuplicated { number, .. }) => {
+                Some(ControlReply::MessageDuplicated { id: *number })
+            }
+            _ => None,
+        },
+        _ => None,
+    };
+    events.iter().find_map(reply).map_or(Recovery::Resend, Recovery::Found)
+}
+
+#[cfg(test)]
+mod tests;

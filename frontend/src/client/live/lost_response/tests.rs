@@ -1,0 +1,110 @@
+use std::cell::Cell;
+use std::rc::Rc;
+
+use lessons::driver::{Driver, DriverError};
+use lessons::runner::Runner;
+use lessons::script::parse;
+use lessons::sim_driver::{SimDriver, block_on};
+use protocol::host::Envelope;
+use protocol::ids::NodeId;
+
+use super::*;
+use crate::test_logs::{COURSE, START_MS};
+
+/// Compares each real response with what the log would have revealed about it.
+struct Checked {
+    lab: SimDriver,
+    n_found: Cell<usize>,
+}
+
+impl Checked {
+    fn n_events(&self) -> usize {
+        self.lab.world().log().len()
+    }
+
+    fn events(&self, from: usize, is_wanted: impl Fn(&TraceEvent) -> bool) -> Vec<TraceEvent> {
+        self.lab.world().log()[from..].iter().filter(|event| is_wanted(event)).cloned().collect()
+    }
+}
+
+impl Driver for Checked {
+    fn now_ms(&self) -> u64 {
+        self.lab.now_ms()
+    }
+
+    async fn sleep(&self, ms: u64) {
+        self.lab.sleep(ms).await;
+    }
+
+    async fn send(
+        &self,
+        to: &NodeId,
+        envelope: &Envelope,
+        request: &Request,
+    ) -> Result<Answer, DriverError> {
+        let before = self.n_events();
+        let answer = self.lab.send(to, envelope, request).await?;
+        let events =
+            self.events(before, |event| event.node == *to && event.request == envelope.request);
+        match (of_request(request, &events), &answer) {
+            (Recovery::Found(Answer::Reply { reply, .. }), Answer::Reply { reply: real, .. }) => {
+                assert_eq!(reply, *real, "{events:?}");
+                self.n_found.set(self.n_found.get() + 1);
+            }
+            (Recovery::Found(found), _) => panic!("{found:?} instead of {answer:?}: {events:?}"),
+            (Recovery::Resend, Answer::Reply { .. }) => {
+                assert_eq!(
+                    self.lab.send(to, envelope, request).await.map(outcome),
+                    Ok(outcome(answer.clone()))
+                );
+            }
+            _ => {}
+        }
+        Ok(answer)
+    }
+
+    async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
+        let before = self.n_events();
+        let real = self.lab.control(to, control).await?;
+        match of_control(control, &self.events(before, |event| event.node == *to)) {
+            Recovery::Found(found) => assert_eq!(found, real),
+            _ => drop(self.lab.control(to, control).await?),
+        }
+        Ok(real)
+    }
+
+    async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {
+        self.lab.report(events).await
+    }
+
+    async fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>, DriverError> {
+        self.lab.log_after(seq).await
+    }
+
+    fn idle(&self) -> bool {
+        self.lab.idle()
+    }
+}
+
+fn outcome(answer: Answer) -> Option<&'static str> {
+    let Answer::Reply { reply, .. } = answer else { return None };
+    Some(reply.outcome())
+}
+
+#[test]
+fn every_lesson_runs_as_scripted_if_each_response_is_recovered_or_resent() {
+    let mut n_found = 0;
+    for lesson in &COURSE.lessons {
+        let script = parse(&lesson.script).unwrap();
+        for variant in script.variants.iter().map(|variant| &variant.id) {
+            let lab = SimDriver::new(START_MS, script.preset(variant));
+            let driver = Rc::new(Checked { lab, n_found: Cell::new(0) });
+            let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
+            let reports = block_on(runner.run_to_end()).unwrap();
+            let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
+            assert_eq!(unmet, None, "{} {variant}", lesson.entry.slug);
+            n_found += driver.n_found.get();
+        }
+    }
+    assert!(n_found > 300, "{n_found}");
+}

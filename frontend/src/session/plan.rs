@@ -1,0 +1,93 @@
+//! What a session knows about its script before anything runs: its steps, pages and questions.
+
+use std::sync::Arc;
+
+use lessons::lesson::Lesson;
+use lessons::script::{Command, ObjectCommand, Predict, Script, Step};
+use lessons::short::is_short;
+
+use super::outline::{Outline, Page, Part};
+
+/// A script, and how it is presented. Steps count from 1 within a variant.
+#[derive(Clone, Debug)]
+pub(crate) struct Plan {
+    pub(super) script: Arc<Script>,
+    /// Set if the script is a lesson with two parts.
+    pub(super) outline: Option<Outline>,
+    /// The lesson's slug, or `None` for a scenario.
+    pub(super) lesson: Option<String>,
+}
+
+impl Plan {
+    pub(crate) fn of_scenario(script: Script) -> Self {
+        Self { script: Arc::new(script), outline: None, lesson: None }
+    }
+
+    pub(super) fn of_lesson(script: Script, lesson: &Lesson) -> Self {
+        let (outline, lesson) = (Outline::of(lesson, &script), Some(lesson.entry.slug.clone()));
+        Self { script: Arc::new(script), outline, lesson }
+    }
+
+    /// `variant` if the script has it, or else the default one.
+    pub(super) fn known_variant<'a>(&'a self, variant: &'a str) -> &'a str {
+        let is_known = self.script.variants.iter().any(|known| known.id == variant);
+        if is_known { variant } else { self.script.default_variant() }
+    }
+
+    pub(super) fn step_ids(&self, variant: &str) -> Vec<String> {
+        self.script.steps_of(variant).map(|step| step.id.clone()).collect()
+    }
+
+    pub(super) fn n_steps(&self, variant: &str) -> usize {
+        self.script.steps_of(variant).count()
+    }
+
+    fn step(&self, variant: &str, step: usize) -> Option<&Step> {
+        let mut steps = self.script.steps.iter().filter(|step| step.only.includes(variant));
+        steps.nth(step.checked_sub(1)?)
+    }
+
+    /// Whether the setup gives objects a state that an empty log lacks, such as a balance.
+    pub(super) fn has_initial_state(&self, variant: &str) -> bool {
+        let mut setup = self.script.setup.iter().filter(|line| line.only.includes(variant));
+        setup.any(|line| matches!(line.command, Command::Act { .. }))
+    }
+
+    pub(super) fn part(&self, variant: &str) -> Option<Part> {
+        self.outline.as_ref()?.part(variant)
+    }
+
+    pub(super) fn page(&self, variant: &str, step: usize) -> Page {
+        Page::at(self.outline.as_ref(), variant, step, self.n_steps(variant))
+    }
+
+    /// The step number of the variant's last page.
+    pub(super) fn last_page(&self, variant: &str) -> usize {
+        let after_steps = self.n_steps(variant) + 1;
+        after_steps + usize::from(self.page(variant, after_steps) == Page::Compare)
+    }
+
+    /// The number that the learner sees for a step, and the lesson's number of steps.
+    pub(super) fn numbering(&self, variant: &str, step: usize) -> (usize, usize) {
+        match self.outline.as_ref().zip(self.part(variant)) {
+            Some((outline, part)) => (outline.number(part, step), outline.n_total),
+            None => (step, self.n_steps(variant)),
+        }
+    }
+
+    /// The script's `predict` directive for a step.
+    pub(super) fn prediction(&self, variant: &str, step: usize) -> Option<&Predict> {
+        self.step(variant, step)?.prediction(variant)
+    }
+
+    /// A step's first command, if it acts on a held message and the step has no question. A short
+    /// version never waits for a delivery.
+    pub(super) fn initial_delivery(&self, variant: &str, step: usize) -> Option<&Command> {
+        let step = self.step(variant, step)?;
+        let first = step.lines.iter().find(|line| line.only.includes(variant))?;
+        let is_manual = matches!(first.command, Command::Object(_, ObjectCommand::Waiting { .. }))
+            && step.prediction(variant).is_none()
+            && !self.lesson.as_deref().is_some_and(is_short);
+        is_manual.then_some(&first.command)
+    }
+}

@@ -1,0 +1,63 @@
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::*;
+use crate::session::machine::tests::lesson_plan;
+
+const DIGEST: u32 = 7;
+
+/// One learner's record in each release's format: at the answered question of Part 2.
+fn stored() -> BTreeMap<String, Value> {
+    serde_json::from_str(include_str!("stored.json")).unwrap()
+}
+
+fn read(json: &Value) -> Record {
+    let place = protocol::json::from_str(&json.to_string()).unwrap();
+    let results = Answers::from([("wakes".into(), 2), ("wakes-fenced".into(), 1)]);
+    to_record(&place, &lesson_plan("the-paused-holder"), DIGEST, &results)
+}
+
+#[test]
+fn every_releases_record_opens_with_its_position_and_both_parts_answers() {
+    for (release, json) in stored() {
+        let record = read(&json);
+        assert_eq!(record.position, Position::new("strict", 4), "{release}");
+        assert_eq!(record.run().n_reached, 4, "{release}");
+        assert_eq!(record.run().answers, [("wakes-fenced".into(), 1)].into(), "{release}");
+        assert_eq!(record.run_of("unguarded").answers, [("wakes".into(), 2)].into(), "{release}");
+        // The others' labs ran another script, or were left in the middle of a step.
+        assert_eq!(record.run().lab.is_some(), release == "current", "{release}");
+    }
+}
+
+#[test]
+fn the_current_format_is_written_as_it_is_read() {
+    let json = &stored()["current"];
+    let place = to_place(&read(json), &lesson_plan("the-paused-holder"), DIGEST);
+    assert_eq!(serde_json::to_value(place).unwrap(), *json);
+}
+
+#[test]
+fn progress_is_renumbered_after_a_step_is_removed() {
+    let mut json = stored()["ac394cdc"].clone();
+    (json["step"], json["n_reached"]) = (2.into(), 3.into());
+    let record = read(&json);
+    assert_eq!((record.position.step, record.run().n_reached), (1, 2));
+}
+
+#[test]
+fn a_position_without_step_ids_is_renumbered_from_the_list_of_former_steps() {
+    // The first two steps of this lesson have been removed.
+    let place = Place { variant: "published".into(), step: 4, ..Place::default() };
+    let record = to_record(&place, &lesson_plan("lost-replies"), DIGEST, &Answers::new());
+    assert_eq!(record.position, Position::new("published", 2));
+}
+
+#[test]
+fn a_removed_variant_opens_the_introduction_and_keeps_the_others() {
+    let mut json = stored()["current"].clone();
+    json["variant"] = "removed".into();
+    let record = read(&json);
+    assert_eq!((&record.position, record.run().n_reached), (&Position::new("unguarded", 0), 5));
+}
