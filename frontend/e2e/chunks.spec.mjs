@@ -86,8 +86,14 @@ test("a page whose chunk failed loads on retry, even if the first response is a 
     await page.goto("/progress");
     await page.getByTestId("chunk-failed").waitFor();
     await allow();
-    await page.route("**/app-tools-*.wasm", (route) => route.fulfill({ status: 404 }), { times: 1 });
+    // The route stays in place, because removing it would race the page's immediate retry.
+    let nRequests = 0;
+    await page.route("**/app-tools-*.wasm", (route) => {
+      nRequests += 1;
+      return nRequests === 1 ? route.fulfill({ status: 404 }) : route.continue();
+    });
     await page.getByRole("button", { name: "Try again" }).click();
     assert.match(await page.getByRole("heading", { level: 1 }).innerText(), /progress/i);
+    assert.equal(nRequests, 2);
   }),
 );
