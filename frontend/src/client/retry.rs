@@ -31,14 +31,15 @@ impl Retry {
         Self { n_failures: 0, deadline_ms: uptime_ms() + PATIENT_MS, is_patient: true }
     }
 
-    /// For a request whose failure the page can handle in another way. An offline browser does not retry.
+    /// For a request whose failure the page can handle in another way. An offline browser does not
+    /// retry.
     pub(crate) fn brief() -> Self {
         let is_online = web_sys::window().is_some_and(|window| window.navigator().on_line());
         let deadline_ms = uptime_ms() + if is_online { BRIEF_MS } else { 0.0 };
         Self { n_failures: 0, deadline_ms, is_patient: false }
     }
 
-    /// Sends an idempotent request until it succeeds, fails for good, or runs out of retries.
+    /// Sends an idempotent request until it succeeds, gets a permanent error, or has no retries left.
     pub(crate) async fn run<T>(
         mut self,
         attempt: impl AsyncFn() -> Result<T, ApiError>,

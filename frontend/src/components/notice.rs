@@ -54,9 +54,8 @@ pub(crate) fn Notices(
         _ if is_retrying.get() => retrying(),
         _ => PollingNotice().into_any(),
     };
-    let error = move || match lab_view.lab_error.get()? {
-        LabError::Unavailable(cause) => Some(unavailable(&cause, on_retry, on_simulate)),
-        lab_error => error_notice(lab_view, on_retry, lab_error),
+    let error = move || {
+        lab_view.lab_error.get().map(|error| error_notice(lab_view, error, on_retry, on_simulate))
     };
     view! { <div class="notices">{connection_notice} {error}</div> }
 }
@@ -110,7 +109,12 @@ fn unavailable(cause: &str, on_retry: Callback<()>, on_simulate: Option<Callback
     .into_any()
 }
 
-fn error_notice(lab_view: LabView, on_retry: Callback<()>, lab_error: LabError) -> Option<AnyView> {
+fn error_notice(
+    lab_view: LabView,
+    lab_error: LabError,
+    on_retry: Callback<()>,
+    on_simulate: Option<Callback<()>>,
+) -> AnyView {
     let needs_code = lab_error == LabError::AccessRequired;
     let dismiss = move |_| {
         if needs_code {
@@ -119,7 +123,7 @@ fn error_notice(lab_view: LabView, on_retry: Callback<()>, lab_error: LabError) 
         lab_view.lab_error.set(None);
     };
     let (kind, heading, text, button) = match lab_error {
-        LabError::Unavailable(_) => return None,
+        LabError::Unavailable(cause) => return unavailable(&cause, on_retry, on_simulate),
         LabError::Expired => (
             "amber",
             "This lab has expired.",
@@ -169,7 +173,7 @@ fn error_notice(lab_view: LabView, on_retry: Callback<()>, lab_error: LabError) 
     // A failed run cannot continue, so its notice cannot be dismissed.
     let can_dismiss = kind != "red";
     let role = if kind == "red" { "alert" } else { "status" };
-    let notice = view! {
+    view! {
         <div class="notice" data-kind=kind role=role data-testid="trouble">
             <p>
                 <b>{heading}</b>
@@ -192,6 +196,6 @@ fn error_notice(lab_view: LabView, on_retry: Callback<()>, lab_error: LabError) 
                     }
                 })}
         </div>
-    };
-    Some(notice.into_any())
+    }
+    .into_any()
 }

@@ -6,11 +6,10 @@ use protocol::room::{ClientMessage, Question, SoloPosition};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::{InRoom, Role};
-use super::position::variant_id;
+use super::position::record_of;
 use crate::client::api;
 use crate::session::Session;
 use crate::session::machine::{Intent, Runtime};
-use crate::session::record::{Record, Run};
 
 /// In larger rooms, solo runs use the simulator. One lab per attendee would exceed the free plan's
 /// daily quota.
@@ -53,8 +52,7 @@ impl InRoom {
         let Some((_, shown)) = self.solo.get_untracked() else { return };
         let code = self.connection.code.get_value();
         self.report_place(session);
-        let variant = variant_id(&session.script(), &shown.variant);
-        let record = Record::new(&variant, shown.step as usize, Run::default());
+        let record = record_of(&session.script(), &shown.variant, shown.step);
         session.open(record, Runtime::Live, Intent::Look);
         spawn_local(async move {
             // Fetch the count, because attendees are not notified of every join.

@@ -11,13 +11,12 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::context::InRoom;
 use super::paging::follow_presenter;
-use super::position::variant_id;
+use super::position::{record_of, variant_id};
 use super::sustained::sustained;
 use crate::browser::clock::Clock;
 use crate::client::live::LabDriver;
 use crate::client::reconnect::ConnectionState;
 use crate::session::machine::{Intent, Runtime};
-use crate::session::record::{Record, Run};
 use crate::session::{Mode, Session, empty_playback};
 
 type Position = Memo<Option<PresenterPosition>>;
@@ -117,8 +116,7 @@ fn sync_position(session: Session, shown: Position) {
     let Some(PresenterPosition { variant, step, until, .. }) = shown.get_untracked() else {
         return;
     };
-    let record =
-        Record::new(&variant_id(&session.script(), &variant), step as usize, Run::default());
+    let record = record_of(&session.script(), &variant, step);
     session.open(record, Runtime::Live, Intent::Look);
     match until {
         Some(n) => session.play_to(n as usize),

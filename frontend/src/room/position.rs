@@ -19,6 +19,11 @@ pub(crate) fn variant_id(script: &Script, name: &Name) -> String {
     found.unwrap_or(script.default_variant()).to_owned()
 }
 
+/// The record of a position in the room, with no lab or answers.
+pub(super) fn record_of(script: &Script, variant: &Name, step: u32) -> Record {
+    Record::new(&variant_id(script, variant), step as usize, Run::default())
+}
+
 /// The record that a presenter continues with. A lab that was left mid-step is not reused.
 pub(super) fn record_at(script: &Script, bookmark: &Bookmark) -> Record {
     let Bookmark { shown, lab, is_running } = bookmark;

@@ -7,7 +7,7 @@ use lessons::former_names;
 use lessons::script::Script;
 
 use super::Session;
-use super::machine::{Input, Intent, Press, Runtime};
+use super::machine::{Input, Intent, Runtime};
 use super::outline::Part;
 use super::plan::Plan;
 use super::record::{Position, Record};
@@ -57,12 +57,10 @@ impl Session {
         self.dispatch(Input::StartPartTwo);
     }
 
-    /// Handles Next. The caller handles [`Press::Ask`] and [`Press::Continue`].
+    /// Handles Next. The caller handles `Press::Ask` and `Press::Continue`, and submits an option
+    /// that the user has picked.
     pub(crate) fn next(self) {
-        match (untrack(|| self.next_press()), self.picked.get_untracked()) {
-            (Press::Answer, Some(option)) => self.answer(option),
-            _ => self.dispatch(Input::Next),
-        }
+        self.dispatch(Input::Next);
     }
 
     pub(crate) fn back(self) {

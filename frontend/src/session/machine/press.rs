@@ -80,7 +80,6 @@ impl Machine {
     /// The caller handles [`Press::Ask`] and [`Press::Continue`].
     pub(super) fn next(&mut self, turn: &mut Turn) {
         let press = self.next_press(turn.log, turn.cursor);
-        let is_playing = turn.cursor.is_moving();
         match press {
             Press::Ask | Press::Continue | Press::Stop => return,
             Press::Retry => return self.retry(turn),
@@ -89,7 +88,7 @@ impl Machine {
                 self.cancel_requests();
                 self.discard_lab(turn);
             }
-            _ if is_playing && !self.is_autoplaying() => {
+            _ if turn.cursor.is_moving() && !self.is_autoplaying() => {
                 turn.effects.push(Effect::Cursor(Move::Skip))
             }
             _ => {}

@@ -19,7 +19,7 @@ use crate::client::live::LabDriver;
 use crate::client::simulated;
 use crate::pages::home::steps::Position;
 use crate::playback::Playback;
-use crate::session::empty_playback;
+use crate::session::{Mode, empty_playback};
 
 /// Scales the delay between events relative to a lesson. Lower is faster.
 const PACE: f64 = 0.55;
@@ -87,10 +87,9 @@ impl TransferRun {
             return;
         }
         // Replace the recording synchronously, and keep the notice of a fallback to the simulator.
-        let notice = self.lab_view.lab_error.get_untracked();
         let opening = opening_length(&driver.log().after(0));
-        let generation = self.lab_view.reset(empty_log());
-        self.lab_view.lab_error.set(notice);
+        self.lab_view.detach(Mode::Starting);
+        let generation = self.lab_view.replace_log(empty_log());
         self.lab_view.attach(driver, mode);
         self.lab_view.jump(opening);
         self.lab_view.follow();
