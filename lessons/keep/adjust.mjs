@@ -70,7 +70,7 @@ export async function adjust(db, operation) {
     [account, id, amount],
   );
   if (write.rowCount === 1) return "applied";
-  if (await isDuplicate(db, operation)) return "duplicate";
+  if (await isDuplicate(db, { account, id, amount })) return "duplicate";
   throw new Error(`Account ${account} doesn't exist.`);
 }
 
@@ -101,7 +101,7 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
     const read = await db.query("SELECT balance FROM accounts WHERE id = $1", [account]);
     // That balance may include another attempt at this operation. If so, `compute` must not get to reject it,
     // say for lack of funds. This check follows the read, so that it covers every attempt that the read saw.
-    if (await isDuplicate(db, operation)) return "duplicate";
+    if (await isDuplicate(db, { account, id, amount })) return "duplicate";
 
     const balance = await compute(Number(read.rows[0].balance), amount);
     if (!Number.isSafeInteger(balance)) throw new TypeError(`compute must return an integer, not ${balance}.`);
@@ -119,7 +119,7 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
       [account, id, amount, token, balance],
     );
     if (write.rowCount === 1) return "applied";
-    if (await isDuplicate(db, operation)) return "duplicate";
+    if (await isDuplicate(db, { account, id, amount })) return "duplicate";
     throw new LeaseError(`Another caller claimed or changed account ${account}. Retry with key ${id}.`);
   } finally {
     // The token stops us from releasing the next holder's lease. If the release fails, the lease expires.

@@ -9,7 +9,7 @@ import { after, before, test } from "node:test";
 
 import pg from "pg";
 
-import { SCHEMA, adjust } from "../../lessons/keep/adjust.mjs";
+import { SCHEMA, adjust, adjustWithLease } from "../../lessons/keep/adjust.mjs";
 import { startPostgres } from "./harness/postgres.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -125,4 +125,19 @@ test("a duplicate waits for the standby: canceling that wait only warns, and ter
   while ((await pool.query(terminateWait)).rowCount === 0) assert.ok(Date.now() < deadline, "no call waited");
   await terminated;
   assert.match(warnings[0], /already committed locally/);
+});
+
+test("adjust reads its argument once, so the caller can reuse the object", async () => {
+  const pool = new pg.Pool({ connectionString: postgres.url, options: "-c search_path=reused" });
+  try {
+    await pool.query(`CREATE SCHEMA reused; ${SCHEMA}; INSERT INTO accounts (id, balance) VALUES ('shop', 100)`);
+    const operation = { account: "shop", id: "first", amount: 20 };
+    await adjust(pool, operation);
+    operation.id = "second";
+    const pending = adjustWithLease(pool, operation, (balance, amount) => balance + amount);
+    operation.id = "first";
+    assert.equal(await pending, "applied");
+  } finally {
+    await pool.end();
+  }
 });
