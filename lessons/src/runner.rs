@@ -29,6 +29,7 @@ mod flight;
 mod gateway;
 mod injected;
 mod manual;
+mod named_leases;
 mod objects;
 mod step_id;
 mod step_title;
@@ -48,6 +49,7 @@ use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::lease::LeaseReply;
 use protocol::object::{Reply, Request, RequestBody};
+use protocol::server::ServerReply;
 use protocol::trace::{Annotation, TraceEvent, TraceKind};
 
 use crate::answer::answer;
@@ -156,6 +158,9 @@ impl<D: Driver + 'static> Runner<D> {
                 }
                 TraceKind::FaultsSet { in_force: Some(faults), .. } => {
                     runner.note_faults(&event.node, faults);
+                }
+                TraceKind::Locked { ttl_ms, .. } if let NodeId::Object(_, server) = &event.node => {
+                    runner.expiries_ms.insert(server.clone(), event.at_ms + ttl_ms + 250);
                 }
                 TraceKind::MajorityGained { until_ms, .. } => {
                     runner.set_lock_expiry(until_ms + 250);
@@ -429,6 +434,7 @@ impl<D: Driver + 'static> Runner<D> {
         if let ClientCommand::Elect { lease, ttl_ms, waits } = act {
             return self.elect(client, lease, *ttl_ms, *waits).await.map(Some);
         }
+        self.check_request(client, act).await?;
         let is_disturbed = self.disturbs(client, act);
         let context = self.request_context(client, (!is_disturbed).then_some(&self.scaler))?;
         let (to, mut request) = context.request(act)?.ok_or("this command is not a request")?;
@@ -458,6 +464,20 @@ impl<D: Driver + 'static> Runner<D> {
             outcome = self.await_response(id).await?;
         }
         Ok(Some(outcome))
+    }
+
+    /// Builds the request without sending it. Only a client that lacks a token needs the log, which
+    /// says whether its resource checks tokens, so the log is read only after a failure.
+    async fn check_request(
+        &mut self,
+        client: &Label,
+        act: &ClientCommand,
+    ) -> Result<Option<(NodeId, Request)>, String> {
+        if let Ok(request) = self.request_context(client, None)?.request(act) {
+            return Ok(request);
+        }
+        self.read_log().await?;
+        self.request_context(client, None)?.request(act)
     }
 
     fn send_request(
@@ -521,6 +541,7 @@ impl<D: Driver + 'static> Runner<D> {
             declarations: &self.script.cast,
             clients: &self.clients,
             client,
+            log: &self.log,
             scaler,
             now_ms: self.driver.now_ms(),
         })
@@ -593,7 +614,8 @@ impl<D: Driver + 'static> Runner<D> {
             if let Some(Answer::Reply { reply, .. }) = &answer {
                 client.reported(pending.last_event_seq());
                 logging::remove_reported(&mut self.lab_events, &pending.sent.envelope.events);
-                if let Reply::Lease(LeaseReply::Granted { ttl_ms, .. }) = reply
+                if let Reply::Lease(LeaseReply::Granted { ttl_ms, .. })
+                | Reply::Server(ServerReply::Locked { ttl_ms }) = reply
                     && let NodeId::Object(_, lease) = &pending.sent.to
                 {
                     self.expiries_ms.insert(lease.clone(), now_ms + ttl_ms);

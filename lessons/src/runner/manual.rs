@@ -40,7 +40,7 @@ impl<D: Driver + 'static> Runner<D> {
     async fn validate(&mut self, command: &Command) -> Result<(), String> {
         match command {
             Command::Act { client, act, .. } if !self.is_paused(client)? => {
-                let request = self.request_context(client, None)?.request(act)?;
+                let request = self.check_request(client, act).await?;
                 request.and_then(|(_, request)| request.problem()).map_or(Ok(()), Err)
             }
             Command::Finish(client) => self.oldest_request(client).map(drop),

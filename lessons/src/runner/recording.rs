@@ -14,6 +14,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Runner;
 use super::expiry::EXPIRY_MARGIN_MS;
+use super::named_leases::with_named_leases;
 use super::report::{CommandReport, RunError};
 use super::step_id::{MANUAL_PREFIX, step_marker};
 use super::step_title::step_title;
@@ -65,15 +66,17 @@ impl<D: Driver + 'static> Runner<D> {
                 self.clients.insert(name.clone(), client);
             }
             NodeId::Object(..) => {
-                let preset = self.script.preset(&self.variant);
+                let mut script = with_named_leases(&self.script, &node)?;
+                let preset = script.preset(&self.variant);
                 let rules = RulesUpdate { preset: Some(rules.preset.unwrap_or(preset)), ..rules };
                 if rules != RulesUpdate::from(preset) {
                     let driver = Rc::clone(&self.driver);
                     self.while_polling(driver.set_rules(&node, rules.clone())).await?;
                 }
-                self.script.cast.objects.push(node.clone());
+                script.cast.objects.push(node.clone());
                 // A `rules` line in the setup makes the diagram show the object from the start.
-                self.script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
+                script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
+                self.script = script;
             }
             NodeId::Lab => return Err("a scenario cannot have a second lab".to_owned()),
         }
@@ -226,13 +229,18 @@ fn ends_step(line: &Line) -> bool {
     )
 }
 
-/// Whether the lease's latest grant was released.
+fn is_release(kind: &TraceKind) -> bool {
+    matches!(kind, TraceKind::LeaseReleased { .. } | TraceKind::Unlocked { .. })
+}
+
+/// Whether the latest grant of a lease, or of a server's lock, was released.
 fn was_released(log: &[TraceEvent], lease: &Name) -> bool {
     let last = log.iter().rev().filter(|event| event.node.name() == lease.as_str());
     let last = last.map(|event| &event.kind).find(|kind| {
-        matches!(kind, TraceKind::LeaseGranted { .. } | TraceKind::LeaseReleased { .. })
+        is_release(kind)
+            || matches!(kind, TraceKind::LeaseGranted { .. } | TraceKind::Locked { .. })
     });
-    matches!(last, Some(TraceKind::LeaseReleased { .. }))
+    last.is_some_and(is_release)
 }
 
 pub(super) fn line(command: Command) -> Line {

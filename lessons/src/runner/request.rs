@@ -11,7 +11,10 @@ use protocol::ids::{
 };
 use protocol::lease::{Acquire, ForceRelease, Release, Renew};
 use protocol::object::Request;
+use protocol::rules::RuleValue;
+use protocol::server::Lock;
 use protocol::shard::{Apply, Op, Open, Seal};
+use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::account::ResolveHold;
 use protocol::transaction::coordinator::{ResolveLeg, Run};
 
@@ -19,11 +22,15 @@ use super::ttl_scaling::TtlScaler;
 use crate::client::Client;
 use crate::script::{ClientCommand, Declarations, GrantRef, Term, Value};
 
+/// The lease that a write names if its client has none.
+const NO_LEASE: &str = "none";
+
 /// The state needed to build a request for one client.
 pub(super) struct RequestContext<'a> {
     pub(super) declarations: &'a Declarations,
     pub(super) clients: &'a BTreeMap<Label, Client>,
     pub(super) client: &'a Client,
+    pub(super) log: &'a [TraceEvent],
     /// `None` if an injected fault can affect the request.
     pub(super) scaler: Option<&'a TtlScaler>,
     /// The driver's time, without the client's clock offset.
@@ -110,12 +117,16 @@ impl RequestContext<'_> {
                 (object.clone(), request)
             }
             ClientCommand::Read { resource, key, under } => {
-                let under = under.as_ref().map(|under| self.resolve_grant(under)).transpose()?;
-                let (lease, token) = under.unzip();
+                let under = under.as_ref().filter(|under| !self.sends_no_token(resource, under));
+                let (lease, token) =
+                    under.map(|under| self.resolve_grant(under)).transpose()?.unzip();
                 (resource_node(resource), Request::Read(Read { lease, token, key: key.clone() }))
             }
             ClientCommand::Write { resource, key, value, under, id, seq, is_conditional } => {
-                let (lease, token) = self.resolve_grant(under)?;
+                let (lease, token) = match self.sends_no_token(resource, under) {
+                    true => self.no_grant(under)?,
+                    false => self.resolve_grant(under)?,
+                };
                 let value = self.value(value)?;
                 let (key, write_id) = (key.clone(), id.clone());
                 let seq = seq.map(count).transpose()?;
@@ -180,6 +191,10 @@ impl RequestContext<'_> {
                 }
                 (shard_node(shard), Request::Open(open))
             }
+            ClientCommand::Ask { object, request: Request::Lock(Lock { value, ttl_ms }) } => {
+                let lock = Lock { value: value.clone(), ttl_ms: self.scaled(ttl_ms.get())? };
+                (object.clone(), Request::Lock(lock))
+            }
             ClientCommand::Ask { object, request } => (object.clone(), request.clone()),
             ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
@@ -238,6 +253,33 @@ impl RequestContext<'_> {
 
     fn value(&self, value: &Value) -> Result<protocol::ids::Value, String> {
         self.number(value)?.try_into().map_err(|error| format!("{error}"))
+    }
+
+    /// A client without a grant can use a resource that checks no tokens. At a fenced resource, a
+    /// missing grant is a mistake in the script, unless it says `token=none` or has no lease.
+    fn sends_no_token(&self, resource: &Name, grant: &GrantRef) -> bool {
+        *grant == GrantRef::none()
+            || grant.token.is_none()
+                && self.resolve_grant(grant).is_err()
+                && (self.declarations.leases().next().is_none() || self.is_unfenced(resource))
+    }
+
+    fn is_unfenced(&self, resource: &Name) -> bool {
+        let node = NodeId::Object(ObjectKind::Resource, resource.clone());
+        let rules = self.log.iter().rev().find_map(|event| match &event.kind {
+            TraceKind::RulesChanged { rules, .. } if event.node == node => Some(rules),
+            _ => None,
+        });
+        let no_guard = ("guard".to_owned(), RuleValue::Choice("none".to_owned()));
+        rules.is_some_and(|rules| rules.contains(&no_guard))
+    }
+
+    fn no_grant(&self, grant: &GrantRef) -> Result<(Name, FencingToken), String> {
+        let lease = match grant.lease.as_ref().or(self.declarations.only_lease()) {
+            Some(lease) => lease.clone(),
+            None => Name::try_from(NO_LEASE).map_err(|error| error.to_string())?,
+        };
+        self.resolve_grant(&GrantRef { lease: Some(lease), ..GrantRef::none() })
     }
 
     fn resolve_grant(&self, grant: &GrantRef) -> Result<(Name, FencingToken), String> {

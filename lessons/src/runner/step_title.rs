@@ -35,7 +35,7 @@ pub(super) fn step_title(command: &Command) -> String {
             "Messages are now delivered automatically".to_owned()
         }
         Command::Expect(_) => "The result is checked".to_owned(),
-        Command::Note(text) => text.replace('"', "'"),
+        Command::Note(text) => text.clone(),
     }
 }
 

@@ -196,3 +196,10 @@ pub struct GrantRef {
     /// The fencing token. Defaults to the last one that the client was granted.
     pub token: Option<Value>,
 }
+
+impl GrantRef {
+    /// `token=none`. A write must have a token, so it carries 0, which no lease grants.
+    pub(crate) fn none() -> Self {
+        Self { lease: None, token: Some(0.into()) }
+    }
+}

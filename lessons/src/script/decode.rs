@@ -18,17 +18,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
     }
 }
 
-/// Decodes a Windows-1252 byte: quotes and dashes become ASCII. Rare symbols are not mapped.
+/// Decodes a Windows-1252 byte. Only the bytes from 0x80 to 0x9f differ from their code points.
 fn from_windows_1252(byte: u8) -> char {
-    match byte {
-        0x80 => '€',
-        0x85 => '…',
-        0x91 | 0x92 => '\'',
-        0x95 => '•',
-        0x84 | 0x93 | 0x94 => '"',
-        0x96 | 0x97 => '-',
-        _ => char::from(byte),
-    }
+    const DIFFERING: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+    let differing = byte.checked_sub(0x80).and_then(|index| DIFFERING.chars().nth(index.into()));
+    differing.unwrap_or(char::from(byte))
 }
 
 /// Splits text into lines with LF, CRLF or CR endings, and drops any byte order mark.
@@ -58,19 +52,23 @@ pub(super) fn normalize_punctuation(line: &str) -> String {
                 normalized.push('"');
             }
             (None, c) if c.is_whitespace() => normalized.push(' '),
-            (None, '−' | '–') => normalized.push('-'),
+            (None, '−' | '–' | '—') => normalized.push('-'),
             (None, '→') => normalized.push_str("->"),
+            (Some(_), '"') => normalized.push_str("\"\""),
             (_, c) => normalized.push(c),
         }
     }
     normalized
 }
 
-/// Lowercases a line, except for names and quoted text.
+/// Lowercases a line, except for names and text.
 pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> String {
     let lower = |word: &str| {
         let has_name = word.split(['.', '+', '-', '=']).any(&is_name);
         match word.split_once('=') {
+            Some((option, text)) if option.eq_ignore_ascii_case("reason") => {
+                format!("reason={text}")
+            }
             Some((option, value)) if has_name => {
                 format!("{}={value}", lowercase_unless_name(option, &is_name))
             }
@@ -86,7 +84,7 @@ pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> 
         let words = part.split(' ').map(|word| {
             let word_lowered = if is_declaration { word.to_owned() } else { lower(word) };
             if !word.is_empty() {
-                // The rest of a declaration introduces new names, which keep their case.
+                // The rest of such a line is new names or text, which keep their case.
                 is_declaration |=
                     n_words == 0 && DECLARATION_KEYWORDS.contains(&word_lowered.as_str());
                 n_words += 1;
@@ -98,7 +96,9 @@ pub(super) fn lowercase_keywords(line: &str, is_name: impl Fn(&str) -> bool) -> 
     parts.collect::<Vec<_>>().join("\"")
 }
 
-const DECLARATION_KEYWORDS: [&str; 13] = [
+const DECLARATION_KEYWORDS: [&str; 15] = [
+    "title",
+    "note",
     "clients",
     "variant",
     "step",
@@ -135,8 +135,8 @@ mod tests {
         for file in [with_bom, as_16(u16::to_le_bytes), as_16(u16::to_be_bytes)] {
             assert_eq!(decode(&file).as_deref(), Ok(SCRIPT));
         }
-        assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note \"hi\""));
-        assert_eq!(decode(b"\x95 It\x92s \x805\x85").as_deref(), Ok("• It's €5…"));
+        assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note “hi”"));
+        assert_eq!(decode(b"\x95 It\x92s \x805\x85").as_deref(), Ok("• It’s €5…"));
         assert!(decode(b"\x89PNG\r\n\x1a\n\0\0").unwrap_err().contains("not a text file"));
     }
 

@@ -259,7 +259,8 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
     Ok(match first.as_str() {
         "start" => {
             let client = client(declarations, tokens)?;
-            Command::Act { client, act: parse_client_command(declarations, tokens)?, start: true }
+            let act = parse_client_command(declarations, &client, tokens)?;
+            Command::Act { client, act, start: true }
         }
         "finish" => Command::Finish(client(declarations, tokens)?),
         "pause" => Command::Pause(client(declarations, tokens)?),
@@ -287,7 +288,8 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "note" => Command::Note(tokens.next("the text, in quotation marks")?),
         name if find_client(declarations, name).is_some() => {
             let client = label(tokens, first.clone())?;
-            Command::Act { client, act: parse_client_command(declarations, tokens)?, start: false }
+            let act = parse_client_command(declarations, &client, tokens)?;
+            Command::Act { client, act, start: false }
         }
         other => return Err(unknown_command(declarations, other, tokens)),
     })

@@ -6,6 +6,7 @@ use protocol::control::{Crash, Fault, FaultAction, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::object::Request;
 use protocol::rules::Preset;
+use protocol::server::Lock;
 use serde_json::Value as Json;
 
 use super::{
@@ -16,11 +17,10 @@ use super::{
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if !self.title.is_empty() {
-            // The title may come from user input, and the syntax cannot escape double quotes.
-            writeln!(f, "title \"{}\"", self.title.replace('"', "'"))?;
+            writeln!(f, "title {}", quoted(&self.title))?;
         }
         for variant in &self.variants {
-            writeln!(f, "variant {} \"{}\"", token(&variant.id), variant.title)?;
+            writeln!(f, "variant {} {}", token(&variant.id), quoted(&variant.title))?;
         }
         if !self.cast.clients.is_empty() {
             writeln!(f, "clients{}", spaced(&self.cast.clients))?;
@@ -40,7 +40,7 @@ impl Display for Script {
 
 impl Display for Step {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}step {} \"{}\"", self.only, token(&self.id), self.title)?;
+        writeln!(f, "{}step {} {}", self.only, token(&self.id), quoted(&self.title))?;
         for Predict { only, id, by } in &self.predicts {
             write!(f, "  {only}predict {}", token(id))?;
             if let Some((object, field)) = by {
@@ -63,13 +63,17 @@ fn fmt_line(f: &mut Formatter<'_>, indent: &str, line: &Line) -> fmt::Result {
     line.replies.iter().try_for_each(|reply| writeln!(f, "{indent}  {reply}"))
 }
 
+fn quoted(text: &str) -> String {
+    format!("\"{}\"", text.replace('"', "\"\""))
+}
+
 /// Quotes `word` if the parser would not read it back as one token.
 fn token(word: &str) -> String {
     // Outside quotes, the parser splits at whitespace and replaces typographic punctuation.
-    let is_changed_by_parser = |c: char| c.is_whitespace() || !c.is_ascii();
+    let is_changed_by_parser = |c: char| c.is_whitespace() || !c.is_ascii() || c == '"';
     let needs_quotes =
         word.is_empty() || word.starts_with('#') || word.contains(is_changed_by_parser);
-    if needs_quotes { format!("\"{word}\"") } else { word.to_owned() }
+    if needs_quotes { quoted(word) } else { word.to_owned() }
 }
 
 impl Display for VariantFilter {
@@ -125,7 +129,7 @@ impl Display for Command {
             }
             Self::Delivery(mode) => write!(f, "delivery {mode}"),
             Self::Expect(expectation) => write!(f, "expect {expectation}"),
-            Self::Note(text) => write!(f, "note \"{text}\""),
+            Self::Note(text) => write!(f, "note {}", quoted(text)),
         }
     }
 }
@@ -133,6 +137,14 @@ impl Display for Command {
 impl Display for ClientCommand {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Ask { object, request: Request::Lock(Lock { value, ttl_ms }) } => {
+                write!(
+                    f,
+                    "lock {} value={value} ttl={}",
+                    object.name(),
+                    duration_text(ttl_ms.get())
+                )
+            }
             Self::Ask { object, request } => fmt_request(f, object.name(), request),
             Self::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 write!(f, "run {transaction}")?;
@@ -149,8 +161,8 @@ impl Display for ClientCommand {
                 under.as_ref().map_or(Ok(()), |under| write!(f, "{under}"))
             }
             Self::Resolve { object, about, decision, reason } => {
-                let (object, reason) = (object.name(), reason.as_str());
-                write!(f, "resolve {object} {about}={decision} reason=\"{reason}\"")
+                let (object, reason) = (object.name(), quoted(reason.as_str()));
+                write!(f, "resolve {object} {about}={decision} reason={reason}")
             }
             Self::Acquire { lease, ttl_ms, request, wait_ms, poll, lock_delay_ms, within_ms } => {
                 let verb = if *poll { "await" } else { "acquire" };
@@ -169,7 +181,7 @@ impl Display for ClientCommand {
                 fmt_optional(f, "token", token.as_ref())
             }
             Self::ForceRelease { lease, token, reason } => {
-                write!(f, "force-release {lease} token={token} reason=\"{reason}\"")
+                write!(f, "force-release {lease} token={token} reason={}", quoted(reason))
             }
             Self::Through { gateway, act } => write!(f, "through {gateway} {act}"),
             Self::Redlock { ttl_ms } => write!(f, "redlock ttl={}", duration_text(ttl_ms.get())),
@@ -191,7 +203,11 @@ impl Display for ClientCommand {
                 write!(f, "read {resource} {key} token=none")
             }
             Self::Write { resource, key, value, under, id, seq, is_conditional } => {
-                write!(f, "write {resource} {key}={value}{under}")?;
+                write!(f, "write {resource} {key}={value}")?;
+                match *under == GrantRef::none() {
+                    true => f.write_str(" token=none")?,
+                    false => write!(f, "{under}")?,
+                }
                 fmt_optional(f, "id", id.as_ref())?;
                 fmt_optional(f, "seq", *seq)?;
                 f.write_str(if *is_conditional { " if=read" } else { "" })
@@ -216,10 +232,7 @@ fn fmt_request(f: &mut Formatter<'_>, object: &str, request: &Request) -> fmt::R
     let Ok(Json::Object(body)) = serde_json::to_value(request) else { return Ok(()) };
     for (name, value) in body {
         match value {
-            Json::String(text) if text.contains(char::is_whitespace) => {
-                write!(f, " {name}=\"{text}\"")?;
-            }
-            Json::String(text) => write!(f, " {name}={text}")?,
+            Json::String(text) => write!(f, " {name}={}", token(&text))?,
             other => write!(f, " {name}={other}")?,
         }
     }

@@ -11,6 +11,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "lease orders",
                 "also resource, shard, account, transaction, server, acceptor, apiserver",
             ),
+            ("server redis", "a lock server, like Redis with SET NX"),
             ("resource ledger", "a fenced resource"),
             ("account alice bob", "2PC participants"),
             ("transaction rent", "a 2PC coordinator for one transfer"),
@@ -25,6 +26,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
         "Client requests",
         &[
             ("A acquire orders ttl=2s", "also renew, release; await polls while queued"),
+            ("A lock redis ttl=30s", "a lock server's lock, with no token; also unlock"),
             ("A claim ledger", "fences all older tokens"),
             ("A read ledger balance", "reads a key into A.balance"),
             ("A write ledger balance=A.balance+20", "the value that A read, plus 20"),

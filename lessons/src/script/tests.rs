@@ -130,7 +130,7 @@ fn parse_errors_give_the_line_and_a_fix() {
         account alice bob\ntransaction t1\nacceptor north south west\n";
     let cases = [
         ("A aquire orders ttl=1s", "\"aquire\" is not a client action: use acquire, await"),
-        ("A acquire orders", "specify the lease's TTL: ttl=2s"),
+        ("A acquire orders", "specify the TTL: ttl=2s"),
         ("A acquire orders ttl=1", "use 800ms, 2s, 10min or 1h"),
         ("A acquire orders ttl=5ms", "use a whole number from 100 to 3600000"),
         ("A acquire orders ttl=1s tll=2s", "\"tll=2s\" is not expected here: remove it"),
@@ -260,10 +260,37 @@ fn a_token_option_is_never_ignored() {
     let parse_with = |leases: &str, line: &str| {
         parse(&format!("clients A\nlease {leases}\nresource r\naccount a b\ntransaction t\n{line}"))
     };
-    for line in ["A claim r token=none", "A write r k=1 token=none"] {
-        assert!(parse_with("l", line).unwrap_err().problem.contains("needs a token"), "{line}");
-    }
+    assert!(parse_with("l", "A claim r token=none").unwrap_err().problem.contains("needs a token"));
+    assert!(parse_with("l", "A write r k=1 token=none token=3").is_err());
     let run = "A run t a-1 b+1 token=3";
     assert_eq!(parse_with("l", run), parse_with("l", &format!("{run} lease=l")));
     assert!(parse_with("l m", run).unwrap_err().problem.contains("specify the lease"));
+}
+
+#[test]
+fn text_is_kept_exactly_or_rejected() {
+    for (typed, text) in [
+        (r#""The ""safe"" lock""#, r#"The "safe" lock"#),
+        (r#"“Say "hi"”"#, r#"Say "hi""#),
+        (r#""C:\""#, r"C:\"),
+        (r#""""""#, "\""),
+        ("Unquoted", "Unquoted"),
+    ] {
+        let script = parse(&format!(
+            "Title {typed}\nvariant v {typed}\nclients A\nlease l\nstep s {typed}\nNote {typed}\n\
+             A Force-release l token=1 reason={typed}"
+        ))
+        .expect(typed);
+        let step = &script.steps[0];
+        assert_eq!([&script.title, &script.variants[0].title, &step.title], [text; 3]);
+        assert_eq!(step.lines[0].command, Command::Note(text.to_owned()));
+        assert!(matches!(&step.lines[1].command,
+            Command::Act { act: ClientCommand::ForceRelease { reason, .. }, .. } if reason == text));
+        assert_eq!(parse(&script.to_string()).unwrap().to_string(), script.to_string());
+    }
+    for typed in [r#""The "safe" lock""#, r#""The \"safe\" lock""#, "“The “safe” lock”", r#"a"b""#]
+    {
+        let error = parse(&format!("title {typed}")).expect_err(typed);
+        assert!(error.problem.contains("twice"), "{error}");
+    }
 }

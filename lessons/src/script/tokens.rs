@@ -7,6 +7,9 @@ use std::collections::VecDeque;
 
 use super::ScriptError;
 
+const INNER_QUOTE: &str =
+    r#"write a quotation mark inside quoted text twice, as in "The ""safe"" lock""#;
+
 /// Where a line is, which determines where a missing declaration must go.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Place {
@@ -29,25 +32,37 @@ pub(super) struct Tokens<'a> {
 }
 
 impl<'a> Tokens<'a> {
-    /// Splits `text` at whitespace, up to any comment. Text in double quotes is one token.
+    /// Splits `text` at whitespace, up to any comment. Text in double quotes is one token, or the
+    /// value of an option. Within it, two quotes stand for one.
     pub(super) fn new(number: usize, text: &'a str) -> Result<Self, ScriptError> {
-        let mut tokens = VecDeque::new();
+        let mut line =
+            Self { number, place: Place::CommandLine, script: "", text, tokens: VecDeque::new() };
         let mut token: Option<String> = None;
-        let mut quoted = false;
-        for c in text.chars() {
+        let mut is_quoted = false;
+        let mut chars = text.chars().peekable();
+        while let Some(c) = chars.next() {
             match c {
+                '"' if is_quoted && chars.next_if_eq(&'"').is_some() => {
+                    token.get_or_insert_default().push('"');
+                }
                 '"' => {
-                    quoted = !quoted;
+                    let is_at_edge = match is_quoted {
+                        true => chars.peek().is_none_or(|next| next.is_whitespace()),
+                        false => token.as_ref().is_none_or(|start| start.ends_with('=')),
+                    };
+                    if !is_at_edge {
+                        return Err(line.error(INNER_QUOTE));
+                    }
+                    is_quoted = !is_quoted;
                     token.get_or_insert_default();
                 }
-                '#' if !quoted && token.is_none() => break,
-                c if c.is_whitespace() && !quoted => tokens.extend(token.take()),
+                '#' if !is_quoted && token.is_none() => break,
+                c if c.is_whitespace() && !is_quoted => line.tokens.extend(token.take()),
                 c => token.get_or_insert_default().push(c),
             }
         }
-        tokens.extend(token);
-        let tokens = Self { number, place: Place::CommandLine, script: "", text, tokens };
-        if quoted { Err(tokens.error("close the quotation mark")) } else { Ok(tokens) }
+        line.tokens.extend(token);
+        if is_quoted { Err(line.error("close the quotation mark")) } else { Ok(line) }
     }
 
     /// Whether all tokens have been consumed.

@@ -153,3 +153,61 @@ fn a_note_stays_a_note_whatever_its_text() {
         assert_eq!((note.conclusion(), note.divergence()), (None, None), "{text}");
     }
 }
+
+/// Records `commands` after `setup`, and returns their outcomes. `+lease` adds a lease.
+fn record(setup: &str, commands: &[&str]) -> Result<Vec<&'static str>, String> {
+    let simulate =
+        |script| Runner::new(script, Rc::new(SimDriver::new(1_000_000, Preset::Repaired)));
+    let mut runner = simulate(parse(setup).unwrap());
+    runner.start_recording();
+    let mut outcomes = Vec::new();
+    for text in commands {
+        if *text == "+lease" {
+            let lease = NodeId::Object(ObjectKind::Lease, "added".try_into().unwrap());
+            block_on(runner.declare(lease, RulesUpdate::default()))?;
+            continue;
+        }
+        let command = parse_command(&runner.script().cast, text).map_err(|error| error.problem)?;
+        let report = block_on(runner.perform(command)).map_err(|error| error.problem)?;
+        outcomes.extend(report.outcome.map(|outcome| outcome.word()));
+    }
+    let replay = block_on(simulate(parse(&runner.script().to_string()).unwrap()).run_to_end());
+    assert!(replay.unwrap().iter().all(|step| step.is_as_expected()), "{}", runner.script());
+    Ok(outcomes)
+}
+
+#[test]
+fn a_lock_and_a_plain_write_need_no_lease() {
+    let commands = [
+        "A lock north ttl=30s",
+        "A write db balance=100",
+        "B lock north ttl=30s",
+        "wait until north expires",
+        "B lock north ttl=30s",
+        "B read db balance",
+        "+lease",
+        "A unlock north",
+        "B write db balance=B.balance+20",
+        "B unlock north",
+    ];
+    assert_eq!(
+        record("clients A B\nserver north\nresource db\nrules db guard=none", &commands).unwrap(),
+        ["locked", "applied", "taken", "locked", "value", "not_yours", "applied", "unlocked"]
+    );
+}
+
+#[test]
+fn a_fenced_resource_needs_a_grant_unless_the_command_declines_it() {
+    let setup = "clients A\nlease orders\nresource db";
+    assert!(record(setup, &["A write db k=1"]).unwrap_err().contains("never granted"));
+    assert_eq!(record(setup, &["A write db k=1 token=none"]).unwrap(), ["not_claimed"]);
+}
+
+#[test]
+fn a_recording_still_parses_after_a_second_lease_is_added() {
+    let setup = "clients A\nlease orders\nresource db";
+    let work = ["A acquire orders ttl=1h", "A claim db", "A write db k=1", "A read db k"];
+    record(setup, &[&work[..], &["+lease"]].concat()).unwrap();
+    let error = record(setup, &[&work[..], &["A apply db k+=1 id=x", "+lease"]].concat());
+    assert!(error.unwrap_err().contains("only one lease"));
+}

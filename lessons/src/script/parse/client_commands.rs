@@ -1,23 +1,24 @@
 //! Parses client commands.
 
-use protocol::ids::{Name, NodeId, ObjectKind, VoteWithinMs, WaitMs};
+use protocol::ids::{Label, Name, NodeId, ObjectKind, VoteWithinMs, WaitMs};
 use protocol::object::Operation;
 use protocol::transaction::{Acceptors, Leg, Legs, Reason};
 use serde::de::DeserializeSeed as _;
-use serde_json::Value as Json;
+use serde_json::{Map, Value as Json};
 
 use super::lookup::find_object;
-use super::name_errors::{none_declared, unresolved, unspecified_lease};
+use super::name_errors::{none_declared, unresolved, unspecified_lease, with_later_declarations};
 use super::names::{declared, declared_lease, object_of_kind};
 use super::{Parsed, assignment, label, optional_label, optional_number, value};
 use crate::script::tokens::Tokens;
 use crate::script::{ClientCommand, Declarations, GrantRef, parse_duration};
 
-const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, redlock, claim, read, \
-     write, apply, seal, open, run, recover, resolve, forget or through";
+const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, lock, unlock, \
+     redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget or through";
 
 pub(super) fn parse_client_command(
     declarations: &Declarations,
+    client: &Label,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
     let verb = tokens.next(&format!("a client action: {VERBS}"))?;
@@ -39,7 +40,7 @@ pub(super) fn parse_client_command(
             let gateway = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
             ClientCommand::Through {
                 gateway,
-                act: Box::new(parse_client_command(declarations, tokens)?),
+                act: Box::new(parse_client_command(declarations, client, tokens)?),
             }
         }
         "redlock" if declarations.of_kind(ObjectKind::Server).next().is_none() => {
@@ -63,24 +64,35 @@ pub(super) fn parse_client_command(
         "resolve" => parse_resolve(declarations, tokens)?,
         "open" if opens_account(declarations, tokens) => {
             object_of_kind(declarations, ObjectKind::Account, &mut tokens.clone())?;
-            parse_generic_request(declarations, &verb, tokens)?
+            parse_generic_request(declarations, &verb, Map::new(), tokens)?
+        }
+        "lock" | "unlock" => {
+            let mut fields = Map::from_iter([("value".to_owned(), format!("{client}-1").into())]);
+            if verb == "lock" && tokens.clone().named("ttl_ms").is_none() {
+                // Report a wrong name before a missing TTL.
+                object_of_kind(declarations, ObjectKind::Server, &mut tokens.clone())?;
+                fields.insert("ttl_ms".to_owned(), ttl(tokens)?.get().into());
+            }
+            parse_generic_request(declarations, &verb, fields, tokens)?
         }
         "apply" if let Some(command) = parse_keyed_addition(declarations, tokens) => command,
         "apply" | "seal" | "open" => {
             let shard = object_of_kind(declarations, ObjectKind::Shard, tokens)?;
             parse_shard_command(declarations, &verb, shard, tokens)?
         }
-        _ => parse_generic_request(declarations, &verb, tokens)?,
+        _ => parse_generic_request(declarations, &verb, Map::new(), tokens)?,
     })
 }
 
 /// Parses the only form of `apply` that a resource takes: `apply ledger balance+=20 id=r1`, in a
-/// script with one lease. For any other, it consumes no tokens.
+/// script with at most one lease. For any other, it consumes no tokens.
 fn parse_keyed_addition(
     declarations: &Declarations,
     tokens: &mut Tokens<'_>,
 ) -> Option<ClientCommand> {
-    declarations.only_lease()?;
+    if declarations.leases().count() > 1 {
+        return None;
+    }
     let mut rest = tokens.clone();
     let resource = object_of_kind(declarations, ObjectKind::Resource, &mut rest).ok()?;
     let command = parse_shard_command(declarations, "apply", resource, &mut rest).ok()?;
@@ -144,11 +156,12 @@ fn parse_resource_command(
     resource: Name,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
-    let omits_token = tokens.flag("token=none");
-    if omits_token && verb != "read" {
-        return Err(tokens.error(format!("{verb} needs a token: only read accepts token=none")));
+    let omits_token =
+        tokens.flag("token=none") || verb != "claim" && has_no_grant(declarations, tokens);
+    if omits_token && verb == "claim" {
+        return Err(tokens.error("claim needs a token: only read and write accept token=none"));
     }
-    let under = if omits_token { GrantRef::default() } else { parse_grant(declarations, tokens)? };
+    let under = if omits_token { GrantRef::none() } else { parse_grant(declarations, tokens)? };
     Ok(match verb {
         "claim" => {
             let object = NodeId::Object(ObjectKind::Resource, resource);
@@ -171,6 +184,13 @@ fn parse_resource_command(
             ClientCommand::Write { resource, key, value, under, id, seq, is_conditional }
         }
     })
+}
+
+/// Whether the line names no grant, and the script has no lease that could supply one.
+fn has_no_grant(declarations: &Declarations, tokens: &Tokens<'_>) -> bool {
+    declarations.leases().next().is_none()
+        && ["lease", "token"].iter().all(|option| tokens.clone().named(option).is_none())
+        && with_later_declarations(declarations, tokens).leases().next().is_none()
 }
 
 /// Parses the `lease=` and `token=` options.
@@ -216,10 +236,11 @@ fn parse_shard_command(
     })
 }
 
-/// Parses any other operation by its name in the HTTP API.
+/// Parses any other operation by its name in the HTTP API. `fields` has the defaults for its body.
 fn parse_generic_request(
     declarations: &Declarations,
     verb: &str,
+    mut fields: Map<String, Json>,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
     let mut kinds = Vec::new();
@@ -236,12 +257,10 @@ fn parse_generic_request(
         .and_then(|object| Some((object.clone(), Operation::find(object.object_kind()?, verb)?)));
     let (object, operation) =
         found.ok_or_else(|| unresolved(declarations, &kinds, &name, tokens))?;
-    let fields = tokens.pairs("balance=100")?.into_iter();
-    let fields = fields.map(|(name, value)| {
-        let value = value.parse::<i64>().map_or(Json::String(value), Json::from);
-        (name, value)
-    });
-    let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields.collect())));
+    for (name, value) in tokens.pairs("balance=100")? {
+        fields.insert(name, value.parse::<i64>().map_or(Json::String(value), Json::from));
+    }
+    let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields)));
     let request =
         request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
     Ok(ClientCommand::Ask { object, request })
@@ -346,7 +365,7 @@ fn optional_wait(tokens: &mut Tokens<'_>, name: &str) -> Parsed<Option<WaitMs>> 
 
 fn ttl(tokens: &mut Tokens<'_>) -> Parsed<protocol::ids::TtlMs> {
     let text = tokens.named("ttl");
-    let text = text.ok_or_else(|| tokens.error("specify the lease's TTL: ttl=2s"))?;
+    let text = text.ok_or_else(|| tokens.error("specify the TTL: ttl=2s"))?;
     let ms = parse_duration(&text).map_err(|problem| tokens.error(problem))?;
     ms.try_into().map_err(|problem| tokens.error(format!("ttl in ms: {problem}")))
 }
