@@ -448,6 +448,25 @@ UPDATE lease SET
 UPDATE lease SET until = now() + interval '1 minute'
 WHERE name = 'payday' AND token = :mine AND until > now();
 
+\echo '\n== 9. Compare-and-swap (Production recipes) =='
+
+\echo '\n[9.1] The balance is set back to $100, at a new version.'
+UPDATE ledger SET value = 100, version = 10 WHERE owner = 'shop' AND key = 'balance';
+
+\echo '\n[9.2] A and B both read it.'
+SELECT value, version FROM ledger WHERE owner = 'shop' AND key = 'balance';
+
+\echo '\n[9.3] B writes $120.'
+\set value 120
+\set version 10
+UPDATE ledger SET value = :value, version = version + 1
+WHERE owner = 'shop' AND key = 'balance' AND version = :version;
+
+\echo '\n[9.4] A writes $95 with the version that it read, so no row changes.'
+\set value 95
+UPDATE ledger SET value = :value, version = version + 1
+WHERE owner = 'shop' AND key = 'balance' AND version = :version;
+
 \echo '\n== Done. Rolling back removes the temporary tables. =='
 ROLLBACK;
 \set ECHO none
