@@ -12,8 +12,7 @@ test("one rule off is broken, and real objects break the same way", () =>
     const search = new BreakPage(page);
     await search.open();
     await assertAccessibleInBothThemes(page, "before a search");
-    await search.rule("write_once_decision").uncheck();
-    assert.match(page.url(), /off=write_once_decision/);
+    assert.equal(await search.rule("write_once_decision").isChecked(), false);
     assert.equal(await search.search(), "broken");
     assert.match(await search.result.innerText(), /Counterexample in 6 steps[^]*made and then reversed[^]*Violated: stability/);
     assert.equal(await search.schedule.count(), 6);
@@ -37,6 +36,8 @@ test("with every rule on the page sees the states that the model tests count, an
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open();
+    await search.rule("write_once_decision").check();
+    await page.reload();
     assert.equal(await search.search(), "clean");
     assert.match(await search.result.innerText(), /all 298,310 states/);
   }));

@@ -15,7 +15,7 @@ const browser = await chromium.launch({
 });
 try {
   const page = await browser.newPage();
-  await page.goto(`${process.env.FENCEPOST_URL}/break`);
+  await page.goto(`${process.env.FENCEPOST_URL}/break?rules=repaired`);
   await page.getByTestId("search").click();
   const line = page.getByText(/states in [\d.]+ s in your browser/);
   await line.waitFor({ timeout: 300_000 });

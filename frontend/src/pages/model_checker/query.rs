@@ -62,5 +62,6 @@ pub(super) fn url(query: &UrlSearchParams, invariant: Option<&str>) -> String {
         query.set("breaks", &invariant_param(label));
     }
     let query = String::from(query.to_string());
-    if query.is_empty() { "/break".to_owned() } else { format!("/break?{query}") }
+    // Without a query, the page opens with a rule disabled.
+    format!("/break?{}", if query.is_empty() { "rules=repaired" } else { &query })
 }

@@ -64,10 +64,12 @@ fn published() -> TwoPhaseRules {
     TwoPhaseRules { atomic_phase_and_alarm: true, ..TwoPhaseRules::published() }
 }
 
-/// Reads the model from the URL. Missing or invalid parameters keep their defaults.
+/// Reads the model from the URL. Missing or invalid parameters keep their defaults. Without any,
+/// one rule is disabled, so that a visitor's first search finds a bug.
 pub(super) fn from_url() -> Transfer {
     let mut model = default_model();
     let Some(query) = query::read(None) else { return model };
+    model.rules.write_once_decision = query.to_string().length() > 0;
     if query.get("rules").as_deref() == Some("published") {
         model.rules = TwoPhaseRules::published();
     }
