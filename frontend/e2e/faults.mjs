@@ -12,7 +12,7 @@ export function entries(page, title = "") {
 }
 
 /**
- * Opens the "Inject faults" panel with every node's controls, and returns it.
+ * Opens a lesson's "Inject faults" panel with every node's controls, and returns it.
  * @param {Page} page
  */
 export async function openAllControls(page) {

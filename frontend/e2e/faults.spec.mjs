@@ -15,12 +15,19 @@ const caption = (page, text) => page.locator("#stage .stage-caption").getByText(
 const offScript = (page) => page.getByTestId("off-script");
 
 const FAULTS = [
-  { title: "Pause A", slug: "the-fence", result: /A is paused, and doesn't know/ },
-  { title: "Write with a stale token", slug: "the-fence", result: /with token 1 is rejected/ },
+  { title: "Pause A", slug: "the-fence", result: /A is paused, and doesn't know/, ready: /outlasts its lock/ },
+  {
+    title: "Write with a stale token",
+    slug: "the-fence",
+    result: /with token 1 is rejected/,
+    scenario: "Fenced ledger",
+    ready: /rejects a write/,
+  },
   {
     title: "Crash the coordinator before it tells anyone",
     slug: "the-coordinator-dies",
-    scenario: /^A transfer between two accounts/,
+    scenario: "Transfer",
+    ready: /Alice and Bob can't commit or abort/,
     result: /Alice and Bob voted yes/,
   },
 ];
@@ -48,14 +55,19 @@ for (const [input, [options, press]] of Object.entries(INPUTS)) {
         globalThis.clicks = [];
         addEventListener("click", () => globalThis.clicks.push(performance.now()), true);
       });
-      for (const { title, slug, scenario, result } of FAULTS) {
+      for (const { title, slug, scenario, result, ready } of FAULTS) {
         for (const path of [`/lessons/${slug}`, "/lab"]) {
           await page.goto(path);
-          await new LessonPage(page).ready();
-          const opener = path === "/lab" ? scenario : "Inject faults";
-          if (opener) await press(button(page, opener));
-          await press(entries(page, title));
-          await caption(page, result).waitFor();
+          if (path === "/lab") {
+            if (scenario) await press(button(page, scenario));
+            await press(page.getByRole("button", { name: /Run live$/ }));
+            await page.locator("[data-testid=badge][data-state=live]").waitFor();
+          } else {
+            await new LessonPage(page).ready();
+            await press(button(page, "Inject faults"));
+            await press(entries(page, title));
+          }
+          await caption(page, path === "/lab" ? ready : result).waitFor();
           const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
           t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
           assert.ok(clicks.length <= 2);

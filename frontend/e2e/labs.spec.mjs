@@ -180,6 +180,6 @@ for (const [path, input] of [
       await page.getByTestId(input).setInputFiles(recording("writes-without-ids"));
       await page.getByTestId("verdict").waitFor();
       await page.goBack();
-      await page.getByTestId(input).waitFor();
+      await page.getByTestId(input).waitFor({ state: "attached" });
     }));
 }

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { entries, watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
+import { enterCommand, openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -14,6 +15,7 @@ const press = (page, name) => page.getByRole("button", { name }).click();
 const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
 
 async function run(page, title) {
+  await sandboxTab(page, "Scenario");
   await entries(page, title).click();
   await new LessonPage(page).ready();
 }
@@ -37,7 +39,7 @@ test("a shared link creates no lab until the visitor acts, and the badge switche
     await badge(page, "simulated");
     await run(page, "Crash resource");
     assert.equal(labs.length, 1);
-    await press(page, /Go live$/);
+    await press(page, /Run live$/);
     await badge(page, "live");
     await caption(page, /crashes and stays down/);
   }));
@@ -53,7 +55,7 @@ for (const [cause, error, respond, explanation] of [
   test(`${cause}, the sandbox simulates the first action and says why`, () =>
     browser.visit({ networkErrors: [error] }, async (page) => {
       await page.route("**/api/labs", respond);
-      await page.goto("/lab");
+      await openExample(page);
       await run(page, "Write with a stale token");
       await caption(page, /with token 1 is rejected/);
       await badge(page, "simulated");
@@ -63,8 +65,8 @@ for (const [cause, error, respond, explanation] of [
 
 test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab");
-    await press(page, /^Empty scenario$/);
+    await openExample(page, "Empty scenario");
+    await sandboxTab(page, "Build");
     await press(page, /^Account$/);
     await press(page, /^Account$/);
     await run(page, "Crash the coordinator before Bob");
@@ -76,12 +78,14 @@ test("added accounts are funded, so a coordinator can be crashed from an empty s
 
 test("two tabs that edit one scenario keep both versions", () =>
   browser.visit({}, async (page, context) => {
-    await page.goto("/lab");
+    await openExample(page);
+    await page.waitForURL(/step=0/);
     await run(page, "Lose a response");
     await page.waitForURL(/step=1/);
     const second = await context.newPage();
     await second.goto(page.url());
     await run(second, "Crash resource");
+    await sandboxTab(page, "Open");
     await page.getByTestId("own-scenes").getByText("Crash resource").waitFor();
     await second.close();
     await run(page, "Pause A");
@@ -95,11 +99,9 @@ test("two tabs that edit one scenario keep both versions", () =>
 
 test("a rejected command keeps the later steps, and a command in the middle makes a copy", () =>
   browser.visit({}, async (page) => {
-    const enter = async (command) => {
-      await page.getByLabel(/command/i).fill(command);
-      await page.keyboard.press("Enter");
-    };
-    await page.goto("/lab");
+    const enter = (command) => enterCommand(page, command);
+    await openExample(page);
+    await page.waitForURL(/step=0/);
     await enter("pause A");
     await page.waitForURL(/step=1/);
     await run(page, "Crash resource");
@@ -127,8 +129,8 @@ test("a typed script survives a reload until it is discarded", () =>
     assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
     await press(page, "Discard changes");
     await page.reload();
-    await entries(page, "Pause A").waitFor();
-    assert.match(await page.getByTestId("script").inputValue(), /lease orders/);
+    await page.getByRole("slider", { name: "Lock TTL" }).waitFor();
+    assert.match(await page.getByTestId("script").inputValue(), /server redis/);
   }));
 
 /** Runs in the page. */
@@ -155,14 +157,15 @@ for (const [limit, count, message] of [
       await page.goto("/lab");
       await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
       if (count < 40) await page.evaluate(fillStorage);
-      await page.reload();
+      await openExample(page);
       await run(page, "Crash resource");
       await page.getByTestId("not-saved").getByText(message).waitFor();
       assert.deepEqual(await saved(page), list);
 
       const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
-      await press(page, "A transfer between two accounts");
+      await press(page, /^Transfer$/);
       await dismissed;
+      await sandboxTab(page, "Open");
       await press(page, /^Delete Old 0$/);
       await page.getByTestId("not-saved").waitFor({ state: "detached" });
       const [latest, ...rest] = await saved(page);

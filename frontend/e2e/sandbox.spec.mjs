@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { enterCommand, openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -31,8 +32,7 @@ class Workbench {
 
   /** Types what happens next, and waits for what is said of it. */
   async act(line, said) {
-    await this.page.getByTestId("line").fill(line);
-    await this.page.getByTestId("line").press("Enter");
+    await enterCommand(this.page, line);
     await this.says(said);
   }
 
@@ -45,17 +45,18 @@ class Workbench {
   }
 
   async link() {
-    await this.part("along");
+    await this.page.getByTestId("share").click();
     const field = this.page.getByTestId("link-text");
     await this.page.waitForFunction(() => document.querySelector("[data-testid=link-text]")?.value.includes("deflate="));
     return field.inputValue();
   }
 
   async save(what, folder) {
-    await this.part("along");
+    await this.link();
     const [file] = await Promise.all([this.page.waitForEvent("download"), this.page.getByTestId(`save-${what}`).click()]);
     const path = join(folder, file.suggestedFilename());
     await file.saveAs(path);
+    await this.page.keyboard.press("Escape");
     return path;
   }
 }
@@ -63,7 +64,7 @@ class Workbench {
 test("what is done by hand is a script, a link and a picture that play it again", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
-    await bench.open();
+    await openExample(page);
     await page.getByRole("button", { name: /^READY.*Simulate$/ }).click();
     await bench.act("A acquire orders ttl=10min", /with token 1/);
     await bench.act("A claim ledger", /claims resource ledger/);
@@ -85,6 +86,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     const link = await bench.link();
     assert.ok(link.length < 600, `${link.length} characters`);
     await assertAccessible(page, "to take along");
+    await page.keyboard.press("Escape");
 
     // Somebody else, on a phone.
     await browser.visit({ viewport: { width: 390, height: 844 } }, async (phone) => {
@@ -111,7 +113,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
 test("one key leads to the clients in the picture, and Enter opens what they can do", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
-    await bench.open();
+    await openExample(page);
     await bench.stage.getByRole("button", { name: "resource ledger: nothing stored yet" }).waitFor();
     await page.keyboard.press("a");
     const client = bench.stage.getByRole("button", { name: "client A" });
@@ -206,6 +208,7 @@ step one "A, and then B"
     await new LessonPage(page).startOver();
     await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);
     await page.getByText("You are now editing a copy").waitFor();
+    await sandboxTab(page, "Open");
     assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
   }));
 
@@ -214,8 +217,7 @@ test("an example opens without a lab, can run live, and can be model checked", (
     const bench = new Workbench(page);
     const labs = [];
     page.on("request", (request) => labs.push(...(request.url().endsWith("/api/labs") ? [request.method()] : [])));
-    await bench.open();
-    await page.getByRole("button", { name: "A paused holder, without fencing" }).click();
+    await openExample(page, "A paused holder, without fencing");
     await bench.says(/120/);
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);
     assert.deepEqual(labs, []);
@@ -223,6 +225,7 @@ test("an example opens without a lab, can run live, and can be model checked", (
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     assert.deepEqual(labs, ["POST"]);
     await bench.says(/120/);
+    await sandboxTab(page, "Build");
     await page.getByTestId("search-scene").click();
     await page.waitForURL(/\/break\?.*guard=none/);
     await page.getByTestId("search").click();
@@ -296,9 +299,8 @@ test("progress is taken to another browser, and lowers nothing there", () =>
 test("a newcomer finds help, a long enough lease, Share, and the page for their own client", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
-    await bench.open();
-    await page.getByTestId("line").fill("help");
-    await page.getByTestId("line").press("Enter");
+    await openExample(page);
+    await enterCommand(page, "help");
     await page.getByTestId("help").getByText("A claim ledger").waitFor();
     assert.doesNotMatch(await page.getByTestId("help").innerText(), /clients A B/);
     await assertAccessible(page, "help");
@@ -316,9 +318,9 @@ test("a newcomer finds help, a long enough lease, Share, and the page for their 
 test("a coordinator added to an empty scenario can be selected, and its menu stays open", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
-    await bench.open();
-    await page.getByRole("button", { name: "Empty scenario", exact: true }).click();
-    for (const [label, node] of [["Account", /^\w+ alice/], ["Account", /^\w+ bob/], ["Transfer", /^\w+ tx-1/]]) {
+    await openExample(page, "Empty scenario");
+    await sandboxTab(page, "Build");
+    for (const [label, node] of [["Account", /^\w+ alice/], ["Account", /^\w+ bob/], ["Coordinator", /^\w+ tx-1/]]) {
       await page.getByRole("button", { name: label, exact: true }).click();
       await bench.stage.getByRole("button", { name: node }).waitFor();
     }

@@ -4,8 +4,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { entries, openAllControls } from "./faults.mjs";
+import { entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
+import { openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
@@ -18,9 +19,8 @@ const stake = (page, text) => new LessonPage(page).stake.getByText(text).waitFor
 /** Opens a lesson after one of its steps, or a sandbox example. */
 async function open(page, path, example) {
   const lesson = new LessonPage(page);
+  if (path === "/lab") return openExample(page, example).then(() => lesson.ready());
   await page.goto(path);
-  await lesson.ready();
-  if (example) await page.getByRole("button", { name: example }).click();
   await lesson.ready();
   if (await lesson.isAsked()) await lesson.answer(/./);
   if (await lesson.waitsForHand()) await lesson.next.click();
@@ -67,10 +67,16 @@ test("each lost update is reported once, and a later crash is not blamed for it"
 test("a fence that is turned on after damage gets its credit, also after a reload", () =>
   browser.visit({}, async (page) => {
     await open(page, "/lab");
-    const controls = await openAllControls(page);
-    await controls.getByRole("button", { name: "No check" }).click();
+    const setFencing = async (name) => {
+      await sandboxTab(page, "Build");
+      await page.getByRole("group", { name: "fencing" }).getByRole("button", { name }).click();
+      await sandboxTab(page, "Scenario");
+    };
+    await sandboxTab(page, "Build");
+    await page.getByRole("button", { name: "All controls" }).click();
+    await setFencing("No check");
     await choose(page, STALE, "B's $20 is lost");
-    await controls.getByRole("button", { name: "Token ≥ high-water mark" }).click();
+    await setFencing("Token ≥ high-water mark");
     await choose(page, STALE, /is rejected.*\$20 was lost earlier/);
     await card(page, "stale write blocked: $115 is safe").waitFor();
     await page.waitForURL(/step=4/);

@@ -59,7 +59,8 @@ pub(crate) fn Details(
     newest: Memo<Snapshot>,
     /// The ID of the open tab.
     pane: RwSignal<&'static str>,
-    /// Whether the tray is open.
+    /// Whether the tray is open, if the page has one.
+    #[prop(optional)]
     tray: RwSignal<bool>,
 ) -> impl IntoView {
     let fault_tray = move || {

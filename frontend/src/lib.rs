@@ -40,6 +40,7 @@ mod session;
 mod sharing;
 #[cfg(test)]
 mod prerender;
+mod what_if;
 mod wording;
 
 use leptos::mount::{mount_to, mount_to_body};

@@ -10,7 +10,7 @@ use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
 use crate::playback::Playback;
-use crate::wording::{capitalize, named, plain};
+use crate::wording::{capitalize, literal, named, plain};
 
 mod call;
 mod client;
@@ -48,6 +48,7 @@ fn specific_sentence(event: &TraceEvent) -> Option<String> {
             let sender = event.request.as_ref().and_then(sender_of);
             let sender = sender.as_ref().map(Label::as_str);
             kinds::sentence(*kind, &object, sender, &event.kind)
+                .or_else(|| host_state::rules_sentence(*kind, &object, &event.kind))
                 .or_else(|| call::sentence(&object, sender, &event.kind))
                 .or_else(|| message::sentence(&object, &event.kind))
                 .or_else(|| host_state::sentence(&object, &event.kind))
@@ -66,11 +67,11 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
         }
         _ => match kind.annotation()? {
             Annotation::Step(step) if is_experiment(step) => "An experiment begins.".to_owned(),
-            Annotation::Step(step) => format!("Step: `{step}`."),
+            Annotation::Step(step) => format!("Step: `{}`.", literal(step)),
             // The script has no variants.
             Annotation::Variant("") => "The scenario is set up.".to_owned(),
-            Annotation::Variant(variant) => format!("Variant: `{variant}`."),
-            Annotation::Text(text) => format!("Note: {text}"),
+            Annotation::Variant(variant) => format!("Variant: `{}`.", literal(variant)),
+            Annotation::Text(text) => format!("Note: {}", literal(text)),
         },
     };
     Some(text)
@@ -139,6 +140,24 @@ mod tests {
             "Client A's write of balance = 95 with token 33 is rejected: resource ledger \
              has seen token 34."
         );
+    }
+
+    #[test]
+    fn user_text_is_never_read_as_markup() {
+        let text = "one ` two `three` ``";
+        let script = format!(
+            "variant \"{text}\" V\nclients A\nlease l\naccount a b\ntransaction t\nstep \"{text}\" S\n\
+             note \"{text}\"\nA acquire l ttl=1h\nA force-release l token=1 reason=\"{text}\"\n\
+             A open a balance=9\nA open b balance=9\ndrop t commit\nA run t a-1 b+1\n\
+             A resolve t a=abort reason=\"{text}\"\nA resolve b t=abort reason=\"{text}\"\nwait 1s"
+        );
+        let log = crate::test_logs::play(lessons::script::parse(&script).unwrap(), text);
+        let sentences: Vec<_> =
+            log.events().map(sentence).filter(|it| it.contains("three")).collect();
+        assert!(sentences.len() >= 6, "{sentences:#?}");
+        for sentence in sentences {
+            assert!(sentence.contains(text) && sentence.matches('`').count() == 5, "{sentence}");
+        }
     }
 
     /// Also requires a script for every kind of object, so that no kind goes unchecked.

@@ -30,9 +30,23 @@ pub(crate) fn plain_name(node: &NodeId) -> String {
     plain(&named(node))
 }
 
-/// Strips backticks, for places that cannot render code: SVG, ARIA attributes and exports.
-pub(crate) fn plain(text: &str) -> String {
-    text.split('`').collect()
+/// Stands for a backtick in user text. Unicode reserves this code point for such internal use.
+const LITERAL_BACKTICK: &str = "\u{fdd0}";
+
+/// Escapes user text, so that it can be part of a sentence in which backticks mark code.
+pub(crate) fn literal(text: &str) -> String {
+    text.replace('`', LITERAL_BACKTICK)
+}
+
+/// Splits a sentence into its parts: text, code, text and so on. An unpaired backtick is text.
+pub(crate) fn code_spans(sentence: &str) -> impl Iterator<Item = String> {
+    let n_paired = sentence.matches('`').count() / 2 * 2;
+    sentence.splitn(n_paired + 1, '`').map(|part| part.replace(LITERAL_BACKTICK, "`"))
+}
+
+/// Strips the markup, for places that cannot render code: SVG, ARIA attributes and exports.
+pub(crate) fn plain(sentence: &str) -> String {
+    code_spans(sentence).collect()
 }
 
 /// An amount of money: `$30`, `-$10`.
@@ -70,14 +84,15 @@ pub(crate) fn keyed_value(key: &str, value: i64) -> String {
     if is_money(key) { dollars(value) } else { format!("{key} = {value}") }
 }
 
-/// `token 3`. A token issued after storage loss shows only its last digits.
+/// `token 3`. A token issued after storage loss shows only its first and last digits.
 pub(crate) fn token_label(token: u64) -> String {
     format!("token {}", short_token(token))
 }
 
 /// The number in a [`token_label`].
 pub(crate) fn short_token(token: u64) -> String {
-    if token < 1_000_000 { token.to_string() } else { format!("…{:04}", token % 10_000) }
+    let digits = token.to_string();
+    if token < 1_000_000 { digits } else { format!("{}…{:03}", &digits[..1], token % 1_000) }
 }
 
 /// A decision as the protocol's messages spell it: `COMMIT`.

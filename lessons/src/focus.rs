@@ -170,6 +170,12 @@ impl StepFocus {
         self.damage.iter().chain(&self.more_damage)
     }
 
+    /// Keeps the rows of one sender's operation in the diagram when others fold.
+    pub fn keep_rows(&mut self, sender: &str, operation: &str) {
+        let (sender, operation) = (sender.to_owned(), operation.to_owned());
+        self.row_labels.push(RowLabel { sender, operation, labels: Vec::new() });
+    }
+
     /// Splits the complete log of a variant at its step markers.
     pub fn from_log(variant: &str, log: &[TraceEvent]) -> Vec<Self> {
         let chunks = log.chunk_by(|_, next| next.kind.step().is_none());

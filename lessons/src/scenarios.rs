@@ -1,6 +1,6 @@
-//! The sandbox's starter scenarios. Each is a script that sets up a situation to explore.
+//! The sandbox's examples. Each is a script that sets up a situation to explore.
 
-/// The scenarios' scripts, in menu order. The first is the default.
+/// The scenarios' scripts, in menu order.
 pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/two-clients.txt"),
     include_str!("../scenes/paused-holder.txt"),
@@ -11,7 +11,7 @@ pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/empty.txt"),
 ];
 
-/// The scenarios that the sandbox offers first: a lease with a ledger, and a transfer.
+/// The first two examples: a lease with a ledger, and a transfer.
 pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/transfer.txt")];
 
 /// Every scenario, with the ready ones first.
@@ -35,7 +35,7 @@ mod tests {
 
     /// The lesson on claims teaches that a read does not move the high-water mark.
     #[test]
-    fn the_default_scenario_can_lose_an_update_without_a_claim() {
+    fn the_first_example_can_lose_an_update_without_a_claim() {
         let steps = r#"step lose "Lose"
             A acquire orders ttl=1s
             A read ledger balance

@@ -5,7 +5,7 @@
 //!
 //! Invariant: runs are deterministic. The same script produces a byte-identical log.
 
-use std::cell::{Ref, RefCell};
+use std::cell::{Cell, Ref, RefCell};
 use std::collections::BTreeSet;
 use std::future::poll_fn;
 use std::pin::pin;
@@ -30,6 +30,8 @@ pub struct SimDriver {
     world: RefCell<World>,
     wakeups_ms: RefCell<BTreeSet<u64>>,
     latency_ms: Rc<dyn Fn() -> u64>,
+    /// How many more times the clock may advance.
+    n_ticks_left: Cell<u64>,
 }
 
 impl SimDriver {
@@ -39,12 +41,20 @@ impl SimDriver {
             world: RefCell::new(World::new(start_ms, preset)),
             wakeups_ms: RefCell::default(),
             latency_ms: Rc::new(|| LATENCY_MS),
+            n_ticks_left: Cell::new(u64::MAX),
         }
     }
 
     /// Sets the one-way latency between clients and objects.
     pub fn with_latency_ms(mut self, latency_ms: u64) -> Self {
         self.latency_ms = Rc::new(move || latency_ms);
+        self
+    }
+
+    /// Stops the clock after it has advanced `n_ticks` times. The runner's futures then stay pending,
+    /// so a script that waits while alarms keep firing cannot run forever.
+    pub fn with_tick_limit(self, n_ticks: u64) -> Self {
+        self.n_ticks_left.set(n_ticks);
         self
     }
 
@@ -123,7 +133,8 @@ impl Driver for SimDriver {
         *wakeups_ms = wakeups_ms.split_off(&(world.now_ms() + 1));
         let next_ms =
             [wakeups_ms.first().copied(), world.next_event_ms()].into_iter().flatten().min();
-        let Some(next_ms) = next_ms else { return false };
+        let Some(next_ms) = next_ms.filter(|_| self.n_ticks_left.get() > 0) else { return false };
+        self.n_ticks_left.update(|n| n - 1);
         world.advance_to(next_ms);
         true
     }

@@ -16,10 +16,9 @@ pub(crate) fn Badge(#[prop(into)] lab_view: LabView) -> impl IntoView {
     });
     let state = move || match (mode.get(), lab_view.is_replay(), lab_view.connection.get()) {
         (Mode::Ready, ..) => ("ready", "READY"),
-        (Mode::Preview, ..) => ("simulated", "SIMULATED"),
+        (Mode::Preview | Mode::Simulated, ..) => ("simulated", "SIMULATED"),
         (Mode::Starting, ..) => ("starting", "…"),
         (Mode::Recorded, ..) | (_, true, _) => ("recorded", "RECORDED"),
-        (Mode::Simulated, ..) => ("simulated", "SIMULATED"),
         (Mode::Live(_), _, ConnectionState::Lost) => ("lost", "RECONNECTING"),
         (Mode::Live(_), _, ConnectionState::Stopped) => ("lost", "DISCONNECTED"),
         (Mode::Live(_), _, ConnectionState::Paused) => ("lost", "PAUSED"),

@@ -12,7 +12,7 @@ use crate::faults::{self, Experiment, FaultList};
 use crate::session::Session;
 
 /// The list's element ID. A page shows one list at a time.
-const FAULT_LIST: &str = "fault-list";
+pub(crate) const FAULT_LIST: &str = "fault-list";
 
 /// Scrolls to the list's first entry, and focuses it.
 pub(crate) fn focus_first_entry() {

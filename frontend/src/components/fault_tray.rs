@@ -29,12 +29,6 @@ pub(crate) fn FaultTray(
     /// Whether the panel is open.
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let scenario = Memo::new(move |_| {
-        session.track_script();
-        snapshot.track();
-        scenario(session)
-    });
-    let on_command = Callback::new(move |text: String| session.run_command(&text));
     let close = move || {
         open.set(false);
         crate::browser::focus::focus("tray-button");
@@ -78,8 +72,6 @@ pub(crate) fn FaultTray(
             scroll::page_to("stage");
         }
     });
-    let can_skip_time = can_skip_time(session);
-    let shows_all = RwSignal::new(false);
     view! {
         <section
             class="tray"
@@ -103,18 +95,34 @@ pub(crate) fn FaultTray(
             </header>
             <div class="tray-body">
                 {fault_list(session, on_run)}
-                <button
-                    class="link-button"
-                    type="button"
-                    aria-expanded=move || shows_all.get().to_string()
-                    on:click=move |_| shows_all.update(|shows| *shows = !*shows)
-                >
-                    "All controls"
-                </button>
-                {move || shows_all.get().then(|| rows(&scenario.read(), can_skip_time, snapshot, on_command))}
+                {all_controls(session, snapshot)}
             </div>
         </section>
     }
+}
+
+/// A button that shows the controls for every node. `snapshot` is the lab's latest state.
+pub(crate) fn all_controls(session: Session, snapshot: Memo<Snapshot>) -> AnyView {
+    let scenario = Memo::new(move |_| {
+        session.track_script();
+        snapshot.track();
+        scenario(session)
+    });
+    let on_command = Callback::new(move |text: String| session.run_command(&text));
+    let can_skip_time = can_skip_time(session);
+    let is_open = RwSignal::new(false);
+    view! {
+        <button
+            class="link-button"
+            type="button"
+            aria-expanded=move || is_open.get().to_string()
+            on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+        >
+            "All controls"
+        </button>
+        {move || is_open.get().then(|| rows(&scenario.read(), can_skip_time, snapshot, on_command))}
+    }
+    .into_any()
 }
 
 /// The scenario of the session's current variant. Empty once the session is disposed.
@@ -301,10 +309,7 @@ fn read_rule_note(snapshot: &Snapshot) -> Option<String> {
     let can_claim =
         ["at_least", "claimed"].iter().any(|guard| resource.host.is_set_to("guard", guard));
     let effect = if can_claim { "checks the token and claims" } else { "checks the token" };
-    Some(format!(
-        "The rule fence_reads is on, so a read of {} also {effect}.",
-        resource.node.name()
-    ))
+    Some(format!("Fenced reads are on, so a read of {} also {effect}.", resource.node.name()))
 }
 
 fn action_control(

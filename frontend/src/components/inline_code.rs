@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
+use crate::wording::code_spans;
+
 /// Renders `text`, with the parts between backticks as `<code>`.
 pub(crate) fn with_code(text: &str) -> AnyView {
-    let part = |(index, part): (usize, &str)| {
-        let part = part.to_owned();
+    let part = |(index, part): (usize, String)| {
         if index % 2 == 1 { view! { <code>{part}</code> }.into_any() } else { part.into_any() }
     };
-    text.split('`').enumerate().map(part).collect_view().into_any()
+    code_spans(text).enumerate().map(part).collect_view().into_any()
 }

@@ -13,6 +13,7 @@ use crate::client::retry;
 use crate::client::socket::ConnectionState;
 use crate::session::Session;
 use crate::session::machine::Runtime;
+use crate::wording::literal;
 
 /// Shows a lab's connection banner and its current error, if any.
 #[component]
@@ -147,7 +148,7 @@ fn error_notice(
         ),
         LabError::Rejected(message) => ("amber", "That action failed.", message, None),
         LabError::Unreadable(message) => {
-            ("amber", "Could not open this file or link.", message, None)
+            ("amber", "Could not open this file or link.", literal(&message), None)
         }
         LabError::QuotaExceeded(message) => (
             "amber",

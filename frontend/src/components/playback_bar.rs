@@ -32,11 +32,12 @@ pub(crate) struct BackHandler {
 #[component]
 pub(crate) fn PlaybackBar(
     session: Session,
-    /// The chapter titles, from the first step to the page after the last.
+    /// The chapter titles, from the first step on. A last one may name the page after the steps.
     #[prop(into)]
     chapters: Signal<Vec<String>>,
-    /// Whether the fault tray is open.
-    tray: RwSignal<bool>,
+    /// Whether the fault tray is open, if the page has one.
+    #[prop(optional)]
+    tray: Option<RwSignal<bool>>,
     /// Called when the user presses Next.
     #[prop(into)]
     on_next: Callback<()>,
@@ -126,21 +127,27 @@ pub(crate) fn PlaybackBar(
                     <Icon name="pause" />
                     <span>"Pause"</span>
                 </button>
-                <button
-                    class="button"
-                    type="button"
-                    id="tray-button"
-                    data-testid="break"
-                    aria-expanded=move || tray.get().to_string()
-                    aria-controls="fault-tray"
-                    on:click=move |_| tray.update(|open| *open = !*open)
-                >
-                    <Icon name="bolt" />
-                    <span>"Inject faults"</span>
-                </button>
+                {tray.map(tray_button)}
                 <MoreMenu session items=children.map(|children| children()) />
             </div>
         </footer>
+    }
+}
+
+fn tray_button(tray: RwSignal<bool>) -> impl IntoView {
+    view! {
+        <button
+            class="button"
+            type="button"
+            id="tray-button"
+            data-testid="break"
+            aria-expanded=move || tray.get().to_string()
+            aria-controls="fault-tray"
+            on:click=move |_| tray.update(|open| *open = !*open)
+        >
+            <Icon name="bolt" />
+            <span>"Inject faults"</span>
+        </button>
     }
 }
 

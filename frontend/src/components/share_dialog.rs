@@ -15,7 +15,7 @@ use crate::chunks::lazy_view;
 use crate::client::lab_view::LabView;
 use crate::narration;
 use crate::playback::Playback;
-use crate::sharing::link::LENGTH_SAFE;
+use crate::sharing::link::{Fragment, LENGTH_SAFE};
 use crate::sharing::{deployment_url, file, image, link, mermaid, recording};
 
 /// A scenario and the position at which a shared link opens it.
@@ -66,7 +66,8 @@ pub(crate) fn SharePanel(
     #[prop(optional_no_strip)]
     scenario: Option<Signal<SharedScenario>>,
 ) -> impl IntoView {
-    let fragment = RwSignal::new(None::<String>);
+    let encoded = RwSignal::new(None::<Fragment>);
+    let fragment = Signal::derive(move || encoded.get().map(|encoded| encoded.text));
     let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
         let Some(SharedScenario { script, variant, step }) =
@@ -75,10 +76,14 @@ pub(crate) fn SharePanel(
             return;
         };
         spawn_local(async move {
-            let encoded = link::fragment(&script, &variant, step).await;
-            has_failed.try_set(encoded.is_none());
-            fragment.try_set(encoded);
+            let result = link::fragment(&script, &variant, step).await;
+            has_failed.try_set(result.is_none());
+            encoded.try_set(result);
         });
+    });
+    let no_link = Memo::new(move |_| match has_failed.get() {
+        true => Some("This browser can't create links. Export the script instead.".to_owned()),
+        false => Some(encoded.get()?.excess? + " Export the script or an image instead."),
     });
     let status = RwSignal::new("");
     let save = move |extension: &'static str, mime_type: &'static str, bytes: &[u8]| {
@@ -144,8 +149,8 @@ pub(crate) fn SharePanel(
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">
             {scenario.map(|_| view! {
-                <Show when=move || has_failed.get() fallback=move || view! { <Links fragment title /> }>
-                    <p class="small" role="alert">"This browser can't create links. Export the script instead."</p>
+                <Show when=move || no_link.read().is_some() fallback=move || view! { <Links fragment title /> }>
+                    <p class="small" role="alert">{no_link}</p>
                 </Show>
             })}
             <h2>"Export"</h2>
@@ -188,7 +193,7 @@ fn transcript(title: &str, log: &Playback) -> String {
 
 /// The share link and the `<iframe>` code that embeds it.
 #[component]
-fn Links(fragment: RwSignal<Option<String>>, title: Signal<String>) -> impl IntoView {
+fn Links(fragment: Signal<Option<String>>, title: Signal<String>) -> impl IntoView {
     let origin = window().location().origin().unwrap_or_default();
     let is_local = deployment_url::is_local(&origin);
     let base_url = RwSignal::new(storage::deployment_url().filter(|_| is_local).unwrap_or(origin));

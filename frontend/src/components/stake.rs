@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
+use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 
 use crate::chunks::lazy_view;
@@ -158,6 +159,16 @@ fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) -> Vec
             !matches!(it.invariant, Invariant::TokensRise | Invariant::EffectsInTokenOrder)
         });
     }
+    // These invariants compare tokens, so without any they hold even after a stale holder's write.
+    let has_tokens = snapshot
+        .objects
+        .iter()
+        .any(|object| matches!(object.kind, ObjectKind::Lease | ObjectKind::Apiserver));
+    all.retain(|it| {
+        has_tokens
+            || it.status == Status::Violated
+            || !matches!(it.invariant, Invariant::NoOlderEffect | Invariant::EffectsInTokenOrder)
+    });
     all.sort_by_key(|it| {
         let is_violated = it.status == Status::Violated;
         let place = featured.iter().position(|other| *other == it.invariant);

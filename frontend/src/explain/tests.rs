@@ -20,7 +20,7 @@ fn stale_write_would_lose_an_update_without_the_guard() {
     assert_eq!(explained.title, "Fenced by resource `ledger`");
     assert_eq!(explained.presented, ("token".to_owned(), "1".to_owned()));
     assert_eq!(explained.stored, ("high-water mark".to_owned(), "2".to_owned()));
-    assert_eq!(explained.rule_info.name, "strict guard");
+    assert_eq!(explained.rule_info.name, "strict fencing");
     let counterfactual = explained.counterfactual.expect("a counterfactual");
     assert_eq!(
         counterfactual.sentence,

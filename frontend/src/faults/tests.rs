@@ -12,6 +12,7 @@ use crate::test_logs::{COURSE, START_MS, random};
 mod books;
 mod oracle;
 mod promises;
+mod ready;
 mod run;
 mod verdicts;
 

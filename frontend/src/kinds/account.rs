@@ -9,7 +9,7 @@ use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
 use crate::playback::Object;
-use crate::wording::{capitalize, dollars, signed_dollars, span};
+use crate::wording::{capitalize, dollars, literal, signed_dollars, span};
 
 pub(super) mod diagram;
 pub(super) mod rejection;
@@ -98,6 +98,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
             )
         }
         TraceKind::HoldResolved { transaction, decision, reason } => {
+            let reason = literal(reason.as_str());
             format!(
                 "{subject} is told by an operator to {decision} transaction `{transaction}`: \
                  {reason}."

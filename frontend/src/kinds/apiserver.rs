@@ -6,7 +6,7 @@ use protocol::trace::TraceKind;
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use crate::playback::Object;
-use crate::wording::{possessive, sender_name, span};
+use crate::wording::{literal, possessive, sender_name, span};
 
 pub(super) mod diagram;
 pub(super) mod rejection;
@@ -17,7 +17,7 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
         TraceKind::ElectionStored {
             lease, holder: Some(holder), version, since, lasts_ms, ..
         } => {
-            let lasts = span(*lasts_ms);
+            let (holder, lasts) = (literal(holder), span(*lasts_ms));
             if version == since {
                 format!(
                     "Client {holder} becomes the leader: Lease `{lease}` is at version \
@@ -31,8 +31,9 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
             format!("Lease `{lease}` no longer has a holder (version {version}).")
         }
         TraceKind::ElectionRefused { lease, presented, current, leader, outcome, .. } => {
-            let leader =
-                leader.as_ref().map_or(String::new(), |leader| format!(", held by {leader}"));
+            let leader = leader
+                .as_ref()
+                .map_or(String::new(), |leader| format!(", held by {}", literal(leader)));
             let made_from = match &**outcome {
                 "exists" => "tries to create it".to_owned(),
                 "version_needed" => "has no version".to_owned(),

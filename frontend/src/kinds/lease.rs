@@ -5,7 +5,7 @@ use protocol::trace::{GrantedBy, TraceKind};
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use crate::playback::{Object, State};
-use crate::wording::{capitalize, possessive, span};
+use crate::wording::{capitalize, literal, possessive, span};
 
 pub(super) mod diagram;
 pub(super) mod rejection;
@@ -46,6 +46,7 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             format!("Client {holder} releases {subject} (token {token}).")
         }
         TraceKind::LeaseReleased { holder, token, forced: Some(reason) } => {
+            let reason = literal(reason.as_str());
             format!(
                 "{} is revoked from client {holder} (token {token}): {reason}.",
                 capitalize(subject)

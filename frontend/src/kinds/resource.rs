@@ -6,7 +6,7 @@ use protocol::trace::TraceKind;
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use crate::playback::{Object, State};
-use crate::wording::{possessive, sender_name};
+use crate::wording::{literal, possessive, sender_name};
 
 pub(super) mod diagram;
 pub(super) mod rejection;
@@ -30,13 +30,15 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             "{whose} claim on {subject} with token {presented} is rejected: the high-water \
              mark is {high_water_mark}."
         ),
-        TraceKind::StoreFailed { reason } => format!("The store behind {subject} failed. {reason}"),
+        TraceKind::StoreFailed { reason } => {
+            format!("The store behind {subject} failed. {}", literal(reason))
+        }
         TraceKind::WriteAdmitted { token, key, value, .. } => format!(
             "{whose} write of `{key} = {value}` with token {token} is admitted but not \
              stored yet."
         ),
         TraceKind::WriteApplied { token, key, value, .. } => {
-            format!("{who} writes `{key} = {value}` to {subject} with token {token}.")
+            format!("{who} writes `{key} = {value}` to {subject}{}.", with_token(*token))
         }
         TraceKind::WriteRepeated { write_id, .. } => {
             format!("Write `{write_id}` is a duplicate and is not applied again.")
@@ -49,12 +51,11 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
         }
         TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {
             let reason = rejection_reason(subject, outcome, *presented, *high_water_mark);
-            format!(
-                "{whose} write of `{key} = {value}` with token {presented} is rejected: {reason}."
-            )
+            let with = with_token(*presented);
+            format!("{whose} write of `{key} = {value}`{with} is rejected: {reason}.")
         }
         TraceKind::ValueRead { key, value, token, .. } => {
-            let with = token.map_or(String::new(), |token| format!(" with token {token}"));
+            let with = token.map_or(String::new(), with_token);
             match value {
                 Some(value) => format!("{who} reads `{key} = {value}`{with}."),
                 None => format!("{who} reads `{key}`{with}: no value yet."),
@@ -81,6 +82,11 @@ fn rejection_reason(
         "changed" => "the key has changed since it was read".to_owned(),
         _ => format!("{subject} has seen token {mark}"),
     }
+}
+
+/// Token 0 means that the client has none.
+fn with_token(token: FencingToken) -> String {
+    if token.get() == 0 { String::new() } else { format!(" with token {token}") }
 }
 
 /// A timeline caption of two or three words.
@@ -116,14 +122,15 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
 }
 
 /// The requests that `client` can send from the action menu.
-pub(super) fn menu_actions(client: &str, resource: &str, _: &Scenario) -> Vec<MenuAction> {
-    vec![
-        button(format!("Claim {resource}"), format!("{client} claim {resource}")),
-        button(format!("Read {resource}"), format!("{client} read {resource} balance")),
-        MenuAction::Number {
-            label: format!("Write to {resource}"),
-            field: format!("Value for {client} to write"),
-            command: format!("{client} write {resource} balance="),
-        },
-    ]
+pub(super) fn menu_actions(client: &str, resource: &str, scenario: &Scenario) -> Vec<MenuAction> {
+    // A claim needs a token, which only a lease can give.
+    let claim = (scenario.cast.leases().next().is_some())
+        .then(|| button(format!("Claim {resource}"), format!("{client} claim {resource}")));
+    let read = button(format!("Read {resource}"), format!("{client} read {resource} balance"));
+    let write = MenuAction::Number {
+        label: format!("Write to {resource}"),
+        field: format!("Value for {client} to write"),
+        command: format!("{client} write {resource} balance="),
+    };
+    claim.into_iter().chain([read, write]).collect()
 }

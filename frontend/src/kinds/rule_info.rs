@@ -3,7 +3,7 @@
 /// A rule's name, description and references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RuleInfo {
-    /// The display name, such as `strict guard`.
+    /// The display name, such as `strict fencing`.
     pub name: &'static str,
     /// A short description.
     pub sentence: &'static str,

@@ -59,9 +59,8 @@ pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
 
 /// The requests that `client` can send from the action menu.
 pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<MenuAction> {
-    let value = format!("value={client}-1");
     vec![
-        button(format!("Lock {server}"), format!("{client} lock {server} {value} ttl_ms=10000")),
-        button(format!("Unlock {server}"), format!("{client} unlock {server} {value}")),
+        button(format!("Lock {server}"), format!("{client} lock {server} ttl=10s")),
+        button(format!("Unlock {server}"), format!("{client} unlock {server}")),
     ]
 }

@@ -10,7 +10,7 @@ use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
 use crate::playback::{Object, State};
-use crate::wording::{capitalize, signed_dollars};
+use crate::wording::{capitalize, literal, signed_dollars};
 
 pub(super) mod diagram;
 pub(super) mod rejection;
@@ -93,6 +93,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
         }
         TraceKind::RunRefused { reason, .. } => format!("{subject} rejects the request: {reason}."),
         TraceKind::ResolveSent { account, decision, reason } => {
+            let reason = literal(reason.as_str());
             format!(
                 "{subject} forwards an operator's decision to {decision} to participant \
                  `{account}`: {reason}."
@@ -103,8 +104,9 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
              {by_hand}. An operator must reconcile this mixed outcome."
         ),
         TraceKind::WrittenOff { account, decision, reason } => format!(
-            "An operator writes off participant `{account}`: {reason}. {subject} stops waiting \
-             for it to {decision}."
+            "An operator writes off participant `{account}`: {}. {subject} stops waiting \
+             for it to {decision}.",
+            literal(reason.as_str())
         ),
         TraceKind::ForgetRefused { reason } => {
             format!("{subject} cannot forget the transaction: {reason}.")

@@ -2,7 +2,7 @@
 
 use protocol::trace::TraceKind;
 
-use crate::wording::{named, span};
+use crate::wording::{literal, named, span};
 
 /// The sentence for an event of the client `name`.
 pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
@@ -75,12 +75,12 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
         }
         TraceKind::Noted { text, .. } => match (kind.seen_leader(), kind.missing_route()) {
             (Some((leader, lease)), _) => {
-                format!("Client {name} sees that {leader} leads `{lease}`.")
+                format!("Client {name} sees that {} leads `{lease}`.", literal(leader))
             }
             (_, Some(gateway)) => {
                 format!("Client {name}'s request fails, because `{gateway}` has no route.")
             }
-            _ => format!("Client {name}: {text}."),
+            _ => format!("Client {name}: {}.", literal(text)),
         },
         _ => return None,
     };

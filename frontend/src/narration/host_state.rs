@@ -1,8 +1,10 @@
 //! Describes the events common to all objects: crashes, rule changes, clocks, faults and alarms.
 
+use protocol::ids::ObjectKind;
 use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
+use crate::kinds;
 use crate::wording::{capitalize, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
@@ -38,12 +40,6 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
         TraceKind::Restarted { incarnation } => {
             format!("{subject} restarts from storage (incarnation {incarnation}).")
         }
-        TraceKind::RulesChanged { rules, changed } => {
-            match &*describe_rule_changes(rules, changed.as_deref()) {
-                "" => format!("The rules for {object} are unchanged."),
-                changes => format!("The rules for {object} change: `{changes}`."),
-            }
-        }
         TraceKind::ClockSet { offset_ms: 0 } => format!("The clock of {object} is reset."),
         TraceKind::ClockSet { offset_ms } => {
             let direction = if *offset_ms > 0 { "ahead" } else { "behind" };
@@ -66,14 +62,30 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
     Some(text)
 }
 
+/// The sentence for a change of rules, whose names depend on the kind of object.
+pub(super) fn rules_sentence(kind: ObjectKind, object: &str, event: &TraceKind) -> Option<String> {
+    let TraceKind::RulesChanged { rules, changed } = event else { return None };
+    Some(match &*describe_rule_changes(kind, rules, changed.as_deref()) {
+        "" => format!("The rules for {object} are unchanged."),
+        changes => format!("The rules for {object} change: {changes}."),
+    })
+}
+
 /// Lists the changed rules and their values, or all rules if the log does not record which changed.
 pub(crate) fn describe_rule_changes(
+    kind: ObjectKind,
     rules: &[(String, RuleValue)],
     changed: Option<&[String]>,
 ) -> String {
     let is_changed = |rule: &String| changed.is_none_or(|names| names.contains(rule));
-    let changes = rules.iter().filter(|(rule, _)| is_changed(rule));
-    changes.map(|(rule, value)| format!("{rule} {value}")).collect::<Vec<_>>().join(", ")
+    let changes = rules.iter().filter(|(rule, _)| is_changed(rule)).map(|(rule, value)| {
+        let name = kinds::rule_info(kind, rule, Some(value)).name;
+        match value {
+            RuleValue::Switch(_) => format!("{name} ({value})"),
+            RuleValue::Choice(_) => name.to_owned(),
+        }
+    });
+    changes.collect::<Vec<_>>().join(", ")
 }
 
 /// The crash point as a phrase with a leading space. Empty for an immediate crash.

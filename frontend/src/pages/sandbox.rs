@@ -1,14 +1,20 @@
-//! The sandbox: a lesson's controls without its text, for building your own scenario. Manual
-//! actions are recorded as a script, which can be edited, replayed and shared.
+//! The sandbox: ready scenarios with sliders, and scenarios of your own. Manual actions are recorded
+//! as a script, which can be edited, replayed and shared.
 //!
 //! Invariant: opening a scenario never modifies a saved scenario.
 
+mod advice;
 mod builder;
 mod editor;
+mod library;
+mod own;
+mod ready;
 mod reference;
 mod runtime;
 mod saved;
+mod state;
 
+use gloo_timers::callback::Timeout;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
 use lessons::script::Script;
@@ -16,37 +22,39 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, File, MouseEvent};
 
-use crate::browser::history::{self, replace_url};
+use crate::browser::history;
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
-use crate::browser::scroll::scroll_up;
-use crate::browser::storage::scenarios;
 use crate::browser::tab_title::set_title;
 use crate::components::fault_list::focus_first_entry;
+use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::session_notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
-use crate::components::share_dialog::{Share, SharePanel, SharedScenario};
+use crate::components::share_dialog::{Share, SharedScenario};
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
 use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
-use crate::session::machine::{Intent, Press};
-use crate::session::{LabError, Session};
+use crate::session::LabError;
+use crate::session::machine::Press;
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
-use crate::sharing::link;
+use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
 
 use crate::sharing::initial_scenario::{self, InitialScenario};
+use crate::what_if::Ready;
 use builder::Builder;
 use editor::Editor;
-use runtime::RuntimeChoice;
-use saved::Autosave;
+use library::Library;
+use state::SandboxState;
 
 /// The tabs beside the diagram.
-const TABS: [Tab; 3] = [("scene", "Scenario"), ("script", "Script"), ("along", "Share and export")];
+const TABS: [Tab; 4] =
+    [("scene", "Scenario"), ("build", "Build"), ("script", "Script"), ("open", "Open")];
+const URL_DELAY_MS: u32 = 150;
 
 /// `/lab`
 #[component]
@@ -97,93 +105,39 @@ fn error_view(problem: String) -> AnyView {
     .into_any()
 }
 
-/// The sandbox's reactive state. Cheap to copy.
-#[derive(Clone, Copy)]
-struct SandboxState {
-    session: Session,
-    /// The current script, including recorded actions.
-    script: Memo<Script>,
-    autosave: Autosave,
-    runtime: RuntimeChoice,
-    /// The ID of the selected tab.
-    tab: RwSignal<&'static str>,
-    /// The text of an imported script that failed to parse, for the editor to show.
-    draft: RwSignal<Option<String>>,
-}
-
-impl SandboxState {
-    /// Switches to another scenario. The previous one stays in storage if it was saved.
-    fn open(self, opening: InitialScenario) {
-        let InitialScenario { script, variant, step } = opening;
-        if !self.autosave.may_close() {
-            return;
-        }
-        self.autosave.open(&script);
-        self.runtime.open(script, &variant, step, Intent::Look);
-        // On a phone the diagram is above the tabs.
-        scroll_up();
-    }
-
-    /// Replaces this scenario's script and runs its first `up_to` steps.
-    fn replace_script(self, script: Script, up_to: usize) {
-        self.autosave.rewrite(&script);
-        let intent = if up_to > 0 { Intent::Run } else { Intent::Look };
-        self.runtime.open(script, &self.session.variant.get_untracked(), up_to, intent);
-    }
-}
-
 #[component]
 fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> impl IntoView {
-    let InitialScenario { script, variant, step } = opening;
-    let session = Session::for_author(script.clone());
-    let runtime = RuntimeChoice::new(session);
-    runtime.open(script, &variant, step, Intent::Look);
-    let script = Memo::new(move |_| {
-        session.track_script();
-        (*session.script()).clone()
-    });
-    let sandbox = SandboxState {
-        session,
-        script,
-        autosave: Autosave::start(script),
-        runtime,
-        tab: RwSignal::new(if scenarios::draft().is_some() { "script" } else { "scene" }),
-        draft: RwSignal::new(None),
-    };
+    let sandbox = SandboxState::new(opening);
+    let SandboxState { session, script, runtime, tab, ready, .. } = sandbox;
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
         SharedScenario { script: script.get(), variant: session.variant.get(), step }
     });
-    Effect::new(move |_| sync_url(shared.get()));
+    keep_url_in_step(shared, ready);
+    let prediction = ready::predict(sandbox);
+    provide_context(ready::focus(sandbox, prediction));
 
-    let tab = sandbox.tab;
     let narrow = narrow_screen();
     let pane = initial_pane();
-    let tray = RwSignal::new(false);
     let keys_open = RwSignal::new(false);
+    let choose_fault = move || {
+        tab.set("scene");
+        scroll::after_paint(focus_first_entry);
+    };
     let on_next = Callback::new(move |()| {
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
-            // The script ends here, so move focus to the list of faults.
-            Press::Show(step) if step > end => {
-                tab.set("scene");
-                scroll::after_paint(focus_first_entry);
-            }
+            Press::Show(step) if step > end => choose_fault(),
             Press::Continue => session.show_step(end),
             _ => session.next(),
         }
     });
-    // After the last step, where a lesson has its debrief, open the "Share and export" tab.
-    Effect::new(move |_| {
-        if session.step.get() > session.n_steps() && session.n_steps() > 0 {
-            tab.set("along");
-        }
-    });
     keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
-        KeyAction::InjectFaults => tray.update(|open| *open = !*open),
+        KeyAction::InjectFaults => choose_fault(),
         KeyAction::ShowShortcuts => keys_open.set(true),
-        KeyAction::Close => tray.set(false),
+        // A ready scenario is one step, and has no playback bar to leave its start with.
+        KeyAction::Back | KeyAction::First if ready.get_untracked().is_some() => {}
         action => handle_playback_key(session, action),
     });
     let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
@@ -201,50 +155,54 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
     let titles = Memo::new(move |_| {
         let (script, variant) = (script.read(), session.variant.get());
-        let steps = script.steps_of(&variant).map(|step| step.title.clone());
-        steps.chain(["Share and export".to_owned()]).collect::<Vec<_>>()
+        script.steps_of(&variant).map(|step| step.title.clone()).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
-    let hidden = move |id: &'static str| tab.get() != id;
+    let is_ready = Memo::new(move |_| ready.read().is_some());
+    let scenario = move || match is_ready.get() {
+        true => untrack(|| ready::controls(sandbox, prediction)),
+        false => untrack(|| own::controls(sandbox)),
+    };
+    let panel = move |id: &'static str, content: AnyView| {
+        view! {
+            <div role="tabpanel" id=format!("panel-{id}") aria-labelledby=format!("tab-{id}") hidden=move || tab.get() != id>
+                {content}
+            </div>
+        }
+    };
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
-        <div class="lesson-page lab-page workbench">
+        <div class="lesson-page lab-page workbench" data-ready=move || is_ready.get().then_some("")>
             <Toolbar crumb=crumb>
-                {runtime.badge()}
+                {runtime::badge(sandbox)}
+                <button class="pill" type="button" aria-disabled=move || (!sandbox.can_undo()).to_string() on:click=move |_| sandbox.undo()>
+                    <Icon name="undo" />
+                    <span>"Undo"</span>
+                </button>
                 <Share lab_view=session title=title scenario=Some(shared.into()) />
                 <KeysButton open=keys_open />
             </Toolbar>
-            <main
-                id="main"
-                class="lesson"
-                data-pane=move || pane.get()
-                tabindex="-1"
-            >
+            <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
                 <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { scroll_to_tabs(&event) }>
+                    {ready::picker(sandbox)}
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
                     <Tabs label="Scenario" tabs=&TABS selected=tab />
-                    <div role="tabpanel" id="panel-scene" aria-labelledby="tab-scene" hidden=move || hidden("scene")>
-                        <Builder sandbox=sandbox tray=tray on_file=on_file />
-                    </div>
-                    <div role="tabpanel" id="panel-script" aria-labelledby="tab-script" hidden=move || hidden("script")>
-                        <Editor sandbox=sandbox />
-                    </div>
-                    <div role="tabpanel" id="panel-along" aria-labelledby="tab-along" hidden=move || hidden("along")>
-                        // Mount only while visible: it rebuilds its links on every step.
-                        <Show when=move || !hidden("along")>
-                            <SharePanel lab_view=session title=title scenario=Some(shared.into()) />
-                        </Show>
-                    </div>
+                    {panel("scene", scenario.into_any())}
+                    {panel("build", view! { <Builder sandbox newest /> }.into_any())}
+                    {panel("script", view! { <Editor sandbox /> }.into_any())}
+                    {panel("open", view! { <Library sandbox on_file /> }.into_any())}
                 </section>
                 <Figure session=session chapters=titles newest=newest pane />
-                <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
+                <Details session snapshot newest pane />
             </main>
             <div class="lesson-notices">
                 {move || sandbox.autosave.notice()}
                 {move || runtime.notice()}
                 {session_notices(session)}
             </div>
-            <PlaybackBar session=session chapters=titles tray=tray on_next=on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
+            <Show when=move || !is_ready.get()>
+                <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
+            </Show>
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["C", "P"] />
         </div>
@@ -264,12 +222,17 @@ fn title_of(script: &Script) -> String {
     if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 
-/// Stores the scenario in the URL fragment, so that a reload or a copied URL restores it.
-fn sync_url(shared: SharedScenario) {
-    spawn_local(async move {
-        let SharedScenario { script, variant, step } = shared;
-        let Some(fragment) = link::fragment(&script, &variant, step).await else { return };
-        replace_url(&format!("/lab#{fragment}"));
+/// Browsers limit how often a page may change its URL, so a slider's position waits until it rests.
+fn keep_url_in_step(shared: Memo<SharedScenario>, ready: Memo<Option<Ready>>) {
+    // Each run drops the timer of the one before.
+    Effect::new(move |_: Option<Timeout>| {
+        let SharedScenario { script, variant, step } = shared.get();
+        let delay_ms = if ready.read_untracked().is_some() { URL_DELAY_MS } else { 0 };
+        Timeout::new(delay_ms, move || {
+            spawn_local(
+                async move { initial_scenario::save_in_url(&script, &variant, step).await },
+            );
+        })
     });
 }
 
@@ -286,7 +249,9 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
                 }
                 opening
             }
-            Ok(OpenedFile::Fragment(fragment)) => InitialScenario::from_fragment(&fragment).await,
+            Ok(OpenedFile::Fragment(fragment)) => {
+                InitialScenario::from_fragment(&fragment, Carrier::File).await
+            }
             Err(problem) => Err(problem),
         };
         match result {

@@ -123,8 +123,29 @@ impl Snapshot {
             }
             _ => {}
         }
+        self.apply_lock_response(index, event);
         self.apply_message(index, event);
         self.update_activity(node);
+    }
+
+    /// With a single lock server, its response tells the client whether it has the lock. Only a Redlock
+    /// client logs that conclusion.
+    fn apply_lock_response(&mut self, index: usize, event: &TraceEvent) {
+        let TraceKind::ReplyReceived { from, outcome, .. } = &event.kind else { return };
+        let mut servers = self.objects.iter().filter(|object| object.kind == ObjectKind::Server);
+        let (Some(server), None) = (servers.next(), servers.next()) else { return };
+        let majority = match outcome.as_str() {
+            _ if server.node != *from => return,
+            "locked" => server.lock_of(event.node.name()).map(|value| Majority {
+                value: value.clone(),
+                n_locked: 1,
+                n_servers: 1,
+                index,
+            }),
+            "unlocked" | "not_yours" => None,
+            _ => return,
+        };
+        self.client_mut(&event.node).majority = majority;
     }
 
     /// Marks an idle client as waiting if it has a request in flight, as it may after a pause or

@@ -19,6 +19,7 @@ use super::{LabError, Session};
 use crate::chunks::load;
 use crate::client::live::LabDriver;
 use crate::faults::{Experiment, Lab};
+use crate::wording::literal;
 
 /// An experiment plays this fast, so that its result appears within a few seconds.
 const EXPERIMENT_PACE: f64 = 0.1;
@@ -55,7 +56,7 @@ impl Session {
     pub(crate) fn run_command(self, text: &str) {
         match parse_command(&self.declarations(), text) {
             Ok(command) => self.perform(command),
-            Err(error) => self.lab_error.set(Some(LabError::Rejected(error.problem))),
+            Err(error) => self.lab_error.set(Some(LabError::Rejected(literal(&error.problem)))),
         }
     }
 

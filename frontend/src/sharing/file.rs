@@ -20,7 +20,7 @@ pub(crate) enum ImportedFile {
 }
 
 /// The size limit in bytes. A log of 20,000 events with full records fits.
-const SIZE_MAX: f64 = 64e6;
+pub(super) const SIZE_MAX: f64 = 64e6;
 
 /// Starts a browser download of `bytes`.
 pub(crate) fn save(name: &str, mime_type: &str, bytes: &[u8]) {
@@ -87,9 +87,9 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
     if text.trim_start().starts_with('{') {
         return recording::read(&text).map(ImportedFile::Recording);
     }
-    // Text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
+    // Invalid text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
-    if !text.lines().any(has_clients) {
+    if !text.lines().any(has_clients) && (text.trim().is_empty() || script::parse(&text).is_err()) {
         return Err(
             "This file is not a script: it has no `clients` line, such as `clients A B`. The \
              sandbox opens scripts, recordings and images exported from Fencepost."
@@ -113,6 +113,7 @@ mod tests {
                 .is_err_and(|error| error.contains("events are missing"))
         );
         assert!(read(b"The fence\n\n 0.000 s").is_err_and(|error| error.contains("not a script")));
+        assert!(matches!(read(b"lease orders"), Ok(ImportedFile::Script(_))), "it has no clients");
         assert!(read(b"GIF89a\0\0").is_err_and(|error| error.contains("opens scripts")));
         assert!(read(b"<svg xmlns='x'></svg>").is_err_and(|error| error.contains("no scenario")));
         assert_eq!(slugify("Two at once, \"late\""), "two-at-once-late");

@@ -1,11 +1,16 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
 use lessons::former_names;
-use lessons::scenarios::SCENARIOS;
 use lessons::script::{Script, parse};
 
+use crate::browser::history::replace_url;
+use crate::browser::storage::scenarios;
 use crate::client::lesson;
-use crate::sharing::link::{self, LinkTarget};
+use crate::sharing::link::{self, Carrier, LinkTarget};
+use crate::what_if::Ready;
+
+/// The URL fragment of a scenario that is too long for a link, and is in the tab's storage instead.
+const IN_THIS_TAB: &str = "#this-tab";
 
 /// A script and the position at which to open it.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,14 +24,33 @@ pub(crate) struct InitialScenario {
 /// Loads the scenario that the page's URL fragment specifies.
 pub(crate) async fn from_url() -> Result<InitialScenario, String> {
     let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
-    InitialScenario::from_fragment(&fragment.unwrap_or_default()).await
+    match fragment.unwrap_or_default().as_str() {
+        IN_THIS_TAB => {
+            let fragment = scenarios::oversized().ok_or(
+                "This scenario is too long for a link, so only the tab that it was made in has it. \
+                 Export its script there, and import that file.",
+            )?;
+            InitialScenario::from_fragment(&fragment, Carrier::File).await
+        }
+        fragment => InitialScenario::from_fragment(fragment, Carrier::Link).await,
+    }
+}
+
+/// Puts a scenario in the sandbox's URL, so that a reload or a copied URL restores it.
+pub(crate) async fn save_in_url(script: &Script, variant: &str, step: usize) {
+    let Some(fragment) = link::fragment(script, variant, step).await else { return };
+    scenarios::set_oversized(fragment.excess.as_ref().map(|_| fragment.text.as_str()));
+    match fragment.excess {
+        Some(_) => replace_url(&format!("/lab{IN_THIS_TAB}")),
+        None => replace_url(&format!("/lab#{}", fragment.text)),
+    };
 }
 
 impl InitialScenario {
     /// Loads the scenario that a URL fragment specifies. An empty fragment selects the default.
-    pub(crate) async fn from_fragment(fragment: &str) -> Result<Self, String> {
-        match link::read(fragment).await? {
-            LinkTarget::Empty => Self::from_text(SCENARIOS[0]),
+    pub(crate) async fn from_fragment(fragment: &str, carrier: Carrier) -> Result<Self, String> {
+        match link::read(fragment, carrier).await? {
+            LinkTarget::Empty => Ok(Self::at_end(Ready::default().script()?)),
             LinkTarget::Scenario { text, variant, step } => {
                 Ok(Self::from_text(&text)?.at(&variant, step))
             }
@@ -43,6 +67,12 @@ impl InitialScenario {
                 Ok(opening.at(&variant, step))
             }
         }
+    }
+
+    /// Opens a script after the last step of its default variant.
+    pub(crate) fn at_end(script: Script) -> Self {
+        let variant = script.default_variant().to_owned();
+        Self { step: script.steps_of(&variant).count(), script, variant }
     }
 
     /// Parses a script, and opens it at the start of its default variant.

@@ -6,19 +6,59 @@
 //!   parameter names the compression, and its length prefix detects truncated links.
 //! - `#lesson=the-fence&variant=strict&step=stale` refers to a lesson's script.
 //!
+//! An exported image contains a fragment too, which may be longer than a link's.
+//!
 //! Invariant: a link from any release opens in every later one.
 
 use lessons::script::Script;
 
 use super::deflate::{DecompressError, compress, decompress};
+use crate::wording::thousands;
 
 /// Some chat apps and browsers truncate longer URLs.
 pub(crate) const LENGTH_SAFE: usize = 2_000;
 /// Far above any realistic script, and small enough that a link cannot freeze the page.
 const SCRIPT_MAX: usize = 64 << 10;
 const PAYLOAD_MAX: usize = 32 << 10;
-const TOO_LONG: &str =
-    "The script in this link is too long. Ask the sender to export it as a file.";
+/// The user chooses a file, so it can hold as much as a script file.
+const IN_FILE_MAX: usize = super::file::SIZE_MAX as usize;
+
+/// What a fragment travels in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Carrier {
+    Link,
+    File,
+}
+
+impl Carrier {
+    /// The limits for the script and for its compressed form.
+    fn limits(self) -> (usize, usize) {
+        match self {
+            Self::Link => (SCRIPT_MAX, PAYLOAD_MAX),
+            Self::File => (IN_FILE_MAX, IN_FILE_MAX),
+        }
+    }
+
+    fn too_long(self) -> String {
+        match self {
+            Self::Link => {
+                "The script in this link is too long. Ask the sender to export it as a file."
+            }
+            Self::File => {
+                "The script in this image is too long. Choose a file exported from Fencepost."
+            }
+        }
+        .to_owned()
+    }
+}
+
+/// A scenario, encoded.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Fragment {
+    pub(crate) text: String,
+    /// The limit that a link with this fragment would exceed, as a sentence.
+    pub(crate) excess: Option<String>,
+}
 
 /// The scenario that a link refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,16 +73,28 @@ pub(crate) enum LinkTarget {
 
 /// Builds the URL fragment that opens `script` after `step` steps. Returns `None` if the browser
 /// cannot compress.
-pub(crate) async fn fragment(script: &Script, variant: &str, step: usize) -> Option<String> {
-    let payload = compress(&script.to_string()).await?;
+pub(crate) async fn fragment(script: &Script, variant: &str, step: usize) -> Option<Fragment> {
+    let script = script.to_string();
+    let payload = compress(&script).await?;
     let encoded = js_sys::encode_uri_component(variant);
     let variant = if variant.is_empty() { String::new() } else { format!("variant={encoded}&") };
-    Some(format!("step={step}&{variant}deflate={}.{payload}", payload.len()))
+    let text = format!("step={step}&{variant}deflate={}.{payload}", payload.len());
+    Some(Fragment { text, excess: excess(script.len(), payload.len()) })
+}
+
+fn excess(script_len: usize, payload_len: usize) -> Option<String> {
+    let sizes = [
+        (script_len, SCRIPT_MAX, "bytes"),
+        (payload_len, PAYLOAD_MAX, "characters when compressed"),
+    ];
+    let (length, max, unit) = sizes.into_iter().find(|(length, max, _)| length > max)?;
+    let (length, max) = (thousands(length), thousands(max));
+    Some(format!("This script has {length} {unit}, and a link can hold {max}."))
 }
 
 /// Parses a URL fragment. The error is a message for the user.
-pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
-    let mut parts = Parts::read(fragment)?;
+pub(crate) async fn read(fragment: &str, carrier: Carrier) -> Result<LinkTarget, String> {
+    let mut parts = Parts::read(fragment, carrier)?;
     if let Ok(decoded) = js_sys::decode_uri_component(&parts.variant) {
         parts.variant = decoded.into();
     }
@@ -52,11 +104,12 @@ pub(crate) async fn read(fragment: &str) -> Result<LinkTarget, String> {
             None => LinkTarget::Empty,
         });
     };
-    let text = decompress(&payload, SCRIPT_MAX).await.map_err(|error| match error {
-        DecompressError::TooLong => TOO_LONG,
+    let text = decompress(&payload, carrier.limits().0).await.map_err(|error| match error {
+        DecompressError::TooLong => carrier.too_long(),
         DecompressError::Unreadable => {
             "This link is damaged, or this browser is too old to decompress it. Ask the sender to \
              export the scenario as a file."
+                .to_owned()
         }
     })?;
     Ok(LinkTarget::Scenario { text, variant: parts.variant, step: parts.step.parse().unwrap_or(0) })
@@ -75,7 +128,7 @@ struct Parts {
 }
 
 impl Parts {
-    fn read(fragment: &str) -> Result<Self, String> {
+    fn read(fragment: &str, carrier: Carrier) -> Result<Self, String> {
         let mut parts = Self::default();
         let fragment = fragment.trim_start_matches('#');
         if fragment.is_empty() || fragment == CONTENT {
@@ -87,7 +140,7 @@ impl Parts {
                 "lesson" => parts.lesson = Some(value.to_owned()),
                 "variant" => parts.variant = value.to_owned(),
                 "step" => parts.step = value.to_owned(),
-                "deflate" => parts.payload = Some(parse_payload(value)?),
+                "deflate" => parts.payload = Some(parse_payload(value, carrier)?),
                 // Truncation may have cut a parameter's name short.
                 name if PARAMS.iter().any(|known| known.starts_with(name)) => {}
                 _ => {
@@ -109,14 +162,14 @@ impl Parts {
 
 /// Parses `LENGTH.PAYLOAD`. Ignores trailing characters, such as punctuation that a chat app
 /// included in the link.
-fn parse_payload(value: &str) -> Result<String, String> {
+fn parse_payload(value: &str, carrier: Carrier) -> Result<String, String> {
     let (length, payload) =
         value.split_once('.').ok_or_else(|| truncation_error("the scenario is missing"))?;
     let length: usize = length
         .parse()
         .map_err(|_| "This link is damaged. Ask the sender for a new one.".to_owned())?;
-    if length > PAYLOAD_MAX {
-        return Err(TOO_LONG.to_owned());
+    if length > carrier.limits().1 {
+        return Err(carrier.too_long());
     }
     match payload.get(..length) {
         Some(payload) => Ok(payload.to_owned()),
@@ -141,28 +194,43 @@ mod tests {
 
     use super::*;
 
+    fn read_link(fragment: &str) -> Result<Parts, String> {
+        Parts::read(fragment, Carrier::Link)
+    }
+
+    #[test]
+    fn a_link_is_offered_only_within_the_limits_that_open() {
+        assert_eq!(excess(SCRIPT_MAX, PAYLOAD_MAX), None);
+        assert!(
+            excess(SCRIPT_MAX + 1, 9).unwrap().contains("65,537 bytes, and a link can hold 65,536")
+        );
+        assert!(excess(9, PAYLOAD_MAX + 1).unwrap().contains("when compressed"));
+        let long = format!("deflate={}.{}", PAYLOAD_MAX + 1, "a".repeat(PAYLOAD_MAX + 1));
+        assert!(read_link(&long).is_err() && Parts::read(&long, Carrier::File).is_ok());
+    }
+
     #[test]
     fn link_parses_or_reports_what_is_wrong() {
         let link = "#step=3&variant=strict&deflate=6.abc_-9";
-        let parts = Parts::read(link).expect("a link");
+        let parts = read_link(link).expect("a link");
         assert_eq!(parts.payload.as_deref(), Some("abc_-9"));
         assert_eq!((parts.step.as_str(), parts.variant.as_str()), ("3", "strict"));
-        assert_eq!(Parts::read(&format!("{link}).")), Ok(parts), "trailing punctuation is ignored");
+        assert_eq!(read_link(&format!("{link}).")), Ok(parts), "trailing punctuation is ignored");
         for length in 2..link.len() {
-            let error = Parts::read(&link[..length]).expect_err(&link[..length]);
+            let error = read_link(&link[..length]).expect_err(&link[..length]);
             assert!(error.contains("truncated"), "{}: {error}", &link[..length]);
         }
         let assert_error = |fragment: &str, expected: &str| {
-            let error = Parts::read(fragment).expect_err(fragment);
+            let error = read_link(fragment).expect_err(fragment);
             assert!(error.contains(expected), "{error}");
         };
         assert_error("#step=3&brotli=6.abcdef", "a later release");
         assert_error("#deflate=six.abcdef", "damaged");
         assert_error("#deflate=99999999.abcdef", "too long");
         for empty in ["", "#main"] {
-            assert_eq!(Parts::read(empty), Ok(Parts::default()));
+            assert_eq!(read_link(empty), Ok(Parts::default()));
         }
-        let lesson = Parts::read("#lesson=the-fence&variant=strict&step=stale").expect("a lesson");
+        let lesson = read_link("#lesson=the-fence&variant=strict&step=stale").expect("a lesson");
         assert_eq!(lesson.lesson.as_deref(), Some("the-fence"));
     }
 
@@ -176,7 +244,7 @@ mod tests {
 
         #[test]
         fn a_payload_is_read_whole_or_not_at_all(payload in "[\\w-]{1,20}", length in 0..40_usize) {
-            let read = Parts::read(&format!("#step=1&deflate={length}.{payload}"));
+            let read = read_link(&format!("#step=1&deflate={length}.{payload}"));
             let read = read.ok().and_then(|parts| parts.payload);
             prop_assert_eq!(read.as_deref(), payload.get(..length));
         }
@@ -185,7 +253,7 @@ mod tests {
         fn any_fragment_names_a_scenario_or_is_rejected(
             fragment in "#(lesson|variant|step|deflate)(=[0-9]{0,22}\\.?\\PC{0,6}|&deflate|&){0,5}"
         ) {
-            match Parts::read(&fragment) {
+            match read_link(&fragment) {
                 Ok(parts) => prop_assert!(parts.lesson.is_some() || parts.payload.is_some()),
                 Err(error) => prop_assert!(error.contains("link"), "{error}"),
             }

@@ -70,7 +70,7 @@ fn line(event: &TraceEvent, has_begun: bool) -> Option<Line<'_>> {
         TraceKind::Crashed { .. } => (node, "", None, "crashes".to_owned()),
         TraceKind::Restarted { .. } => (node, "", None, "restarts".to_owned()),
         TraceKind::RulesChanged { rules, changed: Some(changed) } if has_begun => {
-            (node, "", None, describe_rule_changes(rules, Some(changed)))
+            (node, "", None, describe_rule_changes(event.node.object_kind()?, rules, Some(changed)))
         }
         _ => return None,
     })

@@ -65,12 +65,32 @@ pub(crate) fn delete(id: u64) {
 
 /// The editor's unapplied text. Each tab has its own.
 pub(crate) fn draft() -> Option<String> {
-    tab_storage()?.get_item(&format!("{PREFIX}draft")).ok()?
+    get_in_tab("draft")
 }
 
 /// Stores or removes the draft. Returns whether that succeeded.
 pub(crate) fn set_draft(text: Option<&str>) -> bool {
-    let key = format!("{PREFIX}draft");
+    set_in_tab("draft", text)
+}
+
+/// The URL fragment of this tab's scenario, if it is too long for a link.
+pub(crate) fn oversized() -> Option<String> {
+    get_in_tab("oversized")
+}
+
+/// A failure removes the old value, so that a reload never shows an outdated script.
+pub(crate) fn set_oversized(fragment: Option<&str>) {
+    if !set_in_tab("oversized", fragment) {
+        set_in_tab("oversized", None);
+    }
+}
+
+fn get_in_tab(name: &str) -> Option<String> {
+    tab_storage()?.get_item(&format!("{PREFIX}{name}")).ok()?
+}
+
+fn set_in_tab(name: &str, text: Option<&str>) -> bool {
+    let key = format!("{PREFIX}{name}");
     tab_storage().is_some_and(|storage| match text {
         Some(text) => storage.set_item(&key, text).is_ok(),
         None => storage.remove_item(&key).is_ok(),

@@ -16,15 +16,17 @@ pub(super) fn ProgressBar(session: Session, chapters: Signal<Vec<String>>) -> im
 }
 
 fn one_part(session: Session, mut titles: Vec<String>) -> AnyView {
-    let end = titles.pop().unwrap_or_default();
-    let n_steps = titles.len();
+    let n_steps = session.n_steps();
+    let end = titles.get(n_steps).cloned();
+    titles.truncate(n_steps);
     if n_steps == 0 {
         return ().into_any();
     }
     let dots =
         titles.into_iter().zip(1..).map(|(title, step)| dot(session, None, step, step, title));
-    let end_dot = dot(session, None, n_steps + 1, n_steps, end.clone());
-    lab(session, None, vec![group("Steps", dots.collect()), group(&end, vec![end_dot])])
+    let end =
+        end.map(|end| group(&end.clone(), vec![dot(session, None, n_steps + 1, n_steps, end)]));
+    lab(session, None, [group("Steps", dots.collect())].into_iter().chain(end).collect())
 }
 
 fn two_parts(session: Session, outline: &Outline) -> AnyView {

@@ -100,22 +100,22 @@ pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> 
 pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<RuleInfo> {
     let (name, sentence, paper, case) = match (rule, setting) {
         ("guard", "strict") => (
-            "strict guard",
+            "strict fencing",
             "The resource accepts only tokens above its high-water mark.",
             "Leader paper §5, §6C",
             "C9",
         ),
         ("guard", "at_least") => (
-            "at-least guard",
+            "fencing tokens",
             "The resource accepts tokens at or above its high-water mark.",
             "Leader paper §5",
             "C9",
         ),
         ("guard", "none") => {
-            ("no guard", "The resource accepts any token.", "Leader paper §3", "C1")
+            ("no fencing", "The resource accepts any token.", "Leader paper §3", "C1")
         }
         ("guard", _) => (
-            "claimed guard",
+            "claimed fencing tokens",
             "The resource accepts only the token that last claimed it, and rejects claims \
              below its high-water mark.",
             "Leader paper §5",
@@ -153,6 +153,12 @@ pub(crate) fn rule_info(rule: &str, setting: &str) -> Option<RuleInfo> {
              raises the mark.",
             "Leader paper §5",
             "C8",
+        ),
+        ("store", "own") => (
+            "own storage",
+            "The values are in the Durable Object's own storage.",
+            "Leader paper §6C",
+            "–",
         ),
         ("store", "table") => (
             "fence in the SQL statement",

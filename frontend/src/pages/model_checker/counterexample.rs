@@ -37,7 +37,7 @@ pub(super) fn card(
                     // Include every step, up to the violation.
                     let n_steps = script.steps.len();
                     if let Some(fragment) = link::fragment(&script, "", n_steps).await {
-                        go_to(&format!("/lab#{fragment}"));
+                        go_to(&format!("/lab#{}", fragment.text));
                     }
                 });
             };

@@ -116,6 +116,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 </button>
             </Show>
         </div>
+        <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
         <details class="reference">
             <summary>"Script reference"</summary>
             {reference::entries(|_| true)}

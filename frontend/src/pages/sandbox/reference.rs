@@ -21,8 +21,7 @@ pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
 
 /// Whether the command line accepts this example. Declarations are valid only in scripts.
 pub(super) fn is_command(example: &str) -> bool {
-    const DECLARATIONS: &str =
-        "clients A B\nlease orders\nresource ledger\naccount alice bob\ntransaction rent";
+    const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
     parse(DECLARATIONS).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
 }
 

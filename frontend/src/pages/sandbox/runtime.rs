@@ -1,26 +1,51 @@
 //! Chooses between Durable Objects and the simulator.
 //!
-//! Invariant: opening a scenario creates no lab. The simulator previews it until the first action.
+//! Invariant: opening a scenario creates no lab. The simulator previews it until the first action, and
+//! runs a ready scenario until the user asks for a live run.
 
 use leptos::prelude::*;
 use lessons::script::{ClientCommand, Command, Script};
+use protocol::object::Request;
 
+use super::SandboxState;
 use crate::components::badge::Badge;
 use crate::session::machine::{Intent, Runtime};
 use crate::session::record::Record;
-use crate::session::{Mode, Session};
+use crate::session::{LabError, Mode, Session};
+use crate::what_if::{LIVE_WAIT_MAX_MS, Ready};
 use crate::wording::span;
 
-/// A live lab cannot skip time, so a script that waits longer than this opens simulated.
-const LIVE_WAIT_MAX_MS: u64 = 15_000;
+/// A ready scenario's live run plays this fast, so that the diagram keeps up with its requests.
+const LIVE_PACE: f64 = 0.1;
 
 #[derive(Clone, Copy)]
 pub(super) struct RuntimeChoice {
     session: Session,
+    /// The script that the session was given, or has last recorded.
+    running: StoredValue<Script>,
     /// The runtime that the user last switched to.
     preferred: StoredValue<Runtime>,
     /// Why the scenario is simulated although the user did not ask for that.
     reason: RwSignal<Option<String>>,
+    /// How the running script differs from its sliders.
+    scaling: RwSignal<Option<String>>,
+}
+
+/// The badge, as a button that switches the runtime.
+pub(super) fn badge(sandbox: SandboxState) -> AnyView {
+    let runtime = sandbox.runtime;
+    let on_click = move |event: web_sys::MouseEvent| {
+        if event.detail() < 2 {
+            untrack(|| runtime.switch(sandbox.ready.get()));
+        }
+    };
+    view! {
+        <button class="badge-switch" type="button" data-testid="real" on:click=on_click>
+            <Badge lab_view=runtime.session />
+            <span>{move || if runtime.is_simulated() { "Run live" } else { "Simulate" }}</span>
+        </button>
+    }
+    .into_any()
 }
 
 impl RuntimeChoice {
@@ -32,7 +57,13 @@ impl RuntimeChoice {
                 reason.set(Some(fallback));
             }
         });
-        Self { session, preferred: StoredValue::new(Runtime::Live), reason }
+        Self {
+            session,
+            running: StoredValue::default(),
+            preferred: StoredValue::new(Runtime::Live),
+            reason,
+            scaling: RwSignal::new(None),
+        }
     }
 
     /// Opens `script` after its first `n_steps`, in the runtime that suits it.
@@ -42,8 +73,33 @@ impl RuntimeChoice {
             format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
         });
         let runtime = if reason.is_some() { Runtime::Simulator } else { preferred };
+        self.start(script, Record::after(variant, n_steps), runtime, intent);
         self.reason.set(reason);
-        self.session.open_script(script, Record::after(variant, n_steps), runtime, intent);
+    }
+
+    /// Runs a ready scenario's script to its end.
+    pub(super) fn run(self, script: Script, runtime: Runtime, scaling: Option<String>) {
+        let record = Record::after("", script.steps.len());
+        self.start(script, record, runtime, Intent::Run);
+        self.session.pace.set(LIVE_PACE);
+        self.scaling.set(scaling);
+    }
+
+    fn start(self, script: Script, record: Record, runtime: Runtime, intent: Intent) {
+        self.reason.set(None);
+        self.scaling.set(None);
+        self.running.set_value(script.clone());
+        self.session.open_script(script, record, runtime, intent);
+    }
+
+    /// The session's script, if an action has extended it since the last call.
+    pub(super) fn take_recorded(self) -> Option<Script> {
+        let script = self.session.script();
+        (*script != *self.running.read_value()).then(|| {
+            self.scaling.set(None);
+            self.running.set_value((*script).clone());
+            (*script).clone()
+        })
     }
 
     fn is_simulated(self) -> bool {
@@ -55,38 +111,37 @@ impl RuntimeChoice {
     }
 
     /// Replays the scenario in the other runtime.
-    fn switch(self) {
+    fn switch(self, ready: Option<Ready>) {
         let runtime = if self.is_simulated() { Runtime::Live } else { Runtime::Simulator };
-        self.preferred.set_value(runtime);
-        self.reason.set(None);
-        self.session.set_runtime(runtime);
+        let Some(ready) = ready else {
+            self.preferred.set_value(runtime);
+            self.reason.set(None);
+            return self.session.set_runtime(runtime);
+        };
+        let (scaled, scaling) =
+            ready.scaled_for_live().filter(|_| runtime == Runtime::Live).unzip();
+        match scaled.unwrap_or(ready).script() {
+            Ok(script) => self.run(script, runtime, scaling),
+            Err(problem) => self.session.lab_error.set(Some(LabError::Rejected(problem))),
+        }
     }
 
-    /// The badge, as a button that switches the runtime.
-    pub(super) fn badge(self) -> AnyView {
-        let on_click = move |event: web_sys::MouseEvent| {
-            if event.detail() < 2 {
-                untrack(|| self.switch());
+    /// Says why the scenario is simulated, unless an error notice does, and how it is scaled.
+    pub(super) fn notice(self) -> AnyView {
+        let notice = |id: &'static str, heading: &'static str, text: String| {
+            view! {
+                <div class="notice" data-kind="amber" role="status" data-testid=id>
+                    <p><b>{heading}</b>" "{text}</p>
+                </div>
             }
         };
-        view! {
-            <button class="badge-switch" type="button" data-testid="real" on:click=on_click>
-                <Badge lab_view=self.session />
-                <span>{move || if self.is_simulated() { "Go live" } else { "Simulate" }}</span>
-            </button>
-        }
-        .into_any()
-    }
-
-    /// Says why the scenario is simulated, unless an error notice does.
-    pub(super) fn notice(self) -> Option<AnyView> {
-        let reason = self.reason.get().filter(|_| self.session.lab_error.read().is_none())?;
-        let notice = view! {
-            <div class="notice" data-kind="amber" role="status" data-testid="why-simulated">
-                <p><b>"Simulated in your browser. "</b>{reason}</p>
-            </div>
-        };
-        Some(notice.into_any())
+        let reason = self.reason.get().filter(|_| self.session.lab_error.read().is_none());
+        let scaling = self.scaling.get().map(|scaling| {
+            let text = format!("Durable Objects can't skip time, so in this run {scaling}, or longer on a slow connection.");
+            notice("scaled", "Scaled for a live run.", text)
+        });
+        let reason = reason.map(|text| notice("why-simulated", "Simulated in your browser.", text));
+        (reason, scaling).into_any()
     }
 }
 
@@ -94,7 +149,7 @@ impl RuntimeChoice {
 fn total_wait_ms(script: &Script, variant: &str) -> u64 {
     let variant = if variant.is_empty() { script.default_variant() } else { variant };
     let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
-    // Redlock names no lease.
+    // A lock server's lock names no lease.
     let (mut ttls_ms, mut total_ms) = (Vec::new(), 0_u64);
     for line in lines.filter(|line| line.only.includes(variant)) {
         match &line.command {
@@ -107,6 +162,9 @@ fn total_wait_ms(script: &Script, variant: &str) -> u64 {
             Command::Act { act: ClientCommand::Redlock { ttl_ms }, .. } => {
                 ttls_ms.push((None, ttl_ms.get()))
             }
+            Command::Act {
+                act: ClientCommand::Ask { request: Request::Lock(lock), .. }, ..
+            } => ttls_ms.push((None, lock.ttl_ms.get())),
             Command::Wait(ms) => total_ms = total_ms.saturating_add(*ms),
             Command::WaitExpiry(name) => {
                 let latest = |of| ttls_ms.iter().rfind(|(lease, _)| *lease == of);

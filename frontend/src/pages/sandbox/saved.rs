@@ -16,6 +16,8 @@ pub(super) struct Autosave {
     base: StoredValue<Script>,
     /// The stored entry that the next save replaces.
     entry: RwSignal<Option<SavedScenario>>,
+    /// Whether an edit has created `entry`.
+    is_new: StoredValue<bool>,
     /// Why the open scenario has become a copy.
     copy_reason: RwSignal<Option<&'static str>>,
     error: RwSignal<Option<SaveError>>,
@@ -29,6 +31,7 @@ impl Autosave {
         let autosave = Self {
             base: StoredValue::new(Script::default()),
             entry: RwSignal::new(None),
+            is_new: StoredValue::new(false),
             copy_reason: RwSignal::new(None),
             error: RwSignal::new(None),
             list_changed: Trigger::new(),
@@ -49,6 +52,7 @@ impl Autosave {
     pub(super) fn open(self, script: &Script) {
         let text = script.to_string();
         self.entry.set(scenarios::all().into_iter().find(|saved| saved.script == text));
+        self.is_new.set_value(false);
         self.base.set_value(script.clone());
         self.copy_reason.set(None);
         self.error.set(None);
@@ -58,6 +62,27 @@ impl Autosave {
     pub(super) fn rewrite(self, script: &Script) {
         let is_changed = self.base.read_value().to_string() != script.to_string();
         self.base.set_value(if is_changed { Script::default() } else { script.clone() });
+    }
+
+    /// Takes back an edit. If that edit created the saved entry, the entry goes too.
+    /// `is_edit` says whether `previous` was itself an edit.
+    pub(super) fn revert(self, previous: &Script, is_edit: bool) {
+        let (list, text) = (scenarios::all(), previous.to_string());
+        let was_first_edit = !is_edit || list.iter().any(|saved| saved.script == text);
+        match self.entry.get_untracked().filter(|entry| list.contains(entry)) {
+            Some(entry) if self.is_new.get_value() && was_first_edit => {
+                scenarios::delete(entry.id);
+                self.open(previous);
+            }
+            _ => self.rewrite(previous),
+        }
+    }
+
+    /// Saves a scenario that has not changed since it was opened.
+    fn save_now(self, script: &Script) {
+        self.base.set_value(Script::default());
+        self.save(script);
+        self.is_new.set_value(false);
     }
 
     /// Whether the open scenario may be closed. Asks the user if it is not saved.
@@ -76,13 +101,14 @@ impl Autosave {
         let result = scenarios::save(entry.as_ref().filter(|_| !is_fork), script.to_string());
         self.error.set(result.as_ref().err().copied());
         let Ok(saved) = result else { return };
+        if entry.as_ref().is_none_or(|entry| entry.id != saved.id) {
+            self.is_new.set_value(true);
+        }
         let is_kept = |id| id != saved.id && scenarios::all().iter().any(|other| other.id == id);
         if entry.is_some_and(|entry| is_kept(entry.id)) {
             self.copy_reason.set(Some(match is_fork {
-                true => "The original is saved under “Your scenarios”.",
-                false => {
-                    "Another tab changed this scenario. Its version is under “Your scenarios”."
-                }
+                true => "The original is saved in the Open tab.",
+                false => "Another tab changed this scenario. Its version is in the Open tab.",
             }));
         }
         self.base.set_value(script.clone());
@@ -113,7 +139,7 @@ impl Autosave {
                 <div class="notice" data-kind="red" role="alert" data-testid="not-saved">
                     <p>
                         <b>"This scenario is not saved. "</b>{cause}
-                        " Delete one under “Your scenarios”, or select Share to export this one."
+                        " Delete one in the Open tab, or select Share to export this one."
                     </p>
                 </div>
             }
@@ -143,7 +169,7 @@ pub(super) fn confirm_unload(is_unsaved: impl Fn() -> bool + 'static) {
 }
 
 /// Lists the saved scenarios other than the open one.
-pub(super) fn saved_scenarios(sandbox: SandboxState) -> Option<AnyView> {
+pub(super) fn saved_scenarios(sandbox: SandboxState) -> AnyView {
     let Autosave { entry, list_changed, .. } = sandbox.autosave;
     list_changed.track();
     let open_entry = entry.get();
@@ -175,13 +201,22 @@ pub(super) fn saved_scenarios(sandbox: SandboxState) -> Option<AnyView> {
         })
     });
     let rows: Vec<_> = rows.collect();
-    (!rows.is_empty()).then(|| {
-        view! {
-            <h2>"Your scenarios"</h2>
-            <ul class="scenes" data-testid="own-scenes">{rows}</ul>
+    let is_saved = open_entry.is_some();
+    let save = move |_| {
+        if !is_saved {
+            sandbox.autosave.save_now(&sandbox.script.read_untracked());
         }
-        .into_any()
-    })
+    };
+    view! {
+        <h2>"Your scenarios"</h2>
+        <p>
+            <button class="button small" type="button" aria-disabled=is_saved.to_string() on:click=save>
+                {if is_saved { "The open scenario is saved" } else { "Save the open scenario" }}
+            </button>
+        </p>
+        <ul class="scenes" data-testid="own-scenes">{rows}</ul>
+    }
+    .into_any()
 }
 
 /// A saved scenario's title, with its last step, because all copies of an example share a title.

@@ -64,8 +64,10 @@ impl Machine {
             Some(lab) => Load::Connect(lab),
             None => Load::Build {
                 n_steps: n_reached.saturating_sub(usize::from(self.demand == Demand::Step)),
-                // Attendees can watch only the lab that is on the presenter's screen.
-                is_hidden: self.source != Source::Nothing && self.role != Role::Presenter,
+                // The simulator finishes at once, so there is nothing to watch. Attendees can watch
+                // only the lab that is on the presenter's screen.
+                is_hidden: (self.source != Source::Nothing || self.runtime == Runtime::Simulator)
+                    && self.role != Role::Presenter,
             },
         }
     }

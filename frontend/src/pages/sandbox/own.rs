@@ -1,0 +1,111 @@
+//! The controls of a scenario that the user builds: the list of faults, and the rules to replay it with.
+
+use futures_util::future::{AbortHandle, abortable};
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+
+use super::SandboxState;
+use super::advice::{self, Report};
+use super::state::Version;
+use crate::browser::scroll;
+use crate::components::fault_list::fault_list;
+use crate::session::machine::Intent;
+use crate::session::record::Record;
+use crate::sharing::initial_scenario::InitialScenario;
+use crate::what_if::rules::{self, Replay};
+
+pub(super) fn controls(sandbox: SandboxState) -> AnyView {
+    // On a phone the diagram is above the tabs.
+    let show_diagram = Callback::new(|()| scroll::page_to("stage"));
+    view! {
+        {move || fork_prompt(sandbox)}
+        {replays(sandbox)}
+        {fault_list(sandbox.session, show_diagram)}
+        <p>"For single requests and faults, select a client or Durable Object in the diagram."</p>
+        <VariantSwitch sandbox />
+    }
+    .into_any()
+}
+
+/// Offers fixes once the last step has played, so that the offer never comes before the damage.
+fn replays(sandbox: SandboxState) -> AnyView {
+    let session = sandbox.session;
+    let is_at_rest = Memo::new(move |_| !session.is_busy() && !session.is_playing());
+    let is_at_end = Memo::new(move |_| session.step.get() >= session.n_steps());
+    let found = RwSignal::new(None);
+    Effect::new(move |search: Option<AbortHandle>| {
+        search.inspect(AbortHandle::abort);
+        found.set(None);
+        let (script, variant) = (sandbox.script.get(), session.variant.get());
+        let (search, handle) = abortable(async move {
+            let advice = rules::advice(&script, &variant, async || TimeoutFuture::new(0).await);
+            found.try_set(advice.await);
+        });
+        // An error only means that the script has changed again.
+        spawn_local(async move { _ = search.await });
+        handle
+    });
+    let report = Memo::new(move |_| {
+        if !is_at_rest.get() || !is_at_end.get() {
+            return Report { before: None, outcome: None, advice: None };
+        }
+        let before = sandbox.version.read().before.clone();
+        let outcome = before.as_ref().map(|_| rules::outcome(&session.playback.read()));
+        Report { before, outcome, advice: found.get() }
+    });
+    let replay =
+        move |Replay { script, before }| sandbox.switch_to(Version::replay(script, before));
+    advice::card(report, Callback::new(replay))
+}
+
+/// Before the end of the script, shows the current step and offers to continue from it in a copy.
+fn fork_prompt(sandbox: SandboxState) -> Option<AnyView> {
+    let session = sandbox.session;
+    let (step, n_steps) = (session.step.get(), session.n_steps());
+    if step >= n_steps || session.stepping.get() {
+        return None;
+    }
+    let fork = move |_| {
+        let (mut script, variant) =
+            (sandbox.script.get_untracked(), session.variant.get_untracked());
+        let kept: Vec<String> =
+            script.steps_of(&variant).take(step).map(|step| step.id.clone()).collect();
+        script.steps.retain(|step| kept.contains(&step.id));
+        sandbox.open(InitialScenario { script, variant, step });
+    };
+    Some(
+        view! {
+            <p class="card" data-testid="place">
+                {format!("You are at step {step} of {n_steps}. ")}
+                <button class="link-button" type="button" on:click=fork>"Continue from here in a copy"</button>
+            </p>
+        }
+        .into_any(),
+    )
+}
+
+/// Buttons that select a variant, if the script has more than one.
+#[component]
+fn VariantSwitch(sandbox: SandboxState) -> impl IntoView {
+    let session = sandbox.session;
+    move || {
+        let variants = sandbox.script.read().variants.clone();
+        (variants.len() > 1).then(|| {
+            let buttons = variants.into_iter().map(|choice| {
+                let id = choice.id.clone();
+                let play = move |_| {
+                    // Run the new variant up to the current step.
+                    let up_to = session.step.get_untracked().min(session.script().steps_of(&choice.id).count());
+                    session.open(Record::after(&choice.id, up_to), session.runtime(), Intent::Look);
+                };
+                let is_on = move || (*session.variant.read() == id).to_string();
+                view! { <button class="chip" type="button" aria-pressed=is_on on:click=play>{choice.title}</button> }
+            });
+            view! {
+                <h2>"Rules"</h2>
+                <div class="chips">{buttons.collect_view()}</div>
+            }
+        })
+    }
+}
