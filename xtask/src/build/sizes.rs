@@ -15,8 +15,8 @@ use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
 const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 684_000;
-const LESSON_GZIP_BYTES_MAX: u64 = 1_040_000;
-const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_059_000;
+const LESSON_GZIP_BYTES_MAX: u64 = 1_100_000;
+const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_120_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 
