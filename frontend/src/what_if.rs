@@ -3,7 +3,7 @@
 //! A [`Ready`] scenario generates its script from its sliders, faults and fix. For any other script,
 //! [`rules`] finds the rules to turn on or off.
 //!
-//! Invariant: no outcome is written down in advance. Each comes from the log of a simulated run of an
+//! Invariant: no outcome is hard-coded. Each comes from the log of a simulated run of an
 //! ordinary script.
 
 mod lock;
