@@ -337,7 +337,7 @@ fn result(search: Search) -> AnyView {
             <p class="soft">
                 "Disable a rule, then select Check all schedules. That usually yields a counterexample in \
                  seconds. A few rules are a second line of defense, so the invariants hold \
-                 without them. With the default settings, the search explores every state within \
+                 without them. With every rule on and the default faults, the search explores every state within \
                  the bounds and finds no violation."
             </p>
         }
