@@ -3,12 +3,12 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
 
 import { openBrowser } from "./browser.mjs";
 import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
+import { addresses } from "./serve/addresses.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
 import { openDataFolder } from "./serve/data.mjs";
 import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
@@ -16,12 +16,6 @@ import { siteWorker } from "./serve/site.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
 
 const here = import.meta.dirname;
-
-/** The addresses of this machine that others can reach. */
-function addresses(port) {
-  const all = Object.values(networkInterfaces()).flat();
-  return all.filter((one) => one.family === "IPv4" && !one.internal).map((one) => `http://${one.address}:${port}`);
-}
 
 async function freePort() {
   const probe = createServer().listen(0);
@@ -61,8 +55,9 @@ export async function start({ port: asked, host = false, data, vars = {}, site, 
         modulesRoot: join(here, "worker"),
         modules: options.modules.map((one) => ({ ...one, path: join(here, "worker", one.path) })),
         assets: { ...options.assets, directory: join(here, "page") },
-        // A room's invitation uses ADDRESSES, because attendees cannot reach this computer at 127.0.0.1.
-        bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1", ADDRESSES: host ? addresses(asked).join(" ") : "" },
+        bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1" },
+        // For a room's invitation. A variable would go stale when this computer joins another network.
+        serviceBindings: { ...options.serviceBindings, ...(host && { ADDRESSES: () => Response.json(addresses(asked)) }) },
       }, pages),
       host: host ? "0.0.0.0" : "127.0.0.1",
       port: asked,

@@ -95,7 +95,7 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
         (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(request, env).await,
         (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => openapi(env).await,
         (Ok(Route::Gateway(GatewayAction::Usage)), _) => Ok(status::usage_today(env).await),
-        (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env)),
+        (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env).await),
         (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => access::verify(request, env).await,
     };
     Ok(respond(response)?.into())

@@ -8,7 +8,7 @@ use crate::runtime::settings;
 use crate::storage::external;
 use crate::storage::usage::{self, Usage};
 
-pub(super) fn health(env: &Env) -> ApiResponse {
+pub(super) async fn health(env: &Env) -> ApiResponse {
     let health = json!({
         "ok": true,
         "version": env!("CARGO_PKG_VERSION"),
@@ -16,7 +16,7 @@ pub(super) fn health(env: &Env) -> ApiResponse {
         "is_local": settings::is_local(env),
         "has_bucket": external::has_bucket(env),
         "needs_access_code": settings::access_code(env).is_some(),
-        "addresses": settings::addresses(env),
+        "addresses": settings::addresses(env).await,
     });
     ApiResponse::ok(health.to_string())
 }

@@ -66,10 +66,16 @@ pub(crate) fn public_url(env: &Env) -> Option<String> {
 }
 
 /// The origins at which other devices can reach a self-hosted server, best first.
-pub(crate) fn addresses(env: &Env) -> Vec<String> {
-    let (public, local) = (public_url(env), text(env, "ADDRESSES").unwrap_or_default());
-    let local = local.split_whitespace().filter(|url| Some(*url) != public.as_deref());
-    public.as_deref().into_iter().chain(local).map(str::to_owned).collect()
+pub(crate) async fn addresses(env: &Env) -> Vec<String> {
+    let (public, mut local) = (public_url(env), local_addresses(env).await.unwrap_or_default());
+    local.retain(|url| Some(url) != public.as_ref());
+    public.into_iter().chain(local).collect()
+}
+
+/// Asks `fencepost serve --host`, which alone provides this service binding.
+async fn local_addresses(env: &Env) -> Option<Vec<String>> {
+    let mut response = env.service("ADDRESSES").ok()?.fetch("http://host/", None).await.ok()?;
+    serde_json::from_str(&response.text().await.ok()?).ok()
 }
 
 /// The Git commit. The build appends it to the script, so a new commit needs no recompilation.
