@@ -11,7 +11,6 @@ mod attachment;
 mod broadcast;
 mod connection;
 mod history;
-mod incoming;
 mod instance;
 mod joining;
 mod mailbox;

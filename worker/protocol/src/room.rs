@@ -11,6 +11,7 @@
 //! The room knows nothing about lesson content. The presenter's page describes each question.
 
 mod acknowledgment;
+mod incoming;
 mod machine;
 mod message;
 mod nickname;
@@ -26,7 +27,8 @@ mod workshop;
 mod tests;
 
 pub use acknowledgment::Acknowledgment;
-pub use machine::{Admission, Changes, Outcome, Recipients, Room, RoomRecord};
+pub use incoming::Incoming;
+pub use machine::{Admission, Changes, Outcome, Recipients, Response, Room, RoomRecord};
 pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
@@ -38,6 +40,10 @@ pub use workshop::{Backstage, Snapshot, Workshop};
 
 /// The maximum number of attendees, not counting hosts.
 pub const ATTENDEES_MAX: usize = 1_024;
+
+/// The maximum number of attendees who use HTTP polling instead of a WebSocket. It bounds the
+/// memory that unread messages can use. Hosts do not count.
+pub const POLLING_ATTENDEES_MAX: usize = 200;
 
 /// The number of further places that only hosts can take.
 pub const HOST_PLACES: usize = 64;

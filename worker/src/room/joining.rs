@@ -1,13 +1,14 @@
 //! Handles a connection's first message, which joins or rejoins the room.
 
-use protocol::room::{Admission, AttendeeId, JoinRequest, Joined, ServerMessage, name_of};
+use protocol::room::{
+    Admission, AttendeeId, JoinRequest, Joined, POLLING_ATTENDEES_MAX, ServerMessage, name_of,
+};
 
 use crate::problem::Problem;
 use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_FULL, CLOSE_REPLACED, Connection};
 use crate::room::instance::RoomObject;
-use crate::room::polling_clients::POLLING_ATTENDEES_MAX;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::random;
 use crate::runtime::websocket::CLOSE_POLICY;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use protocol::room::plan::PLAN_BYTES_MAX;
-use protocol::room::{AttendeeId, ClientMessage, Outcome, Recipients, Refusal, ServerMessage};
+use protocol::room::{AttendeeId, ClientMessage, Incoming, Recipients, Refusal, ServerMessage};
 use serde_json::to_string;
 use worker::console_warn;
 
@@ -11,7 +11,6 @@ use crate::problem::Problem;
 use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_REPLACED, Connection};
-use crate::room::incoming::Incoming;
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
@@ -78,22 +77,12 @@ impl RoomObject {
         }
         let is_remote = leads && stored.room.record().presenter() != Some(seat);
         let screen_before = is_remote.then(|| stored.screen());
-        let encoded = |Outcome { reply, notify }| (reply.as_ref().map(to_string), notify);
         let result = match Incoming::parse(text) {
             Ok(Incoming::Action(message)) => {
                 return self.handle_action(stored, socket, (seat, leads), message);
             }
             Ok(Incoming::Acknowledgment(message)) => return stored.acknowledge(seat, message),
-            Ok(Incoming::Request(request)) => {
-                stored.room.request(seat, leads, request, now_ms()).map(encoded)
-            }
-            Ok(Incoming::Round(request)) => {
-                stored.room.round_request(seat, leads, request).map(encoded)
-            }
-            Ok(Incoming::Presentation(request)) => {
-                let outcome = stored.room.presentation_request(seat, leads, request);
-                outcome.map(|(reply, notify)| (reply.as_ref().map(to_string), notify))
-            }
+            Ok(request) => stored.room.receive(seat, leads, request, now_ms()),
             Err(error) => {
                 let problem = format!("Invalid message ({error}). Reload the page.");
                 return send_message(socket, &ServerMessage::Refused(problem));
@@ -108,7 +97,7 @@ impl RoomObject {
             self.expect_acknowledgment(stored);
         }
         if let Some(reply) = reply {
-            socket.send(&reply?);
+            socket.send(&to_string(&reply)?);
         }
         notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
     }

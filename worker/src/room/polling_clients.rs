@@ -4,7 +4,7 @@ use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use protocol::room::HOST_PLACES;
+use protocol::room::{HOST_PLACES, POLLING_ATTENDEES_MAX};
 
 use crate::problem::Problem;
 use crate::room::connection::CLOSE_SERVICE_RESTART;
@@ -12,9 +12,6 @@ use crate::room::mailbox::Mailbox;
 use crate::runtime::awake::AwakeTimer;
 use crate::runtime::clock::now_ms;
 use crate::runtime::random;
-
-/// Bounds the memory that unread messages can use. Hosts do not count.
-pub(super) const POLLING_ATTENDEES_MAX: usize = 200;
 
 #[derive(Default)]
 pub(super) struct PollingClients {

@@ -53,10 +53,10 @@ impl RoomObject {
 }
 
 impl StoredRoom {
-    /// Identifies the current stop and round.
-    pub(super) fn screen(&self) -> (u32, Option<RoundId>) {
+    /// Identifies the current stop, round and what-if command.
+    pub(super) fn screen(&self) -> (u32, Option<RoundId>, Option<u32>) {
         let Workshop { visit, round, .. } = self.room.snapshot(&[]).workshop;
-        (visit, round)
+        (visit, round, self.room.presentation(true).what_if_command.map(|(_, n)| n))
     }
 
     /// Cancels the sender's timer, and tells the other hosts if the run has stopped.

@@ -58,6 +58,10 @@ if (host.wins) {
   const projection = { block: 3, cue: { label: "Next", effect: "Stored.", back_reopens: false } };
   await host.ask({ project: { visit: host.room.workshop.visit, projection } }, "room");
 }
+if (host.room.presentation?.stop_started_at_ms) {
+  host.send({ what_if: { visit: host.room.workshop.visit, command: "offer" } });
+  await host.ask({ skip_stop: { index: 0, is_skipped: true } }, "room");
+}
 attendee.send({ raise_hand: true });
 await host.until(({ room }) => room.hands.length === 1);
 

@@ -75,16 +75,12 @@ pub(crate) fn rooms() -> String {
     limits([
         ("Attendees", count(room::ATTENDEES_MAX)),
         ("Further places, only for devices with the room's key", count(room::HOST_PLACES)),
-        (
-            "Attendees who use polling",
-            count(worker("room/polling_clients.rs", "POLLING_ATTENDEES_MAX")),
-        ),
+        ("Attendees who use polling", count(room::POLLING_ATTENDEES_MAX)),
         (
             "Presenter's labs per day beyond the budget",
             count(worker("room/allowance.rs", "LABS_PER_DAY")),
         ),
         ("Room size up to which **Try it yourself** uses Durable Objects", count(own_labs)),
-        ("Raised hands", count(constant("worker/protocol/src/room/machine.rs", "HANDS_MAX"))),
         ("Earlier rounds of voting kept", count(room::ROUNDS_MAX)),
         ("Wins, one per attendee and challenge", count(room::presentation::WINS_MAX)),
         ("A win's list of moves, in bytes", count(room::presentation::MOVES_BYTES_MAX)),

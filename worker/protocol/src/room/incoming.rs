@@ -2,25 +2,32 @@
 
 use std::collections::BTreeMap;
 
-use protocol::room::presentation::PresentationRequest;
-use protocol::room::{Acknowledgment, ClientMessage, Request, RoundRequest};
 use serde::de::IgnoredAny;
 use serde_json::from_str;
 use strum::VariantNames as _;
 
+use super::presentation::PresentationRequest;
+use super::{Acknowledgment, ClientMessage, Request, RoundRequest};
+
 /// A message from an attendee who has joined.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Incoming {
+#[non_exhaustive]
+pub enum Incoming {
+    /// A message without a reply.
     Action(ClientMessage),
+    /// A request about the plan, the position or a vote.
     Request(Request),
+    /// A request to reopen voting.
     Round(RoundRequest),
+    /// A request about the presenter's screen, wins or notes.
     Presentation(PresentationRequest),
+    /// An acknowledgment, which concerns only the transport.
     Acknowledgment(Acknowledgment),
 }
 
 impl Incoming {
     /// Parses `text` as the wire type that has a variant with the message's name.
-    pub(super) fn parse(text: &str) -> serde_json::Result<Self> {
+    pub fn parse(text: &str) -> serde_json::Result<Self> {
         let name = name_of(text)?;
         let is_in = |variants: &[&str]| variants.contains(&name.as_str());
         if is_in(ClientMessage::VARIANTS) {

@@ -20,12 +20,8 @@ use crate::ids::Label;
 
 use navigation::Navigation;
 pub use places::Admission;
-pub use requests::Outcome;
+pub use requests::{Outcome, Response};
 
-/// The maximum number of raised hands. Further ones are ignored.
-const HANDS_MAX: usize = 20;
-/// The maximum number of client roles. No lesson has this many clients.
-const ROLES_MAX: usize = 8;
 /// The maximum number of answers to a question.
 const ANSWERS_MAX: u8 = 9;
 
@@ -209,7 +205,7 @@ impl Room {
             }
             ClientMessage::RaiseHand(is_up) => {
                 self.record.hands.retain(|other| *other != attendee);
-                if is_up && !is_presenter && self.record.hands.len() < HANDS_MAX {
+                if is_up && !is_presenter {
                     self.record.hands.push(attendee);
                 }
                 self.record.seq += 1;
@@ -248,9 +244,7 @@ impl Room {
             ClientMessage::GivePart { client, seat: Some(next) } => {
                 self.record.parts.retain(|_, holder| *holder != next);
                 self.record.hands.retain(|other| *other != next);
-                if self.record.parts.len() < ROLES_MAX || self.record.parts.contains_key(&client) {
-                    self.record.parts.insert(client, next);
-                }
+                self.record.parts.insert(client, next);
             }
             ClientMessage::Press(press) => {
                 return Ok(Recipients::Driver(ServerMessage::Press(press)));

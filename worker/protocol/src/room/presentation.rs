@@ -1,10 +1,13 @@
-//! Messages about what the projector shows, attendees' wins and their notes.
+//! Messages about what the projector shows, the remote's commands, attendees' wins and their notes.
 //!
 //! The room stores and forwards these without interpreting them. In particular, it cannot tell
 //! whether a list of moves wins a challenge: the presenter's page replays it.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
+use super::workshop::is_default;
 use super::{AttendeeId, Round};
 use crate::ids::Name;
 
@@ -39,6 +42,35 @@ pub enum PresentationRequest {
     GetWins(u32),
     /// Asks for [`PresentationReply::Notes`].
     GetNotes,
+    /// Asks for [`PresentationReply::Synced`] with this number.
+    Sync(u32),
+    /// Makes Next and Back pass over a stop, or visit it again. Hosts only.
+    SkipStop {
+        /// The stop's index in the plan.
+        index: usize,
+        /// Whether to pass over it.
+        is_skipped: bool,
+    },
+    /// Passes a command to the presenter's page. Hosts only. Ignored from an earlier stop.
+    WhatIf {
+        /// The current [`Workshop::visit`](super::Workshop::visit).
+        visit: u32,
+        /// The command.
+        command: WhatIfCommand,
+    },
+}
+
+/// What a remote asks of the presenter's lab, when someone in the room asks "What if…?".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum WhatIfCommand {
+    /// Lists the faults in [`Projection::what_if`].
+    Offer,
+    /// Injects the fault with this [`Fault::title`].
+    Inject(String),
+    /// Undoes the faults, and closes the list.
+    Return,
 }
 
 /// The response to a [`PresentationRequest`].
@@ -50,19 +82,34 @@ pub enum PresentationReply {
     Wins(Vec<Win>),
     /// The sender's notes.
     Notes(Notes),
+    /// The room has handled every message that the sender sent before [`PresentationRequest::Sync`].
+    Synced(u32),
 }
 
 /// The `presentation` field of a snapshot on a connection. Absent while it has its default value.
+/// Attendees receive only the projection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Presentation {
     /// The presenter's screen at the current stop.
     pub projection: Projection,
-    /// The [`Win::seq`] of the newest win. Sent only to hosts and the presenter.
+    /// The [`Win::seq`] of the newest win.
     pub last_win: u32,
     /// The value of `last_win` when the room was last reset, which deleted all wins.
     pub last_deleted_win: u32,
+    /// When the room reached its position in the plan, in Unix milliseconds.
+    #[serde(skip_serializing_if = "is_default")]
+    pub stop_started_at_ms: Option<u64>,
+    /// The indices of the stops that Next and Back pass over.
+    #[serde(skip_serializing_if = "is_default")]
+    pub skipped: BTreeSet<usize>,
+    /// The latest command at the current stop, and the number of commands at this stop so far.
+    #[serde(skip_serializing_if = "is_default")]
+    pub what_if_command: Option<(WhatIfCommand, u32)>,
+    /// How many rounds have left the results, because of [`ROUNDS_MAX`](super::ROUNDS_MAX).
+    #[serde(skip_serializing_if = "is_default")]
+    pub n_dropped_rounds: u32,
 }
 
 /// What the presenter's screen shows, beyond its [position](super::PresenterPosition).
@@ -78,6 +125,47 @@ pub struct Projection {
     pub attempt: String,
     /// Sent only to hosts and the presenter.
     pub cue: Option<Cue>,
+    /// Set while a remote has asked for it, or the lab is off the script. Sent only to hosts and the
+    /// presenter.
+    #[serde(skip_serializing_if = "is_default")]
+    pub what_if: Option<WhatIf>,
+}
+
+/// The faults that fit the presenter's lab, and what the last one did.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct WhatIf {
+    /// Whether a fault has changed the lab.
+    pub is_off_script: bool,
+    /// Whether the lab is still running a step or a fault.
+    pub is_running: bool,
+    /// The caption on the projector, once a fault has played.
+    pub outcome: Option<String>,
+    /// What can be injected next.
+    pub faults: Vec<Fault>,
+}
+
+/// An entry in the list of faults. Names in its text are in backticks.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Fault {
+    /// The label of its button.
+    pub title: String,
+    /// What it does.
+    pub description: String,
+}
+
+impl Projection {
+    /// The size of all its text.
+    pub(super) fn n_bytes(&self) -> usize {
+        let cue = self.cue.iter().flat_map(|cue| [&cue.label, &cue.effect]);
+        let outcome = self.what_if.iter().flat_map(|what_if| &what_if.outcome);
+        let faults = self.what_if.iter().flat_map(|what_if| &what_if.faults);
+        // An empty entry counts too, so that the list's length is limited.
+        let faults = faults.map(|fault| 1 + fault.title.len() + fault.description.len());
+        cue.chain(outcome).chain([&self.attempt]).map(String::len).chain(faults).sum()
+    }
 }
 
 /// What the presenter's next press does.

@@ -63,7 +63,8 @@ pub enum Request {
 pub enum RoundRequest {
     /// Undoes [`Request::CloseRound`] and keeps the votes, unless the answer has been revealed.
     ReopenRound(RoundId),
-    /// Hides the answer, and reopens this round with its votes.
+    /// Hides the answer, and reopens voting. A round keeps the votes that were cast before its
+    /// answer was revealed, so later votes go into a new round.
     UndoReveal(RoundId),
 }
 

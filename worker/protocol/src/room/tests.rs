@@ -154,3 +154,16 @@ fn advice_follows_the_share_of_correct_votes() {
     assert_eq!(advice(5, 10), Some(Advice::TalkAndVoteAgain));
     assert_eq!(advice(8, 10), Some(Advice::GoOn));
 }
+
+#[test]
+fn every_raised_hand_and_client_role_counts() {
+    let mut room = room();
+    for _ in 0..30 {
+        let (attendee, _) = room.join(None, false).unwrap();
+        let client = format!("C{attendee}").try_into().unwrap();
+        let role = ClientMessage::GivePart { client, seat: Some(attendee) };
+        room.handle_message(1, true, role).unwrap();
+        room.handle_message(attendee, false, ClientMessage::RaiseHand(true)).unwrap();
+    }
+    assert_eq!((state_of(&room).hands.len(), state_of(&room).parts.len()), (30, 30));
+}

@@ -72,6 +72,6 @@ pub struct Backstage {
     pub waiting: Vec<AttendeeId>,
 }
 
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{ANSWERS_MAX, Room};
 use crate::ids::Name;
 use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
+use crate::room::presentation::Presentation;
 use crate::room::{Bookmark, PresenterPosition, Question, Refusal, RequestError, Target, Topic};
 
 /// The question ID of every question that a presenter wrote.
@@ -68,32 +69,32 @@ impl Room {
 
     pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
         let n_stops = self.plan.stops.len();
-        let at = &mut self.record.navigation;
+        let (at, skipped) = (&mut self.record.navigation, &self.record.presentation.skipped);
+        let (is_kept, position_before) = (|index: &usize| !skipped.contains(index), at.position);
         match to {
             Target::Next | Target::Back if at.aside.is_some() => at.aside = None,
             Target::Next if at.has_ended => return Ok(()),
             Target::Back if at.has_ended => at.has_ended = false,
             Target::Next => {
                 let is_in_lobby = at.screen == Screen::Lobby;
-                match at.position.map_or(0, |index| index + usize::from(!is_in_lobby)) {
-                    next if next < n_stops => at.select_stop(next),
-                    _ if is_in_lobby => return Ok(()),
-                    _ => at.has_ended = true,
+                let from = at.position.map_or(0, |index| index + usize::from(!is_in_lobby));
+                match (from..n_stops).find(is_kept) {
+                    Some(next) => at.select_stop(next),
+                    None if is_in_lobby && n_stops == 0 => return Ok(()),
+                    None => at.has_ended = true,
                 }
             }
             Target::Back => match (&at.screen, at.position) {
                 (Screen::Lobby, _) | (_, None) => return Ok(()),
-                (Screen::Planned, Some(0)) => {
-                    (at.screen, at.position, at.started_at_ms) = (Screen::Lobby, None, None);
-                }
-                (Screen::Planned, Some(index)) => at.select_stop(index - 1),
+                (Screen::Planned, Some(index)) => match (0..index).rfind(is_kept) {
+                    Some(previous) => at.select_stop(previous),
+                    None => {
+                        (at.screen, at.position, at.started_at_ms) = (Screen::Lobby, None, None)
+                    }
+                },
                 (Screen::Lesson(_), Some(index)) => at.select_stop(index),
             },
-            Target::Stop(index) if index < n_stops => at.select_stop(index),
-            Target::Stop(_) => {
-                let problem = format!("The plan has {n_stops} stops. Choose one of them.");
-                return Err(RequestError::Invalid(problem));
-            }
+            Target::Stop(index) => at.select_stop(check_index(&self.plan, index)?),
             Target::Lesson(slug) => self.select_lesson(slug),
             Target::Aside(stop) => {
                 stop.validate().map_err(RequestError::Invalid)?;
@@ -106,14 +107,29 @@ impl Room {
                 self.archive_round();
                 self.archive.clear();
                 self.wins.clear();
-                self.record.presentation.last_deleted_win = self.record.presentation.last_win;
+                let last_win = self.record.presentation.last_win;
+                self.record.presentation =
+                    Presentation { last_win, last_deleted_win: last_win, ..Default::default() };
                 self.unsaved.is_reset = true;
             }
         }
         if self.record.navigation.screen == Screen::Planned {
             self.record.navigation.started_at_ms.get_or_insert(now_ms);
         }
+        let (position, presentation) =
+            (self.record.navigation.position, &mut self.record.presentation);
+        if position != position_before {
+            presentation.stop_started_at_ms = position.map(|_| now_ms);
+            presentation.skipped.retain(|index| Some(*index) != position);
+        }
         self.enter();
+        Ok(())
+    }
+
+    pub(super) fn skip_stop(&mut self, index: usize, is_skipped: bool) -> Result<(), RequestError> {
+        let (index, skipped) =
+            (check_index(&self.plan, index)?, &mut self.record.presentation.skipped);
+        _ = if is_skipped { skipped.insert(index) } else { skipped.remove(&index) };
         Ok(())
     }
 
@@ -129,6 +145,7 @@ impl Room {
     fn begin_visit(&mut self) {
         self.record.navigation.visit += 1;
         self.record.presentation.projection = Default::default();
+        self.record.presentation.what_if_command = None;
     }
 
     /// Opens the selected stop where the room left it.
@@ -209,6 +226,8 @@ impl Room {
         let mut later = at.position.into_iter().flat_map(|index| index..self.plan.stops.len());
         at.position = later.find_map(|index| relocate_stop(&self.plan, index, &plan));
         at.started_at_ms = at.position.and(at.started_at_ms);
+        let skipped = &mut self.record.presentation.skipped;
+        *skipped = skipped.iter().filter_map(|it| relocate_stop(&self.plan, *it, &plan)).collect();
         self.plan = plan;
         self.record.plan_version += 1;
         self.unsaved.has_new_plan = true;
@@ -227,6 +246,12 @@ impl Navigation {
         self.select(Screen::Planned);
         self.position = Some(index);
     }
+}
+
+fn check_index(plan: &Plan, index: usize) -> Result<usize, RequestError> {
+    let n_stops = plan.stops.len();
+    let problem = || format!("The plan has {n_stops} stops. Choose one of them.");
+    if index < n_stops { Ok(index) } else { Err(RequestError::Invalid(problem())) }
 }
 
 /// Finds a stop of the `old` plan in the `new` one: the nearest equal stop, or its edited version.

@@ -4,7 +4,7 @@ use super::{Recipients, Room};
 use crate::ids::Name;
 use crate::room::presentation::{
     MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, PresentationReply,
-    PresentationRequest, Projection, WINS_MAX, Win,
+    PresentationRequest, Projection, WINS_MAX, WhatIfCommand, Win,
 };
 use crate::room::{AttendeeId, Refusal, RequestError};
 
@@ -41,6 +41,22 @@ impl Room {
                 };
                 (Some(PresentationReply::Notes(notes)), None)
             }
+            PresentationRequest::Sync(number) => (Some(PresentationReply::Synced(number)), None),
+            PresentationRequest::SkipStop { .. } | PresentationRequest::WhatIf { .. }
+                if !is_host =>
+            {
+                return Err(RequestError::NotHost);
+            }
+            PresentationRequest::SkipStop { index, is_skipped } => {
+                self.skip_stop(index, is_skipped)?;
+                self.record.seq += 1;
+                // The sender needs the snapshot too, which `Leaders` leaves out.
+                (None, Some(Recipients::All))
+            }
+            PresentationRequest::WhatIf { visit, command } => {
+                let is_current = visit == self.record.navigation.visit;
+                (None, if is_current { Some(self.pass_on(command)?) } else { None })
+            }
         })
     }
 
@@ -50,7 +66,7 @@ impl Room {
         if is_moderator {
             return all;
         }
-        let projection = Projection { cue: None, ..all.projection };
+        let projection = Projection { cue: None, what_if: None, ..all.projection };
         Presentation { projection, ..Presentation::default() }
     }
 
@@ -66,8 +82,7 @@ impl Room {
     }
 
     fn project(&mut self, projection: Projection) -> Result<Option<Recipients>, RequestError> {
-        let cue_bytes = projection.cue.as_ref().map_or(0, |cue| cue.label.len() + cue.effect.len());
-        check_size("projection", projection.attempt.len() + cue_bytes, PROJECTION_BYTES_MAX)?;
+        check_size("projection", projection.n_bytes(), PROJECTION_BYTES_MAX)?;
         if projection == self.record.presentation.projection {
             return Ok(None);
         }
@@ -76,6 +91,16 @@ impl Room {
         self.record.seq += 1;
         let is_private = public == self.presentation(false);
         Ok(Some(if is_private { Recipients::Leaders } else { Recipients::All }))
+    }
+
+    fn pass_on(&mut self, command: WhatIfCommand) -> Result<Recipients, RequestError> {
+        if let WhatIfCommand::Inject(title) = &command {
+            check_size("fault's title", title.len(), PROJECTION_BYTES_MAX)?;
+        }
+        let latest = &mut self.record.presentation.what_if_command;
+        *latest = Some((command, latest.as_ref().map_or(0, |(_, n)| *n) + 1));
+        self.record.seq += 1;
+        Ok(Recipients::Leaders)
     }
 
     fn submit_win(

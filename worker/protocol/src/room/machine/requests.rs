@@ -1,11 +1,14 @@
 //! Authorizes and dispatches a [`Request`], and builds the snapshots that follow it.
 
+use serde::Serialize;
+
 use super::navigation::check_question;
 use super::{Recipients, Room};
 use crate::room::plan::{Content, Stop};
+use crate::room::presentation::PresentationReply;
 use crate::room::{
-    AttendeeId, Backstage, Refusal, Reply, Request, RequestError, RoundRequest, Snapshot, Target,
-    Workshop,
+    AttendeeId, Backstage, Incoming, Refusal, Reply, Request, RequestError, RoundRequest, Snapshot,
+    Target, Workshop,
 };
 
 /// How many attendees who have not voted are listed by name.
@@ -20,7 +23,41 @@ pub struct Outcome {
     pub notify: Option<Recipients>,
 }
 
+/// The response to an [`Incoming`] message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum Response {
+    /// The response to [`Incoming::Request`].
+    Request(Reply),
+    /// The response to [`Incoming::Presentation`].
+    Presentation(PresentationReply),
+}
+
 impl Room {
+    /// Handles a message of any wire type. Returns the response, and who needs a new snapshot.
+    pub fn receive(
+        &mut self,
+        attendee: AttendeeId,
+        is_host: bool,
+        message: Incoming,
+        now_ms: u64,
+    ) -> Result<(Option<Response>, Option<Recipients>), RequestError> {
+        let Outcome { reply, notify } = match message {
+            Incoming::Action(message) => {
+                return Ok((None, Some(self.handle_message(attendee, is_host, message)?)));
+            }
+            Incoming::Presentation(request) => {
+                let (reply, notify) = self.presentation_request(attendee, is_host, request)?;
+                return Ok((reply.map(Response::Presentation), notify));
+            }
+            Incoming::Request(request) => self.request(attendee, is_host, request, now_ms)?,
+            Incoming::Round(request) => self.round_request(attendee, is_host, request)?,
+            Incoming::Acknowledgment(_) => Outcome::default(),
+        };
+        Ok((reply.map(Response::Request), notify))
+    }
+
     /// Handles a request. One that names an earlier visit or round is ignored.
     pub fn request(
         &mut self,
@@ -85,7 +122,7 @@ impl Room {
         if self.round_id() != Some(id) || is_too_late {
             return Ok(Outcome::default());
         }
-        self.reopen();
+        self.reopen()?;
         self.record.seq += 1;
         Ok(Outcome { reply: None, notify: Some(Recipients::All) })
     }

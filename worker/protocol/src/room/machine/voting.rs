@@ -34,6 +34,7 @@ impl Room {
             self.archive.insert(index, round);
             if self.archive.len() > ROUNDS_MAX {
                 self.archive.remove(0);
+                self.record.presentation.n_dropped_rounds += 1;
             }
         }
         (self.record.poll, self.record.topic, self.record.is_revealed) = (None, None, false);
@@ -69,12 +70,15 @@ impl Room {
         }
     }
 
-    /// The inverse of [`Self::close`] and [`Self::reveal`]. The votes remain.
-    pub(super) fn reopen(&mut self) {
-        self.record.is_revealed = false;
+    /// Hides the answer, and accepts votes again. They never replace votes from before a reveal.
+    pub(super) fn reopen(&mut self) -> Result<(), Refusal> {
+        if take(&mut self.record.is_revealed) && !self.votes.is_empty() {
+            return self.vote_again();
+        }
         if let Some(poll) = &mut self.record.poll {
             (poll.is_open, poll.n_voted, poll.split) = (true, 0, None);
         }
+        Ok(())
     }
 
     pub(super) fn reveal(&mut self) {

@@ -1,6 +1,6 @@
 //! The projection, wins and notes, and undoing a reveal.
 
-use super::plans::{go, host, started};
+use super::plans::{go, host, plan, question, started};
 use super::*;
 use crate::room::presentation::*;
 
@@ -41,7 +41,7 @@ fn only_the_presenter_projects_and_attendees_never_get_the_cue() {
     assert!(send(&mut room, 1, oversized).unwrap_err().contains("the limit is"));
     assert_eq!(room.presentation(false).projection.block, 5);
     go(&mut room, Target::Next);
-    assert_eq!(room.presentation(true), Presentation::default());
+    assert_eq!(room.presentation(true).projection, Projection::default());
 }
 
 #[test]
@@ -84,5 +84,80 @@ fn notes_have_a_question_without_a_vote_only_while_it_is_revealed() {
 
     assert!(room.round_request(2, false, RoundRequest::UndoReveal(1)).is_err());
     room.round_request(1, true, RoundRequest::UndoReveal(1)).unwrap();
-    assert_eq!((notes(&mut room, 2), notes(&mut room, 3)), before);
+    assert!(matches!(&notes(&mut room, 2)[..], [round] if round.topic == before.0[0].topic));
+    assert_eq!(notes(&mut room, 3), []);
+}
+
+#[test]
+fn votes_after_a_reveal_never_replace_the_first_round() {
+    let mut room = started();
+    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    host(&mut room, Request::Reveal(1));
+    room.round_request(1, true, RoundRequest::UndoReveal(1)).unwrap();
+    room.handle_message(2, false, vote("custom", 1)).unwrap();
+    let reply = room.request(1, true, Request::GetResults, 0).unwrap().reply;
+    let Some(Reply::Results(rounds)) = reply else { panic!("{reply:?}") };
+    let totals: Vec<_> = rounds.into_iter().filter_map(|round| round.poll.split).collect();
+    assert_eq!(totals, [[0, 0, 1], [0, 1, 0]]);
+}
+
+#[test]
+fn next_and_back_pass_over_a_skipped_stop_even_after_it_has_moved() {
+    let mut room = started();
+    let skip = |index| PresentationRequest::SkipStop { index, is_skipped: true };
+    assert!(send(&mut room, 2, skip(1)).unwrap_err().contains("the room's key"));
+    assert!(send(&mut room, 1, skip(3)).unwrap_err().contains("has 3 stops"));
+    send(&mut room, 1, skip(1)).unwrap();
+    let mut longer = plan();
+    longer.stops.insert(1, question("New?"));
+    host(&mut room, Request::SetPlan { version: 1, plan: longer });
+    let moves = [Target::Next, Target::Next, Target::Back, Target::Stop(2), Target::Next];
+    let visited = moves.into_iter().chain([Target::Back]).filter_map(|to| {
+        go(&mut room, to);
+        room.snapshot(&[]).workshop.position
+    });
+    assert_eq!(visited.collect::<Vec<_>>(), [1, 3, 1, 2, 3, 2]);
+}
+
+#[test]
+fn an_aside_does_not_restart_the_clock_of_a_stop() {
+    let mut room = started();
+    let moves = [(Target::Next, 5), (Target::Aside(question("Coffee?")), 6), (Target::Next, 7)];
+    for (visit, (to, now_ms)) in (1..).zip(moves) {
+        room.request(1, true, Request::Go { visit, to }, now_ms).unwrap();
+        assert_eq!(room.presentation(true).stop_started_at_ms, Some(5));
+    }
+}
+
+#[test]
+fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
+    let mut room = started();
+    let offer = |visit| PresentationRequest::WhatIf { visit, command: WhatIfCommand::Offer };
+    assert!(send(&mut room, 2, offer(1)).is_err());
+    assert_eq!(send(&mut room, 1, offer(0)), Ok(None), "an earlier stop");
+    for n in 1..=2 {
+        assert_eq!(send(&mut room, 1, offer(1)), Ok(Some(Recipients::Leaders)));
+        assert_eq!(room.presentation(true).what_if_command, Some((WhatIfCommand::Offer, n)));
+    }
+    let project = |n_faults| {
+        let what_if = WhatIf { faults: vec![Fault::default(); n_faults], ..WhatIf::default() };
+        let projection = Projection { what_if: Some(what_if), ..Projection::default() };
+        PresentationRequest::Project { visit: 1, projection }
+    };
+    assert_eq!(send(&mut room, 1, project(1)), Ok(Some(Recipients::Leaders)));
+    assert!(send(&mut room, 1, project(PROJECTION_BYTES_MAX + 1)).is_err());
+    assert_eq!(room.presentation(false), Presentation::default());
+    go(&mut room, Target::Next);
+    assert_eq!(room.presentation(true).what_if_command, None);
+}
+
+#[test]
+fn rounds_that_leave_the_results_are_counted() {
+    let mut room = started();
+    for round in 1..=ROUNDS_MAX as u32 + 2 {
+        host(&mut room, Request::RepeatRound(round));
+    }
+    assert_eq!(room.presentation(true).n_dropped_rounds, 2);
+    go(&mut room, Target::Reset);
+    assert_eq!(room.presentation(true), Presentation::default());
 }
