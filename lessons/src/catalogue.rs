@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use strum::EnumString;
 
 use crate::path;
-use crate::short::is_short;
+use crate::short::{Version, is_short};
 
 /// The slug of lesson 0, which is first in the full course.
 pub const FIRST_LESSON: &str = "what-is-a-durable-object";
@@ -62,6 +62,7 @@ impl Entry {
         match self.number {
             0 if self.slug.is_empty() => "Found by the model checker".to_owned(),
             0 if !self.is_numbered() => format!("Extra lesson · about {} min", self.minutes),
+            _ if Version::of(&self.slug) == Some(Version::Demo) => "Demo".to_owned(),
             number if is_short(&self.slug) => format!("Lesson {number} · short version"),
             _ if let Some(number) = path::number(&self.slug) => {
                 let n_lessons = path::lessons().count();

@@ -8,6 +8,8 @@ const SCREEN_SECONDS: u32 = 30;
 const VOTE_SECONDS: u32 = 90;
 /// A split vote gets two minutes of discussion, and every second vote is assumed to split.
 const DISCUSSION_SECONDS: u32 = 60;
+/// To read a question, take a show of hands, and explain the answer.
+const SHOW_OF_HANDS_SECONDS: u32 = 60;
 /// The words on one projected page.
 const PAGE_WORDS: usize = 120;
 
@@ -28,6 +30,17 @@ impl Estimate {
     pub const QUESTION: Self = Self { n_screens: 0, n_votes: 1, activity_minutes: 0 };
     /// Five minutes of play, a solution at two moves per screen, a vote and two verdicts.
     pub const CHALLENGE: Self = Self { n_screens: 9, n_votes: 1, activity_minutes: 5 };
+    /// The attack, the vote and the verdicts, which add up to [`Self::CHALLENGE`].
+    pub const CHALLENGE_PARTS: [Self; 3] = [
+        Self { n_screens: Self::CHALLENGE.n_screens - 2, n_votes: 0, ..Self::CHALLENGE },
+        Self::QUESTION,
+        Self { n_screens: 2, n_votes: 0, activity_minutes: 0 },
+    ];
+
+    /// One step of a lesson. A code review takes a minute to read.
+    pub fn step(has_question: bool, is_review: bool) -> Self {
+        Self { n_screens: 1, n_votes: has_question.into(), activity_minutes: is_review.into() }
+    }
 
     /// A text that the presenter pages through.
     pub fn text(text: &str) -> Self {
@@ -48,7 +61,23 @@ impl Estimate {
 
     /// The duration, rounded up.
     pub fn minutes(self) -> u32 {
-        let voting = self.n_votes * (VOTE_SECONDS + DISCUSSION_SECONDS);
-        (self.n_screens * SCREEN_SECONDS + voting).div_ceil(60) + self.activity_minutes
+        self.seconds(true).div_ceil(60)
+    }
+
+    /// The duration. Without audience devices, each vote is a show of hands.
+    pub fn seconds(self, has_devices: bool) -> u32 {
+        let vote =
+            if has_devices { VOTE_SECONDS + DISCUSSION_SECONDS } else { SHOW_OF_HANDS_SECONDS };
+        self.n_screens * SCREEN_SECONDS + self.n_votes * vote + self.activity_minutes * 60
+    }
+}
+
+impl core::iter::Sum for Estimate {
+    fn sum<I: Iterator<Item = Self>>(parts: I) -> Self {
+        parts.fold(Self::default(), |sum, part| Self {
+            n_screens: sum.n_screens + part.n_screens,
+            n_votes: sum.n_votes + part.n_votes,
+            activity_minutes: sum.activity_minutes + part.activity_minutes,
+        })
     }
 }

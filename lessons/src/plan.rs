@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::estimate::Estimate;
 
+/// The duration of the built-in plan that is timed for an audience without devices.
+pub const DEMO_MINUTES: u32 = 10;
+
 /// A workshop's agenda.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -67,6 +70,7 @@ pub struct Progress {
 
 impl Plan {
     /// The progress at `minute`, where `stop` is the index of the current item.
+    #[deprecated(note = "it counts a delay only from the end of the current item")]
     pub fn progress(&self, stop: usize, minute: u32) -> Progress {
         let until_minute = self.stops.iter().take(stop + 1).map(|stop| stop.minutes).sum();
         let n_late = minute.saturating_sub(until_minute);
@@ -81,6 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[allow(deprecated, reason = "released programs still call it")]
     fn late_workshop_suggests_the_next_skippable_stop() {
         let stop = |minutes, can_be_skipped| Stop {
             lesson: None,

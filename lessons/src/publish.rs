@@ -190,9 +190,9 @@ impl Course {
             let page = Page::parse(source.markdown).map_err(in_lesson)?;
             let full = focus::read(lesson, &page).map_err(in_lesson)?;
             add_to_guide(&mut guide, lesson, &full, &page.notes).map_err(in_lesson)?;
-            if let Some(text) = &page.short {
-                let (mut short, focus) = short::read(text, lesson, &full)
-                    .map_err(|problem| in_lesson(format!("## short: {problem}")))?;
+            for (version, text) in &page.short_versions {
+                let (mut short, focus) = short::read(*version, text, lesson, &full)
+                    .map_err(|problem| in_lesson(format!("## {}: {problem}", version.name())))?;
                 let estimate = add_to_guide(&mut guide, &short, &focus, &text.notes);
                 short.entry.minutes = estimate.map_err(in_lesson)?.minutes();
                 short_versions.push((short, focus));

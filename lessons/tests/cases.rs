@@ -43,6 +43,8 @@ fn is_case_number(word: &str) -> bool {
     }
     let digits = word.strip_prefix(|first: char| CASE_PREFIXES.contains(first)).unwrap_or_default();
     (1..=2).contains(&digits.len())
+        // The key, which a clicker sends.
+        && word != "F5"
         && !digits.starts_with('0')
         && digits.bytes().all(|digit| digit.is_ascii_digit())
 }

@@ -95,7 +95,8 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
     });
     let entries = course.lessons.iter().map(|lesson| &lesson.entry);
     let path: Vec<_> = entries.filter(|entry| entry.in_an_hour).map(|entry| &entry.slug).collect();
-    assert_eq!(taught.collect::<Vec<_>>(), path);
+    // The code reviews, which end the path, give way to joining and to questions from the room.
+    assert_eq!(taught.collect::<Vec<_>>(), path[..path.len() - 1]);
     let n_votes: u32 = slugs.map(|slug| course.presenter_guide.estimates[slug].n_votes).sum();
     assert!((1..=10).contains(&n_votes), "{n_votes}");
 }
@@ -103,12 +104,13 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
 #[test]
 fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
     let publish::Course { plans, presenter_guide: guide, .. } = publish::Course::load().unwrap();
-    for stop in plans.iter().flat_map(|plan| &plan.stops) {
+    for (plan, stop) in plans.iter().flat_map(|plan| plan.stops.iter().map(move |it| (plan, it))) {
         let estimate = match &stop.lesson {
             Some(slug) => guide.estimates[slug],
             None => Estimate::slide(&guide.slides[stop.title.as_ref().unwrap()]),
         };
-        assert!(estimate.minutes() <= stop.minutes, "{stop:?}: {estimate:?}");
+        let has_devices = plan.minutes != lessons::plan::DEMO_MINUTES;
+        assert!(estimate.seconds(has_devices) <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
     }
     // Seven steps, the introduction and the takeaways.
     let estimate = guide.estimates["the-paused-holder-short"];

@@ -50,15 +50,11 @@ pub(super) fn reader_minutes(lesson: &Lesson, script: &Script, takeaways_html: &
 
 /// What takes time in a room.
 pub(super) fn lesson(lesson: &Lesson, script: &Script, focus: &Focus) -> Estimate {
-    let steps = shown_steps(lesson, script);
-    let n_pages = pages(&lesson.intro_html).n_screens + pages(&lesson.debrief_html).n_screens;
     let is_review = |id: &str| focus.steps.iter().any(|step| step.step == id && step.is_review);
-    let votes = steps.iter().filter_map(|(variant, step)| step.prediction(variant));
-    Estimate {
-        n_screens: n_pages + steps.len() as u32,
-        n_votes: votes.count() as u32,
-        activity_minutes: steps.iter().filter(|(_, step)| is_review(&step.id)).count() as u32,
-    }
+    let steps = shown_steps(lesson, script).into_iter().map(|(variant, step)| {
+        Estimate::step(step.prediction(variant).is_some(), is_review(&step.id))
+    });
+    steps.chain([pages(&lesson.intro_html), pages(&lesson.debrief_html)]).sum()
 }
 
 pub(super) fn article(article: &Article) -> Estimate {

@@ -7,6 +7,7 @@ use super::front_matter::{self, Fields, list};
 use super::question;
 use crate::catalogue::Part;
 use crate::lesson::SecondHalf;
+use crate::short::Version;
 
 /// The front matter.
 #[derive(Clone, Debug)]
@@ -43,7 +44,7 @@ pub(super) struct Page {
     pub(super) safeguards: Vec<String>,
     /// The presenter's notes.
     pub(super) notes: String,
-    pub(super) short: Option<ShortText>,
+    pub(super) short_versions: BTreeMap<Version, ShortText>,
 }
 
 /// One step's prose and questions.
@@ -55,7 +56,7 @@ pub(super) struct StepText {
     pub(super) questions: Vec<question::Question>,
 }
 
-/// The lesson's short version.
+/// One of the lesson's short versions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ShortText {
     pub(super) directives: Vec<Directive>,
@@ -78,10 +79,10 @@ enum Section {
     Attempts,
     Safeguards,
     Notes,
-    Short,
-    ShortIntroduction,
-    ShortTakeaways,
-    ShortNotes,
+    Short(Version),
+    ShortIntroduction(Version),
+    ShortTakeaways(Version),
+    ShortNotes(Version),
 }
 
 impl Page {
@@ -100,7 +101,7 @@ impl Page {
             attempts: Vec::new(),
             safeguards: Vec::new(),
             notes: String::new(),
-            short: None,
+            short_versions: BTreeMap::new(),
         };
         let mut section = Section::Intro;
         for line in body.lines() {
@@ -119,14 +120,17 @@ impl Page {
         self.steps.entry(id.to_owned()).or_default()
     }
 
-    fn short(&mut self) -> &mut ShortText {
-        self.short.get_or_insert_default()
+    fn short(&mut self, version: Version) -> &mut ShortText {
+        self.short_versions.entry(version).or_default()
     }
 
     fn start_section(&mut self, section: &Section, heading: &str) -> Result<Section, String> {
         use Section::*;
         let words: Vec<_> = heading.split_whitespace().collect();
-        let is_short = matches!(section, Short | ShortIntroduction | ShortTakeaways | ShortNotes);
+        let short = match section {
+            Short(it) | ShortIntroduction(it) | ShortTakeaways(it) | ShortNotes(it) => Some(*it),
+            _ => None,
+        };
         Ok(match (words.as_slice(), section) {
             (["variant", id], _) => Variant((*id).to_owned()),
             (["step", id], _) => {
@@ -145,7 +149,8 @@ impl Page {
             (["safeguards"], _) => Safeguards,
             (["attempts"], _) => Attempts,
             (["notes"], _) => Notes,
-            (["short"], _) => Short,
+            (["short"], _) => Short(Version::Short),
+            (["demo"], _) => Short(Version::Demo),
             (["#", "in", id], Step(step) | StepIn(step, _) | Question(step)) => {
                 StepIn(step.clone(), (*id).to_owned())
             }
@@ -156,9 +161,9 @@ impl Page {
                 self.step(step).questions.push(question::Question::new(id, kind));
                 Question(step.clone())
             }
-            (["#", "introduction"], _) if is_short => ShortIntroduction,
-            (["#", "takeaways"], _) if is_short => ShortTakeaways,
-            (["#", "notes"], _) if is_short => ShortNotes,
+            (["#", "introduction"], _) if let Some(it) = short => ShortIntroduction(it),
+            (["#", "takeaways"], _) if let Some(it) = short => ShortTakeaways(it),
+            (["#", "notes"], _) if let Some(it) = short => ShortNotes(it),
             _ => return Err(format!("##{heading}: see docs/writing-a-lesson.md for the headings")),
         })
     }
@@ -168,7 +173,7 @@ impl Page {
             Section::Intro => self.directives.push(directive),
             Section::Step(id) => self.step(id).directives.push(directive),
             Section::Attempts => self.attempts.push(directive),
-            Section::Short => self.short().directives.push(directive),
+            Section::Short(version) => self.short(*version).directives.push(directive),
             _ => {
                 return Err(format!(
                     "put @{} in the introduction, or below `## step`, `## attempts` or `## short`",
@@ -194,10 +199,10 @@ impl Page {
             Section::Debrief => &mut self.debrief,
             Section::Fix => &mut self.fix,
             Section::Notes => &mut self.notes,
-            Section::ShortIntroduction => &mut self.short().introduction,
-            Section::ShortTakeaways => &mut self.short().takeaways,
-            Section::ShortNotes => &mut self.short().notes,
-            Section::Sources | Section::Safeguards | Section::Attempts | Section::Short
+            Section::ShortIntroduction(version) => &mut self.short(*version).introduction,
+            Section::ShortTakeaways(version) => &mut self.short(*version).takeaways,
+            Section::ShortNotes(version) => &mut self.short(*version).notes,
+            Section::Sources | Section::Safeguards | Section::Attempts | Section::Short(_)
                 if line.is_empty() =>
             {
                 return Ok(());
@@ -215,7 +220,7 @@ impl Page {
             Section::Attempts => {
                 return Err(format!("{line}: `## attempts` takes only directives"));
             }
-            Section::Short => return Err(format!("{line}: put this below `### introduction`")),
+            Section::Short(_) => return Err(format!("{line}: put this below `### introduction`")),
         };
         text.extend([line, "\n"]);
         Ok(())

@@ -1,4 +1,4 @@
-//! Derives a lesson's short version from its `## short` section.
+//! Derives a lesson's short version from its `## short` or `## demo` section.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use super::{SOURCES, check, estimates};
 use crate::focus::Focus;
 use crate::lesson::{Lesson, VariantHtml};
 use crate::script::{Command, Script, VariantFilter, parse};
-use crate::short::short_slug;
+use crate::short::Version;
 
 #[derive(Default)]
 struct Selection {
@@ -23,6 +23,7 @@ struct Selection {
 }
 
 pub(super) fn read(
+    version: Version,
     text: &ShortText,
     full: &Lesson,
     focus: &Focus,
@@ -33,7 +34,9 @@ pub(super) fn read(
     let selection = Selection::read(text)?;
     let mut focus = Focus { ending: None, attempts: None, ..focus.clone() };
     focus.steps.retain(|step| selection.keeps(&step.variant, &step.step));
-    Ok((selection.apply(text, full, &focus)?, focus))
+    let mut lesson = selection.apply(text, full, &focus)?;
+    lesson.entry.slug = version.slug(&full.entry.slug);
+    Ok((lesson, focus))
 }
 
 impl Selection {
@@ -77,7 +80,6 @@ impl Selection {
             measure: None,
             ..full.clone()
         };
-        lesson.entry.slug = short_slug(&full.entry.slug);
         lesson.variants.retain(|variant| self.steps.contains_key(&variant.id));
         lesson.steps.retain(|prose| script.steps.iter().any(|step| step.id == prose.id));
         self.edit_steps(&mut script, &mut lesson);
@@ -179,7 +181,7 @@ mod tests {
         let (rest, _) = SOURCES[2].markdown.split_once("## short").unwrap();
         let page = crate::publish::page::Page::parse(&format!("{rest}{section}"))?;
         let focus = crate::publish::focus::read(&full, &page).unwrap();
-        Ok(read(&page.short.unwrap(), &full, &focus)?.0)
+        Ok(read(Version::Short, &page.short_versions[&Version::Short], &full, &focus)?.0)
     }
 
     #[test]
