@@ -135,7 +135,7 @@ test("a projected lesson is readable in its steps, through a revote, and in Comp
     }
   }));
 
-test("a review shows its code beside the ballot, and its diagram only with the answer", () =>
+test("a review shows its code beside the ballot, and keeps it beside the answer and the diagram", () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: do-you-need-a-lock");
     const lesson = new LessonPage(page);
@@ -152,6 +152,7 @@ test("a review shows its code beside the ballot, and its diagram only with the a
         }
       });
       for (const screen of [page, laptop]) await screen.locator("#stage .stage-drawing").waitFor();
+      for (const part of [".text pre", ".explanation"]) await inView(page.locator(part));
     });
   }));
 
@@ -161,7 +162,7 @@ for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
       await present(page, `challenge: ${slug}`);
       const panel = page.locator(".challenge-panel");
       // The button has no effect while the model checker searches, or just after a vote.
-      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Voting closed)$/ });
+      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Voting \w+)$/ });
       for (;;) {
         const label = await next.innerText();
         await panel.locator(".code-card-lines").first().waitFor();

@@ -1,5 +1,6 @@
 // The actions of a workshop's presenter and attendees.
 
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
 import { until } from "../../worker/tests/support.mjs";
@@ -25,9 +26,8 @@ export async function createRoom(page) {
   return page.url();
 }
 
-/** Loads a plan file, and opens its first stop in Present mode. Returns the editor's list of stops. */
-export async function present(page, plan) {
-  await createRoom(page);
+/** Loads a plan file on the first screen of a room or a talk. Returns the editor's list of stops. */
+export async function loadPlan(page, plan) {
   await button(page, "Create or load a plan").click();
   await page
     .getByLabel("Load a file")
@@ -35,6 +35,13 @@ export async function present(page, plan) {
   await button(page, "Save as a file").waitFor();
   const listed = await page.getByTestId("stops").innerText();
   await button(page, "Close").click();
+  return listed;
+}
+
+/** Creates a room with a plan, and opens its first stop in Present mode. Returns the editor's list of stops. */
+export async function present(page, plan) {
+  await createRoom(page);
+  const listed = await loadPlan(page, plan);
   await page.keyboard.press("p");
   await page.keyboard.press("PageDown");
   return listed;
@@ -76,11 +83,40 @@ export async function* followCues(projector, remote) {
     }, cue);
     cue = await next.jsonValue();
     yield cue;
-    // An alarm can start an animation at any moment, and a press would only skip that.
-    await projector.waitForFunction(() => {
-      if (document.querySelector("[data-testid=next][data-walking]")) return false;
-      document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
-      return true;
-    });
+    await pressAtRest(projector);
   }
+}
+
+export async function pressUntilCue(projector, remote, expected) {
+  for await (const cue of followCues(projector, remote)) if (cue.includes(expected)) return;
+  assert.fail(`no press ${expected}`);
+}
+
+/** An alarm can start an animation at any moment, and a press would only skip that. */
+const pressAtRest = (projector) =>
+  projector.waitForFunction(() => {
+    const next = document.querySelector("[data-testid=next]:not([data-walking])");
+    if (!next || next.innerText.startsWith("Voting")) return false;
+    document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+    return true;
+  });
+
+/** Presses Next on a clicker, and waits until the next screen has played. */
+export async function pressNext(projector) {
+  const screen = await projector.evaluateHandle(() => {
+    const parts = () => [...document.querySelectorAll("main :is(h1, .presented, .ballot-status)")];
+    const text = () =>
+      parts()
+        .map((part) => part.textContent)
+        .join();
+    return { text, before: text() };
+  });
+  await pressAtRest(projector);
+  await projector.waitForFunction(
+    ({ text, before }) =>
+      text() !== before &&
+      document.querySelector("[data-testid=next]:not([data-walking])") &&
+      !document.querySelector("[aria-busy=true], .ballot[data-state=running]"),
+    screen,
+  );
 }

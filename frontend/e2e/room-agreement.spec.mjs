@@ -187,10 +187,11 @@ test("a press or a vote that has no effect is reported within ten seconds, until
       await projector.route("**/api/labs/*/events", (route) => route.fulfill(overloaded), { times: 1 });
       await button(remote, "Show the answer").click();
       await sees(projector, "The lab is unavailable");
+      await sees(remote, "continues in a new lab");
       await button(remote, "Next").click();
-      await sees(remote, "The run has stopped");
-      await button(projector, "Retry").click();
-      await remote.getByTestId("room-notice").waitFor({ state: "detached" });
+      await projector.getByTestId("trouble").waitFor({ state: "detached" });
+      await lesson.ready();
+      assert.match(await lesson.badge.innerText(), /LIVE/);
     });
   });
 });

@@ -35,7 +35,12 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
       await network.setOffline(true);
       for (const name of ATTACK) await phone.getByRole("button", { name }).press("Enter");
       await sees(phone, "You broke it in 6 moves");
+      // The win outlives the tab.
+      const url = phone.url();
+      await phone.evaluate(() => sessionStorage.clear());
+      await phone.goto("about:blank");
       await network.setOffline(false);
+      await phone.goto(url);
       await sees(remote, "1 of 2 have solved it · best: 6 moves");
       await press("starts to give away the solution");
       for (let n = 2; n <= ATTACK.length; n += 1) await press(`plays move ${n}`);
@@ -52,16 +57,18 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
       await press("attacks a wrong fix, B");
       await Promise.all([sees(page, "Fix B got 1 of 1 vote"), sees(phone, "This fix fails")]);
       await press("checks the right fix, C", "PageUp");
-      await sees(phone, "You can still change your vote");
+      await sees(page, "0 of 2 have voted");
+      await vote(phone, /^B /);
+      await sees(page, "1 of 2 have voted");
       for (const cue of ["closes voting", "attacks a wrong fix, B", "checks the right fix, C"]) await press(cue);
       await inView(phone.getByText("You voted for B. The right fix is C."));
     });
     cheater.close();
     await press("shows the closing slide");
     const rows = (await download(remote, "Export results as CSV")).trim().split("\r\n");
-    assert.equal(rows.length, 5);
+    assert.equal(rows.length, 8);
     assert.match(rows[2], /^1,"lose-an-update","fix",.*,1,closed,.*,no,1$/);
-    assert.match(rows[4], /^2,"lose-an-update","attack",.*,"Solved in 6 moves",yes,1$/);
+    assert.match(rows[7], /^2,"lose-an-update","attack",.*,"Solved in 6 moves",yes,1$/);
 
     page.on("dialog", (dialog) => dialog.accept());
     await choose(page, "Reset room");

@@ -1,44 +1,42 @@
 // A presenter's slips cost nothing, and phones keep up with the projector.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { browserForTests } from "./pages.mjs";
-import { PHONE, PROJECTOR, button, followCues, inView, openRemote, present, sees, vote } from "./presenting.mjs";
+import { PHONE, PROJECTOR, button, inView, openRemote, present, pressUntilCue, sees, vote } from "./presenting.mjs";
 import { STALE_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
-/** Presses Next, and again as soon as the page shows that voting has closed. */
+/** Presses Next, and again as soon as the page shows that voting has opened or closed. */
 const doublePress = (page) =>
   page.evaluate(async () => {
     const press = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+    const isOpen = () => document.querySelector(".ballot[data-state=open]") !== null;
+    const wasOpen = isOpen();
     press();
-    while (document.querySelector(".ballot[data-state=open]")) await new Promise(requestAnimationFrame);
+    while (isOpen() === wasOpen) await new Promise(requestAnimationFrame);
     press();
   });
 
 /** A page whose timers have stopped can reach the end of an animation only by skipping. */
 const stopTimers = async (page) => page.clock.pauseAt(await page.evaluate(() => Date.now() + 5_000));
 
-async function pressUntil(page, remote, expected) {
-  for await (const cue of followCues(page, remote)) if (cue.includes(expected)) return;
-  assert.fail(`no press ${expected}`);
-}
-
-test("a double press reveals nothing, and Back reopens a revealed vote", () =>
+test("a double press neither closes a vote nor reveals it, and Back after a reveal starts a new round", () =>
   browser.visit(PROJECTOR, async (page) => {
     const question = "question: Which?\n- A lease\n- [x] A token\nnotes: Ask for a defense.";
-    await present(page, `${question}\nlesson: The paused holder (short version)`);
+    await present(page, `slide: Hello\n${question}\nlesson: The paused holder (short version)`);
     const remote = await openRemote(page);
-    await sees(remote, "Ask for a defense.");
+    await sees(remote, "opens “Which?”");
+    await doublePress(page);
+    await Promise.all([sees(remote, "Ask for a defense."), button(remote, "Close voting").waitFor()]);
     await browser.visit(PHONE, async (phone) => {
       await phone.goto(page.url());
       for (const [answer, following] of [
         [/A token/, "opens “The paused"],
         [STALE_WRITE.question.right, "opens a vote on “Choose"],
       ]) {
-        await pressUntil(page, remote, "closes voting");
+        await pressUntilCue(page, remote, "closes voting");
         await vote(phone, answer);
         await sees(page, "1 of 1 have voted");
         await doublePress(page);
@@ -48,14 +46,14 @@ test("a double press reveals nothing, and Back reopens a revealed vote", () =>
         await page.getByRole("img", { name: "Correct answer:" }).waitFor();
 
         await page.keyboard.press("PageUp");
-        await Promise.all([sees(phone, "You can still change your vote"), sees(page, "1 of 1 have voted")]);
+        await Promise.all([sees(phone, "Voting is open"), sees(page, "0 of 1 have voted")]);
         for (const screen of [page, phone])
           await screen
             .getByText(/is lost/)
             .first()
             .waitFor({ state: "hidden" });
         await sees(remote, "closes voting");
-        await pressUntil(page, remote, following);
+        await pressUntilCue(page, remote, following);
       }
     });
   }));
@@ -64,7 +62,7 @@ test("a phone does not replay the steps that the projector fast-forwards through
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: the-paused-holder-short");
     const remote = await openRemote(page);
-    await pressUntil(page, remote, "starts Part 2");
+    await pressUntilCue(page, remote, "starts Part 2");
     await browser.visit({ ...PHONE, reducedMotion: "no-preference" }, async (phone) => {
       await phone.clock.install();
       await phone.goto(page.url());

@@ -183,7 +183,7 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
       await leader.getByRole("button", { name: "Next", exact: true }).click();
       await lesson.ready();
       await leader.reload();
-      await leader.getByTestId("schedule").getByText(/stop 2 should end at minute 13/).waitFor();
+      await leader.getByTestId("schedule").getByText(/Finish at \d\d:\d\d/).waitFor();
       await assertAccessible(leader, "the leader's page");
     });
     await sit(address, async (seat) => {

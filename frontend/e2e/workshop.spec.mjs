@@ -96,6 +96,7 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
       await reload("1 of 1 have voted");
       await press("PageDown", "Voting is closed");
       await button(page, "Vote again").click();
+      await button(page, "Close voting").waitFor();
       for (const answer of ["Yes", "No"]) {
         await vote(phone, answer);
         await sees(phone, "You have voted");

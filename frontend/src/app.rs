@@ -17,7 +17,9 @@ use crate::pages::lesson::LessonPage;
 use crate::pages::model_checker::ModelCheckerPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::progress::ProgressPage;
-use crate::pages::room::{NotesPage, RemotePage, RoomPage, RoomsPage};
+use crate::pages::room::{
+    DEMO, NotesPage, RemotePage, RoomPage, RoomsPage, TALK, script_page, talk_page,
+};
 use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
 
@@ -50,7 +52,9 @@ fn lesson_page(path: &str) -> AnyView {
 
 fn room_page(path: &str) -> AnyView {
     match segments(path)[..] {
-        [_] => view! { <RoomsPage /> }.into_any(),
+        [_] | [_, DEMO] => view! { <RoomsPage /> }.into_any(),
+        [_, TALK] => lazy_view!(talk, || talk_page()),
+        [_, TALK, "script"] => lazy_view!(talk, || script_page()),
         [_, code, "lead"] => view! { <RemotePage code=code.to_lowercase() /> }.into_any(),
         [_, code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
         [_, code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
@@ -81,6 +85,7 @@ fn keep_lesson_in_one_file() {
         load!(simulator, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(challenge, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(room, lesson_page => fn(&str) -> AnyView).boxed_local(),
+        load!(talk, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(tools, lesson_page => fn(&str) -> AnyView).boxed_local(),
     ]));
 }

@@ -10,6 +10,7 @@
 //! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms |
+//! | `talk` | a room that runs in the browser, a plan's script, and the diagrams in attendees' notes |
 //! | `tools` | all other pages |
 //!
 //! A development build is one file, so loading always succeeds.

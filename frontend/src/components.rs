@@ -23,6 +23,7 @@ pub(crate) mod code_card;
 pub(crate) mod copy_button;
 pub(crate) mod measured_run;
 pub(crate) mod experiment;
+pub(crate) mod fault_button;
 pub(crate) mod fault_list;
 pub(crate) mod fault_tray;
 pub(crate) mod off_script_notice;

@@ -15,6 +15,7 @@ pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
 use crate::room::context::InRoom;
 use crate::session::Session;
+use crate::session::outline::Part;
 
 /// The interactive diagram, with its caption and its stake.
 #[component]
@@ -43,7 +44,10 @@ pub(crate) fn Figure(
             <h2 class="presented serif">
                 {move || {
                     let step = session.step.get();
-                    chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())
+                    let title = chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())?;
+                    // Part 2 repeats titles from Part 1.
+                    let part = (session.part() == Some(Part::Two)).then_some("Part 2: ");
+                    Some(format!("{}{title}", part.unwrap_or_default()))
                 }}
             </h2>
         </section>

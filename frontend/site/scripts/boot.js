@@ -7,14 +7,24 @@ import { followTranslations } from "./translation.js";
 
 followTranslations();
 
+/** Downloads the whole site for offline use. */
+const keepOfflineCopy = () => navigator.serviceWorker?.register("/offline.js").catch(() => {});
+
+// Sent by a talk without audience devices, which must survive a network failure.
+addEventListener("prepare-for-offline", () => {
+  for (const font of document.fonts) font.load().catch(() => {});
+  keepOfflineCopy();
+});
+
 // Runs the app's `main`, which mounts the page.
 const hasStarted = await replaceBy(() => init({ module_or_path: "/app.wasm" }));
 
-/** Downloads what the reader will need next, then everything else for offline use. */
+/** Downloads what the reader will need next. */
 async function downloadAhead() {
   await prefetch(location.pathname === "/" ? "/lesson.chunk /app.css" : "/panels.chunk");
   if (document.getElementById("dock")) await loadAhead();
-  await navigator.serviceWorker?.register("/offline.js").catch(() => {});
+  // A room needs the network anyway, and its phones all share the venue's.
+  if (!/^\/room\b/.test(location.pathname)) await keepOfflineCopy();
 }
 // The delay leaves the network to the page's own requests.
 if (hasStarted && !navigator.connection?.saveData) setTimeout(downloadAhead, 4000);

@@ -31,6 +31,8 @@ pub(crate) use error::{ApiError, Problem, malformed};
 const TIMEOUT_MS: u32 = 70_000;
 /// The timeout of a request to the lab itself, which no injected fault delays.
 const LAB_TIMEOUT_MS: u32 = 15_000;
+/// The health check calls no Durable Object, so only a failing network makes it slow.
+const HEALTH_TIMEOUT_MS: u32 = 4_000;
 
 /// The most events that the API allows per page of the log.
 const PAGE_LIMIT: u64 = 5_000;
@@ -99,7 +101,7 @@ pub(crate) struct Health {
 
 /// `GET /api/health`
 pub(crate) async fn health() -> Result<Health, ApiError> {
-    json(call("GET", "/api/health", None, TIMEOUT_MS).await?).await
+    json(call("GET", "/api/health", None, HEALTH_TIMEOUT_MS).await?).await
 }
 
 /// A new room.
@@ -260,9 +262,30 @@ pub(super) async fn exchange(
     text(&call(method, path, body, TIMEOUT_MS).await?).await
 }
 
+thread_local! {
+    /// The files that [`preload`] has fetched, with their paths.
+    static PRELOADED: RefCell<Vec<(String, String)>> = const { RefCell::new(Vec::new()) };
+}
+
 /// `GET` of a static file.
 pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
-    text(&call("GET", path, None, TIMEOUT_MS).await?).await
+    match preloaded(path) {
+        Some(text) => Ok(text),
+        None => text(&call("GET", path, None, TIMEOUT_MS).await?).await,
+    }
+}
+
+/// Keeps a static file in memory, so that [`file`] no longer needs the network for it.
+pub(crate) async fn preload(path: &str) -> Result<(), ApiError> {
+    if preloaded(path).is_none() {
+        let text = file(path).await?;
+        PRELOADED.with_borrow_mut(|files| files.push((path.to_owned(), text)));
+    }
+    Ok(())
+}
+
+fn preloaded(path: &str) -> Option<String> {
+    PRELOADED.with_borrow(|files| Some(files.iter().find(|(known, _)| known == path)?.1.clone()))
 }
 
 /// `GET` of a static binary file.

@@ -4,7 +4,7 @@ use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use serde_json::Value;
 
-use super::api;
+use super::api::{self, ApiError};
 use super::retry::Retry;
 
 /// The URL that opens a lesson at a step.
@@ -27,10 +27,14 @@ pub(crate) async fn load_with_focus(slug: String) -> Result<(Lesson, Focus), Str
         other if other.is_gone() => "There is no lesson at this URL.".to_owned(),
         other => other.to_string(),
     })?;
-    parse(&text).map_err(|error| api::malformed(error).to_string())
+    parse(&text).map_err(|error| error.to_string())
 }
 
-fn parse(text: &str) -> Result<(Lesson, Focus), serde_json::Error> {
+pub(crate) fn parse(text: &str) -> Result<(Lesson, Focus), ApiError> {
+    parse_json(text).map_err(api::malformed)
+}
+
+fn parse_json(text: &str) -> Result<(Lesson, Focus), serde_json::Error> {
     let file: Value = serde_json::from_str(text)?;
     // A file that an earlier release cached has no focus.
     let focus = file.get("focus").map(protocol::json::from_value).transpose()?;

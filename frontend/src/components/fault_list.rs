@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use wasm_bindgen::JsCast as _;
 
-use super::inline_code::with_code;
+use super::fault_button::fault_button;
 use crate::browser::focus::focus_in_place;
 use crate::faults::{self, Experiment, FaultList};
 use crate::session::Session;
@@ -22,38 +22,58 @@ pub(crate) fn focus_first_entry() {
     }
 }
 
-/// `on_run` is called when an experiment starts.
-pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
-    // A queued experiment can outlive this list.
-    let focus = Arc::new(use_context::<Focus>().unwrap_or_default());
-    let plan = move || session.plan(&focus, faults::list);
-    let is_busy = Memo::new(move |_| session.is_busy());
-    let replan = Trigger::new();
-    // The entries keep their places while the lab is changing.
-    let list = Memo::new({
-        let plan = plan.clone();
-        move |shown: Option<&FaultList>| match shown {
-            Some(shown) if is_busy.get() => shown.clone(),
-            _ => {
-                is_busy.track();
-                replan.track();
-                plan()
+/// The experiments that fit a session's lab.
+#[derive(Clone, Copy)]
+pub(crate) struct Faults {
+    pub(crate) list: Memo<FaultList>,
+    /// Runs the entry with this title. Returns false if it is no longer possible.
+    pub(crate) run: Callback<String, bool>,
+}
+
+impl Faults {
+    pub(crate) fn new(session: Session) -> Self {
+        // A queued experiment can outlive this list.
+        let focus = Arc::new(use_context::<Focus>().unwrap_or_default());
+        let plan = move || session.plan(&focus, faults::list);
+        let is_busy = Memo::new(move |_| session.is_busy());
+        let replan = Trigger::new();
+        // The entries keep their places while the lab is changing.
+        let list = Memo::new({
+            let plan = plan.clone();
+            move |shown: Option<&FaultList>| match shown {
+                Some(shown) if is_busy.get() => shown.clone(),
+                _ => {
+                    is_busy.track();
+                    replan.track();
+                    plan()
+                }
             }
-        }
-    });
-    let run = Callback::new(move |title: String| {
-        // A lease may have expired since the list was drawn, and the entry may no longer be possible.
-        replan.notify();
-        let plan = plan.clone();
-        let find = move || {
-            let FaultList { follow_ups, faults } = plan();
-            follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)
-        };
-        if let Some(chosen) = untrack(&find) {
-            // The entry may not be in the next list.
-            focus_in_place(FAULT_LIST);
+        });
+        let run = Callback::new(move |title: String| {
+            // A lease may have expired since the list was drawn.
+            replan.notify();
+            let plan = plan.clone();
+            let find = move || {
+                let FaultList { follow_ups, faults } = plan();
+                follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)
+            };
+            let Some(chosen) = untrack(&find) else { return false };
             // The lab that runs it may be newer than the recording that it was chosen from.
             session.run_experiment(move || find().unwrap_or_else(|| chosen.clone()));
+            true
+        });
+        Self { list, run }
+    }
+}
+
+/// `on_run` is called when an experiment starts.
+pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
+    let Faults { list, run } = Faults::new(session);
+    let is_busy = Memo::new(move |_| session.is_busy());
+    let run = Callback::new(move |title: String| {
+        if run.run(title) {
+            // The entry may not be in the next list.
+            focus_in_place(FAULT_LIST);
             on_run.run(());
         }
     });
@@ -65,7 +85,7 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             <div class=class role="group" aria-label=heading hidden=move || of(&list.read()).is_empty()>
                 <div class="eyebrow" aria-hidden="true">{heading}</div>
                 <For each=entries key=|entry| (entry.title.clone(), entry.description.clone()) let:entry>
-                    {entry_button(entry, is_busy, run)}
+                    {fault_button(entry.title, &entry.description, is_busy, run)}
                 </For>
             </div>
         }
@@ -78,23 +98,6 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
                 "This scenario has no Durable Object to break yet."
             </p>
         </div>
-    }
-    .into_any()
-}
-
-fn entry_button(entry: Experiment, is_busy: Memo<bool>, run: Callback<String>) -> AnyView {
-    let (title, description) = (with_code(&entry.title), with_code(&entry.description));
-    let on_click = move |event: web_sys::MouseEvent| {
-        // The second click of a double click can land on the next list.
-        if !is_busy.get_untracked() && event.detail() < 2 {
-            run.run(entry.title.clone());
-        }
-    };
-    view! {
-        <button class="card-button" type="button" aria-disabled=move || is_busy.get().to_string() on:click=on_click>
-            <b>{title}</b>
-            <span>{description}</span>
-        </button>
     }
     .into_any()
 }

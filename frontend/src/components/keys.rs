@@ -54,11 +54,22 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     let is_inside = |selector: &str| {
         target.as_ref().is_some_and(|element| element.closest(selector).ok().flatten().is_some())
     };
+    let key = latin_key(&event.key(), &event.code(), event.shift_key()).to_owned();
+    let is_in_overlay = is_inside("dialog, [popover]");
+    let is_presenting = query("[data-presents]").is_some()
+        || (!is_in_overlay && query("[data-role=drives]").is_some());
+    if let Some(action) = clicker_action(&key, is_inside).filter(|_| !event.shift_key())
+        && is_presenting
+    {
+        event.prevent_default();
+        close_overlay();
+        // A button that is held down would run through a vote.
+        return (!event.repeat()).then_some(action);
+    }
     // A dialog or menu handles Escape natively, and the panels behind it must stay open.
-    if is_inside("dialog, [popover]") {
+    if is_in_overlay {
         return None;
     }
-    let key = latin_key(&event.key(), &event.code(), event.shift_key()).to_owned();
     if key == "Escape" {
         return Some(KeyAction::Close);
     }
@@ -76,9 +87,8 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     // In a scrollable pane, the scrolling keys keep their default behavior. At the end of the pane,
     // Page Down advances to the next step.
     let closest = |selector| target.as_ref()?.closest(selector).ok()?;
-    // On a presenter's screen, Next and Back page through the text instead.
-    let text = closest("main:has(.debrief)").or_else(|| closest(".prose"));
-    let pane = closest(".pane, .tray").or(text.filter(|_| !is_inside("[data-role=drives]")));
+    let pane = ["main:has(.debrief)", ".prose"].into_iter().find_map(closest);
+    let pane = closest(".pane, .tray").or(pane);
     let scrolls = pane.is_some();
     let is_at_end = pane.is_none_or(|pane| {
         pane.scroll_top() + pane.client_height() >= pane.scroll_height() - SCROLL_SLACK
@@ -102,6 +112,35 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
         "?" => KeyAction::ShowShortcuts,
         digit => KeyAction::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
     })
+}
+
+/// What a clicker's key does in front of an audience. The presenter cannot move the focus with it,
+/// so only a field that is being edited keeps the key.
+fn clicker_action(key: &str, is_inside: impl Fn(&str) -> bool) -> Option<KeyAction> {
+    match key {
+        _ if is_inside("textarea") => None,
+        // Outside a room, Next does not page through a text, so these keys scroll it.
+        _ if is_inside(".prose, main:has(.debrief)") && !is_inside("[data-role=drives]") => None,
+        "PageDown" => Some(KeyAction::Next),
+        "PageUp" => Some(KeyAction::Back),
+        _ if is_inside("input, select") => None,
+        "ArrowRight" => Some(KeyAction::Next),
+        "ArrowLeft" => Some(KeyAction::Back),
+        _ => None,
+    }
+}
+
+fn close_overlay() {
+    if let Some(dialog) = query("dialog[open]") {
+        dialog.unchecked_ref::<web_sys::HtmlDialogElement>().close();
+    }
+    if let Some(menu) = query(":popover-open") {
+        _ = menu.unchecked_ref::<web_sys::HtmlElement>().hide_popover();
+    }
+}
+
+fn query(selector: &str) -> Option<web_sys::Element> {
+    document().query_selector(selector).ok()?
 }
 
 /// Returns `key` or, if it is in a non-Latin script, what the physical key `code` types on a US

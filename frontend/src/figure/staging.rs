@@ -85,6 +85,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         if let Some((_, step)) = as_scripted {
             snapshot.emphasis.show_scripted_damage(step);
         }
+        // Whether a participant in doubt is stuck can be the very question.
+        if session.waits_for_answer(step.get()) && !session.is_off_script() {
+            snapshot.emphasis.consequences.retain(|consequence| !consequence.is_stuck());
+        }
         snapshot
     });
     let caption = Memo::new(move |_| {

@@ -15,6 +15,7 @@ pub(super) mod place;
 pub(super) mod player;
 mod record;
 mod share;
+pub(super) mod staging;
 mod widgets;
 
 use leptos::prelude::*;

@@ -35,6 +35,7 @@ use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{self, Details, Figure, is_outside_steps};
 use crate::loading::start_loading;
+use crate::room::catalog::without_subtitle;
 use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
@@ -195,9 +196,16 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let parent = is_counterexample.then(
         || view! { <a href="/break">"Model checker"</a> <span aria-hidden="true">"/"</span> },
     );
-    let crumb = view! { <p class="crumb">{parent} <b>{lesson.entry.label()}</b></p> }.into_any();
+    // A subtitle can give away the answer of a room's vote.
+    let label = match room {
+        Some(_) => without_subtitle(&lesson.entry.title).to_owned(),
+        None => lesson.entry.label(),
+    };
+    let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
     let focus = use_context::<Focus>().unwrap_or_default();
     let code = code::code(session, focus.clone());
+    // A remote injects faults without opening the tray.
+    let shows_fault = move || room.is_some() && session.is_off_script();
     let is_reviewing = move || {
         let step = session.step.get();
         let open = focus.step(&session.variant.read(), step);
@@ -249,11 +257,12 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 data-path=lesson.entry.in_an_hour.then_some("")
                 data-pane=move || pane.get()
                 data-page=move || match session.page() {
+                    _ if shows_fault() => None,
                     Page::Compare => Some("compare"),
                     Page::Step if is_reviewing() => Some("review"),
                     _ => None,
                 }
-                data-words=move || (is_outside_steps(session) && !tray.get()).then_some("")
+                data-words=move || (is_outside_steps(session) && !tray.get() && !shows_fault()).then_some("")
                 tabindex="-1"
                 on:scroll=move |_| unseen.on_scroll()
             >

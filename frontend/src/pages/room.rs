@@ -3,6 +3,7 @@
 //! The room decides what every page shows. For a lesson or a scenario, the presenter's page runs
 //! the script, and attendees are attached read-only to its lab.
 
+mod answer_key;
 mod challenge;
 mod course;
 mod closed;
@@ -10,6 +11,7 @@ mod credentials;
 mod dialogs;
 mod entrance;
 mod frame;
+mod key_diagram;
 mod remote;
 mod lobby;
 mod notes;
@@ -18,8 +20,11 @@ mod presenter_notes;
 mod results;
 mod scenario;
 mod schedule;
+mod screens;
+mod script;
 mod stop;
 mod stop_form;
+mod talk;
 
 use leptos::prelude::*;
 use protocol::room::ClientMessage;
@@ -37,6 +42,12 @@ use dialogs::Dialogs;
 pub(crate) use entrance::RoomsPage;
 pub(crate) use notes::NotesPage;
 pub(crate) use remote::RemotePage;
+pub(crate) use script::script_page;
+pub(crate) use talk::talk_page;
+
+/// These stand in for a room's code, which has six letters.
+pub(crate) const TALK: &str = "talk";
+pub(crate) const DEMO: &str = "demo";
 
 /// `/room/{code}`
 #[component]

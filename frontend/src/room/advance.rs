@@ -4,13 +4,16 @@ use leptos::prelude::*;
 use protocol::room::{Request, Target};
 
 use super::connection::{RoomConnection, RoundChange};
+use super::widgets::quoted;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Advance {
     Start,
     CloseVoting,
-    /// Voting has just closed, so this is the second half of a double press.
-    Ignore,
+    /// Voting has just opened or closed, so this is the second half of a double press.
+    Ignore {
+        is_open: bool,
+    },
     Reveal,
     NextStop,
     Nothing,
@@ -19,9 +22,13 @@ pub(crate) enum Advance {
 impl Advance {
     /// `None` unless the room is at a question whose answer is hidden.
     pub(crate) fn at_vote(connection: RoomConnection) -> Option<Self> {
+        let is_open = connection.is_voting_open();
         match connection.round_change.get() {
-            _ if connection.is_voting_open() => Some(Self::CloseVoting),
-            RoundChange::Closed => Some(Self::Ignore),
+            RoundChange::Opened if is_open => Some(Self::Ignore { is_open }),
+            // A show of hands has no totals to show.
+            _ if is_open && !connection.has_devices => Some(Self::Reveal),
+            _ if is_open => Some(Self::CloseVoting),
+            RoundChange::Closed => Some(Self::Ignore { is_open }),
             _ => connection.can_revote().then_some(Self::Reveal),
         }
     }
@@ -42,7 +49,7 @@ impl Advance {
             Self::CloseVoting => connection.request_for_round(Request::CloseRound),
             Self::Reveal => connection.request_for_round(Request::Reveal),
             Self::Start | Self::NextStop => connection.go(Target::Next),
-            Self::Ignore | Self::Nothing => {}
+            Self::Ignore { .. } | Self::Nothing => {}
         }
     }
 
@@ -50,7 +57,8 @@ impl Advance {
         match self {
             Self::Start => "Start",
             Self::CloseVoting => "Close voting",
-            Self::Ignore => "Voting closed",
+            Self::Ignore { is_open: true } => "Voting opened",
+            Self::Ignore { is_open: false } => "Voting closed",
             Self::Reveal => "Show the answer",
             Self::NextStop | Self::Nothing => "Next",
         }
@@ -61,7 +69,7 @@ impl Advance {
         let effect = match self {
             Self::Start | Self::NextStop => return next_stop(connection),
             Self::CloseVoting => "closes voting and shows the totals",
-            Self::Ignore => "is ignored for a second",
+            Self::Ignore { .. } => "is ignored for a second",
             Self::Reveal => "shows the answer",
             Self::Nothing => "does nothing",
         };
@@ -71,10 +79,14 @@ impl Advance {
 
 fn next_stop(connection: RoomConnection) -> String {
     let workshop = connection.workshop.get();
-    let index = workshop.position.map_or(0, |index| index + usize::from(workshop.stop.is_some()));
+    let mut index =
+        workshop.position.map_or(0, |index| index + usize::from(workshop.stop.is_some()));
+    while connection.presentation.read().skipped.contains(&index) {
+        index += 1;
+    }
     match connection.plan.read().stops.get(index) {
         _ if workshop.is_aside => "returns to where you were".to_owned(),
-        Some(stop) => format!("opens “{}”", stop.title),
+        Some(stop) => format!("opens {}", quoted(&stop.title)),
         // An attendee who presents does not have the plan.
         None if index < workshop.n_stops => "opens the next stop".to_owned(),
         None => "shows the closing slide".to_owned(),

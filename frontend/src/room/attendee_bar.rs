@@ -62,8 +62,10 @@ pub(crate) fn RaiseHandButton(connection: RoomConnection) -> impl IntoView {
     });
     let raise = move |_| {
         let up = !has_raised.get_untracked();
-        has_raised.set(up);
         connection.send(&ClientMessage::RaiseHand(up));
+        if connection.error.read_untracked().is_none() {
+            has_raised.set(up);
+        }
     };
     view! {
         <button

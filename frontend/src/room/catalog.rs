@@ -4,7 +4,7 @@ use lessons::catalogue::{Entry, Part};
 use lessons::challenge::{ChallengeSummary, Topic};
 use lessons::estimate::Estimate;
 use lessons::plan::PresenterGuide;
-use lessons::short::short_slug;
+use lessons::short::Version;
 use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 
@@ -42,14 +42,22 @@ pub(crate) fn challenge_entry(challenge: ChallengeSummary) -> Entry {
 
 /// Lists each short version after its lesson, as an unnumbered lesson.
 pub(crate) fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -> Vec<Entry> {
-    let short_version = |full: &Entry| {
-        let slug = short_slug(&full.slug);
+    let short_version = |full: &Entry, version: Version| {
+        let slug = version.slug(&full.slug);
         // Without the subtitle, "The paused holder" in a plan file means only the full lesson.
-        let title = format!("{} (short version)", without_subtitle(&full.title));
+        let title = short_title(without_subtitle(&full.title), version);
         let minutes = guide.estimates.get(&slug)?.minutes();
         Some(Entry { number: 0, slug, title, minutes, ..full.clone() })
     };
-    lessons.iter().flat_map(|full| [Some(full.clone()), short_version(full)]).flatten().collect()
+    let with_versions = |full: &Entry| {
+        let short = Version::ALL.iter().filter_map(|version| short_version(full, *version));
+        [full.clone()].into_iter().chain(short).collect::<Vec<_>>()
+    };
+    lessons.iter().flat_map(with_versions).collect()
+}
+
+pub(super) fn short_title(title: &str, version: Version) -> String {
+    format!("{title} ({} version)", version.name())
 }
 
 /// An author writes a lesson's title as `Title: subtitle`.
@@ -57,9 +65,9 @@ pub(crate) fn without_subtitle(title: &str) -> &str {
     title.split_once(':').map_or(title, |(title, _)| title)
 }
 
-/// How long a room is expected to spend at a stop.
-pub(crate) fn estimated_minutes(guide: &PresenterGuide, content: &Content) -> u32 {
-    let estimate = match content {
+/// What takes time at a stop.
+pub(crate) fn estimate(guide: &PresenterGuide, content: &Content) -> Estimate {
+    match content {
         Content::Lesson(slug) | Content::Article(slug) => {
             guide.estimates.get(slug.as_str()).copied().unwrap_or_default()
         }
@@ -69,8 +77,7 @@ pub(crate) fn estimated_minutes(guide: &PresenterGuide, content: &Content) -> u3
         }
         Content::Question(_) => Estimate::QUESTION,
         Content::Slide(text) => Estimate::slide(text),
-    };
-    estimate.minutes()
+    }
 }
 
 /// The stop for a lesson or a challenge.
@@ -115,6 +122,11 @@ pub(crate) fn built_in(
         }
     });
     Plan { title: plan.title.clone(), stops: stops.collect() }
+}
+
+/// The URL of a lesson's or a challenge's file.
+pub(crate) fn lesson_file(slug: &str) -> String {
+    format!("/{}/{slug}.json", if is_challenge(slug) { "challenges" } else { "lessons" })
 }
 
 /// The name of a stop's kind, which is also its keyword in a plan file.

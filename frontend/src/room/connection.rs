@@ -15,6 +15,7 @@ use protocol::room::{
 };
 use serde::Serialize;
 
+use super::invitation::Addresses;
 use super::storage::Identity;
 use super::widgets::count;
 use crate::client::reconnect::ConnectionState;
@@ -46,6 +47,8 @@ pub(crate) enum Panel {
 pub(crate) enum RoundChange {
     #[default]
     None,
+    /// The round opened so recently that another Next counts as a double press.
+    Opened,
     /// Voting closed so recently that another Next counts as a double press.
     Closed,
     /// The answer was revealed, and the room has not left the question since.
@@ -88,6 +91,11 @@ pub(crate) struct RoomConnection {
     /// The open dialog.
     pub(crate) panel: RwSignal<Option<Panel>>,
     pub(crate) identity: Identity,
+    /// False in a [talk](super::talk), whose room is in this tab.
+    pub(crate) has_devices: bool,
+    /// Whether a talk has lost the network, and runs in the simulator.
+    pub(crate) is_offline: RwSignal<bool>,
+    pub(crate) addresses: Addresses,
     /// This attendee's session. Set again on every reconnect.
     pub(crate) session: RwSignal<Option<Joined>>,
     /// The connection status.
@@ -123,6 +131,9 @@ impl RoomConnection {
             ballots: RwSignal::default(),
             panel: RwSignal::new(None),
             identity,
+            has_devices: true,
+            is_offline: RwSignal::new(false),
+            addresses: Addresses::new(),
             session: RwSignal::new(None),
             link: RwSignal::new(ConnectionState::Connecting),
             closed: RwSignal::new(None),
@@ -156,13 +167,15 @@ impl RoomConnection {
         });
     }
 
-    /// As the presenter, acknowledges each new connection, stop and round.
+    /// As the presenter, acknowledges each new connection, stop, round and what-if command.
     pub(super) fn acknowledge_changes(self) {
         let screen = Memo::new(move |_| self.workshop.with(|now| (now.visit, now.round)));
+        let command = Memo::new(move |_| self.presentation.get().what_if_command);
         let is_presenter = Memo::new(move |_| self.is_presenter());
         Effect::new(move |_| {
             self.session.track();
             screen.track();
+            command.track();
             if is_presenter.get() {
                 self.transmit(&Acknowledgment::Received);
             }
@@ -285,7 +298,7 @@ impl RoomConnection {
 
     /// The credential with which the presenter can create labs beyond the daily budget.
     pub(crate) fn presenter_token(self) -> Option<String> {
-        let session = self.session.get().filter(|_| self.is_presenter())?;
+        let session = self.session.get().filter(|_| self.is_presenter() && self.has_devices)?;
         Some(format!("{}:{}", self.code.get_value(), session.secret))
     }
 

@@ -4,7 +4,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use protocol::room::presentation::{Presentation, PresentationReply};
-use protocol::room::{Acknowledgment, JoinRequest, Reply, ServerMessage, Workshop};
+use protocol::room::{Acknowledgment, JoinRequest, Reply, RoomState, ServerMessage, Workshop};
 use serde::Deserialize;
 
 use super::connection::{CloseReason, RoomConnection};
@@ -21,7 +21,7 @@ use crate::client::{api, room_polling};
 pub(crate) struct WorkshopField {
     pub(crate) workshop: Workshop,
     #[serde(default)]
-    presentation: Presentation,
+    pub(super) presentation: Presentation,
 }
 
 #[derive(Deserialize)]
@@ -50,6 +50,38 @@ impl RoomConnection {
         self.open_socket();
     }
 
+    pub(super) fn apply_snapshot(self, state: RoomState, rest: WorkshopField) {
+        // A rejection, such as a late vote, is about the stop that the room has left.
+        if rest.workshop.visit != self.workshop.read_untracked().visit {
+            self.error.set(None);
+        }
+        self.workshop.set(rest.workshop);
+        self.presentation.set(rest.presentation);
+        self.state.set(Some(state));
+    }
+
+    pub(super) fn apply_reply(self, reply: Reply) {
+        match reply {
+            Reply::Counted(ballot) => self.settle(ballot, true),
+            Reply::NotCounted(ballot) => self.settle(ballot, false),
+            // This page asks for its notes instead.
+            Reply::MyVotes(_) => {}
+            Reply::Results(rounds) => self.results.set(Some(rounds)),
+            Reply::Plan { version, plan } => {
+                // Only hosts receive the plan, so the room has accepted the key.
+                if let Some(key) = self.key.get_value() {
+                    let (code, title) = (self.code.get_value(), plan.title.clone());
+                    storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
+                    storage::set_tab_key(&code, &key);
+                }
+                if self.plan_version.get_value() != version {
+                    self.plan_version.set_value(version);
+                    self.plan.set(plan);
+                }
+            }
+        }
+    }
+
     fn open_socket(self) {
         let socket = ReconnectingSocket::open(RoomEndpoint { connection: self });
         self.sender.set_value(Some(Box::new(move |text: &str| socket.send(text))));
@@ -66,15 +98,8 @@ impl RoomEndpoint {
     }
 
     fn on_server_message(&self, message: ServerMessage, text: &str) {
-        let RoomConnection {
-            state,
-            workshop,
-            session: seated,
-            error: refusal,
-            press,
-            client_command: act,
-            ..
-        } = self.connection;
+        let RoomConnection { session: seated, error: refusal, press, client_command: act, .. } =
+            self.connection;
         if matches!(message, ServerMessage::Press(_) | ServerMessage::Act { .. }) {
             self.connection.transmit(&Acknowledgment::Received);
         }
@@ -84,23 +109,12 @@ impl RoomEndpoint {
                 set_last_room(&self.connection.code.get_value());
                 seated.set(Some(session));
                 self.connection.sync_ballots();
+                self.connection.send_pending_win();
             }
             ServerMessage::Room(now) => {
                 if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
-                    // A rejection, such as a late vote, is about the stop that the room has left.
-                    if room.workshop.visit != workshop.read_untracked().visit {
-                        refusal.set(None);
-                    }
-                    workshop.set(room.workshop);
-                    self.connection.presentation.set(room.presentation);
+                    self.connection.apply_snapshot(*now, room);
                 }
-                // A press that had no effect is about the position that the presenter has left.
-                if self.connection.identity == Identity::Remote
-                    && untrack(|| self.connection.presenter_position()) != now.shown
-                {
-                    refusal.set(None);
-                }
-                state.set(Some(*now));
             }
             ServerMessage::Press(pressed) => {
                 let n = press.get_untracked().map_or(0, |(n, _)| n);
@@ -111,29 +125,6 @@ impl RoomEndpoint {
                 act.set(Some((n + 1, client, line)));
             }
             ServerMessage::Refused(problem) => refusal.set(Some(problem)),
-        }
-    }
-
-    fn on_reply(&self, reply: Reply) {
-        let connection = self.connection;
-        match reply {
-            Reply::Counted(ballot) => connection.settle(ballot, true),
-            Reply::NotCounted(ballot) => connection.settle(ballot, false),
-            // This page asks for its notes instead.
-            Reply::MyVotes(_) => {}
-            Reply::Results(rounds) => connection.results.set(Some(rounds)),
-            Reply::Plan { version, plan } => {
-                // Only hosts receive the plan, so the room has accepted the key.
-                if let Some(key) = connection.key.get_value() {
-                    let (code, title) = (connection.code.get_value(), plan.title.clone());
-                    storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
-                    storage::set_tab_key(&code, &key);
-                }
-                if connection.plan_version.get_value() != version {
-                    connection.plan_version.set_value(version);
-                    connection.plan.set(plan);
-                }
-            }
         }
     }
 }
@@ -163,11 +154,12 @@ impl Endpoint for RoomEndpoint {
         if let Ok(message) = protocol::json::from_str(text) {
             self.on_server_message(message, text);
         } else if let Ok(reply) = protocol::json::from_str(text) {
-            self.on_reply(reply);
+            self.connection.apply_reply(reply);
         } else {
             match protocol::json::from_str(text) {
                 Ok(PresentationReply::Notes(notes)) => self.connection.restore_ballots(notes),
                 Ok(PresentationReply::Wins(wins)) => self.connection.add_wins(wins),
+                Ok(PresentationReply::Synced(n_moves)) => self.connection.settle_win(n_moves),
                 _ => {}
             }
         }

@@ -16,7 +16,7 @@ pub(super) fn keep_alive(connection: RoomConnection) {
         let workshop = connection.workshop.read();
         let mut presentation = connection.presentation.get();
         // An alarm starts an animation, which changes the cue without any action.
-        presentation.projection.cue = None;
+        (presentation.projection.cue, presentation.projection.what_if) = (None, None);
         let progress = (
             (workshop.visit, workshop.round, workshop.is_revealed),
             connection.presenter_position(),

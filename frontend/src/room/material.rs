@@ -1,16 +1,19 @@
-//! The lessons and challenges that a room's votes refer to.
+//! The lessons and challenges that a room's plan or votes refer to.
 
 use lessons::challenge::Challenge;
+use lessons::focus::Focus;
 use lessons::lesson::Lesson;
+use protocol::room::plan::{Content, Stop};
 use protocol::room::{Round, Topic};
 
-use super::catalog::is_challenge;
+use super::catalog::{is_challenge, lesson_file};
 use super::question::Question;
 use crate::client::api::{self, ApiError};
+use crate::client::lesson;
 
 #[derive(Clone, Default)]
 pub(crate) struct Material {
-    lessons: Vec<Lesson>,
+    lessons: Vec<(Lesson, Focus)>,
     challenges: Vec<Challenge>,
 }
 
@@ -31,24 +34,38 @@ impl Material {
         Ok(material)
     }
 
+    pub(crate) async fn for_stops(stops: &[Stop]) -> Result<Self, ApiError> {
+        let mut material = Self::default();
+        for stop in stops {
+            if let Content::Lesson(slug) = &stop.content {
+                material.load(slug.as_str()).await?;
+            }
+        }
+        Ok(material)
+    }
+
     /// Skips a lesson that no longer exists.
     pub(crate) async fn load(&mut self, slug: &str) -> Result<(), ApiError> {
         if self.lesson(slug).is_some() || self.challenge(slug).is_some() {
             return Ok(());
         }
         if is_challenge(slug) {
-            self.challenges.push(api::json_file(&format!("/challenges/{slug}.json")).await?);
+            self.challenges.push(api::json_file(&lesson_file(slug)).await?);
             return Ok(());
         }
-        match api::json_file(&format!("/lessons/{slug}.json")).await {
+        match api::file(&lesson_file(slug)).await {
             Err(error) if error.is_gone() => {}
-            loaded => self.lessons.push(loaded?),
+            loaded => self.lessons.push(lesson::parse(&loaded?)?),
         }
         Ok(())
     }
 
     pub(crate) fn lesson(&self, slug: &str) -> Option<&Lesson> {
-        self.lessons.iter().find(|lesson| lesson.entry.slug == slug)
+        self.lesson_with_focus(slug).map(|(lesson, _)| lesson)
+    }
+
+    pub(crate) fn lesson_with_focus(&self, slug: &str) -> Option<&(Lesson, Focus)> {
+        self.lessons.iter().find(|(lesson, _)| lesson.entry.slug == slug)
     }
 
     pub(crate) fn challenge(&self, slug: &str) -> Option<&Challenge> {

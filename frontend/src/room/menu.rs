@@ -5,12 +5,22 @@ use protocol::room::Target;
 
 use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
-use super::invitation::{for_typing, public_url};
+use super::invitation::for_typing;
 use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who receive an update for every join.
 #[component]
 pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
+    let open = move |_| connection.panel.set(Some(Panel::Menu));
+    if !connection.has_devices {
+        // In the toolbar, because a clicker could not dismiss a notice.
+        let offline = "The network failed, so this talk continues in the simulator.";
+        return view! {
+            <p class="offline-note" role="status">{move || connection.is_offline.get().then_some(offline)}</p>
+            <button class="pill room-pill" type="button" data-testid="room" on:click=open>"Talk menu"</button>
+        }
+        .into_any();
+    }
     let attendees =
         move || connection.can_moderate().then(|| format!(" · {}", connection.head_count()));
     let hands = move || {
@@ -20,7 +30,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
     };
     // For latecomers. Only Present mode shows it.
     let join_url = untrack(|| connection.is_presenter()).then(|| {
-        let url = public_url("/room".to_owned());
+        let url = connection.addresses.url("/room".to_owned());
         view! { <p class="join-url">"Join at " <b>{move || url.get().map(|url| for_typing(&url))}</b></p> }
     });
     view! {
@@ -29,7 +39,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
             class="pill room-pill"
             type="button"
             data-testid="room"
-            on:click=move |_| connection.panel.set(Some(Panel::Menu))
+            on:click=open
         >
             <span>"Room "</span>
             <b class="mono">{connection.code.get_value().to_uppercase()}</b>
@@ -37,6 +47,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
             {hands}
         </button>
     }
+    .into_any()
 }
 
 /// Ends a lesson for the presenter, in place of the link to the next lesson.

@@ -2,13 +2,14 @@
 //! vote that a solo attendee may miss.
 
 use leptos::prelude::*;
+use protocol::room::ROUNDS_MAX;
 
 use super::catalog::is_challenge;
 use super::connection::RoomConnection;
 use super::context::{InRoom, Role};
 use super::storage::Identity;
 use super::volunteers::take_back;
-use super::widgets::button;
+use super::widgets::{button, count};
 use crate::client::reconnect::ConnectionState;
 use crate::components::polling_notice::PollingNotice;
 
@@ -22,8 +23,11 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     let is_unshared = Memo::new(move |_| {
         // In a challenge, each device draws its own diagram.
         let shown = connection.presenter_position().filter(|it| !is_challenge(it.lesson.as_str()));
-        (is_remote || connection.is_presenter()) && shown.is_some_and(|shown| shown.view.is_none())
+        connection.has_devices
+            && (is_remote || connection.is_presenter())
+            && shown.is_some_and(|shown| shown.view.is_none())
     });
+    let dropped = Memo::new(move |_| dropped_rounds(connection));
     let is_dismissed = RwSignal::new(false);
     let is_voting = Memo::new(move |_| connection.is_voting_open());
     // After a handover to an attendee, the host stays the same, and the projector needs no notice.
@@ -59,6 +63,8 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
                 "Another device is presenting with the presenter link.".to_owned(),
                 Some(take_back(connection)),
             )
+        } else if let Some(text) = dropped.get().filter(|_| is_remote) {
+            (text, None)
         } else if is_unshared.get() && !is_dismissed.get() {
             (
                 "Attendees can't see this run's diagram, and are asked to watch the projector. They can still vote.".to_owned(),
@@ -73,6 +79,18 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
         };
         Some(notice(text, action))
     }
+}
+
+/// Tells a host that the results are incomplete.
+pub(crate) fn dropped_rounds(connection: RoomConnection) -> Option<String> {
+    let n_dropped = connection.presentation.read().n_dropped_rounds as usize;
+    (n_dropped > 0).then(|| {
+        format!(
+            "A room keeps {ROUNDS_MAX} earlier rounds of voting, so the results lack the first {}. \
+             Export them and reset the room, to lose no more.",
+            count(n_dropped, "round")
+        )
+    })
 }
 
 /// Takes the place of an attendee's diagram. Its style hides the other views of the lab.

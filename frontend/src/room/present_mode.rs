@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::context::{InRoom, Role};
 use super::storage::Scope;
 use crate::components::icon::Icon;
 
@@ -14,8 +15,30 @@ pub(crate) fn present_mode() -> RwSignal<bool> {
     is_on
 }
 
+/// Turns Present mode on for the screens that follow.
+pub(crate) fn keep_presenting() {
+    Scope::Tab.save(SETTING, &true);
+}
+
+/// Works only in response to a click or a key, and lasts until the next page load.
+pub(crate) fn enter_full_screen() {
+    // A browser that refuses still shows Present mode in its window.
+    _ = document().document_element().map(|page| page.request_fullscreen());
+}
+
 #[component]
 pub(crate) fn PresentButton(is_on: RwSignal<bool>) -> impl IntoView {
+    if use_context::<InRoom>().is_some_and(|room| room.role == Role::Presenter) {
+        // A clicker's Start button sends F5, which would otherwise reload the page.
+        let listener = window_event_listener(leptos::ev::keydown, move |event| {
+            if event.key() == "F5" && !event.ctrl_key() {
+                event.prevent_default();
+                enter_full_screen();
+                is_on.set(true);
+            }
+        });
+        on_cleanup(move || listener.remove());
+    }
     view! {
         <button
             class="pill present"

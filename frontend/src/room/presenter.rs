@@ -1,14 +1,14 @@
 //! The presenter role: runs the lesson and publishes its position to the room.
 
+mod fallback;
 mod next_press;
+mod what_if;
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::script::{Command, parse_command};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::room::{
-    Acknowledgment, Bookmark, PresenterPosition, Press, Question, Request, Target,
-};
+use protocol::room::{Bookmark, PresenterPosition, Press, Question, Request, Target};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;
@@ -30,7 +30,9 @@ impl InRoom {
         let bookmark = untrack(|| self.connection.backstage()).bookmark;
         self.report(session, questions, bookmark.as_ref());
         let record = bookmark.map(|bookmark| record_at(&session.script(), &bookmark));
-        session.open(record.unwrap_or_default(), Runtime::Live, Intent::Look);
+        let is_offline = self.connection.is_offline.get_untracked();
+        let runtime = if is_offline { Runtime::Simulator } else { Runtime::Live };
+        session.open(record.unwrap_or_default(), runtime, Intent::Look);
         let track_text = move || {
             session.step.track();
             session.variant.track();
@@ -58,16 +60,10 @@ impl InRoom {
             Press::Next => on_next.run(()),
         });
         self.handle_client_commands(session);
-        self.report_stopped_run(session);
-    }
-
-    /// Tells the remote when its Next has no effect, because an error has stopped the run.
-    fn report_stopped_run(self, session: Session) {
-        self.connection.on_remote_press(move |press| {
-            if press == Press::Next && session.next_press() == NextPress::Stop {
-                self.connection.transmit(&Acknowledgment::RunStopped);
-            }
-        });
+        match self.connection.has_devices {
+            true => what_if::serve(self, session),
+            false => fallback::watch_network(self.connection, session),
+        }
     }
 
     /// The session's lab ID, with the read-only ID that attendees get.
@@ -206,10 +202,16 @@ impl InRoom {
     }
 
     /// Handles Next in a long text, and at a question, which the presenter does not answer: the
-    /// first press closes voting and the second runs the step. Returns false elsewhere.
+    /// first press closes voting and the second runs the step. Returns false if the session decides.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
-        if matches!(untrack(|| session.next_press()), NextPress::Restore(_)) {
-            return false;
+        match untrack(|| session.next_press()) {
+            NextPress::Restore(_) => return false,
+            // A clicker cannot reach the button in the error's notice.
+            NextPress::Stop => {
+                session.retry();
+                return true;
+            }
+            _ => {}
         }
         if paging::turn(Press::Next) {
             return true;

@@ -6,7 +6,7 @@ use protocol::room::RoundRequest;
 
 use super::connection::{RoomConnection, RoundChange};
 
-/// How long Next is ignored after voting closes.
+/// How long Next is ignored after voting opens or closes.
 const DOUBLE_PRESS_MS: u32 = 1_000;
 
 impl RoomConnection {
@@ -20,15 +20,16 @@ impl RoomConnection {
         Effect::new(move |previous: Option<Option<_>>| {
             let (id, is_open, is_revealed) = round.get()?;
             let change = match previous.flatten() {
+                Some(earlier) if earlier != id && is_open => RoundChange::Opened,
                 Some(earlier) if earlier != id => RoundChange::None,
                 _ if is_revealed => RoundChange::Revealed,
                 Some(_) if !is_open => RoundChange::Closed,
                 _ => RoundChange::None,
             };
             self.round_change.set(change);
-            timer.set_value((change == RoundChange::Closed).then(|| {
-                Timeout::new(DOUBLE_PRESS_MS, move || self.round_change.set(RoundChange::None))
-            }));
+            timer.set_value(matches!(change, RoundChange::Opened | RoundChange::Closed).then(
+                || Timeout::new(DOUBLE_PRESS_MS, move || self.round_change.set(RoundChange::None)),
+            ));
             Some(id)
         });
     }
@@ -44,7 +45,7 @@ impl RoomConnection {
             || (self.round_change.get() == RoundChange::Revealed && self.is_connected())
     }
 
-    /// Reopens the current round with its votes.
+    /// Reopens voting. After a reveal, the room starts a new round if the current one has votes.
     pub(crate) fn reopen(self) {
         self.request_for_round(RoundRequest::UndoReveal);
     }

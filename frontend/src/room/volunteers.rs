@@ -8,6 +8,9 @@ use super::connection::RoomConnection;
 use super::storage::Identity;
 use super::widgets::button;
 
+/// Only the earliest hands get buttons.
+const HANDS_LISTED_MAX: usize = 20;
+
 #[component]
 pub(crate) fn Volunteers(
     connection: RoomConnection,
@@ -33,9 +36,15 @@ pub(crate) fn Volunteers(
         let label = format!("Take client {client} back from {}", name_of(holder));
         command(connection, &label, ClientMessage::GivePart { client, seat: None })
     };
+    let heading = move || match hands.read().len() {
+        n if n > HANDS_LISTED_MAX => {
+            format!("Raised hands: {n}. These are the first {HANDS_LISTED_MAX}.")
+        }
+        n => format!("Raised hands: {n}"),
+    };
     view! {
-        <h2 class="eyebrow room-heading">{move || format!("Raised hands: {}", hands.read().len())}</h2>
-        {move || hands.get().into_iter().map(offers).collect_view()}
+        <h2 class="eyebrow room-heading">{heading}</h2>
+        {move || hands.get().into_iter().take(HANDS_LISTED_MAX).map(offers).collect_view()}
         <div class="room-actions">
             {move || parts.get().into_iter().flatten().map(revoke).collect_view()}
             {take_back(connection)}

@@ -126,7 +126,7 @@ impl Card {
             (Solution::Revealed(correct), Some(own)) if own == correct => "Correct",
             (Solution::Revealed(_), Some(_)) => "Not quite",
             (Solution::Revealed(_), None) => "Answer",
-            _ if self.poll.read().is_none() => "Question",
+            _ if self.poll.read().is_none() || !self.connection.has_devices => "Question",
             _ => "Voting is closed",
         }
     }
@@ -134,6 +134,7 @@ impl Card {
     fn status(self) -> String {
         let status = match (self.unsent(), self.pending.get(), self.counted.get()) {
             _ if !self.is_open.get() => self.heading(),
+            _ if !self.connection.has_devices => "Show of hands",
             _ if self.connection.is_presenter() => return turnout(self.connection),
             (Some(_), ..) => "Your choice is not submitted yet.",
             (_, Some(_), _) if self.connection.is_connected() => "Sending your vote…",
@@ -163,15 +164,15 @@ impl Card {
         let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
         // Collapsed, because on a projector the tip would give the answer away.
         let tip = move || {
-            let tip =
-                tip(connection, correct.or(connection.backstage().correct.map(usize::from))?)?;
+            let correct = correct.or(connection.backstage().correct.map(usize::from))?;
+            let tip = tip(connection, correct, false)?;
             Some(view! { <details><summary>"Presenter tip"</summary><p>{tip}</p></details> })
         };
         view! {
             <form class="card prediction ballot" data-testid="prediction" data-state=state on:submit=submit>
                 <p class="ballot-status" role="status" data-testid="vote">{move || self.status()}</p>
                 <fieldset data-testid=move || self.poll.get()?.split.map(|_| "split")>
-                    <legend><span class="question" inner_html=html></span></legend>
+                    <legend><span class="question" dir="auto" inner_html=html></span></legend>
                     {lettered(answers).map(|(letter, answer)| self.row(letter, answer)).collect_view()}
                 </fieldset>
                 <Show when=move || self.can_vote()>
@@ -207,7 +208,8 @@ impl Card {
             view! { <span class="vote-bar" class:before=is_first_round><i style:width=width></i>{n} {unit}</span> }
         };
         let bars = move || {
-            let Poll { split, before, .. } = self.poll.get()?;
+            let Poll { split, before, .. } =
+                self.poll.get().filter(|_| self.connection.has_devices)?;
             Some((bar(split?, false), before.map(|before| bar(before, true))))
         };
         view! {
@@ -222,7 +224,7 @@ impl Card {
                 <b class="answer-letter">{letter.to_string()}</b>
                 <span>
                     {move || (state() == "right").then(|| view! { <b role="img" aria-label="Correct answer:">"✓ "</b> })}
-                    <span inner_html=html></span>
+                    <span dir="auto" inner_html=html></span>
                     {bars}
                 </span>
             </label>
@@ -250,7 +252,10 @@ impl Card {
 pub(crate) fn turnout(connection: RoomConnection) -> String {
     let (n_voted, backstage) =
         (connection.poll().map_or(0, |poll| poll.n_voted), connection.backstage());
-    let count = format!("{n_voted} of {} have voted", n_voted + backstage.n_waiting);
+    let count = match n_voted + backstage.n_waiting {
+        0 => return "Voting is open, but no attendee is connected.".to_owned(),
+        n_voters => format!("{n_voted} of {n_voters} have voted"),
+    };
     let names: Vec<_> = backstage.waiting.into_iter().map(name_of).collect();
     if names.is_empty() || names.len() < backstage.n_waiting as usize {
         return count;
@@ -263,9 +268,16 @@ pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {
 }
 
 /// Suggests what to do after a round, following the peer instruction method.
-pub(crate) fn tip(connection: RoomConnection, correct: usize) -> Option<&'static str> {
+pub(crate) fn tip(
+    connection: RoomConnection,
+    correct: usize,
+    is_late: bool,
+) -> Option<&'static str> {
     let split = connection.poll()?.split?;
     Some(match advice(*split.get(correct)?, split.iter().sum())? {
+        Advice::ExplainAgain | Advice::TalkAndVoteAgain if is_late => {
+            "Many are wrong, but you are late. Reveal the answer, and explain it."
+        }
         Advice::ExplainAgain => "Under a third are correct. Explain, then select Vote again.",
         Advice::TalkAndVoteAgain => {
             "The room is split. Have attendees discuss in pairs for two minutes, then select Vote again."

@@ -18,7 +18,22 @@ pub(crate) fn prose(html: &str) -> AnyView {
     view! { <div class="text" inner_html=html.to_owned()></div> }.into_any()
 }
 
+/// A presenter's text, with its line breaks.
+pub(crate) fn plain_text(text: &str) -> AnyView {
+    view! { <p class="slide-text">{text.to_owned()}</p> }.into_any()
+}
+
 /// `1 attendee`, `23 attendees`.
 pub(crate) fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+}
+
+/// A presenter's text inside one of our sentences. Right-to-left text is isolated, so that it keeps
+/// its own word order.
+pub(crate) fn quoted(text: &str) -> String {
+    let is_right_to_left = |c| matches!(c, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fefc}');
+    match text.contains(is_right_to_left) {
+        true => format!("“\u{2068}{text}\u{2069}”"),
+        false => format!("“{text}”"),
+    }
 }

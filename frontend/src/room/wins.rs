@@ -1,11 +1,50 @@
-//! Keeps a copy of the attendees' wins on the pages of hosts and the presenter.
+//! Sends an attendee's win until the room has it, and keeps a copy of all wins on the pages of hosts
+//! and the presenter.
 
 use leptos::prelude::*;
+use protocol::ids::Name;
 use protocol::room::presentation::{PresentationRequest, Win};
 
 use super::connection::RoomConnection;
+use super::storage::Scope;
+
+/// A challenge's slug and the IDs of the moves.
+type PendingWin = (Name, Vec<String>);
 
 impl RoomConnection {
+    /// Saves the win in the browser first, so that it outlives a tab that is closed while offline.
+    pub(crate) fn submit_win(self, challenge: Name, moves: Vec<String>) {
+        let is_better =
+            |(other, shorter): &PendingWin| *other == challenge && shorter.len() <= moves.len();
+        let win = self.pending_win().filter(is_better).unwrap_or((challenge, moves));
+        Scope::Browser.save(&self.win_slot(), &win);
+        self.send_win(win);
+    }
+
+    pub(super) fn send_pending_win(self) {
+        self.pending_win().into_iter().for_each(|win| self.send_win(win));
+    }
+
+    /// The room has counted or rejected a win with this many moves.
+    pub(super) fn settle_win(self, n_moves: u32) {
+        if self.pending_win().is_some_and(|(_, moves)| moves.len() == n_moves as usize) {
+            Scope::Browser.remove(&self.win_slot());
+        }
+    }
+
+    fn send_win(self, (challenge, moves): PendingWin) {
+        self.transmit(&PresentationRequest::SubmitWin { challenge, moves: moves.join(".") });
+        self.transmit(&PresentationRequest::Sync(moves.len() as u32));
+    }
+
+    fn pending_win(self) -> Option<PendingWin> {
+        Scope::Browser.load(&self.win_slot())
+    }
+
+    fn win_slot(self) -> String {
+        format!("win.{}", self.identity.slot(&self.code.get_value()))
+    }
+
     /// Asks for the next batch whenever the room has a newer win than this page.
     pub(super) fn fetch_wins(self) {
         let deleted = Memo::new(move |_| self.presentation.read().last_deleted_win);

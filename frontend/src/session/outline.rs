@@ -95,7 +95,7 @@ impl Outline {
     }
 
     /// The part that a variant is, if any.
-    pub(super) fn part(&self, variant: &str) -> Option<Part> {
+    pub(crate) fn part(&self, variant: &str) -> Option<Part> {
         [Part::One, Part::Two].into_iter().find(|part| self.variant(*part) == variant)
     }
 

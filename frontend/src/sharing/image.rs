@@ -81,6 +81,16 @@ pub(crate) async fn png(title: &str, fragment: Option<&str>) -> Option<Vec<u8>> 
     Some(png)
 }
 
+/// A copy of a diagram's drawing, for an HTML file that has no stylesheet.
+pub(crate) fn standalone(drawing: &Element) -> Option<Element> {
+    let copy = with_styles(drawing, (0.0, 0.0)).ok()?;
+    let background = property(&drawing.closest(".stage").ok()??, "background-color");
+    copy.set_attribute("style", &format!("background:{background}")).ok()?;
+    copy.set_attribute("role", "img").ok()?;
+    copy.set_attribute("aria-label", &drawing.get_attribute("aria-label")?).ok()?;
+    Some(copy)
+}
+
 /// Embeds the page's preloaded fonts as data URLs. An SVG loaded as an image cannot fetch them, and in
 /// another font a label would not fit its outline.
 async fn with_fonts(svg: &str) -> String {

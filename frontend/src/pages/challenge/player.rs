@@ -2,11 +2,11 @@
 //! a phone, the diagram is above the moves.
 
 use leptos::prelude::*;
-use protocol::ids::ObjectKind;
 use search::challenge::SLUGS;
 
 use super::game::Game;
 use super::place::Screen;
+use super::staging::stage;
 use super::widgets::{action, count_moves, reveal};
 use super::{attack, coach, fixes, path};
 use crate::browser::focus::focus_in_place;
@@ -18,8 +18,7 @@ use crate::components::diagram::Diagram;
 use crate::components::stake::Stake;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
-use crate::playback::Object;
-use crate::room::context::Role;
+use crate::room::context::{InRoom, Role};
 use crate::wording::plain;
 
 const TITLE_ID: &str = "challenge-title";
@@ -27,6 +26,7 @@ const FIRST_CAPTION: &str = "Your move. You decide what runs next, and what fail
 const FIRST_CAPTION_ON_PHONE: &str = "Your move. Scroll down for all the moves and the code.";
 const FIRST_CAPTION_ON_PROJECTOR: &str =
     "Your turn: on your device, choose moves until you reach the goal.";
+const FIRST_CAPTION_WITHOUT_DEVICES: &str = "Which order of events would reach the goal?";
 
 /// What the standalone page and a workshop room add to the layout.
 pub(crate) struct Slots {
@@ -116,28 +116,13 @@ fn figure(game: Game) -> AnyView {
     let (lab_view, pane) = (game.lab.view, game.lab.pane);
     let snapshot = lab_view.snapshot();
     let staged = Memo::new(move |_| {
-        let (mut staged, view) = (snapshot.get(), game.view.read());
-        let step = game.lab.current_step().and_then(|step| view.replay.steps.get(step));
-        lab_view.playback.read().stage(&mut staged, step.map(|step| step.id.as_str()), &[]);
-        staged.hide_timers();
-        staged.emphasis.hides_epochs = !view.has_epochs;
-        // The same names as on the code cards.
-        let name = |object: &Object| match object.kind {
-            ObjectKind::Lease => Some((object.node.clone(), "Lease authority".to_owned())),
-            ObjectKind::Resource => Some((object.node.clone(), "Ledger".to_owned())),
-            _ => None,
-        };
-        staged.emphasis.names = staged.objects.iter().filter_map(|it| name(it)).collect();
-        // The model found this damage, but the event log's invariants cannot detect it.
-        let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
-        if let Some((node, label)) = staged.first_resource().zip(harm) {
-            staged.emphasis.show_damage(node, label);
-        }
-        staged
+        stage(&lab_view.playback.read(), snapshot.get(), &game.view.read(), game.lab.current_step())
     });
     let is_projected = game.role == Some(Role::Presenter);
+    let has_devices = use_context::<InRoom>().is_none_or(|room| room.connection.has_devices);
     let is_narrow = narrow_screen();
     let first_caption = move || match (is_projected, is_narrow.get()) {
+        (true, _) if !has_devices => FIRST_CAPTION_WITHOUT_DEVICES,
         (true, _) => FIRST_CAPTION_ON_PROJECTOR,
         (false, true) => FIRST_CAPTION_ON_PHONE,
         (false, false) => FIRST_CAPTION,

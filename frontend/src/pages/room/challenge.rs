@@ -5,9 +5,11 @@
 mod attendee;
 mod presenter;
 pub(super) mod script;
+pub(super) mod solution;
 pub(super) mod standings;
 
 use leptos::prelude::*;
+use lessons::estimate::Estimate;
 
 use super::closed;
 use super::frame::unavailable;
@@ -16,7 +18,7 @@ use crate::loading::{load_into, start_loading};
 use crate::pages::challenge::fixes::diff_html;
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::load;
-use crate::pages::challenge::place::Place;
+use crate::pages::challenge::place::{Place, Screen};
 use crate::pages::challenge::player::{Slots, player};
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
@@ -30,6 +32,16 @@ use crate::room::widgets::button;
 /// The presenter's attempt, as the projector shows it.
 pub(super) fn projected_place(connection: RoomConnection) -> Place {
     Place::parse(&connection.presentation.read().projection.attempt).unwrap_or_default()
+}
+
+/// What takes time in the attack, the vote and the verdicts, and the index of the current one.
+pub(super) fn progress(connection: RoomConnection) -> (Vec<Estimate>, usize) {
+    let index = match projected_place(connection).screen {
+        Screen::Attack => 0,
+        Screen::Fixes => 1,
+        Screen::Verdict(_) | Screen::Retry(_) => 2,
+    };
+    (Estimate::CHALLENGE_PARTS.to_vec(), index)
 }
 
 pub(super) fn screen(room: InRoom, slug: String) -> AnyView {

@@ -1,10 +1,12 @@
 //! What a room page shows before it has joined, and after its connection has closed.
 
 use leptos::prelude::*;
+use protocol::room::{ATTENDEES_MAX, POLLING_ATTENDEES_MAX};
 
 use crate::client::reconnect::ConnectionState;
 use crate::room::connection::{CloseReason, RoomConnection};
 use crate::room::widgets::button;
+use crate::wording::thousands;
 
 /// Shows `page` from the first room state until the connection closes permanently.
 pub(super) fn unless_closed(
@@ -47,7 +49,12 @@ fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
         ),
         CloseReason::Full => (
             "The room is full",
-            "Try again after an attendee leaves, or take the lessons on your own.",
+            &*format!(
+                "A room holds {} attendees, and {POLLING_ATTENDEES_MAX} of them can be on networks \
+                 that block WebSockets. Try again after an attendee leaves, or take the lessons on \
+                 your own.",
+                thousands(ATTENDEES_MAX)
+            ),
             view! { {button("Try again", move || connection.reconnect())} {link("/", "All lessons")} }.into_any(),
         ),
         CloseReason::Replaced => (
@@ -56,5 +63,5 @@ fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
             button("Continue in this tab", move || connection.reconnect()),
         ),
     };
-    message(title, view! { <p class="serif">{text}</p> {action} }.into_any())
+    message(title, view! { <p class="serif">{text.to_owned()}</p> {action} }.into_any())
 }

@@ -1,31 +1,62 @@
 //! Loads the material that a plan can include.
 
+use futures_util::future::try_join4;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::challenge::ChallengeSummary;
-use lessons::plan::PresenterGuide;
+use lessons::plan::{self, PresenterGuide};
+use protocol::room::plan::{Content, Plan};
 
 use crate::client::api::{self, ApiError};
 use crate::loading::start_loading;
-use crate::room::catalog::{challenge_entry, with_short_versions};
+use crate::room::catalog::{self, challenge_entry, with_short_versions};
+
+const GUIDE: &str = "/presenter-guide.json";
+const LESSONS: &str = "/lessons/index.json";
+const CHALLENGES: &str = "/challenges/index.json";
+const PLANS: &str = "/plans.json";
+/// The files that [`with_course`] reads.
+pub(super) const FILES: [&str; 4] = [GUIDE, LESSONS, CHALLENGES, PLANS];
 
 #[derive(Clone, Copy)]
 pub(super) struct Course {
-    /// The lessons, each followed by its short version, and then the challenges.
+    /// The lessons, each followed by its short versions, and then the challenges.
     pub(super) entries: StoredValue<Vec<Entry>>,
     pub(super) guide: StoredValue<PresenterGuide>,
+    /// The built-in plans.
+    pub(super) plans: StoredValue<Vec<plan::Plan>>,
+    /// Whether the estimates are for an audience that votes on devices.
+    pub(super) has_devices: bool,
+}
+
+impl Course {
+    pub(super) fn estimated_minutes(self, content: &Content) -> u32 {
+        catalog::estimate(&self.guide.read_value(), content).seconds(self.has_devices).div_ceil(60)
+    }
+
+    /// The built-in plan of this duration.
+    pub(super) fn built_in(self, minutes: u32) -> Option<Plan> {
+        let plans = self.plans.read_value();
+        let plan = plans.iter().find(|plan| plan.minutes == minutes)?;
+        Some(catalog::built_in(&self.entries.read_value(), &self.guide.read_value(), plan))
+    }
 }
 
 pub(super) async fn load_guide() -> Result<PresenterGuide, ApiError> {
-    api::json_file("/presenter-guide.json").await
+    api::json_file(GUIDE).await
 }
 
-async fn load() -> Result<(Vec<Entry>, PresenterGuide), ApiError> {
-    let guide = load_guide().await?;
-    let mut entries = with_short_versions(api::json_file("/lessons/index.json").await?, &guide);
-    let challenges: Vec<ChallengeSummary> = api::json_file("/challenges/index.json").await?;
+async fn load() -> Result<(Vec<Entry>, PresenterGuide, Vec<plan::Plan>), ApiError> {
+    let (guide, lessons, challenges, plans): (_, _, Vec<ChallengeSummary>, _) = try_join4(
+        load_guide(),
+        api::json_file(LESSONS),
+        api::json_file(CHALLENGES),
+        api::json_file(PLANS),
+    )
+    .await?;
+    let mut entries = with_short_versions(lessons, &guide);
     entries.extend(challenges.into_iter().map(challenge_entry));
-    Ok((entries, guide))
+    Ok((entries, guide, plans))
 }
 
 /// Shows `content` once the list of lessons has loaded.
@@ -34,8 +65,13 @@ pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) 
     (move || match course.get() {
         None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),
         Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),
-        Some(Ok((entries, guide))) => untrack(|| {
-            content(Course { entries: StoredValue::new(entries), guide: StoredValue::new(guide) })
+        Some(Ok((entries, guide, plans))) => untrack(|| {
+            content(Course {
+                entries: StoredValue::new(entries),
+                guide: StoredValue::new(guide),
+                plans: StoredValue::new(plans),
+                has_devices: true,
+            })
         }),
     })
     .into_any()

@@ -7,7 +7,7 @@ use protocol::room::plan::{Choices, Content, Stop};
 
 use super::course::with_course;
 use super::credentials::PRESENT;
-use super::lobby::lesson_list;
+use super::lobby::{lesson_list, script_link};
 use super::notes::current_notes;
 use super::plan_editor::{Editor, plan_editor};
 use super::presenter_notes::presenter_notes;
@@ -19,7 +19,7 @@ use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
 use crate::room::attendee_bar::RaiseHandButton;
 use crate::room::connection::{Panel, RoomConnection};
-use crate::room::invitation::{Invitation, public_url, qr};
+use crate::room::invitation::{Invitation, qr};
 use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
 use crate::room::widgets::{alert, button};
@@ -46,7 +46,7 @@ pub(super) fn Dialogs(
         Panel::Notes => current_notes(connection),
     };
     let dialogs = [
-        (Panel::Menu, "Room"),
+        (Panel::Menu, if connection.has_devices { "Room" } else { "Talk" }),
         (Panel::Plan, "Plan"),
         (Panel::Lessons, "Change lesson"),
         (Panel::Question, "Ask a question"),
@@ -109,6 +109,29 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             connection.panel.set(None);
         }
     };
+    let interruptions = move || {
+        view! {
+            {open("Ask a question", Panel::Question)}
+            {open("Show the sandbox", Panel::Sandbox)}
+            {open("Change lesson", Panel::Lessons)}
+        }
+    };
+    if !connection.has_devices {
+        return view! {
+            {stop_list(connection)}
+            <div class="room-actions">{interruptions()}</div>
+            {presenter_notes(connection, true)}
+            <div class="room-actions">
+                {open("Edit plan", Panel::Plan)}
+                {script_link(connection)}
+                {go("Start over", Target::Reset)}
+                {go("End talk", Target::End)}
+                <a class="button" href="/room">"Leave"</a>
+            </div>
+            {connection.addresses.help()}
+        }
+        .into_any();
+    }
     let has_saved_key = storage::saved_key(&connection.code.get_value()).is_some();
     view! {
         <p>"You are " <b>{name}</b> {move || if connection.is_presenter() { ", the presenter." } else { "." }}</p>
@@ -122,9 +145,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
         </Show>
         <Show when=move || connection.can_moderate()>
             <div class="room-actions">
-                {open("Ask a question", Panel::Question)}
-                {open("Show the sandbox", Panel::Sandbox)}
-                {open("Change lesson", Panel::Lessons)}
+                {interruptions()}
                 {go("Show the join screen", Target::Lobby)}
                 {go("End workshop", Target::End)}
             </div>
@@ -135,7 +156,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             <h2 class="eyebrow room-heading">"Plan and results"</h2>
             {stop_list(connection)}
             <div class="room-actions">
-                {open("Edit plan", Panel::Plan)} {export_button(connection)} {button("Reset room", reset)}
+                {open("Edit plan", Panel::Plan)} {script_link(connection)} {export_button(connection)} {button("Reset room", reset)}
             </div>
             {connection.key.get_value().map(|key| private_links(connection, &key))}
         </Show>
@@ -146,8 +167,8 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
 /// Links that contain the key. They appear briefly and on request, as the screen may be projected.
 fn private_links(connection: RoomConnection, key: &str) -> AnyView {
     let code = connection.code.get_value();
-    let remote = public_url(format!("/room/{code}/lead#{key}"));
-    let presenter = public_url(format!("/room/{code}#{key}"));
+    let remote = connection.addresses.url(format!("/room/{code}/lead#{key}"));
+    let presenter = connection.addresses.url(format!("/room/{code}#{key}"));
     let presenter = Signal::derive(move || presenter.get().unwrap_or_default());
     let is_visible = RwSignal::new(false);
     let links = move || {

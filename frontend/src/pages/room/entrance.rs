@@ -1,22 +1,53 @@
-//! `/room`: joins a room, creates one, or returns to one that this browser hosts.
+//! `/room`: starts the demo, joins a room, creates one, or returns to one that this browser hosts.
 
 use leptos::prelude::*;
+use lessons::plan::DEMO_MINUTES;
+use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
 use super::credentials::PRESENT;
+use super::{DEMO, TALK, script, talk};
 use crate::browser::focus::focus_in_place;
 use crate::browser::history::go_to;
 use crate::browser::tab_title::set_title;
+use crate::chunks::lazy_view;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
 use crate::loading::start_loading;
-use crate::room::storage::{self, HostedRoom};
+use crate::room::present_mode::enter_full_screen;
+use crate::room::storage::{self, HostedRoom, Scope};
+use crate::room::talk::slot;
 use crate::room::widgets::{alert, button};
 
 const CODE_LENGTH: usize = 6;
 
+/// `/room` and `/room/demo` are one document, because loading another would end full screen.
 #[component]
 pub(crate) fn RoomsPage() -> impl IntoView {
+    let is_at_demo = || window().location().pathname().is_ok_and(|path| path.contains(DEMO));
+    let is_demo = RwSignal::new(is_at_demo());
+    let listener = window_event_listener(leptos::ev::popstate, move |_| {
+        if is_at_demo() != is_demo.get_untracked() {
+            _ = window().location().reload();
+        }
+    });
+    on_cleanup(move || listener.remove());
+    let start_demo = Callback::new(move |()| {
+        enter_full_screen();
+        if let Ok(history) = window().history() {
+            _ = history.push_state_with_url(&JsValue::NULL, "", Some(&format!("/room/{DEMO}")));
+        }
+        Scope::Tab.remove(&slot(DEMO));
+        is_demo.set(true);
+    });
+    move || match is_demo.get() {
+        true => lazy_view!(talk, || talk::demo_page()),
+        false => view! { <Entrance start_demo /> }.into_any(),
+    }
+}
+
+#[component]
+fn Entrance(start_demo: Callback<()>) -> impl IntoView {
     set_title("Workshop room");
     let failure = RwSignal::new(None::<ApiError>);
     let is_busy = RwSignal::new(false);
@@ -51,20 +82,35 @@ pub(crate) fn RoomsPage() -> impl IntoView {
                  what will happen, and can try any step in their own lab."
             </p>
             <JoinForm />
-            <button
-                class="button primary large"
-                type="button"
-                data-testid="open-room"
-                aria-disabled=move || is_busy.get().to_string()
-                on:click=create
-            >
-                {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
-            </button>
+            <div class="room-choices">
+                <div>
+                    <button class="button primary large" type="button" on:click=move |_| start_demo.run(())>
+                        "Start the 10-minute demo"
+                    </button>
+                    <p class="soft">
+                        "Full screen, from a clicker. The audience needs no phones. "
+                        <a href=script::built_in_url(DEMO_MINUTES)>"Read its script"</a> ", or "
+                        <a href=format!("/room/{TALK}")>"present another plan"</a> " this way."
+                    </p>
+                </div>
+                <div>
+                    <button
+                        class="button large"
+                        type="button"
+                        data-testid="open-room"
+                        aria-disabled=move || is_busy.get().to_string()
+                        on:click=create
+                    >
+                        {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
+                    </button>
+                    <p class="soft">
+                        "Attendees vote on their phones, for 20 to 90 minutes. "
+                        <a href=script::built_in_url(60)>"Read the hour's script"</a> ", or the "
+                        <a href="/docs/workshops">"presenter's guide"</a> "."
+                    </p>
+                </div>
+            </div>
             {move || failure.get().map(error_alert)}
-            <p class="soft">
-                "No account is needed. Add a plan with your own questions and scenarios, up to 14 \
-                 days ahead. See the " <a href="/docs/workshops">"presenter's guide"</a> "."
-            </p>
             <HostedRooms />
         </main>
     }
@@ -131,7 +177,7 @@ fn HostedRooms() -> impl IntoView {
         };
         view! {
             <li>
-                <span><b class="mono">{name}</b> " " {title}</span>
+                <span><b class="mono">{name}</b> " " <bdi>{title}</bdi></span>
                 {move || match is_gone.get() {
                     Some(true) => "Expired".into_any(),
                     _ => view! { <a class="button" href=href.clone()>"Present"</a> }.into_any(),

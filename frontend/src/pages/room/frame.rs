@@ -45,7 +45,10 @@ pub(super) fn on_press(room: InRoom, presents: RwSignal<bool>, press: Callback<P
 /// `kind` selects the screen's styles.
 pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyView {
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
-    set_title(&format!("Room {}", connection.code.get_value().to_uppercase()));
+    match connection.has_devices {
+        true => set_title(&format!("Room {}", connection.code.get_value().to_uppercase())),
+        false => set_title("Talk"),
+    }
     let presents = present_mode();
     let pages = is_presenter.then(|| paging::follow(room, || (), page_slot(connection)));
     let next = move || {
@@ -58,6 +61,13 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     }
     paging::scroll_with_arrow_keys();
     on_press(room, presents, Callback::new(move |pressed| press(connection, pressed)));
+    // People are still joining during an opening slide.
+    let is_opening =
+        connection.workshop.with_untracked(|now| now.position == Some(0) && !now.is_aside);
+    let join_code = (kind == "slide" && is_opening && is_presenter && connection.has_devices).then(|| {
+        let path = format!("/room/{}", connection.code.get_value());
+        view! { <aside class="join-code" aria-label="Join the room">{connection.addresses.qr(path)}</aside> }
+    });
     view! {
         <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
             <Toolbar>
@@ -65,7 +75,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
                 <RoomMenu connection />
                 <PresentButton is_on=presents />
             </Toolbar>
-            <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div></main>
+            <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div>{join_code}</main>
             <div class="lesson-notices"><RoomNotices connection /><PollingNotice /></div>
             {is_presenter.then(|| bar(connection))}
         </div>

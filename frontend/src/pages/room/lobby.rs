@@ -7,6 +7,7 @@ use super::course::{Course, with_course};
 use super::frame::frame;
 use super::plan_editor::{BuiltInPlans, Editor};
 use super::schedule::summary;
+use super::script;
 use crate::room::connection::{Panel, RoomConnection};
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
@@ -33,7 +34,8 @@ fn waiting(connection: RoomConnection) -> AnyView {
 
 fn choices(connection: RoomConnection) -> AnyView {
     let title = move || match connection.plan.read().title.as_str() {
-        "" => "Join the workshop".to_owned(),
+        "" if connection.has_devices => "Join the workshop".to_owned(),
+        "" => "A talk without phones".to_owned(),
         title => title.to_owned(),
     };
     let is_host = connection.is_host();
@@ -46,9 +48,9 @@ fn choices(connection: RoomConnection) -> AnyView {
         .into_any()
     });
     view! {
-        <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p>
+        {connection.has_devices.then(|| view! { <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p> })}
         <h1 class="serif">{title}</h1>
-        <Invitation connection />
+        {connection.has_devices.then(|| view! { <Invitation connection /> })}
         <div class="room-setup" data-ready=move || (connection.workshop.read().n_stops > 0).then_some("")>{setup}</div>
     }
     .into_any()
@@ -66,6 +68,9 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
         true => {
             format!("{}. Each press of Next continues the plan.", summary(&connection.plan.read()))
         }
+        false if !connection.has_devices => {
+            "Each question is put to a show of hands. The plan is saved in this browser.".to_owned()
+        }
         false => {
             "Without a plan, this room expires after a day of inactivity. A plan adds 14 days."
                 .to_owned()
@@ -77,9 +82,21 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
         <div class="room-actions">
             <Show when=move || !has_plan()><BuiltInPlans editor /></Show>
             {edit}
+            {script_link(connection)}
         </div>
     }
     .into_any()
+}
+
+/// Opens a new tab, so that this one stays in the room.
+pub(super) fn script_link(connection: RoomConnection) -> AnyView {
+    let link = move || {
+        let plan = connection.plan.read();
+        let url = script::url(&plan, connection.has_devices);
+        (!plan.stops.is_empty())
+            .then(|| view! { <a class="button" href=url target="_blank">"Read the script"</a> })
+    };
+    link.into_any()
 }
 
 /// A button for each lesson, grouped by part.

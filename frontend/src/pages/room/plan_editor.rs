@@ -3,6 +3,7 @@
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
+use lessons::plan::DEMO_MINUTES;
 use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -12,8 +13,6 @@ use super::schedule::summary;
 use super::stop_form::{StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll::after_paint;
-use crate::client::api;
-use crate::loading::start_loading;
 use crate::room::connection::RoomConnection;
 use crate::room::widgets::{alert, button};
 use crate::room::{catalog, plan_file};
@@ -35,6 +34,7 @@ pub(super) struct Editor {
 impl Editor {
     pub(super) fn new(connection: RoomConnection, course: Course) -> Self {
         let (problem, undo, form, unconfirmed) = Default::default();
+        let course = Course { has_devices: connection.has_devices, ..course };
         let editor = Self { connection, course, problem, undo, form, unconfirmed };
         Effect::new(move |_| {
             if editor.unconfirmed.get() == Some(connection.plan.get()) {
@@ -96,7 +96,7 @@ impl Editor {
     }
 
     fn estimate(self, stop: &Stop) -> u32 {
-        catalog::estimated_minutes(&self.course.guide.read_value(), &stop.content)
+        self.course.estimated_minutes(&stop.content)
     }
 
     fn download(self) {
@@ -171,13 +171,14 @@ fn overview(editor: Editor) -> AnyView {
         let estimate: u32 = plan.read().stops.iter().map(|stop| editor.estimate(stop)).sum();
         format!("{} (estimate: {estimate}).", summary(&plan.read()))
     };
+    let place = if editor.connection.has_devices { "room" } else { "browser" };
     let has_stops = move || !plan.read().stops.is_empty();
     view! {
         <label class="room-field">
             "Workshop title"
             <input prop:value=move || plan.read().title.clone() on:change=rename />
         </label>
-        <p class="soft" role="status">{total} " Changes are saved in this room."</p>
+        <p class="soft" role="status">{total} " Changes are saved in this " {place} "."</p>
         <ol class="room-list" data-testid="stops">{rows}</ol>
         <div class="room-actions" id="add-stop" tabindex="-1">{add.collect_view()}</div>
         <div class="room-actions">
@@ -235,7 +236,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     };
     view! {
         <li>
-            <span>{number} ". " {title} <small class="soft">{details} " · " {estimate}</small> {answers}</span>
+            <span>{number} ". " <bdi>{title}</bdi> <small class="soft">{details} " · " {estimate}</small> {answers}</span>
             {mover("up", "↑", index.checked_sub(1))}
             {mover("down", "↓", (number < n_stops).then_some(number))}
             {button("Edit", move || editor.form.set(Some((Some(index), stop.clone()))))}
@@ -248,7 +249,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
 fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
     let answer = |(index, text): (u8, &String)| {
         let mark = (*correct == Some(index)).then(|| view! { <mark>"Correct:"</mark> " " });
-        view! { <small class="listed-answer">{mark} {text.clone()}</small> }
+        view! { <small class="listed-answer">{mark} <bdi>{text.clone()}</bdi></small> }
     };
     let no_answer =
         correct.is_none().then(|| view! { <small class="soft">"No correct answer"</small> });
@@ -257,13 +258,14 @@ fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
 
 #[component]
 pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
-    let plans = start_loading(api::json_file::<Vec<lessons::plan::Plan>>("/plans.json"));
-    let Course { entries, guide } = editor.course;
     let offer = move |plan: lessons::plan::Plan| {
-        let converted = catalog::built_in(&entries.read_value(), &guide.read_value(), &plan);
-        button(&format!("{} minutes: {}", plan.minutes, plan.title), move || {
-            editor.replace(&converted)
-        })
+        let converted = editor.course.built_in(plan.minutes)?;
+        let label = format!("{} minutes: {}", plan.minutes, plan.title);
+        // The demo leaves no time to vote.
+        (plan.minutes != DEMO_MINUTES || !editor.connection.has_devices)
+            .then(|| button(&label, move || editor.replace(&converted)))
     };
-    move || Some(plans.get()?.ok()?.into_iter().map(offer).collect_view())
+    let mut plans = editor.course.plans.get_value();
+    plans.sort_by_key(|plan| plan.minutes);
+    plans.into_iter().filter_map(offer).collect_view()
 }

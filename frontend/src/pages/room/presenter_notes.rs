@@ -8,6 +8,21 @@ use super::course::load_guide;
 use crate::client::api::ApiError;
 use crate::loading::{Loading, load_latest};
 use crate::room::connection::RoomConnection;
+use crate::room::widgets::plain_text;
+
+/// The plan's notes on a stop, followed by its lesson's note unless they include it.
+pub(super) fn notes_of(
+    planned: &str,
+    content: &Content,
+    guide: Option<&PresenterGuide>,
+) -> Vec<String> {
+    let own = match content {
+        Content::Lesson(slug) => guide.and_then(|guide| guide.notes.get(slug.as_str())),
+        _ => None,
+    };
+    let own = own.map(String::as_str).filter(|own| !planned.contains(own));
+    [planned].into_iter().chain(own).filter(|note| !note.is_empty()).map(str::to_owned).collect()
+}
 
 /// Renders nothing if the stop has no notes. With `is_projected`, the notes start collapsed.
 pub(super) fn presenter_notes(connection: RoomConnection, is_projected: bool) -> AnyView {
@@ -26,17 +41,13 @@ pub(super) fn presenter_notes(connection: RoomConnection, is_projected: bool) ->
             workshop.position.and_then(|index| connection.plan.get().stops.into_iter().nth(index));
         // The room keeps its position in the plan during an unplanned stop.
         let planned = planned.filter(|planned| !workshop.is_aside && planned.title == stop.title);
-        let own = match (&stop.content, &*guide.read()) {
-            (Content::Lesson(slug), Some(Ok(guide))) => guide.notes.get(slug.as_str()).cloned(),
-            _ => None,
-        };
-        let planned = planned.map(|planned| planned.notes).filter(|notes| !notes.is_empty());
-        let own = own.filter(|own| !planned.as_ref().is_some_and(|notes| notes.contains(own)));
-        planned.into_iter().chain(own).collect()
+        let guide = guide.read();
+        let planned = planned.map(|planned| planned.notes).unwrap_or_default();
+        notes_of(&planned, &stop.content, guide.as_ref().and_then(|guide| guide.as_ref().ok()))
     });
     let content = move || {
         let notes = Some(notes.get()).filter(|notes| !notes.is_empty())?;
-        let notes = notes.into_iter().map(|note| view! { <p class="slide-text">{note}</p> });
+        let notes = notes.iter().map(|note| plain_text(note));
         Some(view! {
             <details class="schedule" open=!is_projected data-testid="presenter-notes">
                 <summary>"Presenter notes"</summary>

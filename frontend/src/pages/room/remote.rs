@@ -1,11 +1,14 @@
 //! `/room/{code}/lead`: the presenter's remote. It shows what the projector must not.
 
-mod question;
+mod clock;
 mod stop;
+mod what_if;
 
 use leptos::prelude::*;
+use protocol::room::presentation::WhatIfCommand;
 use protocol::room::{ClientMessage, Press, SoloAttendee, name_of};
 
+use super::answer_key::answer_key;
 use super::closed::{message, unless_closed};
 use super::course::with_course;
 use super::credentials::{reload_on_forget, reload_on_presenter_link, tab_key};
@@ -14,18 +17,24 @@ use super::lobby::plan_choice;
 use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
 use super::results;
-use super::schedule::{Schedule, stop_list};
+use super::schedule::stop_list;
 use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
 use crate::room::advance::Advance;
 use crate::room::connection::RoomConnection;
+use crate::room::forecast::Forecast;
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
+use crate::room::vote::{tip, turnout, vote_again};
+use crate::room::widgets::button;
 use stop::CurrentStop;
+
+/// The ID of the element with the presenter's notes and the answers' reasons.
+const DISCUSSION: &str = "discussion";
 
 #[component]
 pub(crate) fn RemotePage(code: String) -> impl IntoView {
@@ -55,13 +64,17 @@ fn remote(connection: RoomConnection) -> AnyView {
     let pending_vote =
         Memo::new(move |_| Some(question.get().filter(|_| !stop.shows_verdict())?.correct));
     let is_discussing = move || pending_vote.read().is_some() && !connection.is_voting_open();
+    let forecast = clock::forecast(connection, stop);
+    let what_if = Memo::new(move |_| connection.presentation.get().projection.what_if);
+    let is_what_if = Memo::new(move |_| what_if.read().is_some());
     let screen = Memo::new(move |_| {
         let attempt = connection.presentation.read().projection.attempt.clone();
-        (is_discussing(), connection.workshop.read().visit, stop.position.get(), attempt)
+        let place = (connection.workshop.read().visit, stop.position.get(), attempt);
+        (is_discussing() && !is_what_if.get(), place, what_if.get().map(|it| it.is_running))
     });
-    // Each screen starts at its text, and moves on to the answers' reasons when voting closes.
+    // Each screen starts at its text, and moves on to the notes and the answers when voting closes.
     Effect::new(move |_| match screen.get() {
-        (true, ..) => scroll::page_to(question::CARD_ID),
+        (true, ..) => scroll::page_to(DISCUSSION),
         (false, ..) => window().scroll_to_with_x_and_y(0.0, 0.0),
     });
     let fenced = move || {
@@ -69,14 +82,43 @@ fn remote(connection: RoomConnection) -> AnyView {
         (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
     };
     let presenter = move || Some(format!("Presenter: {} · ", name_of(connection.presenter()?)));
+    let can_ask =
+        move || stop.position.read().is_some() && !is_what_if.get() && !is_unreachable(connection);
+    let totals = Signal::derive(move || connection.poll()?.split);
+    let controls = move || {
+        match is_what_if.get() {
+        true => view! {
+            <button class="button primary lead-return" type="button" on:click=move |_| what_if::send(connection, WhatIfCommand::Return)>
+                "Back to the talk"
+            </button>
+        }
+        .into_any(),
+        false => {
+            let status = move || pending_vote.get().map(|it| vote_status(connection, it, forecast));
+            view! { {status} {buttons(connection)} }.into_any()
+        }
+    }
+    };
     view! {
         <Toolbar><RoomMenu connection /></Toolbar>
         <main id="main" class="lead-page" tabindex="-1">
+            <div class="lead-clock">
+                {clock::finish_time(connection, forecast)}
+                <Show when=can_ask>{button("What if…", move || what_if::send(connection, WhatIfCommand::Offer))}</Show>
+                {clock::skip_button(connection, forecast)}
+            </div>
             <h1 class="serif">{move || stop.title()}</h1>
-            <Schedule connection />
-            <div class="lead-script" data-testid="script">{move || stop.text()}</div>
-            {presenter_notes(connection, false)}
-            {move || question.get().map(|question| question::card(connection, question))}
+            <Show when=move || is_what_if.get()>
+                {what_if::panel(connection, Signal::derive(move || what_if.get().unwrap_or_default()))}
+            </Show>
+            <div hidden=is_what_if>
+                <h2 class="sr-only">"Script"</h2>
+                <div class="lead-script" data-testid="script">{move || stop.text()}</div>
+                <div id=DISCUSSION>
+                    {presenter_notes(connection, false)}
+                    <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
+                </div>
+            </div>
             <Show when=move || connection.workshop.read().has_ended>{results::summary(connection)}</Show>
             <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
                 {with_course(move |course| plan_choice(Editor::new(connection, course)))}
@@ -88,8 +130,7 @@ fn remote(connection: RoomConnection) -> AnyView {
             <div class="lead-buttons">
                 <RoomNotices connection />
                 <PollingNotice />
-                {move || pending_vote.get().map(|correct| question::status(connection, correct))}
-                {buttons(connection)}
+                {controls}
             </div>
         </main>
         <Dialogs connection clients />
@@ -97,10 +138,37 @@ fn remote(connection: RoomConnection) -> AnyView {
     .into_any()
 }
 
+/// The turnout while voting is open, and then what to do about the result.
+fn vote_status(
+    connection: RoomConnection,
+    correct: Option<usize>,
+    forecast: Memo<Option<Forecast>>,
+) -> AnyView {
+    let can_revote = Memo::new(move |_| connection.can_revote());
+    let text = move || match connection.is_voting_open() {
+        true => Some(turnout(connection)),
+        false => {
+            let is_late = forecast.get().is_some_and(Forecast::is_late);
+            Some(tip(connection, correct.filter(|_| can_revote.get())?, is_late)?.to_owned())
+        }
+    };
+    view! {
+        <div class="lead-vote">
+            <p role="status">{text}</p>
+            {move || can_revote.get().then(|| vote_again(connection))}
+        </div>
+    }
+    .into_any()
+}
+
+fn is_unreachable(connection: RoomConnection) -> bool {
+    !connection.is_connected() || connection.is_presenter_away()
+}
+
 /// Back and Next, as the presenter's page describes them.
 fn buttons(connection: RoomConnection) -> AnyView {
     let press = move |press| move |_| connection.send(&ClientMessage::Press(press));
-    let is_unreachable = move || !connection.is_connected() || connection.is_presenter_away();
+    let is_unreachable = move || is_unreachable(connection);
     let cannot_advance =
         move || is_unreachable() || Advance::without_script(connection) == Advance::Nothing;
     let cue = Memo::new(move |_| connection.presentation.read().projection.cue.clone());

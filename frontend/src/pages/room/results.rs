@@ -11,6 +11,7 @@ use crate::loading::start_loading;
 use crate::room::connection::RoomConnection;
 use crate::room::csv;
 use crate::room::material::{Material, slug_of};
+use crate::room::notices::dropped_rounds;
 use crate::room::question::Question;
 use crate::room::widgets::button;
 use crate::sharing::file;
@@ -18,10 +19,13 @@ use crate::sharing::file;
 const HARDEST_MAX: usize = 3;
 
 pub(super) fn export_button(connection: RoomConnection) -> AnyView {
-    button("Export results as CSV", move || {
+    let export = button("Export results as CSV", move || {
         connection.send(&Request::GetResults);
         connection.is_exporting.set_value(untrack(|| connection.is_connected()));
-    })
+    });
+    let warning =
+        move || dropped_rounds(connection).map(|text| view! { <p class="soft">{text}</p> });
+    view! { {export} {warning} }.into_any()
 }
 
 /// Saves a CSV file when the results that [`export_button`] asked for arrive.
@@ -89,8 +93,8 @@ fn hardest_list(rounds: &[Round], material: &Material) -> AnyView {
             <li>
                 <span>
                     <small class="soft">{title.map(str::to_owned)}</small>
-                    <span inner_html=question.html.clone()></span>
-                    <small class="soft" inner_html=answer.map(|answer| format!("Answer: {}", answer.html))></small>
+                    <span dir="auto" inner_html=question.html.clone()></span>
+                    <small class="soft" inner_html=answer.map(|answer| format!("Answer: <bdi>{}</bdi>", answer.html))></small>
                 </span>
                 <b>{format!("{n_correct} of {} correct", round.poll.n_voted)}</b>
             </li>

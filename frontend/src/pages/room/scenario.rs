@@ -72,10 +72,11 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
         steps.chain(["End".to_owned()]).collect::<Vec<_>>()
     });
     let step_title = move || chapters.read().get(session.step.get().checked_sub(1)?).cloned();
-    let crumb = view! { <p class="crumb"><b>{title.clone()}</b></p> }.into_any();
+    let crumb = view! { <p class="crumb"><b dir="auto">{title.clone()}</b></p> }.into_any();
     // A scenario without steps is there to be explored.
     let task = match room.role {
         Role::Solo => "Select a client to send its requests. Can you violate an invariant?",
+        _ if !connection.has_devices => "Which fault would violate an invariant?",
         _ => "Your turn: select Try it yourself on your device, and try to violate an invariant.",
     };
     let instructions =

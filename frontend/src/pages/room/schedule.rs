@@ -1,66 +1,25 @@
-//! The presenter's view of the plan: timing, and a list of stops to jump to.
+//! The presenter's view of the plan: its length, and a list of stops to jump to.
 
-use gloo_timers::callback::Interval;
 use leptos::prelude::*;
-use lessons::plan::{self, Progress};
 use protocol::room::Target;
 use protocol::room::plan::{Plan, Stop};
+use protocol::room::presentation::PresentationRequest;
 
-use crate::browser::clock::Clock;
 use crate::room::connection::RoomConnection;
 use crate::room::widgets::count;
 
-const TICK_MS: u32 = 5_000;
-
-fn minutes(plan: &Plan) -> u32 {
-    plan.stops.iter().map(|stop| stop.minutes).sum()
-}
-
 pub(super) fn summary(plan: &Plan) -> String {
-    format!("{}, {}", count(plan.stops.len(), "stop"), count(minutes(plan) as usize, "minute"))
-}
-
-fn progress(plan: &Plan, index: usize, minute: u32) -> Progress {
-    let stops = plan.stops.iter().map(|stop| plan::Stop {
-        lesson: None,
-        title: None,
-        minutes: stop.minutes,
-        notes: String::new(),
-        can_be_skipped: stop.is_optional,
-    });
-    plan::Plan { minutes: minutes(plan), title: String::new(), stops: stops.collect() }
-        .progress(index, minute)
+    let minutes: u32 = plan.stops.iter().map(|stop| stop.minutes).sum();
+    format!("{}, {}", count(plan.stops.len(), "stop"), count(minutes as usize, "minute"))
 }
 
 /// The room keeps its position after the workshop ends, so that Back can return to it.
-fn current_stop(connection: RoomConnection) -> Option<usize> {
+pub(super) fn current_stop(connection: RoomConnection) -> Option<usize> {
     connection.workshop.with(|workshop| workshop.position.filter(|_| !workshop.has_ended))
 }
 
-#[component]
-pub(super) fn Schedule(connection: RoomConnection) -> impl IntoView {
-    let tick = Trigger::new();
-    // Disposing of this view cancels the timer.
-    StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
-    move || {
-        tick.track();
-        let (plan, index) = (connection.plan.get(), current_stop(connection)?);
-        // The plan arrives after the position.
-        plan.stops.get(index)?;
-        let now_ms = Clock::local().now_ms();
-        let minute = (now_ms.saturating_sub(connection.backstage().started_at_ms.unwrap_or(now_ms))
-            / 60_000) as u32;
-        let Progress { until_minute, n_late, to_skip } = progress(&plan, index, minute);
-        let advice = to_skip.map(|index| format!(": skip “{}”", plan.stops[index].title));
-        Some(view! {
-            <section aria-label="Workshop plan" data-testid="schedule">
-                <p class="small soft">
-                    {format!("Minute {minute} of {} · stop {} should end at minute {until_minute}", minutes(&plan), index + 1)}
-                </p>
-                {(n_late > 0).then(|| view! { <p role="status"><b>{n_late} " min behind" {advice}</b></p> })}
-            </section>
-        })
-    }
+pub(super) fn set_skipped(connection: RoomConnection, index: usize, is_skipped: bool) {
+    connection.send(&PresentationRequest::SkipStop { index, is_skipped });
 }
 
 pub(super) fn stop_list(connection: RoomConnection) -> AnyView {
@@ -70,7 +29,17 @@ pub(super) fn stop_list(connection: RoomConnection) -> AnyView {
             connection.panel.set(None);
         };
         let current = move || (current_stop(connection) == Some(index)).then_some("step");
-        view! { <li><button class="link-button" type="button" aria-current=current on:click=go>{stop.title}</button></li> }
+        let is_skipped =
+            Memo::new(move |_| connection.presentation.read().skipped.contains(&index));
+        view! {
+            <li>
+                <button class="link-button" type="button" dir="auto" aria-current=current on:click=go>{stop.title}</button>
+                <Show when=move || is_skipped.get()>
+                    " Skipped. "
+                    <button class="link-button" type="button" on:click=move |_| set_skipped(connection, index, false)>"Undo"</button>
+                </Show>
+            </li>
+        }
     };
     let items =
         move || connection.plan.get().stops.into_iter().enumerate().map(item).collect_view();

@@ -16,10 +16,10 @@ use crate::loading::{load_into, start_loading};
 use crate::pages::lesson::LessonPlayer;
 use crate::room::catalog::{is_challenge, kind};
 use crate::room::context::{InRoom, Role};
-use crate::room::invitation::{for_typing, public_url, qr};
+use crate::room::invitation::for_typing;
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};
-use crate::room::widgets::button;
+use crate::room::widgets::{button, plain_text};
 
 pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView {
     let kind = kind(&content);
@@ -43,7 +43,7 @@ pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView
 fn slide(text: &str) -> AnyView {
     let lines: Vec<_> = text.lines().collect();
     let paragraphs = lines.split(|line| line.trim().is_empty()).filter(|lines| !lines.is_empty());
-    let line = |line: &&str| view! { <span>{format!("{line}\n")}</span> };
+    let line = |line: &&str| view! { <span dir="auto">{format!("{line}\n")}</span> };
     let paragraph = |lines: &[&str]| {
         view! { <p class="slide-text slide-lines">{lines.iter().map(line).collect_view()}</p> }
     };
@@ -119,25 +119,24 @@ pub(super) fn closing(room: InRoom) -> AnyView {
     let connection = room.connection;
     let takeaway = match room.role {
         Role::Presenter => {
-            let url = public_url("/".to_owned());
+            let url = connection.addresses.url("/".to_owned());
+            let reminder = "Select Download notes on your device before you leave.";
             view! {
-                <p class="slide-text">"Select Download notes on your device before you leave."</p>
+                {connection.has_devices.then(|| plain_text(reminder))}
                 <div class="invitation" data-testid="course-link">
-                    {move || qr(&url.get()?)}
+                    {connection.addresses.qr("/".to_owned())}
                     <p class="slide-text">
                         "Continue with the full course:\n"
                         <a href=url target="_blank">{move || url.get().map(|url| for_typing(&url))}</a>
                     </p>
                 </div>
-                {connection.is_host().then(|| results::summary(connection))}
+                {(connection.is_host() && connection.has_devices).then(|| results::summary(connection))}
             }
             .into_any()
         }
         _ => current_notes(connection),
     };
-    frame(
-        room,
-        "closing",
-        view! { <h1 class="serif">"The workshop has ended"</h1> {takeaway} }.into_any(),
-    )
+    let title =
+        if connection.has_devices { "The workshop has ended" } else { "Now break it yourself" };
+    frame(room, "closing", view! { <h1 class="serif">{title}</h1> {takeaway} }.into_any())
 }

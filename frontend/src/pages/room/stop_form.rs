@@ -35,7 +35,7 @@ pub(super) fn StopForm(
     let stop = RwSignal::new(draft.map_or_else(|| initial.clone(), |(_, edited)| edited));
     let timed = move |mut stop: Stop| {
         if let Some(course) = course {
-            stop.minutes = catalog::estimated_minutes(&course.guide.read_value(), &stop.content);
+            stop.minutes = course.estimated_minutes(&stop.content);
         }
         labeled(stop)
     };
@@ -79,7 +79,7 @@ pub(super) fn StopForm(
 
 /// Drops blank answers and validates the rest.
 fn finish(mut stop: Stop) -> Result<Stop, String> {
-    stop.title = stop.title.trim().to_owned();
+    (stop.title, stop.notes) = (stop.title.trim().to_owned(), stop.notes.trim().to_owned());
     if let Content::Question(Choices { answers, correct }) = &mut stop.content {
         let is_filled = |answer: &&String| !answer.trim().is_empty();
         for (index, answer) in answers.iter().enumerate().filter(|(_, answer)| is_filled(answer)) {
@@ -237,8 +237,7 @@ fn question_fields(stop: RwSignal<Stop>) -> AnyView {
 }
 
 fn planning_fields(stop: RwSignal<Stop>, course: Course) -> AnyView {
-    let estimate =
-        move || catalog::estimated_minutes(&course.guide.read_value(), &stop.read().content);
+    let estimate = move || course.estimated_minutes(&stop.read().content);
     view! {
         <label class="room-field">
             "Minutes"

@@ -2,7 +2,7 @@
 //!
 //! A `correct` line marks the answer that it repeats. If it repeats none, it adds an answer.
 
-use protocol::room::plan::Choices;
+use protocol::room::plan::{CHOICES_MAX, Choices};
 
 use super::{at_line, quote};
 
@@ -20,6 +20,14 @@ pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
             first.number
         );
         return Err(at_line(second.number, &problem));
+    }
+    // Before the search for duplicates, which takes quadratic time.
+    if let Some(extra) = listed.get(CHOICES_MAX) {
+        let problem = format!(
+            "A question needs 2 to {CHOICES_MAX} answers, and this one has {}.",
+            listed.len()
+        );
+        return Err(at_line(extra.number, &problem));
     }
     for (index, line) in listed.iter().enumerate() {
         if let Some(first) = listed[..index].iter().find(|first| is_same(&first.text, &line.text)) {

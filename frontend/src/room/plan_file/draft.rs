@@ -98,7 +98,7 @@ impl Draft {
 
     pub(super) fn finish(self) -> Result<Stop, String> {
         let Self { mut stop, first_line, text_lines, answers, notes, .. } = self;
-        stop.notes = notes.join("\n");
+        stop.notes = without_margin(&notes);
         match &mut stop.content {
             Content::Scenario(text) | Content::Slide(text) => _ = text.pop(),
             Content::Question(choices) => *choices = answers::choices(&answers)?,
@@ -116,6 +116,14 @@ impl Draft {
         }
         Ok(stop)
     }
+}
+
+/// Joins the lines without the indentation that they all share, which only aligns them in the file.
+fn without_margin(lines: &[String]) -> String {
+    let indents = lines.iter().filter_map(|line| line.chars().position(|c| !c.is_whitespace()));
+    let margin = indents.min().unwrap_or(0);
+    let lines: Vec<String> = lines.iter().map(|line| line.chars().skip(margin).collect()).collect();
+    lines.join("\n")
 }
 
 /// Parses `7`, `7m`, `7 min` or `7 minutes`.

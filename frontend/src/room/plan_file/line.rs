@@ -46,6 +46,12 @@ impl<'a> Line<'a> {
         Some((keyword(name)?, value.trim()))
     }
 
+    /// What follows the colon and one space, with any further indentation.
+    pub(super) fn indented_value(&self) -> &'a str {
+        let value = self.text.split_once(':').map_or("", |(_, value)| value);
+        value.strip_prefix(' ').unwrap_or(value)
+    }
+
     /// The keyword that the line starts with, although no colon follows it.
     pub(super) fn leading_keyword(&self) -> Option<&'static str> {
         keyword(self.text.split_whitespace().next()?)

@@ -2,8 +2,8 @@
 
 use lessons::catalogue::Entry;
 use lessons::former_names;
-use lessons::short::{full_slug, is_short};
-use protocol::room::plan::Stop;
+use lessons::short::{Version, full_slug};
+use protocol::room::plan::{Stop, TITLE_CHARS_MAX};
 
 use super::quote;
 use crate::room::catalog;
@@ -26,8 +26,8 @@ impl Candidate {
         let mut names =
             vec![self.slug.clone(), title.to_owned(), catalog::without_subtitle(title).to_owned()];
         if let Some(former) = former_names::former_title(full_slug(&self.slug)) {
-            let suffix = if is_short(&self.slug) { " (short version)" } else { "" };
-            names.push(format!("{former}{suffix}"));
+            let short = Version::of(&self.slug).map(|it| catalog::short_title(former, it));
+            names.push(short.unwrap_or_else(|| former.to_owned()));
         }
         names.iter().map(|name| normalize(name)).collect()
     }
@@ -56,7 +56,8 @@ impl Candidate {
 
 /// Returns the stop of this `kind` that `value` refers to. The error suggests the nearest one.
 pub(super) fn find(course: &[Entry], kind: &str, value: &str) -> Result<Stop, String> {
-    let name = normalize(last_path_segment(value));
+    // No page has a longer name, and the search for the nearest one is slow.
+    let name: String = normalize(last_path_segment(value)).chars().take(TITLE_CHARS_MAX).collect();
     let name = former_names::current_slug(&name);
     let (mut same_kind, other_kinds): (Vec<_>, Vec<_>) =
         candidates(course).partition(|candidate| candidate.kind() == kind);

@@ -75,6 +75,7 @@ impl<'a> Reader<'a> {
             "scenario" => Stop::new(value, Content::Scenario(String::new())),
             "slide" => Stop::new(value, Content::Slide(String::new())),
             "question" => Stop::new(value, Content::Question(Choices::default())),
+            "notes" => return self.current(line)?.set(number, keyword, line.indented_value()),
             _ => return self.current(line)?.set(number, keyword, value),
         };
         if self.drafts.len() == STOPS_MAX {

@@ -230,3 +230,20 @@ proptest! {
         prop_assert_eq!(parse(write(&plan)), Ok(plan));
     }
 }
+
+#[test]
+fn notes_keep_their_relative_indentation() {
+    let notes = "Ask:\n  - who failed\n\n\t- and why".to_owned();
+    let stop = Stop { notes, ..Stop::new("Hello", Content::Slide(String::new())) };
+    let plan = Plan { title: String::new(), stops: vec![stop] };
+    assert_eq!(read(write(&plan).as_bytes(), &[]), Ok(plan));
+    let aligned = read(b"slide: Hello\nnotes:    one\nnotes:      two", &[]).unwrap();
+    assert_eq!(aligned.stops[0].notes, "one\n  two");
+}
+
+#[test]
+fn answers_are_counted_before_they_are_compared() {
+    let answers: String = (0..20_000).map(|n| format!("- {}\n", n % 19_999)).collect();
+    let problem = read(format!("question: Which?\n{answers}").as_bytes(), &[]).unwrap_err();
+    assert_eq!(problem, "Line 8: A question needs 2 to 6 answers, and this one has 20000.");
+}

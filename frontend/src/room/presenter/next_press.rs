@@ -5,6 +5,7 @@ use protocol::room::plan::Content;
 
 use crate::room::advance::Advance;
 use crate::room::context::InRoom;
+use crate::room::widgets::quoted;
 use crate::session::Session;
 use crate::session::machine::Press;
 use crate::session::outline::{Page, Part};
@@ -34,13 +35,13 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
         Press::Run if session.awaits_manual_delivery(session.step.get()) => {
             (label, "releases the held message and plays this step")
         }
-        Press::Run | Press::Retry => (label, "plays this step"),
+        Press::Run => (label, "plays this step"),
         Press::Continue | Press::Stop if is_scenario => return open(usize::MAX),
         Press::Continue if room.has_other_stops() => {
             return ("Continue", Advance::NextStop.effect(connection));
         }
         Press::Continue => ("Continue", "leaves this lesson"),
-        Press::Stop => (label, "does nothing until you follow the notice on the projector"),
+        Press::Retry | Press::Stop => (label, "continues in a new lab, because this one failed"),
     };
     (label, effect.to_owned())
 }
@@ -51,18 +52,18 @@ fn part_two(session: Session) -> Option<String> {
     let step = script.steps_of(variant).nth(outline.n_shared)?;
     let rerun = if outline.n_shared > 0 { ", reruns the earlier steps" } else { "" };
     let action = if step.prediction(variant).is_some() { "opens a vote on" } else { "plays" };
-    Some(format!("starts Part 2{rerun} and {action} “{}”", step.title))
+    Some(format!("starts Part 2{rerun} and {action} {}", quoted(&step.title)))
 }
 
 fn opening(session: Session, step: usize) -> String {
     let (script, variant) = (session.script(), session.variant.get());
-    let title = script.steps_of(&variant).nth(step - 1).map_or("", |step| &step.title);
+    let title = quoted(script.steps_of(&variant).nth(step - 1).map_or("", |step| &step.title));
     match Page::at(session.outline().as_ref(), &variant, step, session.n_steps()) {
         Page::Step if step > session.n_steps() => part_two(session).unwrap_or_default(),
         Page::Compare => "compares the two parts".to_owned(),
         Page::Takeaways => "shows the takeaways".to_owned(),
-        _ if session.waits_for_answer(step) => format!("opens a vote on “{title}”"),
-        _ if session.awaits_manual_delivery(step) => format!("sets up “{title}”"),
-        Page::Introduction | Page::Step => format!("plays “{title}”"),
+        _ if session.waits_for_answer(step) => format!("opens a vote on {title}"),
+        _ if session.awaits_manual_delivery(step) => format!("sets up {title}"),
+        Page::Introduction | Page::Step => format!("plays {title}"),
     }
 }

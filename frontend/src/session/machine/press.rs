@@ -4,7 +4,7 @@
 //! presentation remote and autoplay all use it.
 
 use super::{
-    Autoplay, CursorState, Demand, Effect, Halt, Intent, LogState, Machine, Move, Phase, Role, Turn,
+    Autoplay, CursorState, Demand, Effect, Halt, Intent, LogState, Machine, Move, Phase, Turn,
 };
 use crate::session::outline::Page;
 use crate::session::record::NO_GUESS;
@@ -58,9 +58,7 @@ impl Machine {
         if cursor == CursorState::Playing && !self.is_autoplaying() && !self.is_loading() {
             return Press::Skip;
         }
-        // A presenter's press may come from a remote, which cannot show the choice of runtime.
-        let can_recover = matches!(self.phase, Phase::Halted(Halt::Unavailable(_)))
-            && self.role != Role::Presenter;
+        let can_recover = matches!(self.phase, Phase::Halted(Halt::Unavailable(_)));
         // After an error, later steps would describe events that did not happen.
         let is_stuck = matches!(self.phase, Phase::Halted(_)) && !can_recover;
         match step {

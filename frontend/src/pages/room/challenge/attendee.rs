@@ -1,7 +1,6 @@
 //! An attendee plays their own attack, and follows the projector once the room turns to the fixes.
 
 use leptos::prelude::*;
-use protocol::room::presentation::PresentationRequest;
 
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::place::{Place, Screen};
@@ -52,11 +51,8 @@ fn submit_wins(room: InRoom, game: Game) {
         earlier.cloned().flatten().into_iter().chain(current).min_by_key(Vec::len)
     });
     Effect::new(move |_| {
-        // Resend after every reconnect. The room ignores a duplicate.
-        room.connection.session.track();
         if let Some((moves, challenge)) = shortest.get().zip(room.script_name.get_value()) {
-            let request = PresentationRequest::SubmitWin { challenge, moves: moves.join(".") };
-            room.connection.request_if_connected(&request);
+            room.connection.submit_win(challenge, moves);
         }
     });
 }

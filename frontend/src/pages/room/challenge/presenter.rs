@@ -46,7 +46,10 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
         }
     });
     let standings = standings(connection, game.slug());
-    Signal::derive(move || votes_for_fix(connection, game).or_else(|| Some(standings.get())))
+    Signal::derive(move || match connection.has_devices {
+        true => votes_for_fix(connection, game).or_else(|| Some(standings.get())),
+        false => Some(String::new()),
+    })
 }
 
 /// To the room, a challenge is a lesson whose only step asks for the fix.
@@ -112,7 +115,9 @@ impl Action {
                 next.map_or(Self::Rewind(advice.last_winnable.unwrap_or(0)), Self::Play)
             }),
             Screen::Fixes => match Advance::at_vote(connection) {
-                Some(advance @ (Advance::CloseVoting | Advance::Ignore)) => Self::Room(advance),
+                Some(advance @ (Advance::CloseVoting | Advance::Ignore { .. })) => {
+                    Self::Room(advance)
+                }
                 // The room is about to open voting, which a double press must not skip.
                 None if connection.poll().is_none() && connection.is_connected() => Self::OpenVote,
                 _ => Self::Check(most_popular_wrong(connection, game)),
@@ -207,7 +212,11 @@ fn back(connection: RoomConnection, game: Game) {
         Screen::Attack if attack.is_empty() => connection.go(Target::Back),
         Screen::Attack => game.undo(),
         _ if back_reopens(connection, game) => {
-            connection.reopen();
+            // A verdict gives part of the answer away, so later votes get a round of their own.
+            match screen.fix().is_some() && connection.can_revote() {
+                true => connection.request_for_round(Request::RepeatRound),
+                false => connection.reopen(),
+            }
             game.show(Screen::Fixes);
         }
         Screen::Fixes => game.show(Screen::Attack),

@@ -1,5 +1,7 @@
 //! The room's current stop, and the text that the presenter reads from at each of its screens.
 
+use std::ops::RangeInclusive;
+
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
@@ -9,21 +11,16 @@ use protocol::room::plan::{Content, Stop};
 
 use crate::chunks::lazy_view;
 use crate::client::lesson;
-use crate::components::inline_code::with_code;
 use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
 use crate::pages::room::challenge;
+use crate::pages::room::screens::{self, JOIN_SCRIPT, closing_script};
 use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
+use crate::room::forecast;
 use crate::room::position::variant_id;
 use crate::room::question::Question;
-use crate::room::widgets::{button, prose};
-use crate::session::outline::{Outline, Page};
-
-const JOIN_SCRIPT: &str = "Ask attendees to scan the QR code on the projector. They need no \
-    account. They vote on their devices, under an assigned name.";
-const CLOSING_SCRIPT: &str = "Read out the hardest question below, and repeat its answer. \
-    Ask everyone to select Download notes. The QR code opens the full course.";
+use crate::room::widgets::{button, plain_text};
 
 #[derive(Clone, PartialEq, Eq)]
 enum Source {
@@ -121,58 +118,51 @@ impl CurrentStop {
         challenge::projected_place(self.connection).screen.fix().is_some()
     }
 
+    /// The screens of a lesson or a scenario, and the index of the one on the projector.
+    fn screens(self) -> Option<(Vec<screens::Screen>, usize)> {
+        let (variant, step) = self.position.get()?;
+        let all = match &*self.source.read() {
+            Some(Ok(Source::Lesson(lesson, focus))) => {
+                screens::of_lesson(lesson, focus, Some(&variant))
+            }
+            _ => screens::of_scenario(self.script.read().as_ref()?),
+        };
+        // A part's hidden steps count as the screen that follows them.
+        let index =
+            all.iter().position(|screen| screen.variant == variant && screen.step >= step)?;
+        Some((all, index))
+    }
+
+    /// The share of this stop that is still to come, without and with the open screen.
+    pub(super) fn share_left(self) -> RangeInclusive<f64> {
+        let (estimates, index) = match (&*self.source.read(), self.screens()) {
+            _ if self.connection.workshop.read().is_aside => return 0.0..=1.0,
+            (Some(Ok(Source::Challenge(_))), _) => challenge::progress(self.connection),
+            (_, Some((all, index))) => (all.iter().map(|it| it.estimate).collect(), index),
+            _ => return 0.0..=1.0,
+        };
+        let seconds: Vec<_> = estimates.iter().map(|estimate| estimate.seconds(true)).collect();
+        forecast::share_left(&seconds, index)
+    }
+
     pub(super) fn text(self) -> Option<AnyView> {
         let connection = self.connection;
-        let plain = |text: &str| view! { <p class="slide-text">{text.to_owned()}</p> }.into_any();
         let Some(stop) = self.stop.get() else {
             let has_ended = connection.workshop.read().has_ended;
-            return Some(plain(if has_ended { CLOSING_SCRIPT } else { JOIN_SCRIPT }));
+            return Some(plain_text(if has_ended { closing_script(true) } else { JOIN_SCRIPT }));
         };
         Some(match (stop.content, self.source.get()) {
-            (Content::Slide(text), _) => plain(&text),
-            (Content::Scenario(_), _) => heading(&self.step(self.position.get()?.1)?.title),
-            (_, source) => match source? {
-                Ok(Source::Lesson(lesson, focus)) => self.lesson_page(&lesson, &focus)?,
-                Ok(Source::Challenge(text)) => {
-                    lazy_view!(challenge, |connection: RoomConnection, text: Box<Challenge>| {
-                        challenge::script::script(connection, *text)
-                    })
-                }
-                Err(problem) => {
-                    let retry = button("Try again", move || self.retry.notify());
-                    view! { <p role="alert">{problem}</p> {retry} }.into_any()
-                }
-            },
+            (Content::Slide(text), _) => plain_text(&text),
+            (_, Some(Ok(Source::Challenge(text)))) => {
+                lazy_view!(challenge, |connection: RoomConnection, text: Box<Challenge>| {
+                    challenge::script::on_remote(connection, *text)
+                })
+            }
+            (_, Some(Err(problem))) => {
+                let retry = button("Try again", move || self.retry.notify());
+                view! { <p role="alert">{problem}</p> {retry} }.into_any()
+            }
+            _ => self.screens().map(|(all, index)| all[index].text())?,
         })
     }
-
-    fn lesson_page(self, lesson: &Lesson, focus: &Focus) -> Option<AnyView> {
-        let (script, (variant, number)) = (self.script.get()?, self.position.get()?);
-        let (outline, n_steps) = (Outline::of(lesson, &script), script.steps_of(&variant).count());
-        let parts = match Page::at(outline.as_ref(), &variant, number, n_steps) {
-            Page::Introduction => vec![heading("Introduction"), prose(&lesson.intro_html)],
-            Page::Step => {
-                let step = lesson.step(&self.step(number)?.id)?;
-                let lead_in = lesson.lead_in(&variant, &step.id).unwrap_or_default();
-                let html =
-                    [lead_in, &step.html, step.in_variant(&variant).unwrap_or_default()].concat();
-                vec![heading(&step.title), prose(&html)]
-            }
-            Page::Compare => {
-                let task = prose("<p>Ask the room what differs between the two diagrams.</p>");
-                let conclusion = focus.comparison.as_deref().map(with_code);
-                vec![
-                    heading("Compare"),
-                    task,
-                    view! { <p class="text">{conclusion}</p> }.into_any(),
-                ]
-            }
-            Page::Takeaways => vec![heading("Key takeaways"), prose(&lesson.debrief_html)],
-        };
-        Some(parts.into_any())
-    }
-}
-
-fn heading(title: &str) -> AnyView {
-    view! { <h2>{title.to_owned()}</h2> }.into_any()
 }

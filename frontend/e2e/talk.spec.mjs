@@ -1,0 +1,136 @@
+// A talk without audience devices, and a plan's script.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { OFFLINE } from "./errors.mjs";
+import { unreadableText } from "./geometry.mjs";
+import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
+import { PHONE, PROJECTOR, button, choose, loadPlan, pressNext, sees } from "./presenting.mjs";
+
+const browser = browserForTests();
+const CLOSING = "Now break it yourself";
+const CAPTIONS = [
+  "A's $95 overwrites B's $120",
+  "The ledger rejects A's stale write",
+  "so her $30 stays reserved",
+  "sends the logged COMMIT",
+];
+
+async function startDemo(page) {
+  await page.goto("/room");
+  await button(page, "Start the 10-minute demo").dblclick();
+  await sees(page.locator("[data-presents]"), "Two failures in ten minutes");
+}
+
+/** Presses Next up to the screen that has `last`. Returns the text of each screen. */
+async function pressUntil(page, last, check = async () => {}) {
+  const screens = [];
+  while (!screens.at(-1)?.includes(last)) {
+    assert.ok(screens.length < 20, "at most 20 presses");
+    await pressNext(page);
+    screens.push(await page.locator("[data-presents]").innerText());
+    await check();
+  }
+  return screens;
+}
+
+test("one click starts the demo in full screen, and a clicker gives it live without a room", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    const requests = [];
+    page.on("request", (request) => requests.push(request.url()));
+    await startDemo(page);
+    await page.waitForFunction(() => document.fullscreenElement);
+    const readable = async () => assert.deepEqual(await page.evaluate(unreadableText), []);
+    const before = await pressUntil(page, "when INQUIRE fails too", readable);
+    assert.doesNotMatch(before.at(-1), /stuck|block/);
+    await assertAccessible(page, "a show of hands");
+    await page.reload();
+    await sees(page, "Show of hands");
+    const screens = [...before, ...(await pressUntil(page, CLOSING, readable))];
+
+    assert.equal(screens.length, 17);
+    for (const caption of CAPTIONS)
+      assert.match(
+        screens.find((text) => text.includes(caption)),
+        /LIVE/,
+        caption,
+      );
+    assert.doesNotMatch(screens.join(), /Join at|have voted|attendee|Download notes/);
+    assert.deepEqual(
+      requests.filter((url) => url.includes("/api/rooms")),
+      [],
+    );
+    await page.goBack();
+    await button(page, "Start the 10-minute demo").click();
+    await sees(page, "Two failures in ten minutes");
+  }));
+
+const FAILURES = {
+  "goes offline": (page) => page.context().setOffline(true),
+  "drops all traffic": (page) => page.route("**/*", () => {}),
+};
+for (const [failure, cut] of Object.entries(FAILURES)) {
+  test(`the demo continues in the simulator when the network ${failure}`, () =>
+    browser.visit({ ...PROJECTOR, networkErrors: OFFLINE }, async (page) => {
+      await startDemo(page);
+      await pressUntil(page, "A has read $100");
+      await cut(page);
+      const screens = await pressUntil(page, CLOSING);
+      for (const caption of CAPTIONS) {
+        assert.match(
+          screens.find((text) => text.includes(caption)),
+          /The network failed[^]*SIMULATED/,
+          caption,
+        );
+      }
+    }));
+}
+
+test("any plan runs without devices, and every clicker key works behind a menu or a fault", () =>
+  browser.visit(PROJECTOR, async (page, context) => {
+    await page.goto("/room/talk");
+    await loadPlan(page, "question: Which?\n- A lease\n- [x] A token\nlesson: the-paused-holder-demo");
+    await page.keyboard.press("F5");
+    await pressUntil(page, "Show of hands");
+    await page.getByTestId("room").click();
+    await pressNext(page);
+    await page.getByRole("img", { name: "Correct answer:" }).waitFor();
+    assert.equal(await page.locator("dialog[open], .vote-bar").count(), 0);
+
+    await pressUntil(page, "A has read $100");
+    await page.keyboard.press("b");
+    await page.getByTestId("faults").getByRole("button").first().click();
+    await sees(page, "You are off the script");
+    await new LessonPage(page).settled();
+    await page.keyboard.press("PageUp");
+    await page.getByRole("heading", { name: "B writes under the lease" }).waitFor();
+    await choose(page, "End talk");
+    await sees(page, CLOSING);
+
+    const second = await context.newPage();
+    await second.goto("/room/talk");
+    await sees(second, "2 stops");
+    const [script] = await Promise.all([context.waitForEvent("page"), second.getByText("Read the script").click()]);
+    await sees(script, "ask for a show of hands");
+    assert.match(await script.getByRole("group", { name: "Question" }).first().innerText(), /Correct: A token/);
+  }));
+
+test("the hour's script has every stop's time, every answer and the key diagrams", () =>
+  browser.visit(PHONE, async (page) => {
+    await page.goto("/room");
+    await page.getByRole("link", { name: "Read the hour's script" }).click();
+    await page.getByTestId("solution").waitFor();
+    await page.waitForFunction(() => !document.querySelector("[aria-busy=true]"));
+    const text = await page.getByRole("main").innerText();
+    assert.match(text, /minute 0 to 6[^]*Part 2: B takes over[^]*minute 55 to 60/i);
+    assert.equal(text.match(/Correct:/g).length, 7);
+    for (const caption of [...CAPTIONS, "Both participants vote yes, and the coordinator logs COMMIT"]) {
+      await page.getByRole("img", { name: caption }).waitFor();
+    }
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    await assertAccessibleInBothThemes(page, "the script");
+
+    await page.goto("/room/talk/script#plan=%7B%22title");
+    await sees(page, "was cut short");
+  }));

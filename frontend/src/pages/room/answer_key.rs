@@ -1,0 +1,28 @@
+//! A question for the presenter's eyes, with its answer and every answer's reason.
+
+use leptos::prelude::*;
+
+use crate::room::question::{Answer, Question, lettered};
+
+/// `totals` has the votes for each answer, once they are known.
+pub(super) fn answer_key(question: Question, totals: Signal<Option<Vec<u32>>>) -> AnyView {
+    let Question { html, answers, correct } = question;
+    let row = |(letter, Answer { index, html, explanation_html }): (char, Answer)| {
+        let mark = (correct == Some(index)).then(|| view! { <mark>"Correct:"</mark> " " });
+        view! {
+            <li>
+                <b class="answer-letter">{letter.to_string()}</b>
+                <span>{mark} <span dir="auto" inner_html=html></span></span>
+                <b>{move || totals.get()?.get(index).copied()}</b>
+                <div class="answer-reason soft" inner_html=explanation_html></div>
+            </li>
+        }
+    };
+    view! {
+        <div class="schedule answer-key" role="group" aria-label="Question">
+            <p class="question" dir="auto" inner_html=html></p>
+            <ul class="room-list">{lettered(answers).map(row).collect_view()}</ul>
+        </div>
+    }
+    .into_any()
+}

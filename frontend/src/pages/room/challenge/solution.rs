@@ -1,0 +1,72 @@
+//! A shortest solution of a challenge, as a list of moves and as a diagram.
+
+use leptos::prelude::*;
+use lessons::challenge::Challenge;
+use lessons::script;
+use search::challenge::{Attempt, Query, Request, Response, View};
+
+use crate::components::inline_code::with_code;
+use crate::pages::challenge::checker::Checker;
+use crate::pages::challenge::staging::stage;
+use crate::pages::room::key_diagram::{drawing_placeholder, still};
+use crate::what_if::simulate;
+
+#[derive(Clone, Copy)]
+pub(in crate::pages::room) struct Solution {
+    played: Signal<Vec<String>>,
+    /// The won attempt, and its number of moves. It stays in place during the next search.
+    found: Memo<Option<(View, usize)>>,
+    checker: Checker,
+}
+
+impl Solution {
+    /// Searches for the shortest win that starts with the moves in `played`.
+    pub(in crate::pages::room) fn new(slug: &str, played: Signal<Vec<String>>) -> Self {
+        let slug = StoredValue::new(slug.to_owned());
+        let request = Memo::new(move |_| {
+            Some(Request::new(&slug.read_value(), None, &played.read(), Query::Advice))
+        });
+        let checker = Checker::new(request);
+        let found = Memo::new(move |earlier: Option<&Option<(View, usize)>>| {
+            let Some(Response::Advice(advice)) = checker.response(&request.get()?) else {
+                return earlier?.clone();
+            };
+            let moves = [played.get(), advice.win.unwrap_or_default()].concat();
+            Some((Attempt::new(&slug.read_value(), None, &moves).ok()?.view(), moves.len()))
+        });
+        Self { played, found, checker }
+    }
+
+    pub(super) fn moves(self) -> AnyView {
+        let item = move |(number, meaning): (usize, String)| {
+            let current = move || (self.played.read().len() == number).then_some("step");
+            view! { <li aria-current=current>{with_code(&meaning)}</li> }
+        };
+        let list = move || match (self.found.get(), self.checker.failure.get()) {
+            (Some((view, n_moves)), _) => {
+                let moves = view.replay.steps.into_iter().take(n_moves).map(|step| step.meaning);
+                let items = (1..).zip(moves).map(item).collect_view();
+                view! { <ol class="stop-list" data-testid="solution">{items}</ol> }.into_any()
+            }
+            (_, Some(problem)) => view! { <p role="alert">{problem}</p> }.into_any(),
+            _ => view! { <p class="soft" aria-busy="true">"Searching for a solution…"</p> }
+                .into_any(),
+        };
+        list.into_any()
+    }
+
+    pub(in crate::pages::room) fn diagram(self, challenge: &Challenge) -> AnyView {
+        let cause = challenge.cause.clone();
+        let diagram = move || {
+            let Some((view, _)) = self.found.get() else {
+                let is_searching = self.checker.failure.read().is_none();
+                return is_searching.then(drawing_placeholder);
+            };
+            let log = simulate(&script::parse(&view.replay.script).ok()?)?;
+            let last_step = view.replay.steps.len().checked_sub(1);
+            let snapshot = stage(&log, log.snapshot_at(log.len()), &view, last_step);
+            Some(still(log, snapshot, Some(cause.clone())))
+        };
+        diagram.into_any()
+    }
+}

@@ -1,0 +1,56 @@
+//! A still of a script after one of its steps, for a plan's script and an attendee's notes.
+
+use leptos::prelude::*;
+use lessons::focus::Focus;
+use lessons::script;
+
+use super::screens::Screen;
+use crate::chunks::lazy_view;
+use crate::components::diagram::Diagram;
+use crate::components::diagram::observe::StillSize;
+use crate::figure::staging::{Staged, staged};
+use crate::playback::{Playback, Snapshot};
+use crate::session::Session;
+use crate::session::machine::{Intent, Role, Runtime};
+use crate::session::record::{Record, Run};
+
+/// The diagram after `screen` of the script `text`, if it is a key diagram.
+pub(super) fn key_diagram(text: &str, focus: &Focus, screen: &Screen) -> Option<AnyView> {
+    screen.has_key_diagram.then(|| {
+        let (text, focus, variant, step) =
+            (text.to_owned(), focus.clone(), screen.variant.clone(), screen.step);
+        lazy_view!(talk, |text: String, focus: Focus, variant: String, step: usize| {
+            view! { <Simulated text focus variant step /> }
+        })
+    })
+}
+
+#[component]
+fn Simulated(text: String, focus: Focus, variant: String, step: usize) -> impl IntoView {
+    provide_context(focus);
+    let session = Session::new(Role::Learner, script::parse(&text).ok()?);
+    // The later steps run too, so that this one has the responses that arrive after its last command.
+    let run = Run { n_reached: session.script().steps_of(&variant).count(), ..Run::default() };
+    session.open(Record::new(&variant, step, run), Runtime::Simulator, Intent::Look);
+    let Staged { snapshot, caption, .. } =
+        staged(session, session.step.into(), session.cursor.into());
+    let is_busy = Memo::new(move |_| session.is_busy());
+    Some(move || match (is_busy.get(), session.n_run.get() >= step) {
+        (true, _) => drawing_placeholder(),
+        (_, false) => {
+            view! { <p role="alert">"This diagram could not be simulated."</p> }.into_any()
+        }
+        _ => untrack(|| still(session.playback.get(), snapshot.get(), caption.get())),
+    })
+}
+
+pub(super) fn drawing_placeholder() -> AnyView {
+    view! { <p class="soft" aria-busy="true">"Drawing the diagram…"</p> }.into_any()
+}
+
+pub(super) fn still(log: Playback, snapshot: Snapshot, caption: Option<String>) -> AnyView {
+    provide_context(StillSize(680.0, 400.0));
+    let (playback, snapshot) = (Signal::stored(log), Signal::stored(snapshot));
+    view! { <div class="key-diagram"><Diagram playback snapshot caption=Signal::stored(caption) /></div> }
+        .into_any()
+}

@@ -1,0 +1,63 @@
+//! The expected finish time, and the stop to skip in order to finish on time.
+
+use gloo_timers::callback::Interval;
+use leptos::prelude::*;
+
+use super::stop::CurrentStop;
+use crate::browser::clock::{Clock, time_of_day};
+use crate::pages::room::schedule::{current_stop, set_skipped};
+use crate::room::connection::RoomConnection;
+use crate::room::forecast::{Forecast, Progress};
+use crate::room::widgets::{button, quoted};
+
+const TICK_MS: u32 = 5_000;
+
+/// `None` without a plan, and after the workshop has ended.
+pub(super) fn forecast(connection: RoomConnection, stop: CurrentStop) -> Memo<Option<Forecast>> {
+    let tick = Trigger::new();
+    // Disposing of the remote cancels the timer.
+    StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
+    Memo::new(move |_| {
+        tick.track();
+        let (plan, presentation) = (connection.plan.read(), connection.presentation.read());
+        let now_ms = Clock::local().now_ms();
+        let progress = Progress {
+            stops: &plan.stops,
+            skipped: &presentation.skipped,
+            position: current_stop(connection).unwrap_or(0),
+            share_left: stop.share_left(),
+            started_at_ms: connection.backstage().started_at_ms.unwrap_or(now_ms),
+            stop_started_at_ms: presentation.stop_started_at_ms.unwrap_or(now_ms),
+        };
+        progress.forecast(now_ms).filter(|_| !connection.workshop.read().has_ended)
+    })
+}
+
+pub(super) fn finish_time(connection: RoomConnection, forecast: Memo<Option<Forecast>>) -> AnyView {
+    let text = move || {
+        let forecast = forecast.get()?;
+        let verdict = match forecast.minutes_late {
+            _ if connection.backstage().started_at_ms.is_none() => "if you start now".to_owned(),
+            0 => "on time".to_owned(),
+            late @ 1.. => format!("{late} min late"),
+            early => format!("{} min early", -early),
+        };
+        Some(view! {
+            <p class:late=forecast.is_late() data-testid="schedule">
+                <b>"Finish at " {time_of_day(forecast.finish_ms)}</b> ", " {verdict}
+            </p>
+        })
+    };
+    text.into_any()
+}
+
+pub(super) fn skip_button(connection: RoomConnection, forecast: Memo<Option<Forecast>>) -> AnyView {
+    let to_skip = Memo::new(move |_| forecast.get()?.to_skip);
+    let offer = move || {
+        let index = to_skip.get()?;
+        let stop = connection.plan.read().stops.get(index)?.clone();
+        let label = format!("Skip {} to save {} min", quoted(&stop.title), stop.minutes);
+        Some(button(&label, move || set_skipped(connection, index, true)))
+    };
+    offer.into_any()
+}
