@@ -53,8 +53,8 @@ fn lesson_page(path: &str) -> AnyView {
 fn room_page(path: &str) -> AnyView {
     match segments(path)[..] {
         [_] | [_, DEMO] => view! { <RoomsPage /> }.into_any(),
-        [_, TALK] => lazy_view!(talk, || talk_page()),
-        [_, TALK, "script"] => lazy_view!(talk, || script_page()),
+        [_, TALK] => talk_page(),
+        [_, TALK, "script"] => script_page(),
         [_, code, "lead"] => view! { <RemotePage code=code.to_lowercase() /> }.into_any(),
         [_, code, "notes"] => view! { <NotesPage code=code.to_lowercase() /> }.into_any(),
         [_, code] => view! { <RoomPage code=code.to_lowercase() /> }.into_any(),
@@ -85,7 +85,6 @@ fn keep_lesson_in_one_file() {
         load!(simulator, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(challenge, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(room, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(talk, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(tools, lesson_page => fn(&str) -> AnyView).boxed_local(),
     ]));
 }

@@ -9,8 +9,7 @@
 //! | `panels` | the dock's tabs, faults and manual commands, rejection cards, dialogs, exports and closing pages |
 //! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
-//! | `room` | workshop rooms |
-//! | `talk` | a room that runs in the browser, a plan's script, and the diagrams in attendees' notes |
+//! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
 //!
 //! A development build is one file, so loading always succeeds.

@@ -10,7 +10,6 @@ use super::{DEMO, TALK, script, talk};
 use crate::browser::focus::focus_in_place;
 use crate::browser::history::go_to;
 use crate::browser::tab_title::set_title;
-use crate::chunks::lazy_view;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
 use crate::loading::start_loading;
@@ -41,7 +40,7 @@ pub(crate) fn RoomsPage() -> impl IntoView {
         is_demo.set(true);
     });
     move || match is_demo.get() {
-        true => lazy_view!(talk, || talk::demo_page()),
+        true => talk::demo_page(),
         false => view! { <Entrance start_demo /> }.into_any(),
     }
 }

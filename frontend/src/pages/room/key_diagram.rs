@@ -5,7 +5,6 @@ use lessons::focus::Focus;
 use lessons::script;
 
 use super::screens::Screen;
-use crate::chunks::lazy_view;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 use crate::figure::staging::{Staged, staged};
@@ -19,9 +18,7 @@ pub(super) fn key_diagram(text: &str, focus: &Focus, screen: &Screen) -> Option<
     screen.has_key_diagram.then(|| {
         let (text, focus, variant, step) =
             (text.to_owned(), focus.clone(), screen.variant.clone(), screen.step);
-        lazy_view!(talk, |text: String, focus: Focus, variant: String, step: usize| {
-            view! { <Simulated text focus variant step /> }
-        })
+        view! { <Simulated text focus variant step /> }.into_any()
     })
 }
 

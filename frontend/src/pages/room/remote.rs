@@ -5,7 +5,6 @@ mod stop;
 mod what_if;
 
 use leptos::prelude::*;
-use protocol::room::presentation::WhatIfCommand;
 use protocol::room::{ClientMessage, Press, SoloAttendee, name_of};
 
 use super::answer_key::answer_key;
@@ -30,7 +29,6 @@ use crate::room::notices::RoomNotices;
 use crate::room::storage::{self, Identity};
 use crate::room::volunteers::Volunteers;
 use crate::room::vote::{tip, turnout, vote_again};
-use crate::room::widgets::button;
 use stop::CurrentStop;
 
 /// The ID of the element with the presenter's notes and the answers' reasons.
@@ -85,26 +83,19 @@ fn remote(connection: RoomConnection) -> AnyView {
     let can_ask =
         move || stop.position.read().is_some() && !is_what_if.get() && !is_unreachable(connection);
     let totals = Signal::derive(move || connection.poll()?.split);
-    let controls = move || {
-        match is_what_if.get() {
-        true => view! {
-            <button class="button primary lead-return" type="button" on:click=move |_| what_if::send(connection, WhatIfCommand::Return)>
-                "Back to the talk"
-            </button>
-        }
-        .into_any(),
+    let controls = move || match is_what_if.get() {
+        true => what_if::return_button(connection),
         false => {
             let status = move || pending_vote.get().map(|it| vote_status(connection, it, forecast));
             view! { {status} {buttons(connection)} }.into_any()
         }
-    }
     };
     view! {
         <Toolbar><RoomMenu connection /></Toolbar>
         <main id="main" class="lead-page" tabindex="-1">
             <div class="lead-clock">
                 {clock::finish_time(connection, forecast)}
-                <Show when=can_ask>{button("What if…", move || what_if::send(connection, WhatIfCommand::Offer))}</Show>
+                <Show when=can_ask>{what_if::open_button(connection)}</Show>
                 {clock::skip_button(connection, forecast)}
             </div>
             <h1 class="serif">{move || stop.title()}</h1>

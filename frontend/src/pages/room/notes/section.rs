@@ -51,8 +51,8 @@ pub(super) fn section(
     Some(view! { <h2 class="serif"><a href=url>{title}</a></h2> {body} }.into_any())
 }
 
-/// Each question follows the screens that lead to it. Nothing after an unrevealed one is shown,
-/// because later screens give its answer away.
+/// Each question follows the screens that lead to it. The rest of the lesson waits for the last answer,
+/// which it would give away.
 fn lesson_notes(
     lesson: &Lesson,
     focus: &Focus,

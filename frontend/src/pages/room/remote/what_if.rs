@@ -6,10 +6,22 @@ use protocol::room::presentation::{Fault, PresentationRequest, WhatIf, WhatIfCom
 use crate::components::fault_button::fault_button;
 use crate::components::inline_code::with_code;
 use crate::room::connection::RoomConnection;
+use crate::room::widgets::button;
 
-pub(super) fn send(connection: RoomConnection, command: WhatIfCommand) {
+fn send(connection: RoomConnection, command: WhatIfCommand) {
     let visit = connection.workshop.read_untracked().visit;
     connection.send(&PresentationRequest::WhatIf { visit, command });
+}
+
+pub(super) fn open_button(connection: RoomConnection) -> AnyView {
+    button("What if…", move || send(connection, WhatIfCommand::Offer))
+}
+
+/// Takes the place of Back and Next.
+pub(super) fn return_button(connection: RoomConnection) -> AnyView {
+    let go_back = move |_| send(connection, WhatIfCommand::Return);
+    view! { <button class="button primary lead-return" type="button" on:click=go_back>"Back to the talk"</button> }
+        .into_any()
 }
 
 /// Takes the place of the script's text.
