@@ -40,7 +40,7 @@ fn every_published_file_deserializes() {
             assert!(n_shown > 30, "{n_shown}");
         } else if path == "plans.json" {
             let plans: Vec<lessons::plan::Plan> = serde_json::from_str(&text).unwrap();
-            assert_eq!(plans.iter().map(|plan| plan.minutes).collect::<Vec<_>>(), [20, 60, 90]);
+            assert_eq!(plans.iter().map(|plan| plan.minutes).collect::<Vec<_>>(), [20, 60, 90, 10]);
         } else if path == "presenter-guide.json" {
             let guide: lessons::plan::PresenterGuide = serde_json::from_str(&text).unwrap();
             assert!(publish::SOURCES.iter().all(|source| guide.notes.contains_key(source.slug)));

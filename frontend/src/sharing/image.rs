@@ -30,6 +30,15 @@ const NAMES_WIDTH: f64 = 130.0;
 /// PNG pixels per CSS pixel.
 const SCALE: f64 = 2.0;
 
+pub(crate) struct Font {
+    /// A part of the font's URL.
+    file: &'static str,
+    family: &'static str,
+}
+
+pub(crate) const LABEL_FONT: Font = Font { file: "inter", family: "Inter Variable" };
+const CAPTION_FONT: Font = Font { file: "source-serif", family: "Source Serif 4 Variable" };
+
 /// CSS properties that an element inherits from its parent.
 const INHERITED: [&str; 15] = [
     "fill",
@@ -91,12 +100,16 @@ pub(crate) fn standalone(drawing: &Element) -> Option<Element> {
     Some(copy)
 }
 
-/// Embeds the page's preloaded fonts as data URLs. An SVG loaded as an image cannot fetch them, and in
-/// another font a label would not fit its outline.
 async fn with_fonts(svg: &str) -> String {
+    let styles = font_faces(&[LABEL_FONT, CAPTION_FONT]).await;
+    svg.replacen("<rect", &format!("<style>{styles}</style><rect"), 1)
+}
+
+/// CSS that embeds preloaded fonts as data URLs. An exported file cannot fetch them, and in another
+/// font a label would not fit its outline.
+pub(crate) async fn font_faces(fonts: &[Font]) -> String {
     let mut styles = String::new();
-    for (file, family) in [("inter", "Inter Variable"), ("source-serif", "Source Serif 4 Variable")]
-    {
+    for Font { file, family } in fonts {
         let link =
             document().query_selector(&format!("link[as=font][href*='{file}']")).ok().flatten();
         let Some(url) = link.and_then(|link| link.get_attribute("href")) else { continue };
@@ -106,7 +119,7 @@ async fn with_fonts(svg: &str) -> String {
             "@font-face{{font-family:'{family}';font-weight:200 900;src:url(data:font/woff2;base64,{encoded})}}"
         );
     }
-    svg.replacen("<rect", &format!("<style>{styles}</style><rect"), 1)
+    styles
 }
 
 /// Returns the SVG source and its width and height.

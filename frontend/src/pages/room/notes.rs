@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use protocol::ids::Name;
 use protocol::room::presentation::Notes;
 use protocol::room::{self, Poll, Round, Topic};
+use wasm_bindgen_futures::spawn_local;
 
 use crate::browser::clock::format_date;
 use crate::browser::storage::{self, Vote};
@@ -113,7 +114,8 @@ fn contents(notes: &Notes, material: &Material, current: Option<&Name>) -> AnyVi
         let try_save = move || {
             let Some(node) = node.get_untracked() else { return };
             if node.query_selector("[aria-busy=true]") == Ok(None) {
-                download(&node, &title);
+                let saving = download(node.into(), title.clone());
+                spawn_local(async { _ = saving.await });
                 waiting.set_value(None);
             }
         };

@@ -115,8 +115,8 @@ impl Writer<'_> {
             <h1 class="serif">{title.to_owned()}</h1>
             <div class="room-actions">{button("Print", || _ = window().print())}</div>
             <p class="text">
-                "Each small heading is one screen. Press Next to open it, and talk while it plays. A \
-                 press during an animation only skips to its end. " {voting}
+                "In a lesson, each small heading is one screen. Press Next to open it, and talk while \
+                 it plays. A press during an animation only skips to its end. " {voting}
             </p>
             {self.has_devices.then(|| view! { <h2 class="serif">"Before you start"</h2> {plain_text(JOIN_SCRIPT)} })}
             {stops}

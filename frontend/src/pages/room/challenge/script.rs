@@ -16,7 +16,8 @@ use crate::room::widgets::prose;
 
 const VOTE_SCRIPT: &str = "Only one of these fixes holds. Read them out, and allow a minute to \
     compare the code. The judge is a model checker: a program that tries every order of moves, up \
-    to a bound, and reports any attack. It attacks a wrong fix first, and then the right one.";
+    to a bound, and reports any attack. After the vote, one press attacks a wrong fix, and the \
+    next attacks the right one.";
 
 pub(in crate::pages::room) fn on_remote(
     connection: RoomConnection,

@@ -11,7 +11,7 @@ use crate::sharing::{file, image};
 const CONTROLS: &str = ".copying, .experiment, button";
 const DRAWING: &str = ".stage-drawing";
 
-pub(super) fn download(notes: &Element, title: &str) -> Option<()> {
+pub(super) async fn download(notes: Element, title: String) -> Option<()> {
     let copy: Element = notes.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     copy.first_element_child()?.remove();
     let (drawings, copies) =
@@ -31,11 +31,12 @@ pub(super) fn download(notes: &Element, title: &str) -> Option<()> {
     while let Some(link) = copy.query_selector("a[href^='/']").ok()? {
         link.set_attribute("href", &format!("{origin}{}", link.get_attribute("href")?)).ok()?;
     }
-    let title = escape_text(title);
+    let title = escape_text(&title);
+    let font = image::font_faces(&[image::LABEL_FONT]).await;
     let html = format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
          <meta name=\"viewport\" content=\"width=device-width\"><title>{title}</title>\
-         <style>body{{max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui}}\
+         <style>{font}body{{max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui}}\
          pre,.code-card-lines{{white-space:pre-wrap;font:.875rem/1.5 monospace;list-style:none}}\
          figure{{margin:1rem 0}}svg{{max-width:100%;height:auto}}p,h1{{unicode-bidi:plaintext}}\
          dfn{{font-style:inherit}}.soft{{color:#555}}\
