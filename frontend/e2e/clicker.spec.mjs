@@ -129,6 +129,7 @@ test("Back reopens a closed vote with its votes, and Next pages through the take
     await browser.visit(PHONE, async (phone) => {
       const closeAndReopen = async () => {
         await sees(page, "1 of 1 have voted");
+        await button(page, "Close voting").waitFor();
         await page.keyboard.press("PageDown");
         await sees(phone, "Voting is closed");
         await page.keyboard.press("PageUp");
@@ -179,7 +180,7 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       await phone.goto(page.url());
       const { slides } = await (await request.get("/presenter-guide.json")).json();
       const tasks = [
-        ...Object.entries(slides).map(([title, text]) => [title, text.split("\n").at(-1)]),
+        ...["A job that must not run twice", "Break"].map((title) => [title, slides[title].split("\n").at(-1)]),
         ["Lost replies (short version)", "But networks lose messages"],
         ["Freeze the money", "leave both Alice and Bob unable to find out"],
       ];

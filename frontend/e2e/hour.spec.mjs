@@ -37,11 +37,12 @@ async function presentHour(projector, remote, voter) {
 }
 
 async function checkNotes(phone, hasVoted) {
-  await sees(phone, "Do you need a lock?");
+  await sees(phone, "The coordinator crashes");
   const html = await download(phone, "Download notes");
   assert.match(html, /<h1>Locks, retries and two-phase commit<\/h1><p[^>]*>\d+ \w+ \d{4}/);
   assert.equal(html.includes("You chose"), hasVoted);
-  assert.equal(html.match(/correct answer: /gi).length, 9);
+  assert.equal(html.match(/correct answer: /gi).length, 7);
+  assert.match(html, /@font-face/, "labels fit their outlines only in the diagram's font");
   assert.doesNotMatch(html, /<button|Copy/);
   const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));
   assert.ok(links.has(`${baseURL}/challenges/get-past-the-fence`));
@@ -62,7 +63,7 @@ test("the hour takes at most 80 presses and 10 votes, and everyone takes somethi
         const { nPresses, nVotes } = await presentHour(projector, remote, voter);
         t.diagnostic(`${nPresses} presses, ${nVotes} votes`);
         assert.ok(nPresses <= 80 && nVotes <= 10);
-        await inView(projector.getByRole("img", { name: `QR code of ${baseURL}/` }));
+        await inView(projector.getByTestId("course-link").getByText(new URL(baseURL).host));
         await checkNotes(voter, true);
         await checkNotes(watcher, false);
         await watcher.goto(`${url}/notes`);
