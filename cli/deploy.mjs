@@ -6,6 +6,7 @@ import { renderUnicodeCompact } from "uqr";
 
 import { about } from "./about.mjs";
 import { Account, bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
+import { EMAIL_ADVICE, EMAIL_UNVERIFIED } from "./deploy/api.mjs";
 import { checkTemporaryLimit, prepareAssets } from "./deploy/assets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
@@ -45,7 +46,9 @@ export async function deploy(flags) {
     console.log("It was last changed outside this command. Its settings are kept, and its code is replaced.");
   }
   if (planned.needsSubdomain && account instanceof Account) await chooseSubdomain(account).catch(failUnchanged);
-  const targets = await publish(account, planned).catch(failWith("Deployment failed."));
+  // The pages contain their URL, so the subdomain must exist first.
+  const config = await withAssets(account, planned).catch(failWith("Deployment failed."));
+  const targets = await publish(account, planned, config).catch(failWith("Deployment failed."));
   const url = await finish(account, planned, targets).catch(
     failWith("The new version is deployed, but a later step failed."),
   );
@@ -71,7 +74,8 @@ async function dryRun(name, changes, isTemporary) {
   const planned = await plan(account, name, changes);
   console.log(`Would ${planned.worker ? "upgrade" : "create"} deployment "${planned.name}".\n${planned.summary}`);
   if (planned.needsSubdomain) console.log(`${NO_SUBDOMAIN} In a terminal, deploy would ask you to choose one.`);
-  if (!upload(planned.config, undefined, ["--dry-run"])) throw new Error("See Wrangler's output above.");
+  const { isOk } = upload(await withAssets(account, planned), undefined, ["--dry-run"]);
+  if (!isOk) throw new Error("See Wrangler's output above.");
   console.log("Dry run: nothing was changed.");
 }
 
@@ -100,10 +104,19 @@ async function plan(account, requestedName, changes) {
     config.account_id = account.id;
     if (newDomain) await account.zoneFor(newDomain);
   }
-  config.assets.directory = await prepareAssets(account, name, settings.domains);
   const summary = describe(worker && current, settings, changes);
   const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
   return { name, worker, changes, settings, newDomain, needsSubdomain, config, summary };
+}
+
+/**
+ * Writes the site's files, and returns the Wrangler configuration that uploads them.
+ *
+ * @param {Account | TemporaryAccount | undefined} account
+ * @param {Plan} plan
+ */
+async function withAssets(account, { name, settings, config }) {
+  return { ...config, assets: { ...config.assets, directory: await prepareAssets(account, name, settings.domains) } };
 }
 
 /** @param {Account} account */
@@ -131,17 +144,19 @@ function rejectDowngrade(name, deployed = "") {
  *
  * @param {Account | TemporaryAccount} account
  * @param {Plan} plan
+ * @param {object} config
  */
-async function publish(account, { name, worker, config, changes }) {
+async function publish(account, { name, worker, changes }, config) {
   const isTemporary = account instanceof TemporaryAccount;
   const flags = isTemporary ? ["--temporary"] : [];
-  const targets = upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere)?.targets;
+  const { targets, errorCode } = upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere);
   if (targets) return targets;
   if (!worker && !(await account.worker(name))) {
     // `plan` found no database with this name, so Wrangler has just created it. It would block the next attempt.
     const leftover = (await account.databases()).find((database) => database.name === name);
     if (leftover) await account.deleteDatabase(leftover);
   }
+  if (errorCode === EMAIL_UNVERIFIED) throw new Error(EMAIL_ADVICE);
   const advice =
     " A temporary account may lack features that Fencepost needs. Omit --temporary to use your own free account.";
   throw new Error(`See Wrangler's output above.${isTemporary ? advice : ""}`);
@@ -155,6 +170,10 @@ async function publish(account, { name, worker, config, changes }) {
  * @param {string[]} targets
  */
 async function finish(account, { name, worker, changes, settings, newDomain }, targets) {
+  const custom = settings.domains.map((domain) => `https://${domain}`).at(0);
+  // Prefer workers.dev for the check, because a new domain may have no certificate yet.
+  const url = targets.find((target) => target.startsWith("https://")) ?? custom;
+  if (url) console.log(`Uploaded. Its URL is ${url}`);
   if (changes.accessCode === null && bindingOf(worker, "ACCESS_CODE")?.type === "secret_text") {
     await account.deleteAccessCode(name);
   }
@@ -171,9 +190,6 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
       if (traces && !settings.traces) throw new Error("Traces are still on. Run this command again.");
     }
   }
-  const custom = settings.domains.map((domain) => `https://${domain}`).at(0);
-  // Prefer workers.dev for the check, because a new domain may have no certificate yet.
-  const url = targets.find((target) => target.startsWith("https://")) ?? custom;
   if (!url) throw new Error("The Worker has no URL. Use --domain, or enable workers.dev in the Cloudflare dashboard.");
   const isNewUrl = !worker || (url === custom ? Boolean(newDomain) : !worker.hasWorkersDev);
   await verify(url, { isNewUrl, needsCode: settings.hasAccessCode, code: changes.accessCode });

@@ -13,6 +13,11 @@ export const TOKEN_ADVICE =
   'a token from the template "Edit Cloudflare Workers" with the "D1: Edit" permission added: ' +
   "https://dash.cloudflare.com/profile/api-tokens";
 
+export const EMAIL_UNVERIFIED = 10034;
+export const EMAIL_ADVICE =
+  "Cloudflare requires a verified email address before an account can use Workers. Open the link in its " +
+  "verification email, or request a new one at https://dash.cloudflare.com/profile, then deploy again.";
+
 export class ApiError extends Error {
   /**
    * @param {string} request
@@ -23,7 +28,9 @@ export class ApiError extends Error {
     const reasons = errors.map(({ code, message }) => `\n  ${message} [code: ${code}]`);
     super(`${request} returned HTTP ${status}.${reasons.join("")}`);
     this.code = errors[0]?.code;
-    if (status === 401 || status === 403) {
+    if (this.code === EMAIL_UNVERIFIED) {
+      this.message += `\n${EMAIL_ADVICE}`;
+    } else if (status === 401 || status === 403) {
       this.message += `\nCloudflare denied access. Set CLOUDFLARE_API_TOKEN to ${TOKEN_ADVICE}`;
     }
   }

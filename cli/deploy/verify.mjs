@@ -14,6 +14,8 @@ const ROLLOUT_TIMEOUT_MS = 600_000;
 /** With one more request's timeout, this is under a minute. */
 const UNREACHABLE_TIMEOUT_MS = 40_000;
 const NOTICE_AFTER_MS = 15_000;
+const SMOKE_TEST_TIMEOUT_MS = 60_000;
+const RETRY_MS = 1000;
 
 /**
  * @typedef {object} Expected
@@ -31,7 +33,7 @@ const NOTICE_AFTER_MS = 15_000;
 export async function verify(url, expected) {
   try {
     await waitForRelease(url, expected);
-    await smokeTest(url, expected);
+    await repeatSmokeTest(url, expected);
   } catch (error) {
     if (!(error instanceof Blocked)) throw error;
     console.log(`The new version is deployed, but ${url} could not be checked. ${error.message}`);
@@ -66,7 +68,7 @@ async function waitForRelease(url, expected) {
       console.log(`Waiting for ${url}. ${cause}${expected.isNewUrl ? " A new URL can take a few minutes." : ""}`);
       hasNotified = true;
     }
-    await sleep(1000);
+    await sleep(RETRY_MS);
   }
 }
 
@@ -85,6 +87,33 @@ async function findMismatch(url, { needsCode, code }) {
   const { ok, type, detail } = await probe(`${url}/api/access`, { headers: accessHeaders(code) });
   if (type === "urn:fencepost:problem:access-limit") throw new Blocked(detail);
   return ok ? undefined : oldCode;
+}
+
+/**
+ * A new Worker reaches Cloudflare's machines one by one. Until it has reached all of them, any request can get a
+ * placeholder 404 or a 503, even after a good health check.
+ *
+ * @param {string} url
+ * @param {Expected} expected
+ */
+async function repeatSmokeTest(url, expected) {
+  const deadline = Date.now() + SMOKE_TEST_TIMEOUT_MS;
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await smokeTest(url, expected);
+    } catch (error) {
+      if (error instanceof Blocked) throw error;
+      if (Date.now() > deadline) {
+        const advice = `Run the self-test at ${url}/status, or deploy again later.`;
+        throw new Error(`The smoke test failed for a minute. ${/** @type {Error} */ (error).message}\n${advice}`, {
+          cause: error,
+        });
+      }
+    }
+    if (attempt === 1)
+      console.log("The smoke test failed, as it can while a new version spreads. Retrying for a minute.");
+    await sleep(RETRY_MS);
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 // Runs Wrangler in a private temporary folder, where it cannot pick up another project's `.env` or cached account.
 
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -57,7 +57,7 @@ export function query(args) {
  * @param {string | null | undefined} accessCode
  * @param {string[]} flags
  * @param {boolean} wasEditedElsewhere Wrangler would then warn that it overrides settings, which `config` keeps
- * @returns {{ targets?: string[] } | undefined} undefined on failure; no targets after a dry run or a declined prompt
+ * @returns {{ isOk: boolean, targets?: string[], errorCode?: unknown }} no targets after a dry run or a declined prompt
  */
 export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
   writeFileSync(join(folder, "wrangler.json"), JSON.stringify(config));
@@ -77,7 +77,10 @@ export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
   };
   const { ok } = wrangler(args, { env, canPrompt: !wasEditedElsewhere });
   cleanUp(() => deletePath(secrets));
-  if (!ok) return undefined;
-  const lines = readFileSync(report, "utf8").trim().split("\n");
-  return lines.map((line) => JSON.parse(line)).find(({ type }) => type === "deploy") ?? {};
+  const lines = existsSync(report) ? readFileSync(report, "utf8").trim().split("\n") : [];
+  /** @param {string} wanted */
+  const entry = (wanted) => lines.map((line) => JSON.parse(line)).find(({ type }) => type === wanted);
+  return ok
+    ? { isOk: true, targets: entry("deploy")?.targets }
+    : { isOk: false, errorCode: entry("command-failed")?.code };
 }

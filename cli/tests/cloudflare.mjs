@@ -50,6 +50,10 @@ export class Cloudflare {
   requests = [];
   /** API requests that match this pattern fail. */
   failing = null;
+  /** A new account cannot use Workers until its owner has verified their email address. */
+  isEmailVerified = true;
+  /** Responses from machines that lack the new version. In turn, each answers a path that matches its `pattern`. */
+  placeholders = [];
 
   #folder = mkdtempSync(join(tmpdir(), "fencepost-cloudflare-"));
   #server = createServer((request, response) => this.#respond(request, response));
@@ -139,6 +143,7 @@ export class Cloudflare {
     const token = request.headers.authorization?.replace("Bearer ", "");
     if (token === "expired" || (token === "no-d1" && route.includes("/d1/")))
       reject(401, 10000, "Authentication error");
+    if (!this.isEmailVerified && route.startsWith("PUT /workers/")) reject(403, 10034, "Email not verified");
     if (this.failing?.test(route)) reject(400, 10001, "Injected failure");
 
     const [, name, rest] = /^\w+ \/workers\/(?:scripts|services|workers)\/([^/]+)(.*)/.exec(route) ?? [];
@@ -154,10 +159,11 @@ export class Cloudflare {
     return {
       // Not part of Cloudflare's API: package/network.mjs uses this in place of DNS.
       "GET /resolve": async () => {
-        const { hostname } = new URL(query.get("url"));
+        const { hostname, pathname } = new URL(query.get("url"));
+        if (this.placeholders[0]?.pattern.test(pathname)) return this.placeholders.shift();
         const name = hostname.replace(`.${this.subdomain}.workers.dev`, "");
-        return (await this.runtime(this.workers.get(name)?.hasWorkersDev ? name : this.domains.get(hostname)?.service))
-          .url;
+        const worker = this.workers.get(name)?.hasWorkersDev ? name : this.domains.get(hostname)?.service;
+        return { origin: (await this.runtime(worker)).url };
       },
       "GET /user": () => ({ id: "user", email: "user@example.test" }),
       "GET /user/tokens/verify": () => ({ id: "token", status: "active" }),

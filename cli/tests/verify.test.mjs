@@ -78,6 +78,19 @@ test("a kept access code that is misconfigured is reported", async (t) => {
   assert.match((await verify(url)).stdout, /The secret is blank\. Set FENCEPOST_ACCESS_CODE/);
 });
 
+test("a smoke test that keeps failing is repeated, and then fails with its cause and the URL", async (t) => {
+  let attempts = 0;
+  const { url } = await listen(t, (request, response) => {
+    if (request.url === "/api/health") return response.end(HEALTH);
+    if (request.url === "/api/access") return response.end('{"ok":true}');
+    attempts += 1;
+    response.writeHead(404).end("No Worker");
+  });
+  const { stdout, code } = await verify(url, { env: { CODE: "open-sesame" } });
+  assert.ok(code === 1 && attempts > 1, `${attempts} attempts: ${stdout}`);
+  assert.ok(stdout.includes("failed for a minute. It returned HTTP 404") && stdout.includes(`${url}/status`), stdout);
+});
+
 test("a new URL gets time to appear, and an existing one that is down fails with its status", async (t) => {
   let requests = 0;
   const { url } = await listen(t, (_, response) => {

@@ -193,6 +193,7 @@ test(
       "deploy --domain www.example.test --no-logs --no-access-code",
       /new version is deployed, but[^]*already has DNS records/,
     );
+    assert.match(computer.output.split("Upgrading").at(-1), /Its URL is https:\/\/fencepost\.ours\.workers\.dev/);
     assert.ok(!cloudflare.workers.get("fencepost").bindings.some(({ name }) => name === "ACCESS_CODE"));
     const { observability } = dashboard;
     assert.deepEqual(cloudflare.workers.get("fencepost").observability, {
@@ -315,7 +316,7 @@ test("a site with too many files is rejected before a temporary account is creat
   assert.deepEqual(cloudflare.requests, []);
 });
 
-test("an account gets only a workers.dev subdomain that its owner entered", LIMIT, async (t) => {
+test("a new account's first deployment survives an unverified email address and a slow rollout", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   cloudflare.subdomain = undefined;
   await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/);
@@ -327,9 +328,26 @@ test("an account gets only a workers.dev subdomain that its owner entered", LIMI
     Object.defineProperty(process, "stdin", { value: stdin });
     stdin.on("resume", () => stdin.write(answers.shift() + "\\n"));`;
   computer.launcher.splice(1, 0, `--import=data:text/javascript,${encodeURIComponent(terminal)}`);
-  // Other tests cover the upload.
-  cloudflare.failing = /^POST/;
-  await computer.fails("deploy", /Injected failure/);
-  assert.match(computer.output, /"taken" is unavailable/);
-  assert.equal(cloudflare.subdomain, "chosen");
+  // Both the subdomain and the upload need the email address.
+  cloudflare.isEmailVerified = false;
+  for (cloudflare.subdomain of ["ours", undefined]) {
+    assert.doesNotMatch(await computer.fails("deploy", /requires a verified email address/), /CLOUDFLARE_API_TOKEN to/);
+  }
+
+  cloudflare.isEmailVerified = true;
+  const missing = { status: 404, body: "<h1>No Worker</h1>" };
+  const interrupted = { status: 503, body: JSON.stringify({ type: "urn:fencepost:problem:interrupted" }) };
+  cloudflare.placeholders = [
+    { pattern: /health$/, ...missing },
+    { pattern: /labs$/, ...missing },
+    { pattern: /labs$/, ...interrupted },
+    { pattern: /acquire$/, ...missing },
+    { pattern: /write$/, ...interrupted },
+  ];
+  const { stdout } = await computer.run("deploy");
+  assert.deepEqual(cloudflare.placeholders, []);
+  assert.match(stdout, /"taken" is unavailable[^]*Retrying for a minute[^]*Smoke test passed/);
+  assert.match(stdout, /Fencepost is on https:\/\/fencepost\.chosen\.workers\.dev/);
+  const home = await (await fetch(await cloudflare.site(t, "fencepost"))).text();
+  assert.match(home, /"og:image" content="https:\/\/fencepost\.chosen\.workers\.dev\//);
 });

@@ -8,5 +8,6 @@ globalThis.fetch = async (target, init) => {
   if (url.port === "8787") throw new TypeError("fetch failed");
   if (url.hostname === "127.0.0.1") return fetch(target, init);
   const lookup = await fetch(`${process.env.CLOUDFLARE_API_BASE_URL}/resolve?url=${encodeURIComponent(url)}`);
-  return fetch(new URL(url.pathname + url.search, (await lookup.json()).result), init);
+  const { origin, status, body } = (await lookup.json()).result;
+  return origin ? fetch(new URL(url.pathname + url.search, origin), init) : new Response(body, { status });
 };
