@@ -25,14 +25,14 @@ const SECRECY = `To keep the access code out of your shell history and npm's log
 FENCEPOST_ACCESS_CODE instead of the flag.`;
 
 const USAGE_CONTROLS = `A lab is one learner's private set of Durable Objects, and a room is one
-workshop. Forty learners make up to about 40,000 requests in an hour, so
---budget 50000 covers such a workshop. The budget also allows that many
-seconds of active time.
+workshop. A budget limits requests, rows written and seconds of active time,
+each to N. For forty learners on the one-hour path, --budget 50000 is enough.
 
 ${SECRECY}`;
 
 const ACCESS_CODE = { value: "CODE", help: "Require this code to create a lab or room" };
 const BUDGET = { value: "N", help: "Stop new labs and rooms after N requests in a UTC day" };
+const GUEST_BUDGET = { value: "N", help: "Let visitors without the code use N of the budget" };
 const JUNIT = { value: "FILE", help: "Write a JUnit XML report" };
 
 /** @type {Record<string, Command>} */
@@ -51,6 +51,7 @@ export const COMMANDS = {
       "no-open": { help: "Don't open a browser" },
       "access-code": ACCESS_CODE,
       budget: BUDGET,
+      "guest-budget": GUEST_BUDGET,
       "public-url": { value: "URL", help: "The URL that attendees use, behind a proxy or tunnel" },
     },
     example: "--host --port 9000",
@@ -108,6 +109,7 @@ export const COMMANDS = {
       domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },
       "access-code": { ...ACCESS_CODE, canUndo: true },
       budget: { ...BUDGET, canUndo: true },
+      "guest-budget": { ...GUEST_BUDGET, canUndo: true },
       bucket: { value: "NAME", canUndo: true, help: "Use this R2 bucket, creating it if needed" },
       logs: { canUndo: true, help: "Keep logs at Cloudflare (the default)" },
       "dry-run": { help: "Show what would change" },

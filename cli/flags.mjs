@@ -21,10 +21,31 @@ export function parseBucket(text) {
   );
 }
 
-/** @param {string} text */
-export function parseBudget(text) {
+/**
+ * @param {string} text
+ * @param {string} flag
+ */
+export function parseBudget(text, flag) {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= BUDGET_MAX) return text;
-  refuse(`Invalid --budget "${text}". Use a whole number of requests per day, from 1 to ${BUDGET_MAX}.`);
+  refuse(`Invalid --${flag} "${text}". Use a whole number of requests per day, from 1 to ${BUDGET_MAX}.`);
+}
+
+/**
+ * Ends the command if the guest budget would have no effect, or would leave nothing for others.
+ *
+ * @param {{ DAILY_BUDGET?: string, GUEST_BUDGET?: string }} vars
+ * @param {boolean} hasAccessCode
+ */
+export function checkGuestBudget({ DAILY_BUDGET: daily, GUEST_BUDGET: guests }, hasAccessCode) {
+  if (!guests) return;
+  if (!hasAccessCode) {
+    refuse("A guest budget needs an access code. Set FENCEPOST_ACCESS_CODE, or remove the guest budget.");
+  }
+  if (Number(daily) > 0 && Number(guests) >= Number(daily)) {
+    refuse(
+      `The guest budget, ${guests}, is part of the daily budget, ${daily}. Lower --guest-budget or raise --budget.`,
+    );
+  }
 }
 
 /** @param {string} text */

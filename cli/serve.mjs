@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { join, resolve } from "node:path";
 
 import { openBrowser } from "./browser.mjs";
-import { parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
+import { checkGuestBudget, parseBudget, parsePublicUrl, takeAccessCode } from "./flags.mjs";
 import { refuse } from "./refuse.mjs";
 import { addresses } from "./serve/addresses.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
@@ -80,9 +80,11 @@ export async function serve(args) {
   }
   const vars = {
     ACCESS_CODE: takeAccessCode(args["access-code"]) ?? "",
-    DAILY_BUDGET: args.budget === undefined ? "" : parseBudget(args.budget),
+    DAILY_BUDGET: args.budget === undefined ? "" : parseBudget(args.budget, "budget"),
+    GUEST_BUDGET: args["guest-budget"] === undefined ? "" : parseBudget(args["guest-budget"], "guest-budget"),
     ...(args["public-url"] !== undefined && { PUBLIC_URL: parsePublicUrl(args["public-url"]) }),
   };
+  checkGuestBudget(vars, Boolean(vars.ACCESS_CODE));
   openDataFolder(args.data);
   // With --host, the Worker needs to know its port before it starts.
   const chosen = args.host && asked === 0 ? await freePort() : asked;
@@ -90,8 +92,9 @@ export async function serve(args) {
   const origin = vars.PUBLIC_URL ?? (args.host ? addresses(chosen)[0] : undefined) ?? loopback;
   const { port, url } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
-  if (vars.ACCESS_CODE) console.log(`New labs and rooms need the access code. For an invitation link, enter it at ${url}/status`);
+  if (vars.ACCESS_CODE) console.log(`New ${vars.GUEST_BUDGET ? "rooms" : "labs and rooms"} need the access code. For an invitation link, enter it at ${url}/status`);
   if (vars.DAILY_BUDGET) console.log(`The daily budget is ${Number(vars.DAILY_BUDGET).toLocaleString("en-US")} requests. It resets at 00:00 UTC.`);
+  if (vars.GUEST_BUDGET) console.log(`Visitors without the code can make ${Number(vars.GUEST_BUDGET).toLocaleString("en-US")} requests a day.`);
   if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   // On Ctrl+C, Miniflare stops the runtime and exits.

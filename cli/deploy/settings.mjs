@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { release } from "../about.mjs";
-import { parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
+import { checkGuestBudget, parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
 import { refuse } from "../refuse.mjs";
 import { bindingOf } from "./account.mjs";
 import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unmanaged.mjs";
@@ -13,7 +13,7 @@ import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unman
 /**
  * @typedef {import("./account.mjs").Worker} Worker
  * @typedef {string | null | undefined} Change a new value, null to remove the setting, or undefined to keep it
- * @typedef {{ domain: Change, accessCode: Change, budget: Change, bucket: Change, logs?: boolean }} Changes
+ * @typedef {{ domain: Change, accessCode: Change, budget: Change, guestBudget: Change, bucket: Change, logs?: boolean }} Changes
  *
  * @typedef {object} Settings
  * @property {string[]} domains
@@ -51,16 +51,17 @@ export function parseChanges(flags) {
   for (const flag of Object.keys(flags)) {
     if (flags[`no-${flag}`]) refuse(`--${flag} and --no-${flag} conflict. Use only one.`);
   }
-  /** @type {(flag: string, parse: (text: string) => string) => Change} */
+  /** @type {(flag: string, parse: (text: string, flag: string) => string) => Change} */
   const change = (flag, parse) => {
     if (flags[`no-${flag}`]) return null;
-    return flags[flag] === undefined ? undefined : parse(flags[flag]);
+    return flags[flag] === undefined ? undefined : parse(flags[flag], flag);
   };
   const accessCode = takeAccessCode(flags["access-code"]);
   return {
     domain: change("domain", parseDomain),
     accessCode: flags["no-access-code"] ? null : accessCode,
     budget: change("budget", parseBudget),
+    guestBudget: change("guest-budget", parseBudget),
     bucket: change("bucket", parseBucket),
     logs: flags["no-logs"] ? false : flags.logs,
   };
@@ -107,7 +108,7 @@ export function settingsOf(worker) {
  * @param {Changes} changes
  * @returns {Settings}
  */
-export function applyChanges(current, { domain, accessCode, budget, bucket, logs }) {
+export function applyChanges(current, { domain, accessCode, budget, guestBudget, bucket, logs }) {
   const edited = Object.entries(BASE.vars ?? {}).filter(([name, value]) => value !== STOCK_VARS.get(name));
   const vars = { ...BASE.vars, ...current.vars, ...Object.fromEntries(edited), FENCEPOST_RELEASE: release };
   const next = {
@@ -131,6 +132,11 @@ export function applyChanges(current, { domain, accessCode, budget, bucket, logs
     next.unmanaged = withoutBinding(current.unmanaged, "ACCESS_CODE");
   }
   if (budget !== undefined) vars.DAILY_BUDGET = budget ?? undefined;
+  if (guestBudget !== undefined) vars.GUEST_BUDGET = guestBudget ?? undefined;
+  // Values that were set in the dashboard must not block an upgrade.
+  if ([accessCode, budget, guestBudget].some((change) => change !== undefined)) {
+    checkGuestBudget(vars, next.hasAccessCode);
+  }
   if (bucket !== undefined && bucket !== next.bucket?.bucket_name) {
     next.bucket = bucket === null ? undefined : { bucket_name: bucket };
   }
@@ -167,6 +173,7 @@ function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, traces, unm
     "workers.dev": hasWorkersDev ? "on" : "off",
     "Access code": hasAccessCode ? "set" : "none",
     "Daily budget": requests(vars.DAILY_BUDGET),
+    "Guest budget": requests(vars.GUEST_BUDGET),
     "Hourly limit": requests(vars.LAB_REQUESTS_PER_HOUR),
     "R2 bucket": bucket?.bucket_name ?? "none",
     Logs: logs ? "on" : "off",

@@ -80,7 +80,7 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
     assert.equal(await page.evaluate(() => navigator.clipboard.readText()), `${holder.server.url}/${INVITATION}`);
     await press(page, "Run self-test");
     await page.getByText("All checks passed.").waitFor();
-    await page.getByText(/^[1-9]\d* of 50,000 requests, \d+ of 50,000 seconds of active time$/).waitFor();
+    await page.getByText(/^[1-9]\d* of 50,000 used$/).waitFor();
     const { version, commit } = await (await holder.server.fetch("/api/health")).json();
     assert.deepEqual(await page.locator("#version, #commit").allInnerTexts(), [version, commit ?? "Unknown"]);
     assert.doesNotMatch(await page.getByRole("main").innerText(), /Cloudflare|quota|R2/);

@@ -174,9 +174,9 @@ async fn create_lab(
     incoming: &ApiRequest,
     env: &Env,
 ) -> Result<ApiResponse, Problem> {
-    admission::admit_lab(request, env).await?;
+    let audience = admission::admit_lab(request, env).await?;
     let (options, lab) = (incoming.json()?.to_owned(), random::secret()?);
-    let create = LabCall::Create { lab: lab.clone(), options }.encode()?;
+    let create = LabCall::Create { lab: lab.clone(), audience, options }.encode()?;
     forward(&create, env, (bindings::LABS, &lab), false).await
 }
 

@@ -5,6 +5,7 @@
 //! API returns only the detail.
 
 use protocol::host::Unavailable;
+use protocol::ids::MAX_SAFE_INTEGER;
 use serde_json::json;
 
 use crate::runtime::call_error::{
@@ -17,6 +18,9 @@ const DETAIL_LENGTH_MAX: usize = 600;
 
 /// Names the limit that a full log has reached.
 pub(crate) const LOG_FULL: &str = "The lab's event log is full.";
+
+/// The reset time of a limit that lasts as long as its lab.
+pub(crate) const NEVER_MS: u64 = MAX_SAFE_INTEGER;
 
 /// Why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,9 +58,9 @@ pub(crate) enum Problem {
     RoomFull {
         sockets_max: usize,
     },
-    /// The lab has reached its hourly request limit.
+    /// The lab has reached its hourly request limit, or a guest's lab its lifetime limit.
     RateLimited {
-        /// When the limit resets, in Unix milliseconds.
+        /// When the limit resets, in Unix milliseconds, or [`NEVER_MS`].
         until_ms: u64,
     },
     /// An injected fault.
@@ -77,6 +81,10 @@ pub(crate) enum Problem {
     /// The deployment has reached the daily budget that its owner set.
     DailyBudget {
         budget: u64,
+        until_ms: u64,
+    },
+    /// Visitors without the access code have used their part of the daily budget.
+    GuestBudget {
         until_ms: u64,
     },
     /// The daily budget cannot be checked.
@@ -245,6 +253,14 @@ impl Problem {
                      attendee leaves."
                 ),
             ),
+            Self::RateLimited { until_ms: NEVER_MS } => (
+                429,
+                "quota",
+                "Guest lab limit reached",
+                "This lab was created without the access code, and has reached the usage limit \
+                 for guests. Create a new lab: POST /api/labs."
+                    .to_owned(),
+            ),
             Self::RateLimited { .. } => (
                 429,
                 "busy",
@@ -322,10 +338,18 @@ impl Problem {
                 "used-up",
                 "Daily budget reached",
                 format!(
-                    "This deployment has reached its daily budget of {budget} requests or \
-                     {budget} seconds of active time. It resets at 00:00 UTC. Existing labs and \
-                     rooms keep working."
+                    "This deployment has reached its daily budget of {budget} requests, {budget} \
+                     rows written or {budget} seconds of active time. It resets at 00:00 UTC. \
+                     Existing labs and rooms keep working."
                 ),
+            ),
+            Self::GuestBudget { .. } => (
+                429,
+                "used-up",
+                "Guest budget reached",
+                "Visitors without the access code have reached their daily budget. It resets at \
+                 00:00 UTC. If you have the code, send it in the `fencepost-access-token` header."
+                    .to_owned(),
             ),
             Self::UsageUnknown => (
                 503,
@@ -368,14 +392,18 @@ impl Problem {
             Self::MissingAccessCode => body["reason"] = json!("missing"),
             Self::WrongAccessCode => body["reason"] = json!("incorrect"),
             Self::DailyBudget { .. } => body["reason"] = json!("budget"),
+            Self::GuestBudget { .. } => body["reason"] = json!("guest-budget"),
+            Self::RateLimited { until_ms: NEVER_MS } => body["reason"] = json!("guest-lab"),
             Self::Overloaded => body["reason"] = json!("overloaded"),
             Self::SpendingLimit => body["reason"] = json!("spending-limit"),
             _ => {}
         }
         if let Self::DailyQuota { until_ms }
         | Self::DailyBudget { until_ms, .. }
+        | Self::GuestBudget { until_ms }
         | Self::TooManyWrongCodes { until_ms }
         | Self::RateLimited { until_ms } = self
+            && *until_ms != NEVER_MS
         {
             body["until_ms"] = json!(until_ms);
         }

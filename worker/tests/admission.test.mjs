@@ -95,10 +95,12 @@ test("the daily budget stops new labs and rooms with a delayed 429, also after a
   assert.equal((await lab.acquire({ holder: "A" })).outcome, "granted");
 });
 
-test("the daily budget also counts active time, which a long poll uses with few requests", async () => {
+test("the daily budget also counts active time and rows, which can run out before requests", async () => {
   const { server } = budgeted;
-  await withD1(server, (d1) => d1.exec("UPDATE usage SET requests = 0, awake_ms = 10000"));
-  assertProblem(await create(budgeted, "labs"), 429, /10 seconds of active time/);
+  for (const used of ["rows_written = 0, awake_ms = 10000", "rows_written = 10, awake_ms = 0"]) {
+    await withD1(server, (d1) => d1.exec(`UPDATE usage SET requests = 0, ${used}`));
+    assertProblem(await create(budgeted, "labs"), 429, /10 rows written or 10 seconds of active time/);
+  }
 });
 
 test("URLs use the configured public URL, or else the proxy's headers", async () => {

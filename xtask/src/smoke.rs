@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::former_names;
-use lessons::publish::{SOURCES, Source};
+use lessons::publish::{self, SOURCES, Source};
 use lessons::runner::Runner;
 use lessons::script::{Script, decode, parse};
 use lessons::sim_driver::block_on;
@@ -89,6 +89,8 @@ struct Job {
     title: String,
     script: Script,
     variant: String,
+    /// Whether a learner who only presses Next runs this variant.
+    is_played: bool,
 }
 
 impl Job {
@@ -155,10 +157,8 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
             scope.spawn(|| {
                 while let Some(job) = next(&queue) {
                     let done = play(url, access, &job, options);
-                    if let (Ok(done), Ok(mut costs), Some(source)) =
-                        (&done, costs.lock(), job.source)
-                    {
-                        costs.add(source.slug, source.minutes(), done.cost);
+                    if let (Ok(done), Ok(mut costs), true) = (&done, costs.lock(), job.is_played) {
+                        costs.add(&job.title, job.source.map(Source::minutes), done.cost);
                     }
                     if !report(&job, &done)
                         && let Ok(mut n_failed) = n_failed.lock()
@@ -172,7 +172,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
     let n_failed = n_failed.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
     if options.lesson.is_none() && options.script.is_none() {
         let costs = costs.into_inner().map_err(|_| anyhow!("a thread of smoke panicked"))?;
-        progress::line(&costs.summary());
+        costs.summary().iter().for_each(|line| progress::line(line));
     }
     progress::line(&format!("{} passed, {n_failed} failed", n_jobs - n_failed));
     if n_failed > 0 {
@@ -198,7 +198,12 @@ fn jobs() -> Result<VecDeque<Job>> {
     let mut jobs = VecDeque::new();
     for source in SOURCES {
         let script = parse(source.script).with_context(|| source.slug.to_owned())?;
-        jobs.extend(in_each_variant(&script, Some(source), source.slug));
+        let mut variants = in_each_variant(&script, Some(source), source.slug);
+        let lesson = publish::lesson(source).map_err(|problems| anyhow!(problems.join("\n")))?;
+        for job in &mut variants {
+            job.is_played |= lesson.then.as_ref().is_some_and(|then| then.variant == job.variant);
+        }
+        jobs.extend(variants);
     }
     for slug in challenge::SLUGS {
         let script = shortest_win(slug).with_context(|| format!("challenge {slug}"))?;
@@ -230,7 +235,10 @@ fn in_each_variant(script: &Script, source: Option<&'static Source>, title: &str
     if ids.is_empty() {
         ids.push(String::new());
     }
-    let job = |variant| Job { source, title: title.to_owned(), script: script.clone(), variant };
+    let job = |variant: String| {
+        let is_played = variant == script.default_variant();
+        Job { source, title: title.to_owned(), script: script.clone(), variant, is_played }
+    };
     ids.into_iter().map(job).collect()
 }
 

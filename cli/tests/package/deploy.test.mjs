@@ -36,6 +36,7 @@ function settings(cloudflare, name) {
     domains: [...cloudflare.domains.keys()],
     code: binding("ACCESS_CODE", "secret_text")?.text,
     budget: binding("DAILY_BUDGET", "plain_text")?.text,
+    guests: binding("GUEST_BUDGET", "plain_text")?.text,
     bucket: binding("FILES", "r2_bucket")?.bucket_name,
     logs: observability.enabled,
   };
@@ -59,11 +60,11 @@ test(
     const { cloudflare, computer } = await setUp(t);
     const env = { FENCEPOST_ACCESS_CODE: CODE, CLOUDFLARE_ACCOUNT_ID: "" };
     const created = await computer.run(
-      "deploy --name class --domain Lab.example.test --budget 50000 --bucket files --no-logs",
+      "deploy --name class --domain Lab.example.test --budget 50000 --guest-budget 20000 --bucket files --no-logs",
       { env },
     );
     assert.match(created.stdout, /Smoke test passed[^]*Fencepost is on https:\/\/lab\.example\.test/);
-    const expected = { domains: ["lab.example.test"], code: CODE, budget: "50000", bucket: "files", logs: false };
+    const expected = { domains: ["lab.example.test"], code: CODE, budget: "50000", guests: "20000", bucket: "files", logs: false };
     assert.deepEqual(settings(cloudflare, "class"), expected);
     assert.deepEqual([...cloudflare.databases.keys(), ...cloudflare.buckets], ["class", "files"]);
 
@@ -83,19 +84,23 @@ test(
     assert.equal(cloudflare.workers.get("class").hasWorkersDev, false);
     assert.deepEqual(filesContaining(other, "mock-login"), ["default.toml"]);
     const server = await cloudflare.runtime("class");
-    assert.equal((await createLab(server)).status, 401);
+    assert.equal((await createLab(server)).status, 201, "a guest");
+    assert.equal((await createLab(server, "wrong")).status, 401);
     const { lab, status } = await createLab(server, CODE);
     assert.equal(status, 201);
     // Usage is added in batches. The next deploy sets a budget that is already used up.
     while ((await request(server, "/api/usage")).requests === 0) await request(server, `/api/labs/${lab}`);
 
-    const changes = "deploy --domain new.example.test --access-code new-sesame --budget 1";
+    const changes = "deploy --domain new.example.test --access-code new-sesame --budget 1 --no-guest-budget";
     const { writes } = cloudflare;
+    await computer.failsInOneLine("deploy --budget 20000", /guest budget, 20000, is part of the daily budget/);
+    await computer.failsInOneLine("deploy --no-access-code", /guest budget needs an access code/);
     const { stdout } = await computer.run(`${changes} --dry-run`);
     assert.deepEqual(stdout.match(/\w.* -> .*/g), [
       "Custom domain   lab.example.test -> new.example.test",
       "Access code     set -> replaced",
       "Daily budget    50000 -> 1",
+      "Guest budget    20000 -> none",
     ]);
     assert.deepEqual(cloudflare.writes, writes);
     assert.match((await computer.run(changes)).stdout, /Smoke test skipped: .*budget/);
@@ -104,6 +109,7 @@ test(
       domains: ["new.example.test"],
       code: "new-sesame",
       budget: "1",
+      guests: undefined,
     });
 
     const reset = await computer.run("deploy --no-domain --no-access-code --no-budget --no-bucket --logs", { env });
@@ -112,6 +118,7 @@ test(
       domains: [],
       code: undefined,
       budget: undefined,
+      guests: undefined,
       bucket: undefined,
       logs: true,
     });
@@ -265,6 +272,7 @@ test("invalid settings and credentials are rejected before any upload", LIMIT, a
   const invalid = {
     domain: ["", "https://lab.example.test", "example.test/lab", "*.example.test", "lab", "x.workers.dev"],
     budget: ["0", "-1", "1.5", "1000000001"],
+    "guest-budget": ["0"],
     bucket: ["ab"],
     "access-code": ["sesame", "open sesame"],
   };

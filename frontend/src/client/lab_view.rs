@@ -77,7 +77,7 @@ pub(crate) enum LabError {
     /// A file or a link that cannot be opened.
     Unreadable(String),
     /// The deployment has reached a quota or its budget, so the page falls back to the simulator.
-    QuotaExceeded(String),
+    QuotaExceeded(ApiError),
     /// The deployment requires an access code, so the page falls back to the simulator.
     AccessRequired,
     /// The server sends events that this version cannot parse.

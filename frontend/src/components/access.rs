@@ -14,6 +14,6 @@ pub(crate) fn access_code_button() -> AnyView {
 
 /// An error message, with the button if the access code would fix the error.
 pub(crate) fn error_alert(error: ApiError) -> AnyView {
-    let button = (error == ApiError::AccessRequired).then(access_code_button);
+    let button = error.needs_access_code().then(access_code_button);
     view! { <p role="alert">{error.to_string()} " " {button}</p> }.into_any()
 }

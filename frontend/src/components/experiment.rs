@@ -112,14 +112,8 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
 /// The status text beside the button.
 fn status_text(session: Session) -> String {
     match (session.lab_error.get(), session.mode.get()) {
-        (
-            Some(
-                LabError::Failed(message)
-                | LabError::Unavailable(message)
-                | LabError::QuotaExceeded(message),
-            ),
-            _,
-        ) => message,
+        (Some(LabError::Failed(message) | LabError::Unavailable(message)), _) => message,
+        (Some(LabError::QuotaExceeded(error)), _) => error.to_string(),
         (Some(LabError::NoStore), _) => "The database did not respond. Try again.".to_owned(),
         (Some(LabError::Unexpected(check)), _) => {
             format!("This run diverged from the script. {check}")

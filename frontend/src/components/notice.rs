@@ -116,9 +116,11 @@ fn error_notice(
     on_retry: Callback<()>,
     on_simulate: Option<Callback<()>>,
 ) -> AnyView {
-    let needs_code = lab_error == LabError::AccessRequired;
+    let is_private = lab_error == LabError::AccessRequired;
+    let needs_code = is_private
+        || matches!(&lab_error, LabError::QuotaExceeded(error) if error.needs_access_code());
     let dismiss = move |_| {
-        if needs_code {
+        if is_private {
             storage::dismiss_access_notice();
         }
         lab_view.lab_error.set(None);
@@ -150,10 +152,10 @@ fn error_notice(
         LabError::Unreadable(message) => {
             ("amber", "Could not open this file or link.", literal(&message), None)
         }
-        LabError::QuotaExceeded(message) => (
+        LabError::QuotaExceeded(error) => (
             "amber",
             "Live labs are unavailable.",
-            format!("{message} Until then, labs are simulated in your browser."),
+            format!("{error} Until then, labs are simulated in your browser."),
             None,
         ),
         LabError::AccessRequired => (

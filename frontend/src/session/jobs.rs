@@ -53,7 +53,8 @@ impl Drop for JobLoop {
 impl From<ApiError> for Failure {
     fn from(error: ApiError) -> Self {
         // Over the quota, the new lab is simulated.
-        if error.is_gone() || error.is_over_quota() || error == ApiError::OutcomeUnknown {
+        let needs_new_lab = matches!(error, ApiError::OutcomeUnknown | ApiError::GuestLabUsedUp);
+        if needs_new_lab || error.is_gone() || error.is_over_quota() {
             Self::Unusable(error.to_string())
         } else {
             Self::Unavailable(error.to_string())

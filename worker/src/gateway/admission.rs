@@ -1,4 +1,4 @@
-//! Admission control: the access code and the daily budget.
+//! Admission control: the access code, the daily budget and the guests' part of it.
 //!
 //! Invariant: a rejected request creates nothing. Only creating a lab or a room is checked, because
 //! every other object needs an existing lab, whose ID is a capability.
@@ -15,25 +15,29 @@ use crate::rpc::room::{RoomCall, RoomReply};
 use crate::rpc::transport::{send, send_with_retry};
 use crate::runtime::call_error::quota_reset_ms;
 use crate::runtime::{bindings, settings};
-use crate::storage::usage;
+use crate::storage::usage::{self, Audience, DailyUsage};
 
-/// A new lab needs the access code, or the code of an open room.
-pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<(), Problem> {
+/// A new lab needs the access code, the code of an open room, or a guest budget.
+pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<Audience, Problem> {
     if let Err(rejection) = access::check(request, env).await
         && !is_attendee(request, env).await?
     {
-        return Err(rejection);
+        // A wrong code is reported, so that its sender does not mistake guest access for their own.
+        if rejection != Problem::MissingAccessCode || settings::guest_budget(env).is_none() {
+            return Err(rejection);
+        }
+        return check_budget(env, Audience::Guests).await.map(|()| Audience::Guests);
     }
-    match check_budget(env).await {
-        Err(_) if has_presenter_allowance(request, env).await? => Ok(()),
-        checked => checked,
+    match check_budget(env, Audience::Members).await {
+        Err(problem) if !has_presenter_allowance(request, env).await? => Err(problem),
+        _ => Ok(Audience::Members),
     }
 }
 
 /// A new room always needs the access code. Otherwise an attendee could renew their own access.
 pub(super) async fn admit_room(request: &Request, env: &Env) -> Result<(), Problem> {
     access::check(request, env).await?;
-    check_budget(env).await
+    check_budget(env, Audience::Members).await
 }
 
 async fn is_attendee(request: &Request, env: &Env) -> Result<bool, Problem> {
@@ -71,12 +75,67 @@ async fn has_presenter_allowance(request: &Request, env: &Env) -> Result<bool, P
 }
 
 /// Fails closed: a budget that cannot be checked admits nothing.
-async fn check_budget(env: &Env) -> Result<(), Problem> {
-    let Some(budget) = settings::daily_budget(env) else { return Ok(()) };
+async fn check_budget(env: &Env, audience: Audience) -> Result<(), Problem> {
+    let budgets =
+        Budgets { daily: settings::daily_budget(env), guests: settings::guest_budget(env) };
+    if budgets.daily.is_none() && audience == Audience::Members {
+        return Ok(());
+    }
     let used = usage::read(env, &usage::today()).await.ok_or(Problem::UsageUnknown)?;
-    if used.against_budget() < budget {
-        Ok(())
-    } else {
-        Err(Problem::DailyBudget { budget, until_ms: quota_reset_ms() })
+    budgets.check(used, audience, quota_reset_ms())
+}
+
+#[derive(Clone, Copy)]
+struct Budgets {
+    daily: Option<u64>,
+    guests: Option<u64>,
+}
+
+impl Budgets {
+    fn check(self, used: DailyUsage, audience: Audience, until_ms: u64) -> Result<(), Problem> {
+        let mut counted = used.total().against_budget();
+        if let Some(budget) = self.guests {
+            match audience {
+                Audience::Guests if used.guests.against_budget() >= budget => {
+                    return Err(Problem::GuestBudget { until_ms });
+                }
+                Audience::Guests => {}
+                // Existing labs can take guests past their budget, which must not lock out members.
+                Audience::Members => counted = counted.min(used.members.against_budget() + budget),
+            }
+        }
+        match self.daily {
+            Some(budget) if counted >= budget => Err(Problem::DailyBudget { budget, until_ms }),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::storage::usage::Usage;
+
+    /// Whether a member and a guest are admitted, when 40 of a budget of 100 are for guests.
+    fn admits(members: u64, guests: u64) -> [bool; 2] {
+        let rows = |rows_written| Usage { rows_written, ..Usage::default() };
+        let used = DailyUsage { members: rows(members), guests: rows(guests) };
+        let budgets = Budgets { daily: Some(100), guests: Some(40) };
+        [Audience::Members, Audience::Guests]
+            .map(|audience| budgets.check(used, audience, 0).is_ok())
+    }
+
+    #[test]
+    fn members_keep_the_remainder_whatever_guests_use() {
+        assert_eq!(admits(0, 39), [true, true]);
+        assert_eq!(admits(0, 40), [true, false]);
+        assert_eq!(admits(59, 5_000), [true, false]);
+        assert_eq!(admits(60, 5_000), [false, false]);
+    }
+
+    #[test]
+    fn members_can_use_what_guests_have_left() {
+        assert_eq!(admits(89, 10), [true, true]);
+        assert_eq!(admits(90, 10), [false, false]);
     }
 }

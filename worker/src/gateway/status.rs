@@ -6,7 +6,7 @@ use worker::Env;
 use crate::http::response::ApiResponse;
 use crate::runtime::settings;
 use crate::storage::external;
-use crate::storage::usage::{self, Usage};
+use crate::storage::usage::{self, DailyUsage, Usage};
 
 pub(super) async fn health(env: &Env) -> ApiResponse {
     let health = json!({
@@ -24,7 +24,8 @@ pub(super) async fn health(env: &Env) -> ApiResponse {
 /// The usage since 00:00 UTC. The figures are `null` if they cannot be read.
 pub(super) async fn usage_today(env: &Env) -> ApiResponse {
     let day = usage::today();
-    let used = usage::read(env, &day).await;
+    let daily = usage::read(env, &day).await;
+    let used = daily.map(DailyUsage::total);
     let body = json!({
         "day": day,
         "requests": used.map(|used| used.requests),
@@ -32,6 +33,8 @@ pub(super) async fn usage_today(env: &Env) -> ApiResponse {
         "awake_ms": used.map(|used| used.awake_ms),
         "share_of_free_day": used.map(Usage::share_of_daily_quota),
         "budget": settings::daily_budget(env),
+        "guest_budget": settings::guest_budget(env),
+        "guest_usage": daily.map(|daily| daily.guests.against_budget()),
     });
     ApiResponse::ok(body.to_string())
 }

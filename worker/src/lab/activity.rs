@@ -6,6 +6,7 @@
 use worker::console_warn;
 
 use crate::lab::instance::LabObject;
+use crate::lab::rate_limit::guest_limit;
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
 use crate::rpc::object::ObjectCall;
@@ -22,10 +23,11 @@ impl LabObject {
         awake
     }
 
-    /// Whether the lab has no recent requests and no open WebSockets.
+    /// Whether the lab has no recent requests and no open WebSockets. A guest's lab that has reached
+    /// its limit is dormant for good, so that an open tab cannot keep its alarms running.
     pub(super) fn is_dormant(&self, stored: &StoredLab) -> bool {
-        now_ms() > stored.metadata.active_at_ms + self.dormant_after_ms
-            && self.state.get_websockets().is_empty()
+        let is_idle = now_ms() > stored.metadata.active_at_ms + self.dormant_after_ms;
+        is_idle && self.state.get_websockets().is_empty() || guest_limit(stored).is_some()
     }
 
     /// Records client activity. If the lab was dormant, wakes its objects, so that a coordinator
@@ -34,7 +36,7 @@ impl LabObject {
         let to_wake = self.with_lab(|stored| {
             let was_dormant = self.is_dormant(stored);
             stored.touch(&self.state, now_ms(), self.touch_every_ms)?;
-            if !was_dormant {
+            if !was_dormant || guest_limit(stored).is_some() {
                 return Ok(None);
             }
             // The expiry alarm may have been lost while the daily quota was exhausted.

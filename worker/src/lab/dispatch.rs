@@ -114,7 +114,7 @@ impl LabObject {
 
     async fn handle_call(&self, call: LabCall) -> Result<LabReply, Problem> {
         match call {
-            LabCall::Create { lab, options } => self.create(&lab, &options),
+            LabCall::Create { lab, audience, options } => self.create(&lab, audience, &options),
             LabCall::Register { node, origin } => {
                 self.mark_active().await?;
                 let reply = self.register(&node.to_string(), origin).await?;

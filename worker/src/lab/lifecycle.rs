@@ -18,7 +18,7 @@ use crate::rpc::object::ObjectCall;
 use crate::runtime::clock::now_ms;
 use crate::runtime::websocket::{CLOSE_GONE, close};
 use crate::storage::sql::reschedule_failed_alarm;
-use crate::storage::usage::{self, Usage};
+use crate::storage::usage::{Audience, Usage};
 
 /// The first delay before a failed deletion is retried. It doubles up to the maximum, because every
 /// attempt counts against the quota.
@@ -44,7 +44,12 @@ fn default_preset() -> Preset {
 }
 
 impl LabObject {
-    pub(super) fn create(&self, lab: &str, body: &str) -> Result<LabReply, Problem> {
+    pub(super) fn create(
+        &self,
+        lab: &str,
+        audience: Audience,
+        body: &str,
+    ) -> Result<LabReply, Problem> {
         let options: CreateLab = body::parse(if body.is_empty() { "{}" } else { body })?;
         let now_ms = now_ms();
         let mut memory = self.borrow_state()?;
@@ -55,6 +60,7 @@ impl LabObject {
         let counted = Usage::of_requests(self.is_metered.into());
         let metadata = Metadata {
             lab: lab.to_owned(),
+            audience,
             created_at_ms: now_ms,
             tracing: options.tracing,
             preset: options.preset,
@@ -78,7 +84,7 @@ impl LabObject {
         }
         *memory = Some(stored);
         if self.is_metered {
-            self.state.wait_until(usage::add(self.env.clone(), counted));
+            self.add_to_daily_total(audience, counted);
         }
         let body = json!({ "lab": lab, "expires_at_ms": now_ms + self.idle_ms, "now_ms": now_ms });
         Ok(LabReply::Created(body.to_string()))
@@ -142,7 +148,7 @@ impl LabObject {
             stored.metadata.n_deletions_failed += 1;
             // The calls below must be counted before the last flush.
             stored.metadata.used.requests += stored.objects.len() as u64;
-            self.state.wait_until(usage::add(self.env.clone(), stored.metadata.take_uncounted()));
+            self.add_to_daily_total(stored.metadata.audience, stored.metadata.take_uncounted());
             let retry_at_ms = now_ms() + backoff_ms.min(DELETE_RETRY_MAX_MS);
             stored.write_metadata(&self.state, Some(retry_at_ms))?;
             (stored.metadata.lab.clone(), stored.objects.clone())

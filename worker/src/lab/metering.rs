@@ -8,9 +8,9 @@ use crate::lab::instance::LabObject;
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
-use crate::storage::usage::{self, Usage, is_batch_due};
+use crate::storage::usage::{self, Audience, Usage, is_batch_due};
 
-/// A lab adds its usage to the daily total after this many requests, or seconds awake.
+/// A lab adds its usage to the daily total after this many requests, rows or seconds awake.
 const FLUSH_REQUESTS: u64 = 100;
 /// The threshold when no limit or budget is set, and the total is only informational.
 const FLUSH_REQUESTS_UNMETERED: u64 = 500;
@@ -75,7 +75,11 @@ impl LabObject {
     pub(super) fn flush_usage(&self, stored: &mut StoredLab) -> Result<(), Problem> {
         let used = stored.metadata.take_uncounted();
         stored.write_metadata(&self.state, None)?;
-        self.state.wait_until(usage::add(self.env.clone(), used));
+        self.add_to_daily_total(stored.metadata.audience, used);
         Ok(())
+    }
+
+    pub(super) fn add_to_daily_total(&self, audience: Audience, used: Usage) {
+        self.state.wait_until(usage::add(self.env.clone(), audience, used));
     }
 }

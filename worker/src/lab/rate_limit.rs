@@ -1,15 +1,19 @@
-//! The lab's hourly request limit.
+//! The lab's hourly request limit, and the lifetime limit of a guest's lab.
 //!
-//! Invariant: eviction never lifts a limit that was reached. Viewers have a separate count, so a
-//! read-only ID cannot be used to lock out the lab's owner.
+//! Invariant: eviction never lifts an hourly limit that was reached. Viewers have a separate hourly
+//! count, so a read-only ID cannot be used to lock out a member. In a guest's lab, viewers count too,
+//! or the guest could continue with the read-only ID.
 
 use crate::lab::instance::LabObject;
 use crate::lab::stored_lab::StoredLab;
-use crate::problem::Problem;
+use crate::problem::{NEVER_MS, Problem};
 use crate::runtime::clock::now_ms;
+use crate::storage::usage::Audience;
 
 /// The viewers' limit as a multiple of the lab's. A whole room may poll its presenter's lab.
 const VIEWER_LIMIT_FACTOR: u64 = 4;
+/// The requests, rows or seconds awake that a guest's lab may use. A lesson's lab uses at most about 200.
+const GUEST_LAB_USAGE_MAX: u64 = 1_000;
 
 impl LabObject {
     /// Counts `n` requests in memory.
@@ -21,21 +25,33 @@ impl LabObject {
 
     /// When the limit resets, if the lab has exceeded it.
     pub(super) fn rate_limited_until(&self, stored: &StoredLab) -> Option<u64> {
-        stored.metadata.hour.exceeded_until(self.requests_per_hour?, now_ms())
+        guest_limit(stored)
+            .or_else(|| stored.metadata.hour.exceeded_until(self.requests_per_hour?, now_ms()))
     }
 
     /// Counts a request to the lab itself. Returns the rejection if it exceeds the caller's limit.
     pub(super) fn count_own_request(&self, is_viewer: bool) -> Option<Problem> {
-        let viewer_limit = self.requests_per_hour?.saturating_mul(VIEWER_LIMIT_FACTOR);
         let until_ms = self.with_lab(|stored| {
-            if !is_viewer {
-                self.count_requests(stored, 1);
-                return Ok(self.rate_limited_until(stored));
+            if is_viewer {
+                return Ok(guest_limit(stored).or_else(|| self.count_viewer_request(stored)));
             }
-            stored.unsaved_viewer_requests += 1;
-            stored.has_unsaved_limit |= stored.metadata.viewer_hour.add(1, viewer_limit, now_ms());
-            Ok(stored.metadata.viewer_hour.exceeded_until(viewer_limit, now_ms()))
+            self.count_requests(stored, 1);
+            Ok(self.rate_limited_until(stored))
         });
         Some(Problem::RateLimited { until_ms: until_ms.ok()?? })
     }
+
+    /// Returns when the viewers' limit resets, if they have exceeded it.
+    fn count_viewer_request(&self, stored: &mut StoredLab) -> Option<u64> {
+        let limit = self.requests_per_hour?.saturating_mul(VIEWER_LIMIT_FACTOR);
+        stored.unsaved_viewer_requests += 1;
+        stored.has_unsaved_limit |= stored.metadata.viewer_hour.add(1, limit, now_ms());
+        stored.metadata.viewer_hour.exceeded_until(limit, now_ms())
+    }
+}
+
+/// Objects enforce a guest's limit as they do the hourly one, so it is a rate limit that never resets.
+pub(super) fn guest_limit(stored: &StoredLab) -> Option<u64> {
+    let is_reached = stored.metadata.used.against_budget() >= GUEST_LAB_USAGE_MAX;
+    (stored.metadata.audience == Audience::Guests && is_reached).then_some(NEVER_MS)
 }

@@ -16,7 +16,7 @@ use crate::lab::log::{Log, Sequenced, object_node, paginate};
 use crate::problem::Problem;
 use crate::storage::migrate;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
-use crate::storage::usage::Usage;
+use crate::storage::usage::{Audience, Usage};
 
 /// Runs as one `exec`, for which the runtime counts only the last statement's rows.
 const CREATE: &str = "\
@@ -61,6 +61,8 @@ pub(super) const SCHEMA: u64 = 2;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Metadata {
     pub(super) lab: String,
+    #[serde(default)]
+    pub(super) audience: Audience,
     pub(super) created_at_ms: u64,
     pub(super) tracing: bool,
     pub(super) preset: Preset,

@@ -7,7 +7,7 @@ use protocol::room::AttendeeId;
 use crate::problem::Problem;
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
-use crate::storage::usage;
+use crate::storage::usage::{self, Audience};
 
 /// This many incoming WebSocket messages are billed as one request.
 const MESSAGES_PER_REQUEST: u32 = 20;
@@ -30,7 +30,11 @@ impl RoomObject {
             return stored.save_counters(seat);
         }
         stored.used.requests += u64::from(take(&mut stored.n_messages) / MESSAGES_PER_REQUEST);
-        self.state.wait_until(usage::add(self.env.clone(), take(&mut stored.used)));
+        self.state.wait_until(usage::add(
+            self.env.clone(),
+            Audience::Members,
+            take(&mut stored.used),
+        ));
         // An outdated copy would be counted again after hibernation.
         for Attendee { attachment, socket } in stored.present.values_mut() {
             if take(&mut attachment.used) != stored.used || attachment.n_messages > 0 {

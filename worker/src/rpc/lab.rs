@@ -14,13 +14,13 @@ use crate::rpc::internal::{self, RpcError, RpcResult, json_response};
 use crate::rpc::report::{LabStatus, ObjectReport};
 use crate::runtime::bindings::LABS;
 use crate::runtime::call_error::CallError;
-use crate::storage::usage::Usage;
+use crate::storage::usage::{Audience, Usage};
 
 #[derive(Debug)]
 pub(crate) enum LabCall {
     /// Creates the lab. `options` is the client's JSON body, not yet validated. This call is not
     /// idempotent, so the gateway sends it once and relays the response.
-    Create { lab: String, options: String },
+    Create { lab: String, audience: Audience, options: String },
     /// Asks the lab to admit a new object.
     Register { node: NodeId, origin: Origin },
     /// Reports an object's events and usage.
@@ -76,7 +76,10 @@ impl LabCall {
 
     pub(crate) fn encode(&self) -> serde_json::Result<ApiRequest> {
         Ok(match self {
-            Self::Create { lab, options } => internal::request(&format!("create/{lab}"), options),
+            Self::Create { lab, audience, options } => {
+                let guest = if *audience == Audience::Guests { "?guest=1" } else { "" };
+                internal::request(&format!("create/{lab}{guest}"), options)
+            }
             Self::Register { node, origin } => {
                 let client = if *origin == Origin::Client { "&client=1" } else { "" };
                 internal::request(&format!("register?node={node}{client}"), "")
@@ -94,7 +97,11 @@ impl LabCall {
         let Some((path, query)) = internal::target(request) else { return Ok(None) };
         let segments: Vec<&str> = path.split('/').collect();
         Ok(Some(match segments[..] {
-            ["create", lab] => Self::Create { lab: lab.to_owned(), options: request.body.clone() },
+            ["create", lab] => {
+                let is_guest = query_number(query, "guest", 0, 0..=1)? == 1;
+                let audience = if is_guest { Audience::Guests } else { Audience::Members };
+                Self::Create { lab: lab.to_owned(), audience, options: request.body.clone() }
+            }
             ["register"] => match NodeId::try_from(node_parameter(query)) {
                 Ok(node @ NodeId::Object(..)) => {
                     let is_client = query_number(query, "client", 0, 0..=1)? == 1;

@@ -61,7 +61,7 @@ fn look_up(lease: Option<&str>) -> ObjectCall {
 }
 
 fn create() -> LabCall {
-    LabCall::Create { lab: "x".to_owned(), options: "{}".to_owned() }
+    LabCall::Create { lab: "x".to_owned(), audience: Default::default(), options: "{}".to_owned() }
 }
 
 fn register() -> LabCall {

@@ -40,14 +40,19 @@ pub(crate) fn trim_code(code: &str) -> &str {
     code.trim_start_matches('\u{feff}').trim()
 }
 
-/// The requests, or seconds of active time, per UTC day after which no lab or room is created.
+/// The usage per UTC day after which no lab or room is created.
 pub(crate) fn daily_budget(env: &Env) -> Option<u64> {
     Some(setting(env, "DAILY_BUDGET", 0)).filter(|budget| *budget > 0)
 }
 
+/// The part of the daily budget for visitors who have no access code. Without one, nobody is a guest.
+pub(crate) fn guest_budget(env: &Env) -> Option<u64> {
+    Some(setting(env, "GUEST_BUDGET", 0)).filter(|budget| *budget > 0 && access_code(env).is_some())
+}
+
 /// Whether a limit depends on the usage counters. Only then are they worth extra calls and writes.
 pub(crate) fn is_metered(env: &Env) -> bool {
-    requests_per_hour(env).is_some() || daily_budget(env).is_some()
+    requests_per_hour(env).is_some() || daily_budget(env).is_some() || guest_budget(env).is_some()
 }
 
 /// How long a 429 response is delayed.

@@ -1,6 +1,7 @@
 //! The deployment's daily usage across all labs and rooms, kept in D1.
 //!
-//! Labs and rooms add their usage in batches. A deployment without D1 records nothing.
+//! Labs and rooms add their usage in batches. Each day has one row for guests' labs, and one for
+//! everything else. A deployment without D1 records nothing.
 
 use core::ops::AddAssign;
 
@@ -21,7 +22,7 @@ const ADD: &str = "INSERT INTO usage (day, requests, rows_written, awake_ms) VAL
      ON CONFLICT (day) DO UPDATE SET requests = requests + excluded.requests, \
      rows_written = rows_written + excluded.rows_written, \
      awake_ms = awake_ms + excluded.awake_ms";
-const SELECT: &str = "SELECT * FROM usage WHERE day = ?";
+const SELECT: &str = "SELECT * FROM usage WHERE day IN (?, ?)";
 
 /// The free plan's daily quotas. The duration quota is 13,000 GB-s, at 128 MB per object.
 const FREE_REQUESTS: f64 = 100_000.0;
@@ -72,10 +73,10 @@ impl Usage {
         }
     }
 
-    /// What the daily budget is compared with: the requests or the seconds awake, whichever is more.
-    /// The free plan's quotas allow about one second per request.
+    /// What a budget is compared with: the requests, the rows written or the seconds awake,
+    /// whichever is most. The free plan's quotas allow about the same number of each.
     pub(crate) fn against_budget(self) -> u64 {
-        self.requests.max(self.awake_ms / 1_000)
+        self.requests.max(self.rows_written).max(self.awake_ms / 1_000)
     }
 
     /// The largest fraction used of any daily quota.
@@ -94,18 +95,60 @@ impl AddAssign for Usage {
     }
 }
 
+/// Whose share of the budget a lab or room uses.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Audience {
+    /// Has the access code or an open room's code, or needs neither.
+    #[default]
+    Members,
+    /// Admitted without a code, under the guest budget.
+    Guests,
+}
+
+impl Audience {
+    fn row_key(self, day: &str) -> String {
+        match self {
+            Self::Members => day.to_owned(),
+            Self::Guests => format!("{day} guests"),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct DailyUsage {
+    pub(crate) members: Usage,
+    pub(crate) guests: Usage,
+}
+
+impl DailyUsage {
+    pub(crate) fn total(mut self) -> Usage {
+        self.members += self.guests;
+        self.members
+    }
+}
+
+#[derive(Deserialize)]
+struct Row {
+    day: String,
+    requests: u64,
+    rows_written: u64,
+    #[serde(default)]
+    awake_ms: u64,
+}
+
 /// Adds to today's total. A failure is logged, and does not fail the request that caused it.
-pub(crate) async fn add(env: Env, used: Usage) {
+pub(crate) async fn add(env: Env, audience: Audience, used: Usage) {
     let Ok(tables) = env.d1(TABLES) else { return };
-    if let Err(error) = try_add(&tables, used).await {
+    if let Err(error) = try_add(&tables, audience.row_key(&today()), used).await {
         console_warn!("could not record {used:?}: {error}");
     }
 }
 
-async fn try_add(tables: &D1Database, used: Usage) -> worker::Result<()> {
+async fn try_add(tables: &D1Database, key: String, used: Usage) -> worker::Result<()> {
     let numbers = [used.requests, used.rows_written, used.awake_ms];
     let numbers = numbers.map(|number| JsValue::from(number as f64));
-    let values: Vec<JsValue> = [today().into()].into_iter().chain(numbers).collect();
+    let values: Vec<JsValue> = [key.into()].into_iter().chain(numbers).collect();
     let add = async || {
         let add = tables.prepare(ADD).bind(&values)?;
         tables.batch(vec![tables.prepare(CREATE), add]).await.map(drop)
@@ -120,19 +163,28 @@ async fn try_add(tables: &D1Database, used: Usage) -> worker::Result<()> {
     }
 }
 
-/// A day's total. `None` if D1 is not bound or fails, for example because of its own daily quota.
-pub(crate) async fn read(env: &Env, day: &str) -> Option<Usage> {
+/// A day's usage. `None` if D1 is not bound or fails, for example because of its own daily quota.
+pub(crate) async fn read(env: &Env, day: &str) -> Option<DailyUsage> {
     let used = read_day(&env.d1(TABLES).ok()?, day).await;
     used.inspect_err(|error| console_warn!("could not read the usage of {day}: {error}")).ok()
 }
 
 /// Sends only a `SELECT`, because D1 retries only read-only queries after a transient error.
-async fn read_day(tables: &D1Database, day: &str) -> worker::Result<Usage> {
-    match tables.prepare(SELECT).bind(&[day.into()])?.first(None).await {
-        // The first addition creates the table.
-        Err(error) if error.to_string().contains("no such table") => Ok(Usage::default()),
-        row => row.map(Option::unwrap_or_default),
-    }
+async fn read_day(tables: &D1Database, day: &str) -> worker::Result<DailyUsage> {
+    let keys = [Audience::Members, Audience::Guests].map(|audience| audience.row_key(day));
+    let rows: Vec<Row> =
+        match tables.prepare(SELECT).bind(&keys.each_ref().map(Into::into))?.all().await {
+            // The first addition creates the table.
+            Err(error) if error.to_string().contains("no such table") => Vec::new(),
+            selected => selected?.results()?,
+        };
+    let [members, guests] = keys.map(|key| match rows.iter().find(|row| row.day == key) {
+        Some(&Row { requests, rows_written, awake_ms, .. }) => {
+            Usage { requests, rows_written, awake_ms }
+        }
+        None => Usage::default(),
+    });
+    Ok(DailyUsage { members, guests })
 }
 
 /// The UTC date, for example `2026-12-19`.

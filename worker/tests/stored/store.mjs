@@ -22,7 +22,9 @@ const TEN_YEARS_MS = String(10 * 365 * 86_400_000);
 const [, , folder] = process.argv;
 assert.ok(folder, "use: store.mjs FOLDER");
 const persist = mkdtempSync(join(tmpdir(), "fencepost-stored-"));
-const server = await start({ vars: { LAB_IDLE_MS: TEN_YEARS_MS, LAB_REQUESTS_PER_HOUR: "10000" }, persist });
+// The lab is a guest's, because it is created without the code.
+const guests = { ACCESS_CODE: "correct-horse", GUEST_BUDGET: "10000" };
+const server = await start({ vars: { LAB_IDLE_MS: TEN_YEARS_MS, LAB_REQUESTS_PER_HOUR: "10000", ...guests }, persist });
 const lab = await Lab.create(server);
 
 // A lease that B waits for, and a fence that has seen its token.

@@ -14,7 +14,8 @@ use crate::release::package;
 use crate::setup;
 
 /// The package's flags that choose or configure a deployment.
-const SETTINGS: &[&str] = &["name", "domain", "access-code", "budget", "bucket", "logs"];
+const SETTINGS: &[&str] =
+    &["name", "domain", "access-code", "budget", "guest-budget", "bucket", "logs"];
 /// The settings that Wrangler has too.
 const SHARED_SETTINGS: &[&str] = &["name", "domain"];
 /// Flags without a value that both the package and Wrangler accept.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lessons::path;
 use serde::Deserialize;
 
 /// The daily quota for Durable Object requests and, separately, for rows written.
@@ -20,46 +21,63 @@ pub(super) struct Cost {
     pub(super) awake_ms: u32,
 }
 
-/// By slug: the lesson's length in minutes, and its highest usage across variants.
+/// By slug: a lesson's length in minutes, and the usage of all its parts. A challenge has no length.
 #[derive(Debug, Default)]
-pub(super) struct Costs(BTreeMap<&'static str, (u32, Cost)>);
+pub(super) struct Costs(BTreeMap<String, (Option<u32>, Cost)>);
+
+type Metric = fn(&Cost) -> u32;
 
 impl Costs {
-    pub(super) fn add(&mut self, slug: &'static str, minutes: u32, cost: Cost) {
-        let (_, most) = self.0.entry(slug).or_insert((minutes, cost));
-        most.requests = most.requests.max(cost.requests);
-        most.rows_written = most.rows_written.max(cost.rows_written);
-        most.awake_ms = most.awake_ms.max(cost.awake_ms);
+    /// Adds one lab: a part of a lesson, or a challenge.
+    pub(super) fn add(&mut self, slug: &str, minutes: Option<u32>, cost: Cost) {
+        let (_, sum) = self.0.entry(slug.to_owned()).or_insert((minutes, Cost::default()));
+        sum.requests += cost.requests;
+        sum.rows_written += cost.rows_written;
+        sum.awake_ms += cost.awake_ms;
     }
 
-    /// Describes a workshop's worst-case hour.
-    pub(super) fn summary(&self) -> String {
-        let requests = self.hour(|cost| cost.requests);
-        let rows = self.hour(|cost| cost.rows_written);
-        let awake_s = self.hour(|cost| cost.awake_ms) / 1_000.0;
-        let share = |each: f64, free: f64| each * LEARNERS / free * 100.0;
-        format!(
-            "an hour of the costliest lessons: {requests:.0} requests, {rows:.0} rows and \
-             {awake_s:.0} s active per learner; {LEARNERS} learners use {:.0} %, {:.0} % and {:.0} % of the free daily quotas",
-            share(requests, DAILY_QUOTA),
-            share(rows, DAILY_QUOTA),
-            share(awake_s, FREE_AWAKE_S),
-        )
+    /// Describes a workshop's usual hour and its worst case, on a line each.
+    pub(super) fn summary(&self) -> [String; 2] {
+        [
+            describe("the one-hour path", |metric| self.path(metric)),
+            describe("an hour of the costliest lessons", |metric| self.hour(metric)),
+        ]
+    }
+
+    fn path(&self, metric: Metric) -> f64 {
+        let stops = path::STOPS.iter().filter_map(|stop| self.0.get(stop.slug()));
+        stops.map(|(_, cost)| f64::from(metric(cost))).sum()
     }
 
     /// Fills an hour greedily with the lessons that cost the most per minute.
-    fn hour(&self, metric: fn(&Cost) -> u32) -> f64 {
-        let rate = |(minutes, cost): &(u32, Cost)| f64::from(metric(cost)) / f64::from(*minutes);
-        let mut lessons: Vec<_> = self.0.values().collect();
-        lessons.sort_by(|a, b| rate(b).total_cmp(&rate(a)));
+    fn hour(&self, metric: Metric) -> f64 {
+        let per_minute = |(minutes, cost): &(Option<u32>, Cost)| {
+            let minutes = f64::from((*minutes)?);
+            Some((f64::from(metric(cost)) / minutes, minutes))
+        };
+        let mut lessons: Vec<_> = self.0.values().filter_map(per_minute).collect();
+        lessons.sort_by(|(a, _), (b, _)| b.total_cmp(a));
         let (mut left, mut sum) = (60.0, 0.0);
-        for lesson in lessons {
-            let minutes = f64::from(lesson.0).min(left);
+        for (rate, minutes) in lessons {
+            let minutes = minutes.min(left);
             left -= minutes;
-            sum += rate(lesson) * minutes;
+            sum += rate * minutes;
         }
         sum
     }
+}
+
+fn describe(name: &str, total: impl Fn(Metric) -> f64) -> String {
+    let (requests, rows) = (total(|cost| cost.requests), total(|cost| cost.rows_written));
+    let awake_s = total(|cost| cost.awake_ms) / 1_000.0;
+    let share = |each: f64, free: f64| each * LEARNERS / free * 100.0;
+    format!(
+        "{name}: {requests:.0} requests, {rows:.0} rows and {awake_s:.0} s active per learner; \
+         {LEARNERS} learners use {:.0} %, {:.0} % and {:.0} % of the free daily quotas",
+        share(requests, DAILY_QUOTA),
+        share(rows, DAILY_QUOTA),
+        share(awake_s, FREE_AWAKE_S),
+    )
 }
 
 #[cfg(test)]
@@ -67,17 +85,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_summary_fills_an_hour_with_the_costliest_lessons() {
+    fn a_lesson_costs_both_of_its_parts() {
         let mut costs = Costs::default();
         let cost = |rows_written| Cost { requests: 5, rows_written, awake_ms: 100_000 };
-        costs.add("cheap", 50, cost(50));
-        costs.add("dear", 10, cost(100));
-        costs.add("dear", 10, cost(200));
-        costs.add("middling", 30, cost(90));
+        costs.add("cheap", Some(50), cost(50));
+        costs.add("the-paused-holder", Some(10), cost(100));
+        costs.add("the-paused-holder", Some(10), cost(200));
+        costs.add("middling", Some(30), cost(90));
+        costs.add("renew-your-way-in", None, cost(200));
         assert_eq!(
             costs.summary(),
-            "an hour of the costliest lessons: 12 requests, 310 rows and 240 s active per learner; 40 \
-             learners use 0 %, 12 % and 9 % of the free daily quotas"
+            [
+                "the one-hour path: 15 requests, 500 rows and 300 s active per learner; 40 learners \
+                 use 1 %, 20 % and 12 % of the free daily quotas",
+                "an hour of the costliest lessons: 17 requests, 410 rows and 340 s active per \
+                 learner; 40 learners use 1 %, 16 % and 13 % of the free daily quotas"
+            ]
         );
     }
 }

@@ -37,21 +37,36 @@ async function showDeployment() {
   show("invitation-link", hasAccess ? `${origin}/#access=${encodeURIComponent(code)}` : "");
 }
 
+/**
+ * @param {string} id
+ * @param {number | null} budget
+ * @param {number} used
+ * @param {string} whenReached
+ */
+function showBudget(id, budget, used, whenReached) {
+  element(`${id}-meter`).hidden = !budget;
+  if (!budget) return show(id, "None");
+  element(`${id}-meter`).setAttribute("value", String(used / budget));
+  const text = `${format(used)} of ${format(budget)} used`;
+  if (used < budget) show(id, text);
+  else show(id, `${text}. ${whenReached} It resets at 00:00 UTC.`, "bad");
+}
+
 async function showUsage() {
-  const { requests, rows_written, awake_ms, share_of_free_day, budget } = await request("GET", "usage");
+  const usage = await request("GET", "usage");
+  const { requests, rows_written, awake_ms, share_of_free_day, budget, guest_budget, guest_usage } = usage;
   if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
   const seconds = Math.floor(awake_ms / 1000);
   show("requests", format(requests));
   show("rows", format(rows_written));
   show("active", `${format(seconds)} seconds`);
   show("quota", `${format(share_of_free_day * 100)}%`);
-  element("budget-meter").hidden = !budget;
-  if (!budget) return show("budget", "None");
-  const share = Math.max(requests, seconds) / budget;
-  element("budget-meter").setAttribute("value", String(share));
-  const used = `${format(requests)} of ${format(budget)} requests, ${format(seconds)} of ${format(budget)} seconds of active time`;
-  if (share < 1) show("budget", used);
-  else show("budget", `${used}. This deployment has reached its daily budget. It resets at 00:00 UTC.`, "bad");
+  // Guests cannot use up more of the daily budget than their own part.
+  const excess = guest_budget ? Math.max(0, guest_usage - guest_budget) : 0;
+  const used = Math.max(requests, rows_written, seconds) - excess;
+  showBudget("budget", budget, used, "This deployment has reached its daily budget.");
+  element("guests-row").hidden = !guest_budget;
+  showBudget("guests", guest_budget, guest_usage, "New labs need the access code.");
 }
 
 async function copyInvitation() {

@@ -16,6 +16,10 @@ pub(crate) fn labs() -> String {
             count(worker("lab/registry.rs", "OBJECTS_MAX")),
         ),
         ("Objects in total", count(worker("lab/registry.rs", "OBJECTS_HARD_MAX"))),
+        (
+            "Requests, rows or seconds of active time, in a guest's lab",
+            count(worker("lab/rate_limit.rs", "GUEST_LAB_USAGE_MAX")),
+        ),
         ("WebSockets with the secret lab ID", count(worker("lab/sockets.rs", "SOCKETS_MAX"))),
         ("WebSockets with the read-only ID", count(worker("lab/sockets.rs", "VIEWERS_MAX"))),
     ])

@@ -21,6 +21,10 @@ pub(crate) enum ApiError {
     QuotaExceeded(u64),
     /// The deployment has reached the daily budget that its owner set.
     BudgetReached,
+    /// Visitors without the access code have used their part of the daily budget.
+    GuestBudgetReached,
+    /// This lab was created without the access code, and has reached its lifetime limit.
+    GuestLabUsedUp,
     /// The Cloudflare account has reached its spending limit.
     SpendingLimit,
     /// The deployment is private, and this browser has no valid access code.
@@ -64,6 +68,12 @@ impl fmt::Display for ApiError {
             Self::BudgetReached => {
                 f.write_str("This deployment has reached its daily budget. It resets at 00:00 UTC.")
             }
+            Self::GuestBudgetReached => f.write_str(
+                "Visitors without an access code have reached today's budget. It resets at 00:00 UTC.",
+            ),
+            Self::GuestLabUsedUp => f.write_str(
+                "This lab has reached the usage limit for guests. Start over in a new lab.",
+            ),
             Self::TooManyWrongCodes => f.write_str(
                 "Too many incorrect access codes came from your network address. Retry in 10 minutes.",
             ),
@@ -102,9 +112,15 @@ impl ApiError {
             self,
             Self::QuotaExceeded(_)
                 | Self::BudgetReached
+                | Self::GuestBudgetReached
                 | Self::SpendingLimit
                 | Self::TooManyWrongCodes
         )
+    }
+
+    /// Whether the same request would succeed with the access code.
+    pub(crate) fn needs_access_code(&self) -> bool {
+        matches!(self, Self::AccessRequired | Self::GuestBudgetReached)
     }
 
     /// Whether the lab, room or file does not exist. An unknown route does not count: during a
@@ -133,21 +149,19 @@ pub(super) fn response_error(response: &Response, body: &str) -> ApiError {
 fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiError {
     problem.status = status;
     let problem_type = problem.kind.strip_prefix("urn:fencepost:problem:");
-    match (status, problem_type, problem.until_ms) {
-        (_, Some("interrupted"), _) if problem.reason.as_deref() == Some("overloaded") => {
-            return ApiError::Overloaded;
-        }
+    match (status, problem_type, problem.reason.as_deref(), problem.until_ms) {
+        (_, Some("interrupted"), Some("overloaded"), _) => return ApiError::Overloaded,
         // The platform lost its connection to the Durable Object.
-        (_, Some("interrupted"), _) => return ApiError::Unreachable,
-        (429, Some("busy"), Some(until_ms)) => return ApiError::RateLimited(until_ms),
-        (401, Some("access-code"), _) => return ApiError::AccessRequired,
-        (429, Some("access-limit"), _) => return ApiError::TooManyWrongCodes,
-        (429, ..) if problem.reason.as_deref() == Some("budget") => return ApiError::BudgetReached,
-        (429, ..) if problem.reason.as_deref() == Some("spending-limit") => {
-            return ApiError::SpendingLimit;
-        }
+        (_, Some("interrupted"), ..) => return ApiError::Unreachable,
+        (429, Some("busy"), _, Some(until_ms)) => return ApiError::RateLimited(until_ms),
+        (401, Some("access-code"), ..) => return ApiError::AccessRequired,
+        (429, Some("access-limit"), ..) => return ApiError::TooManyWrongCodes,
+        (429, _, Some("budget"), _) => return ApiError::BudgetReached,
+        (429, _, Some("guest-budget"), _) => return ApiError::GuestBudgetReached,
+        (429, _, Some("guest-lab"), _) => return ApiError::GuestLabUsedUp,
+        (429, _, Some("spending-limit"), _) => return ApiError::SpendingLimit,
         // Over the request quota, the platform sends its own 429 without our problem type.
-        (429, Some("used-up") | None, until_ms) => {
+        (429, Some("used-up") | None, _, until_ms) => {
             return ApiError::QuotaExceeded(until_ms.unwrap_or(next_day_ms));
         }
         _ => {}

@@ -161,5 +161,5 @@ fn fallback_notice(error: &ApiError) -> Option<LabError> {
     if matches!(error, ApiError::AccessRequired) {
         return (!storage::is_access_notice_dismissed()).then_some(LabError::AccessRequired);
     }
-    error.is_over_quota().then(|| LabError::QuotaExceeded(error.to_string()))
+    error.is_over_quota().then(|| LabError::QuotaExceeded(error.clone()))
 }

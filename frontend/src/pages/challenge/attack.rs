@@ -136,7 +136,7 @@ fn live_run(game: Game) -> AnyView {
         LiveRun::Diverged => {
             ("The run on Durable Objects differed from the simulation.".into(), inspect())
         }
-        LiveRun::Unavailable(error @ ApiError::AccessRequired) => {
+        LiveRun::Unavailable(error) if error.needs_access_code() => {
             (simulated(error.to_string()), access_code_button())
         }
         LiveRun::Unavailable(error) => (simulated(error.to_string()), run("Try again")),

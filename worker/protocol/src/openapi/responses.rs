@@ -221,8 +221,12 @@ pub(super) struct Today {
     awake_ms: Option<u64>,
     /// The largest fraction used of Cloudflare's free daily quota: requests, rows or active time.
     share_of_free_day: Option<f64>,
-    /// The daily limit on requests and on seconds of active time, or `null` if there is none.
+    /// The daily limit on requests, on rows and on seconds of active time, or `null` if there is none.
     budget: Option<u64>,
+    /// The same limit for visitors without the access code, or `null` if they cannot create labs.
+    guest_budget: Option<u64>,
+    /// The requests, rows or seconds of active time of those visitors, whichever is most.
+    guest_usage: Option<u64>,
 }
 
 /// The access code was accepted.
@@ -262,8 +266,8 @@ pub(super) struct Problem {
     /// The cause and the next step. Do not parse it.
     detail: String,
     /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`. For `used-up`: `budget`,
-    /// `spending-limit`, or absent for Cloudflare's quota. For `access-code`: `missing` or
-    /// `incorrect`. For `interrupted`: `overloaded`, or absent.
+    /// `guest-budget`, `spending-limit`, or absent for Cloudflare's quota. For `quota`: `guest-lab`,
+    /// or absent. For `access-code`: `missing` or `incorrect`. For `interrupted`: `overloaded`, or absent.
     reason: Option<String>,
     /// For a rate limit, quota or budget: when it resets, in Unix ms.
     until_ms: Option<u64>,

@@ -1,0 +1,52 @@
+// One deployment that serves a public link and a workshop.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { serverForTests, until } from "../../worker/tests/support.mjs";
+import { watchLabs } from "./faults.mjs";
+import { LessonPage, browserForTests } from "./pages.mjs";
+
+const CODE = "correct-horse";
+
+const holder = serverForTests({ ACCESS_CODE: CODE, DAILY_BUDGET: "5000", GUEST_BUDGET: "500", THROTTLE_MS: "1" });
+const browser = browserForTests();
+
+const visit = (act) => browser.visit({ baseURL: holder.server.url, networkErrors: [401, 429] }, act);
+const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
+
+test("a guest who uses up a lab and the guest budget continues in the simulator, and the owner opens a room", () =>
+  visit(async (guest) => {
+    const [lesson, labs] = [new LessonPage(guest), watchLabs(guest)];
+    await lesson.open("the-fence");
+    await lesson.run();
+    await badge(guest, "live");
+    let status = 200;
+    while (status === 200) {
+      const response = await holder.server.fetch(`${labs[0]}/events?limit=1`);
+      await response.arrayBuffer();
+      status = response.status;
+    }
+    assert.equal(status, 429);
+    await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
+
+    // An object learns of the limit from its next report, so one more step can succeed.
+    const notice = guest.getByTestId("trouble");
+    while (!(await notice.isVisible())) await lesson.run();
+    await badge(guest, "simulated");
+    assert.match(await notice.innerText(), /Visitors without an access code have reached today's budget/);
+    await notice.getByRole("button", { name: "Enter access code" }).waitFor();
+    await guest.goto("/status");
+    await guest.getByText(/of 500 used\. New labs need the access code/).waitFor();
+
+    await visit(async (owner) => {
+      await owner.goto(`/room#access=${CODE}`);
+      await owner.getByTestId("open-room").click();
+      await owner.waitForURL(/\/room\/[a-z]{6}$/);
+      await guest.goto(owner.url());
+      await guest.getByTestId("waiting").waitFor();
+      await lesson.open("the-lease");
+      await lesson.run();
+      await badge(guest, "live");
+    });
+  }));

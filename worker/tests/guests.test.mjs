@@ -1,0 +1,71 @@
+// The guest budget: visitors without the access code get labs, and cannot use up the rest of the daily budget.
+
+import assert from "node:assert/strict";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { start } from "../server.mjs";
+import stored from "./stored/format-11/lab.json" with { type: "json" };
+import { assertProblem, call, Lab, serverForTests, until } from "./support.mjs";
+
+const WITH_CODE = { "fencepost-access-token": "correct-horse" };
+const LAB_LIMIT = 1000;
+
+const holder = serverForTests({ ACCESS_CODE: "correct-horse", DAILY_BUDGET: 900, GUEST_BUDGET: 500, THROTTLE_MS: 1 });
+
+const create = (what, headers) => call(holder.server, "POST", `/api/${what}`, undefined, headers);
+const usage = async () => (await call(holder.server, "GET", "/api/usage")).body;
+
+/** Repeats a request until it is rejected, or until twice the limit. Returns the last response. */
+async function exhaust(request) {
+  let response = await request();
+  for (let n = 0; response.status === 200 && n < 2 * LAB_LIMIT; n += 1) response = await request();
+  return response;
+}
+
+function assertLabLimit(response) {
+  const { type, reason, until_ms } = assertProblem(response, 429, /usage limit for guests/);
+  assert.deepEqual([type, reason, until_ms], ["urn:fencepost:problem:quota", "guest-lab", undefined]);
+}
+
+test("a guest cannot open a room, and a wrong code is not a guest", async () => {
+  assertProblem(await create("rooms"), 401);
+  assertProblem(await create("labs", { "fencepost-access-token": "wrong" }), 401);
+  assertProblem(await call(holder.server, "GET", "/api/access"), 401);
+});
+
+test("a guest who stays in one lab uses up the guest budget, and the owner still runs a room", async () => {
+  const lab = new Lab(holder.server, (await create("labs")).body.lab);
+  const { view } = (await lab.call("GET", "")).body;
+  let n = 0;
+  const add = () =>
+    lab.call("POST", "/shards/eu/apply", { op_id: `o${n++}`, op: { type: "add", key: "n", amount: 1 } });
+  assertLabLimit(await exhaust(add));
+  const { requests, rows_written } = (await lab.call("GET", "")).body.usage;
+  assert.ok(Math.abs(Math.max(requests, rows_written) - LAB_LIMIT) < 50, `${requests} requests, ${rows_written} rows`);
+
+  await until(async () => (await usage()).guest_usage > 900, "guests to exceed even the daily budget");
+  await holder.server.restart();
+  for (const path of ["/shards/eu", "/leases/new", "/events"]) assertLabLimit(await lab.call("GET", path));
+  assertLabLimit(await call(holder.server, "GET", `/api/labs/${view}/events`));
+  const { type, reason, until_ms } = assertProblem(await create("labs"), 429, /Visitors without the access code/);
+  assert.deepEqual([type, reason, until_ms % 86_400_000], ["urn:fencepost:problem:used-up", "guest-budget", 0]);
+
+  const { status, body: room } = await create("rooms", WITH_CODE);
+  assert.equal(status, 201);
+  const attendee = new Lab(holder.server, (await create("labs", { "fencepost-room-token": room.code })).body.lab);
+  const { status: lastStatus } = await exhaust(() => attendee.call("GET", "/events"));
+  assert.equal(lastStatus, 200, "an attendee's lab has no lifetime limit");
+  assert.equal(assertProblem(await create("labs", WITH_CODE), 429).reason, "budget");
+  assert.equal((await lab.call("DELETE", "")).status, 200);
+});
+
+test("a stored guest's lab keeps its limit, which reads count toward", async (t) => {
+  const persist = mkdtempSync(join(tmpdir(), "fencepost-guests-"));
+  cpSync(join(import.meta.dirname, "stored/format-11/do"), join(persist, "do"), { recursive: true });
+  const server = await start({ persist, vars: { LAB_IDLE_MS: String(10 * 365 * 86_400_000) } });
+  t.after(() => server.stop().then(() => rmSync(persist, { recursive: true })));
+  assertLabLimit(await exhaust(() => new Lab(server, stored.lab).call("GET", "/events?limit=1")));
+});
