@@ -111,7 +111,7 @@ test("an experiment reports a bundle that fails to load", () =>
     await page.getByRole("status").getByText("The lab failed to load.").waitFor();
   }));
 
-test("every source link in /docs/architecture returns 200", () =>
+test("every source link in /docs/architecture opens its file", () =>
   browser.visit({}, async (page) => {
     await page.goto("/docs/architecture");
     const urls = await page.locator("main a[href^='/source/']").evaluateAll((links) => links.map((link) => link.href));
@@ -120,6 +120,8 @@ test("every source link in /docs/architecture returns 200", () =>
       const response = await page.request.get(url);
       assert.equal(response.status(), 200, url);
     }
+    await page.getByRole("link", { name: "gateway.rs" }).first().click();
+    assert.match(await page.locator(":target").innerText(), /^worker\/src\/gateway\.rs\s+\/\/! The stateless Worker/);
   }));
 
 for (const [path, anchors] of Object.entries(RELEASED_ANCHORS)) {

@@ -8,7 +8,10 @@ import { test } from "node:test";
 import { ARCHIVE, Computer, LIMIT, PACKAGE, download, stop } from "./support.mjs";
 
 const ORIGIN = "https://lab.example.test";
-const PAGES = readdirSync(join(PACKAGE, "page"), { recursive: true }).filter((path) => path.endsWith(".html"));
+/** Source files are shown unchanged. */
+const PAGES = readdirSync(join(PACKAGE, "page"), { recursive: true }).filter(
+  (path) => path.endsWith(".html") && !path.startsWith("repository"),
+);
 
 const { prepareSite } = await import(join(PACKAGE, "site/prepare.mjs"));
 

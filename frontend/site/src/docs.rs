@@ -4,6 +4,7 @@
 //! A broken link fails the build.
 
 mod markdown;
+mod repository;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -15,6 +16,7 @@ use askama::Template;
 use crate::layout::{Kind, Page};
 use crate::navigation::Outline;
 use markdown::{Document, INDEX, Link};
+use repository::Repository;
 
 #[derive(Template)]
 #[template(path = "docs.html")]
@@ -29,8 +31,14 @@ struct MenuEntry<'a> {
     group: Option<&'a str>,
 }
 
-/// Returns the manual's pages, and the repository files that they link to.
-pub(crate) fn files(root: &Path, outline: &Outline) -> Result<Vec<(String, String)>> {
+pub(crate) struct Manual {
+    /// The manual's pages, and those of the repository files that they link to.
+    pub(crate) files: Vec<(String, String)>,
+    /// From each of those files' URLs to its page.
+    pub(crate) redirects: Vec<(String, String)>,
+}
+
+pub(crate) fn manual(root: &Path, outline: &Outline) -> Result<Manual> {
     let documents = read(root)?;
     let problems = broken_links(root, &documents);
     ensure!(problems.is_empty(), "{}", problems.join("\n"));
@@ -42,14 +50,12 @@ pub(crate) fn files(root: &Path, outline: &Outline) -> Result<Vec<(String, Strin
         let page =
             Page::new(Kind::Static, &document.url[1..], &document.title, &document.summary, main);
         files.push(page.into_file(outline)?);
-        sources.extend(document.links.iter().map(|link| &link.path));
+        sources.extend(document.links.iter().map(|link| link.path.as_str()));
     }
-    for path in sources.into_iter().filter(|path| !path.starts_with("docs/")) {
-        let text = fs::read_to_string(root.join(path))
-            .with_context(|| format!("the manual links to {path}, which is not a text file"))?;
-        files.push((markdown::url(path)[1..].to_owned(), text));
-    }
-    Ok(files)
+    sources.retain(|path| !path.starts_with("docs/"));
+    let repository = Repository::new(&sources);
+    files.extend(repository.pages(root)?);
+    Ok(Manual { files, redirects: repository.redirects() })
 }
 
 /// Reads the manual and the project's README, keyed by repository path.
@@ -111,7 +117,7 @@ mod tests {
 
     #[test]
     fn the_manual_has_no_broken_links() {
-        let files = files(Path::new(ROOT), &Outline::default()).unwrap();
+        let files = manual(Path::new(ROOT), &Outline::default()).unwrap().files;
         assert!(files.iter().any(|(path, _)| path == "docs.html"));
     }
 

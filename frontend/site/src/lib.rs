@@ -48,13 +48,14 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     for page in pages {
         files.push(page.into_file(&outline)?);
     }
-    files.extend(docs::files(root, &outline)?);
+    let manual = docs::manual(root, &outline)?;
+    files.extend(manual.files);
     files.extend(deployment::scripts());
     files.extend([
         ("openapi.json".to_owned(), serde_json::to_string_pretty(&protocol::openapi::document())?),
         ("glossary.json".to_owned(), pages::glossary_json(&course.glossary)),
         ("_headers".to_owned(), include_str!("../headers.txt").to_owned()),
-        ("_redirects".to_owned(), redirects::file()),
+        ("_redirects".to_owned(), redirects::file(manual.redirects)),
         ("again.js".to_owned(), include_str!("../scripts/again.js").to_owned()),
     ]);
     Ok(files)

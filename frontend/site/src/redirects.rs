@@ -1,4 +1,4 @@
-//! Redirects from former lesson URLs, and rewrites for lab, room and CLI URLs.
+//! Redirects from former lesson URLs and source files, and rewrites for lab, room and CLI URLs.
 
 use lessons::former_names;
 
@@ -21,13 +21,13 @@ pub(crate) fn lessons() -> Vec<(String, String)> {
 ///
 /// Query strings are preserved. The status is 302 because browsers cache a 301, which would break
 /// after a rollback to a release that only has the old URL.
-pub(crate) fn file() -> String {
+pub(crate) fn file(sources: Vec<(String, String)>) -> String {
     // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.
-    let lessons = lessons().into_iter().map(|(from, to)| format!("{from} {to} 302\n"));
+    let exact = lessons().into_iter().chain(sources).map(|(from, to)| format!("{from} {to} 302\n"));
     // Each build has its own URL for the CLI, and a saved command must survive an upgrade.
     let cli = format!("/cli/* /{ARCHIVE} 200\n");
     // All labs share one page, and so do all rooms.
-    lessons.chain([cli, "/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
+    exact.chain([cli, "/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
 }
 
 #[cfg(test)]
@@ -36,7 +36,7 @@ mod tests {
 
     #[test]
     fn former_lesson_urls_redirect() {
-        let redirects = file();
+        let redirects = file(Vec::new());
         for line in [
             "/lessons/03-the-paused-holder /lessons/the-paused-holder 302",
             "/lessons/03-the-paused-holder/ /lessons/the-paused-holder 302",

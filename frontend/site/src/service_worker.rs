@@ -5,6 +5,7 @@ use crate::redirects;
 /// Path prefixes of the files that are not precached.
 const ONLINE_ONLY: &[&str] = &[
     "source/",
+    "repository/",
     "examples/",
     "pictures/",
     "pagefind/",

@@ -25,6 +25,9 @@ const SOURCES: &[&str] = &[
     "xtask/src/build",
 ];
 
+/// Folders of the protocol crate that decide no event, so the Source tab never shows them.
+const UNLINKED_MODULES: &[&str] = &["openapi", "room"];
+
 /// A staged site.
 pub(crate) struct Built {
     stamp: Stamp,
@@ -76,6 +79,7 @@ pub(crate) fn assemble(
     install::copy_below(published, &next, |_| true)?;
     install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
         below.extension().is_some_and(|extension| extension == "rs")
+            && !UNLINKED_MODULES.iter().any(|module| below.starts_with(module))
     })?;
     if profile == Profile::Dev {
         fs::copy(project.path(SCRIPTS).join("reload.js"), next.join("reload.js"))?;

@@ -58,5 +58,6 @@ console.log(JSON.stringify({
   home_and_lesson_gzip_bytes: total(home.union(lesson)),
   offline_copy_gzip_bytes: sum(offlineFiles().map(servedSize)),
   largest_file_bytes: Math.max(...readdirSync(dist, { recursive: true }).map((file) => statSync(join(dist, file)).size)),
+  n_files: readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile()).length,
   parts: parts(home),
 }));

@@ -19,6 +19,8 @@ const LESSON_GZIP_BYTES_MAX: u64 = 1_100_000;
 const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_120_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
+/// A temporary deployment allows 1,000.
+const FILES_MAX: u64 = 750;
 
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 
@@ -30,6 +32,7 @@ pub(crate) struct Sizes {
     home_and_lesson_gzip_bytes: u64,
     offline_copy_gzip_bytes: u64,
     largest_file_bytes: u64,
+    n_files: u64,
     /// The first load by type: html, js, css, wasm, json, fonts.
     pub(crate) parts: Value,
 }
@@ -60,6 +63,8 @@ pub(crate) fn report(project: &Project) -> Result<()> {
     }
     let offline_kb = sizes.offline_copy_gzip_bytes / 1000;
     progress::line(&format!("  {:<20}{offline_kb:>5} kB", "offline copy (gzip)"));
+    progress::line(&format!("  {:<20}{:>5} of {FILES_MAX}", "files", sizes.n_files));
+    exceeded.extend((sizes.n_files > FILES_MAX).then_some("files"));
     ensure!(exceeded.is_empty(), "over the size budget: {}", exceeded.join(", "));
     Ok(())
 }

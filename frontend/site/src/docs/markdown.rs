@@ -109,12 +109,11 @@ impl Link {
 }
 
 /// The URL at which the site serves a repository file.
-pub(super) fn url(path: &str) -> String {
+fn url(path: &str) -> String {
     match path.strip_suffix(".md") {
         _ if path == INDEX => "/docs".to_owned(),
         Some(page) if page.starts_with("docs/") => format!("/{page}"),
-        // The name is flattened because the build skips hidden, `tests` and `build` folders.
-        _ => format!("/source/repository/{}.txt", path.trim_start_matches('.').replace('/', "-")),
+        _ => super::repository::url(path),
     }
 }
 
