@@ -42,3 +42,32 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: cargo xtask differential --seed 16 --scripts 200
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: npm audit --package-lock-only
+      - if: ${{ !cancelled() }}
+        run: rustup toolchain install && cargo install --locked cargo-audit && cargo audit
+
+  # worker/src/entry.js depends on the runtime's internals, and Cloudflare's runtime cannot be pinned.
+  newest-workerd:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - name: Install the newest workerd
+        run: |
+          npm install --prefix "$RUNNER_TEMP/newest" workerd@latest
+          workerd="$RUNNER_TEMP/newest/node_modules/@cloudflare/workerd-linux-64/bin/workerd"
+          "$workerd" --version
+          echo "MINIFLARE_WORKERD_PATH=$workerd" >> "$GITHUB_ENV"
+      - run: sudo apt-get update && sudo apt-get install --yes redis-server
+      - run: cargo xtask test --only live,worker

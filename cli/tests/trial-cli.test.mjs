@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, test } from "node:test";
@@ -52,6 +53,16 @@ test(
     }
   },
 );
+
+test("a trial reaches its server directly, whatever proxy the environment names", LIMIT, async (t) => {
+  const proxy = createServer((socket) => socket.destroy());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  t.after(() => proxy.close());
+  const url = `http://127.0.0.1:${proxy.address().port}`;
+  const env = { HTTP_PROXY: url, http_proxy: url, NO_PROXY: "", no_proxy: "", NODE_USE_ENV_PROXY: "1" };
+  const { code, output } = await trial(t, await mockServer(t), "count --only quiet", ["true"], env).result;
+  assert.equal(code, 0, output);
+});
 
 test("--junit creates missing folders", LIMIT, async (t) => {
   const { code, output } = await trial(t, await mockServer(t), "count --only quiet --junit a/b/t.xml", ["true"]).result;

@@ -1,7 +1,13 @@
 // A lab in which one case of a trial is played, and the other machine that works in it.
 
+import { Agent, setGlobalDispatcher } from "undici";
+
 import { accessHeaders } from "../flags.mjs";
 import { TIMEOUT_MS, USER_AGENT, checkResponse, networkError, objectIn } from "./upstream.mjs";
+
+// The fault proxy always connects directly. Without this, NODE_USE_ENV_PROXY would send only the trial's own requests
+// through HTTP_PROXY, which cannot reach a loopback address.
+setGlobalDispatcher(new Agent());
 
 const HOUR_MS = 3_600_000;
 const PAGE = 5_000;

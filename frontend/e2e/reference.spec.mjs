@@ -120,7 +120,7 @@ test("every source link in /docs/architecture opens its file", () =>
       const response = await page.request.get(url);
       assert.equal(response.status(), 200, url);
     }
-    await page.getByRole("link", { name: "gateway.rs" }).first().click();
+    await page.getByRole("link", { name: "gateway", exact: true }).first().click();
     assert.match(await page.locator(":target").innerText(), /^worker\/src\/gateway\.rs\s+\/\/! The stateless Worker/);
   }));
 

@@ -41,7 +41,7 @@ use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
 pub use client_command::{ClientCommand, GrantRef};
-pub use decode::decode;
+pub use decode::{decode, lines};
 pub use object_command::ObjectCommand;
 pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;

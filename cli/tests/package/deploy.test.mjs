@@ -64,7 +64,14 @@ test(
       { env },
     );
     assert.match(created.stdout, /Smoke test passed[^]*Fencepost is on https:\/\/lab\.example\.test/);
-    const expected = { domains: ["lab.example.test"], code: CODE, budget: "50000", guests: "20000", bucket: "files", logs: false };
+    const expected = {
+      domains: ["lab.example.test"],
+      code: CODE,
+      budget: "50000",
+      guests: "20000",
+      bucket: "files",
+      logs: false,
+    };
     assert.deepEqual(settings(cloudflare, "class"), expected);
     assert.deepEqual([...cloudflare.databases.keys(), ...cloudflare.buckets], ["class", "files"]);
 

@@ -9,6 +9,9 @@ try {
   // Nothing can be kept in this browser: the system decides.
 }
 
+// Safari 16 and other older browsers have no native popovers, which the menus are.
+if (!("popover" in HTMLElement.prototype)) import("/popover.js");
+
 // The program's buttons to copy a statement have their room from the beginning, where they can work.
 if (navigator.clipboard) document.documentElement.dataset.clipboard = "";
 

@@ -91,6 +91,8 @@ const change = () =>
  * Resolves to whether it has started.
  */
 export async function replaceBy(start) {
+  // The notice for an unsupported browser is visible, and the text stays.
+  if (document.getElementById("old-browser").offsetHeight > 0) return false;
   try {
     await start();
   } catch (error) {

@@ -18,6 +18,7 @@ use lessons::driver::Driver as _;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
+use crate::client::api::ApiError;
 use crate::client::live::LabDriver;
 use crate::client::socket::{ConnectionState, Socket};
 use crate::notify::Notify;

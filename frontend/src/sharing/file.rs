@@ -89,7 +89,9 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
     }
     // Invalid text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
-    if !text.lines().any(has_clients) && (text.trim().is_empty() || script::parse(&text).is_err()) {
+    if !script::lines(&text).any(has_clients)
+        && (text.trim().is_empty() || script::parse(&text).is_err())
+    {
         return Err(
             "This file is not a script: it has no `clients` line, such as `clients A B`. The \
              sandbox opens scripts, recordings and images exported from Fencepost."
@@ -102,6 +104,15 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// The editor then shows the line with the error.
+    #[test]
+    fn an_invalid_script_opens_with_any_line_ends() {
+        for end in ["\n", "\r\n", "\r"] {
+            let text = ["# Mine", "clients A", "nonsense"].join(end);
+            assert!(matches!(read(text.as_bytes()), Ok(ImportedFile::Script(_))), "{end:?}");
+        }
+    }
 
     #[test]
     fn file_type_is_detected_from_its_contents() {

@@ -26,7 +26,7 @@ fn from_windows_1252(byte: u8) -> char {
 }
 
 /// Splits text into lines with LF, CRLF or CR endings, and drops any byte order mark.
-pub(super) fn lines(text: &str) -> impl Iterator<Item = &str> {
+pub fn lines(text: &str) -> impl Iterator<Item = &str> {
     let text = text.trim_start_matches('\u{feff}');
     // Classic Mac OS ends lines with a bare CR.
     let is_cr_only = text.contains('\r') && !text.contains('\n');

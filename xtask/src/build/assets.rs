@@ -17,6 +17,9 @@ const HOME_SHEETS: &[&str] = &["10-", "11-", "20-", "21-", "22-", "30-", "32-", 
 const EXTRA_SHEETS: &[&str] = &["37-", "46-", "47-", "48-"];
 /// Replaced by inline styles, which saves a round trip before the first paint.
 const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
+/// The oldest supported browsers. `layout.html` detects older ones, and the manual names them.
+pub(super) const BROWSER_TARGET: &str = "--target=chrome111,firefox121,safari16.4,ios16.4";
+const POPOVER_POLYFILL: &str = "node_modules/@oddbird/popover-polyfill";
 const LIVE_RELOAD: &str = "<script type=\"module\" src=\"/reload.js\"></script>\n";
 
 /// Replacements from plain to hashed URLs, applied in order.
@@ -73,7 +76,9 @@ pub(crate) fn write(
     let mut manifest = Manifest(fonts::copy(project, dist, &full_css)?);
     manifest.add(dist, "app.css", manifest.rewrite(&app_css).as_bytes())?;
     manifest.add(dist, "app-full.css", manifest.rewrite(&full_css).as_bytes())?;
-    manifest.add(dist, "early.js", &fs::read(project.path(SCRIPTS).join("early.js"))?)?;
+    manifest.add(dist, "popover.js", popover_polyfill(project)?.as_bytes())?;
+    let early = fs::read_to_string(project.path(SCRIPTS).join("early.js"))?;
+    manifest.add(dist, "early.js", manifest.rewrite(&early).as_bytes())?;
     manifest.add_chunks(dist, bundles)?;
     for bundle in ["searcher", "app"] {
         let wasm = format!("{bundle}.wasm");
@@ -102,13 +107,19 @@ pub(crate) fn write(
     Ok(())
 }
 
+/// The menus' fallback for older browsers, with its license.
+fn popover_polyfill(project: &Project) -> Result<String> {
+    let read = |file| fs::read_to_string(project.path(POPOVER_POLYFILL).join(file));
+    Ok(format!("/*\n{}*/\n{}", read("LICENSE")?, read("dist/popover.min.js")?))
+}
+
 /// Bundles the script that every page loads.
 fn site_script(project: &Project, profile: Profile) -> Result<String> {
     let output = project.scratch(profile.name()).join("site.js");
     let mut command = project.command(project.node_bin("esbuild"));
     command
         .arg(project.path(SCRIPTS).join("site.js"))
-        .args(["--bundle", "--format=esm", "--target=es2022", "--log-level=warning"])
+        .args(["--bundle", "--format=esm", BROWSER_TARGET, "--log-level=warning"])
         .arg("--external:/app.js")
         .args((profile == Profile::Release).then_some("--minify"))
         .arg(format!("--outfile={}", output.display()));
@@ -116,7 +127,8 @@ fn site_script(project: &Project, profile: Profile) -> Result<String> {
     fs::read_to_string(&output).with_context(|| format!("cannot read {}", output.display()))
 }
 
-/// Concatenates the selected stylesheets in name order. A release build also minifies them.
+/// Concatenates the selected stylesheets in name order, and rewrites them for the oldest supported
+/// browsers. A release build also minifies them.
 fn styles(
     project: &Project,
     profile: Profile,
@@ -131,18 +143,16 @@ fn styles(
             css.push('\n');
         }
     }
-    if profile == Profile::Dev {
-        return Ok(css);
-    }
-    let folder = project.scratch("release");
+    let folder = project.scratch(profile.name());
     let whole = folder.join(format!("{name}.css"));
-    let minified = folder.join(format!("{name}-min.css"));
+    let output = folder.join(format!("{name}-built.css"));
     fs::write(&whole, css)?;
     let mut command = project.command(project.node_bin("esbuild"));
     command
         .arg(&whole)
-        .args(["--minify", "--log-level=warning"])
-        .arg(format!("--outfile={}", minified.display()));
+        .args([BROWSER_TARGET, "--log-level=warning"])
+        .args((profile == Profile::Release).then_some("--minify"))
+        .arg(format!("--outfile={}", output.display()));
     progress::run(project, &format!("page: styles of {name}"), &mut command)?;
-    fs::read_to_string(&minified).with_context(|| format!("cannot read {}", minified.display()))
+    fs::read_to_string(&output).with_context(|| format!("cannot read {}", output.display()))
 }

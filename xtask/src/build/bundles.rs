@@ -176,7 +176,7 @@ fn bundle_scripts(
         let mut command = project.command(project.node_bin("esbuild"));
         command
             .current_dir(staging)
-            .args([boot, "--bundle", "--format=esm", "--target=es2022"])
+            .args([boot, "--bundle", "--format=esm", super::assets::BROWSER_TARGET])
             .args(["--log-level=warning", "--legal-comments=none"])
             .args(platform)
             .args((profile == Profile::Release).then_some("--minify"))

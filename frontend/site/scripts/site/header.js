@@ -6,7 +6,7 @@ import { save } from "./storage.js";
 export function enableMenus() {
   const header = find(".site-header", HTMLElement);
   for (const menu of header.querySelectorAll("nav")) {
-    if (!menu.popover) continue;
+    if (!menu.hasAttribute("popover")) continue;
     // A link to an anchor doesn't unload the page, and Back restores an open menu.
     menu.addEventListener("click", ({ target }) => {
       if (target instanceof Element && target.closest("a")) menu.hidePopover();

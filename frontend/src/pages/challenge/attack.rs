@@ -13,7 +13,6 @@ use super::share;
 use super::widgets::{action, count_moves, replay_button, reveal};
 use crate::browser::focus::{focus, focus_in_place};
 use crate::browser::scroll::after_paint;
-use crate::client::api::ApiError;
 use crate::components::access::access_code_button;
 use crate::components::inline_code::with_code;
 use crate::room::context::Role;

@@ -1,0 +1,92 @@
+// Older browsers, and forced colors.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { STALE_WRITE } from "./published.mjs";
+import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
+
+const browser = browserForTests();
+
+test("the stylesheets have no nested rules, which Safari 16 would drop", () =>
+  browser.visit({}, async (page) => {
+    for (const path of ["/", "/room"]) {
+      await page.goto(path);
+      const nested = await page.evaluate(() => {
+        const all = (rules) => [...rules].flatMap((rule) => [rule, ...all(rule.cssRules ?? [])]);
+        const rules = [...document.styleSheets].flatMap((sheet) => all(sheet.cssRules));
+        return rules.filter((rule) => rule instanceof CSSStyleRule && rule.cssRules.length > 0).length;
+      });
+      assert.equal(nested, 0, path);
+    }
+  }));
+
+test("without native popovers, the menus open and close", () =>
+  browser.visit({}, async (page) => {
+    await page.addInitScript(() => {
+      for (const name of ["popover", "showPopover", "hidePopover", "togglePopover"]) delete HTMLElement.prototype[name];
+      addEventListener("beforetoggle", (event) => event.isTrusted && event.preventDefault(), true);
+    });
+    await new LessonPage(page).open("the-fence");
+    await page.waitForFunction(() => "popover" in HTMLElement.prototype);
+    const open = page.locator(String.raw`.\:popover-open`);
+    for (const name of ["Menu", "Lessons", "More"]) {
+      await page.getByRole("button", { name, exact: true }).click();
+      await open.waitFor({ state: "attached" });
+      await page.keyboard.press("Escape");
+      await open.waitFor({ state: "detached" });
+    }
+  }));
+
+test("an unsupported browser gets the text and a notice, and no lab", () =>
+  browser.visit({}, async (page) => {
+    const notice = page.getByText("This browser is too old");
+    await new LessonPage(page).open("the-fence");
+    assert.ok(await notice.isHidden());
+    await page.route("**/lessons/the-fence", async (route) => {
+      const html = await (await route.fetch()).text();
+      await route.fulfill({ contentType: "text/html", body: html.replace("selector(:has(*))", "selector(:unknown)") });
+    });
+    await page.goto("/lessons/the-fence");
+    // Resolves once the app's script has finished, whether or not it has started the app.
+    await page.evaluate(() => import(document.querySelector("script[src^='/app-']").src));
+    await notice.waitFor();
+    assert.deepEqual([await page.locator("#shell").count(), await page.locator("#shell ~ *").count()], [1, 0]);
+    await page.getByRole("heading", { level: 1 }).waitFor();
+  }));
+
+/** Asserts that an element looks different after `change`. */
+async function assertChanges(element, change, what) {
+  const picture = async () => {
+    await element.page().mouse.move(0, 0);
+    await element.page().evaluate(() => document.activeElement.blur());
+    return element.screenshot({ animations: "disabled" });
+  };
+  const before = await picture();
+  await change();
+  assert.ok(!before.equals(await picture()), what);
+}
+
+const hide = (element) => () => element.evaluate(({ style }) => (style.opacity = "0"));
+
+test("with forced colors, a vote, its result, a chosen answer and the selected demo are visible", () =>
+  browser.visit({ forcedColors: "active" }, async (page) => {
+    await page.goto("/");
+    const [first, second] = await page.locator(".demo-picker label").all();
+    await assertChanges(first, () => second.click(), "the demo");
+
+    const room = await roomAtQuestion(serverAt(baseURL));
+    await page.goto(`/room/${room.code}`);
+    const answer = page.locator(".option").first();
+    await assertChanges(answer, () => answer.click(), "the vote");
+    await page.getByRole("button", { name: "Vote", exact: true }).click();
+    await page.getByText("You have voted").waitFor();
+    await room.closeVoting();
+    const bar = page.locator(".vote-bar i").first();
+    await assertChanges(bar, hide(bar), "the result");
+
+    await new LessonPage(page).openAt(STALE_WRITE);
+    const radio = page.getByRole("radio").first();
+    await assertChanges(radio, () => radio.check(), "the answer");
+  }));
