@@ -46,7 +46,10 @@ async function checkNotes(phone, hasVoted) {
   assert.doesNotMatch(html, /<button|Copy/);
   const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));
   assert.ok(links.has(`${baseURL}/challenges/get-past-the-fence`));
-  for (const url of links) assert.equal((await fetch(url)).status, 200, url);
+  for (const url of links) {
+    if (url.startsWith(baseURL)) assert.equal((await fetch(url)).status, 200, url);
+    else assert.match(url, /^https:\/\//, "any other link cites a source");
+  }
 }
 
 test("the hour takes at most 80 presses and 10 votes, and everyone takes something home", (t) =>

@@ -275,7 +275,7 @@ pub(crate) async fn file(path: &str) -> Result<String, ApiError> {
     }
 }
 
-/// Keeps a static file in memory, so that [`file`] no longer needs the network for it.
+/// Keeps a static file in memory, so that [`file()`] no longer needs the network for it.
 pub(crate) async fn preload(path: &str) -> Result<(), ApiError> {
     if preloaded(path).is_none() {
         let text = file(path).await?;
