@@ -95,7 +95,7 @@ test("the daily budget stops new labs and rooms with a delayed 429, also after a
   assert.equal((await lab.acquire({ holder: "A" })).outcome, "granted");
 });
 
-test("the daily budget also counts active time and rows, which can run out before requests", async () => {
+test("the daily budget also counts active time and rows written", async () => {
   const { server } = budgeted;
   for (const used of ["rows_written = 0, awake_ms = 10000", "rows_written = 10, awake_ms = 0"]) {
     await withD1(server, (d1) => d1.exec(`UPDATE usage SET requests = 0, ${used}`));
