@@ -107,7 +107,7 @@ test("on Cloudflare, the status page shows the quota, and a lesson names the bud
         route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }),
       );
     await amend("health", { is_local: false });
-    await amend("usage", { awake_ms: 50_000_000 });
+    await amend("usage", { budget_usage: 50_000 });
     await page.goto("/status");
     for (const text of [reached, "Cloudflare's free daily quota", "R2 bucket"]) await page.getByText(text).waitFor();
 

@@ -47,6 +47,8 @@ test("a guest who stays in one lab uses up the guest budget, and the owner still
   assert.ok(Math.abs(Math.max(requests, rows_written) - LAB_LIMIT) < 50, `${requests} requests, ${rows_written} rows`);
 
   await until(async () => (await usage()).guest_usage > 900, "guests to exceed even the daily budget");
+  const { budget_usage, guest_budget } = await usage();
+  assert.equal(budget_usage, guest_budget, "the excess does not count toward the daily budget");
   await holder.server.restart();
   for (const path of ["/shards/eu", "/leases/new", "/events"]) assertLabLimit(await lab.call("GET", path));
   assertLabLimit(await call(holder.server, "GET", `/api/labs/${view}/events`));

@@ -76,8 +76,7 @@ async fn has_presenter_allowance(request: &Request, env: &Env) -> Result<bool, P
 
 /// Fails closed: a budget that cannot be checked admits nothing.
 async fn check_budget(env: &Env, audience: Audience) -> Result<(), Problem> {
-    let budgets =
-        Budgets { daily: settings::daily_budget(env), guests: settings::guest_budget(env) };
+    let budgets = Budgets::of(env);
     if budgets.daily.is_none() && audience == Audience::Members {
         return Ok(());
     }
@@ -86,26 +85,32 @@ async fn check_budget(env: &Env, audience: Audience) -> Result<(), Problem> {
 }
 
 #[derive(Clone, Copy)]
-struct Budgets {
-    daily: Option<u64>,
-    guests: Option<u64>,
+pub(super) struct Budgets {
+    pub(super) daily: Option<u64>,
+    pub(super) guests: Option<u64>,
 }
 
 impl Budgets {
+    pub(super) fn of(env: &Env) -> Self {
+        Self { daily: settings::daily_budget(env), guests: settings::guest_budget(env) }
+    }
+
+    /// The usage that the daily budget is compared with. Existing labs can take guests past their
+    /// own budget, and that excess must not lock out members.
+    pub(super) fn counted(self, used: DailyUsage) -> u64 {
+        let total = used.total().against_budget();
+        self.guests.map_or(total, |budget| total.min(used.members.against_budget() + budget))
+    }
+
     fn check(self, used: DailyUsage, audience: Audience, until_ms: u64) -> Result<(), Problem> {
-        let mut counted = used.total().against_budget();
-        if let Some(budget) = self.guests {
-            match audience {
-                Audience::Guests if used.guests.against_budget() >= budget => {
-                    return Err(Problem::GuestBudget { until_ms });
-                }
-                Audience::Guests => {}
-                // Existing labs can take guests past their budget, which must not lock out members.
-                Audience::Members => counted = counted.min(used.members.against_budget() + budget),
-            }
+        let is_reached = |budget| used.guests.against_budget() >= budget;
+        if audience == Audience::Guests && self.guests.is_some_and(is_reached) {
+            return Err(Problem::GuestBudget { until_ms });
         }
         match self.daily {
-            Some(budget) if counted >= budget => Err(Problem::DailyBudget { budget, until_ms }),
+            Some(budget) if self.counted(used) >= budget => {
+                Err(Problem::DailyBudget { budget, until_ms })
+            }
             _ => Ok(()),
         }
     }

@@ -3,6 +3,7 @@
 use serde_json::json;
 use worker::Env;
 
+use super::admission::Budgets;
 use crate::http::response::ApiResponse;
 use crate::runtime::settings;
 use crate::storage::external;
@@ -25,15 +26,16 @@ pub(super) async fn health(env: &Env) -> ApiResponse {
 pub(super) async fn usage_today(env: &Env) -> ApiResponse {
     let day = usage::today();
     let daily = usage::read(env, &day).await;
-    let used = daily.map(DailyUsage::total);
+    let (used, budgets) = (daily.map(DailyUsage::total), Budgets::of(env));
     let body = json!({
         "day": day,
         "requests": used.map(|used| used.requests),
         "rows_written": used.map(|used| used.rows_written),
         "awake_ms": used.map(|used| used.awake_ms),
         "share_of_free_day": used.map(Usage::share_of_daily_quota),
-        "budget": settings::daily_budget(env),
-        "guest_budget": settings::guest_budget(env),
+        "budget": budgets.daily,
+        "budget_usage": daily.map(|daily| budgets.counted(daily)),
+        "guest_budget": budgets.guests,
         "guest_usage": daily.map(|daily| daily.guests.against_budget()),
     });
     ApiResponse::ok(body.to_string())

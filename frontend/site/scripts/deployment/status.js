@@ -54,19 +54,15 @@ function showBudget(id, budget, used, whenReached) {
 
 async function showUsage() {
   const usage = await request("GET", "usage");
-  const { requests, rows_written, awake_ms, share_of_free_day, budget, guest_budget, guest_usage } = usage;
+  const { requests, rows_written, awake_ms, share_of_free_day } = usage;
   if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
-  const seconds = Math.floor(awake_ms / 1000);
   show("requests", format(requests));
   show("rows", format(rows_written));
-  show("active", `${format(seconds)} seconds`);
+  show("active", `${format(Math.floor(awake_ms / 1000))} seconds`);
   show("quota", `${format(share_of_free_day * 100)}%`);
-  // Guests cannot use up more of the daily budget than their own part.
-  const excess = guest_budget ? Math.max(0, guest_usage - guest_budget) : 0;
-  const used = Math.max(requests, rows_written, seconds) - excess;
-  showBudget("budget", budget, used, "This deployment has reached its daily budget.");
-  element("guests-row").hidden = !guest_budget;
-  showBudget("guests", guest_budget, guest_usage, "New labs need the access code.");
+  showBudget("budget", usage.budget, usage.budget_usage, "This deployment has reached its daily budget.");
+  element("guests-row").hidden = !usage.guest_budget;
+  showBudget("guests", usage.guest_budget, usage.guest_usage, "New labs need the access code.");
 }
 
 async function copyInvitation() {

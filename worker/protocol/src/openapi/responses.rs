@@ -223,7 +223,9 @@ pub(super) struct Today {
     share_of_free_day: Option<f64>,
     /// The daily limit on requests, on rows and on seconds of active time, or `null` if there is none.
     budget: Option<u64>,
-    /// The same limit for visitors without the access code, or `null` if they cannot create labs.
+    /// The usage that counts toward `budget`. It leaves out what guests have used beyond `guest_budget`.
+    budget_usage: Option<u64>,
+    /// The daily limit for visitors without the access code, or `null` if they cannot create labs.
     guest_budget: Option<u64>,
     /// The requests, rows or seconds of active time of those visitors, whichever is most.
     guest_usage: Option<u64>,
