@@ -15,7 +15,7 @@ pub(crate) use crate::inspector::dock::{PANES, initial_pane};
 use crate::playback::Snapshot;
 use crate::room::context::InRoom;
 use crate::session::Session;
-use crate::session::outline::Part;
+use crate::session::outline::step_heading;
 
 /// The interactive diagram, with its caption and its stake.
 #[component]
@@ -45,9 +45,7 @@ pub(crate) fn Figure(
                 {move || {
                     let step = session.step.get();
                     let title = chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())?;
-                    // Part 2 repeats titles from Part 1.
-                    let part = (session.part() == Some(Part::Two)).then_some("Part 2: ");
-                    Some(format!("{}{title}", part.unwrap_or_default()))
+                    Some(step_heading(session.part(), &title))
                 }}
             </h2>
         </section>

@@ -54,6 +54,14 @@ pub(crate) enum Part {
     Two,
 }
 
+/// A step's heading where no step counter names the part. Part 2 repeats titles from Part 1.
+pub(crate) fn step_heading(part: Option<Part>, title: &str) -> String {
+    match part {
+        Some(Part::Two) => format!("Part 2: {title}"),
+        _ => title.to_owned(),
+    }
+}
+
 /// The shape of a two-part lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Outline {

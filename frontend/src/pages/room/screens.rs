@@ -12,7 +12,7 @@ use lessons::script::{self, Script};
 use crate::components::code_card::code_card;
 use crate::room::question::Question;
 use crate::room::widgets::prose;
-use crate::session::outline::{Outline, Page, Part};
+use crate::session::outline::{Outline, Page, Part, step_heading};
 use crate::wording::plain;
 
 /// What to say before the first stop.
@@ -119,7 +119,8 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
                 let listings: Vec<_> =
                     focus.listings_at(variant, step).into_iter().cloned().collect();
                 let is_new = std::mem::replace(&mut shown, listings.clone()) != listings;
-                let screen = step_screen(lesson, focus, &script, variant, step)?;
+                let part = outline.as_ref().and_then(|outline| outline.part(variant));
+                let screen = step_screen(lesson, focus, &script, variant, part, step)?;
                 Some(Screen { listings: if is_new { listings } else { Vec::new() }, ..screen })
             }
             Page::Compare => text("Compare", &comparison(focus)),
@@ -134,14 +135,12 @@ fn step_screen(
     focus: &Focus,
     script: &Script,
     variant: &str,
+    part: Option<Part>,
     number: usize,
 ) -> Option<Screen> {
     let step = script.steps_of(variant).nth(number - 1)?;
     let prose = lesson.step(&step.id)?;
-    let (heading, lead_in) = match lesson.lead_in(variant, &step.id) {
-        Some(lead_in) => (format!("Part 2: {}", prose.title), lead_in),
-        None => (prose.title.clone(), ""),
-    };
+    let lead_in = lesson.lead_in(variant, &step.id).unwrap_or_default();
     let html = [lead_in, &prose.html, prose.in_variant(variant).unwrap_or_default()].concat();
     let question = step.prediction(variant).and_then(|asked| prose.prediction(&asked.id));
     let is_review = focus.step(variant, number).is_some_and(|step| step.is_review);
@@ -149,7 +148,7 @@ fn step_screen(
         question: question.map(Question::from_prediction),
         estimate: Estimate::step(question.is_some(), is_review),
         is_drawn: step.lines.iter().any(|line| line.only.includes(variant)),
-        ..Screen::new(variant, number, Page::Step, &heading, &html)
+        ..Screen::new(variant, number, Page::Step, &step_heading(part, &prose.title), &html)
     })
 }
 
@@ -198,5 +197,6 @@ mod tests {
         let drawn: Vec<_> = drawn.map(|screen| (screen.variant.as_str(), screen.step)).collect();
         assert_eq!(drawn, [("unguarded", 4), ("strict", 4)]);
         assert_eq!(screens[6].heading, "Part 2: B takes over");
+        assert!(screens[7].heading.starts_with("Part 2: "), "{}", screens[7].heading);
     }
 }
