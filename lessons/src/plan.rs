@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::estimate::Estimate;
 
-/// The duration of the built-in plan that is timed for an audience without devices.
+/// The duration of the built-in plan for the demo.
 pub const DEMO_MINUTES: u32 = 10;
 
 /// A workshop's agenda.
@@ -69,6 +69,11 @@ pub struct Progress {
 }
 
 impl Plan {
+    /// Whether the plan leaves time to vote on devices. The demo is timed for a show of hands.
+    pub fn is_timed_for_devices(&self) -> bool {
+        self.minutes != DEMO_MINUTES
+    }
+
     /// The progress at `minute`, where `stop` is the index of the current item.
     #[deprecated(note = "it counts a delay only from the end of the current item")]
     pub fn progress(&self, stop: usize, minute: u32) -> Progress {

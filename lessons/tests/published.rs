@@ -109,8 +109,8 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
             Some(slug) => guide.estimates[slug],
             None => Estimate::slide(&guide.slides[stop.title.as_ref().unwrap()]),
         };
-        let has_devices = plan.minutes != lessons::plan::DEMO_MINUTES;
-        assert!(estimate.seconds(has_devices) <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
+        let seconds = estimate.seconds(plan.is_timed_for_devices());
+        assert!(seconds <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
     }
     // Seven steps, the introduction and the takeaways.
     let estimate = guide.estimates["the-paused-holder-short"];

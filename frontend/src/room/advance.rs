@@ -79,16 +79,14 @@ impl Advance {
 
 fn next_stop(connection: RoomConnection) -> String {
     let workshop = connection.workshop.get();
-    let mut index =
-        workshop.position.map_or(0, |index| index + usize::from(workshop.stop.is_some()));
-    while connection.presentation.read().skipped.contains(&index) {
-        index += 1;
-    }
-    match connection.plan.read().stops.get(index) {
+    let from = workshop.position.map_or(0, |index| index + usize::from(workshop.stop.is_some()));
+    let next = connection.presentation.read().first_kept(from..workshop.n_stops);
+    let plan = connection.plan.read();
+    match next.and_then(|index| plan.stops.get(index)) {
         _ if workshop.is_aside => "returns to where you were".to_owned(),
         Some(stop) => format!("opens {}", quoted(&stop.title)),
         // An attendee who presents does not have the plan.
-        None if index < workshop.n_stops => "opens the next stop".to_owned(),
+        None if next.is_some() => "opens the next stop".to_owned(),
         None => "shows the closing slide".to_owned(),
     }
 }

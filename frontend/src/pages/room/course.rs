@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::challenge::ChallengeSummary;
 use lessons::plan::{self, PresenterGuide};
-use protocol::room::plan::{Content, Plan};
+use protocol::room::plan::Plan;
 
 use crate::client::api::{self, ApiError};
 use crate::loading::start_loading;
@@ -25,20 +25,17 @@ pub(super) struct Course {
     pub(super) guide: StoredValue<PresenterGuide>,
     /// The built-in plans.
     pub(super) plans: StoredValue<Vec<plan::Plan>>,
-    /// Whether the estimates are for an audience that votes on devices.
-    pub(super) has_devices: bool,
 }
 
 impl Course {
-    pub(super) fn estimated_minutes(self, content: &Content) -> u32 {
-        catalog::estimate(&self.guide.read_value(), content).seconds(self.has_devices).div_ceil(60)
+    /// The built-in plan of this duration.
+    pub(super) fn built_in(self, minutes: u32) -> Option<plan::Plan> {
+        self.plans.read_value().iter().find(|plan| plan.minutes == minutes).cloned()
     }
 
-    /// The built-in plan of this duration.
-    pub(super) fn built_in(self, minutes: u32) -> Option<Plan> {
-        let plans = self.plans.read_value();
-        let plan = plans.iter().find(|plan| plan.minutes == minutes)?;
-        Some(catalog::built_in(&self.entries.read_value(), &self.guide.read_value(), plan))
+    /// A built-in plan with its titles, slides and notes, as a room stores it.
+    pub(super) fn expand(self, plan: &plan::Plan) -> Plan {
+        catalog::built_in(&self.entries.read_value(), &self.guide.read_value(), plan)
     }
 }
 
@@ -70,7 +67,6 @@ pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) 
                 entries: StoredValue::new(entries),
                 guide: StoredValue::new(guide),
                 plans: StoredValue::new(plans),
-                has_devices: true,
             })
         }),
     })

@@ -3,14 +3,13 @@
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
-use lessons::plan::DEMO_MINUTES;
 use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::course::Course;
 use super::schedule::summary;
-use super::stop_form::{StopForm, discard_draft};
+use super::stop_form::{Planning, StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll::after_paint;
 use crate::room::connection::RoomConnection;
@@ -34,7 +33,6 @@ pub(super) struct Editor {
 impl Editor {
     pub(super) fn new(connection: RoomConnection, course: Course) -> Self {
         let (problem, undo, form, unconfirmed) = Default::default();
-        let course = Course { has_devices: connection.has_devices, ..course };
         let editor = Self { connection, course, problem, undo, form, unconfirmed };
         Effect::new(move |_| {
             if editor.unconfirmed.get() == Some(connection.plan.get()) {
@@ -95,8 +93,8 @@ impl Editor {
         });
     }
 
-    fn estimate(self, stop: &Stop) -> u32 {
-        self.course.estimated_minutes(&stop.content)
+    fn planning(self) -> Planning {
+        Planning { course: self.course, has_devices: self.connection.has_devices }
     }
 
     fn download(self) {
@@ -125,7 +123,7 @@ pub(super) fn plan_editor(editor: Editor) -> AnyView {
             editor.unconfirmed.set(Some(plan));
         });
         let on_cancel = Callback::new(move |()| editor.close_form());
-        view! { <StopForm initial course=editor.course submit_label="Save stop" on_submit on_cancel /> }.into_any()
+        view! { <StopForm initial planning=editor.planning() submit_label="Save stop" on_submit on_cancel /> }.into_any()
     };
     view! { {alert(editor.problem)} {body} }.into_any()
 }
@@ -149,7 +147,7 @@ fn overview(editor: Editor) -> AnyView {
     ];
     let add = templates.into_iter().flatten().map(|stop| {
         let label = format!("Add {}", catalog::kind(&stop.content));
-        let stop = Stop { minutes: editor.estimate(&stop).max(3), ..stop };
+        let stop = Stop { minutes: editor.planning().estimated_minutes(&stop).max(3), ..stop };
         button(&label, move || editor.form.set(Some((None, stop.clone()))))
     });
     let rows = move || {
@@ -168,7 +166,8 @@ fn overview(editor: Editor) -> AnyView {
     };
     Effect::watch(move || plan.track(), move |(), _, _| after_paint(keep_focus), false);
     let total = move || {
-        let estimate: u32 = plan.read().stops.iter().map(|stop| editor.estimate(stop)).sum();
+        let estimate: u32 =
+            plan.read().stops.iter().map(|stop| editor.planning().estimated_minutes(stop)).sum();
         format!("{} (estimate: {estimate}).", summary(&plan.read()))
     };
     let place = if editor.connection.has_devices { "room" } else { "browser" };
@@ -204,7 +203,7 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     let (number, title) = (index + 1, stop.title.clone());
     let optional = if stop.is_optional { ", optional" } else { "" };
     let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
-    let estimate = match editor.estimate(&stop) {
+    let estimate = match editor.planning().estimated_minutes(&stop) {
         minutes if minutes > stop.minutes => {
             view! { <mark>"needs about " {minutes} " min"</mark> }.into_any()
         }
@@ -259,10 +258,9 @@ fn answer_list(Choices { answers, correct }: &Choices) -> AnyView {
 #[component]
 pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
     let offer = move |plan: lessons::plan::Plan| {
-        let converted = editor.course.built_in(plan.minutes)?;
+        let converted = editor.course.expand(&plan);
         let label = format!("{} minutes: {}", plan.minutes, plan.title);
-        // The demo leaves no time to vote.
-        (plan.minutes != DEMO_MINUTES || !editor.connection.has_devices)
+        (plan.is_timed_for_devices() || !editor.connection.has_devices)
             .then(|| button(&label, move || editor.replace(&converted)))
     };
     let mut plans = editor.course.plans.get_value();

@@ -5,7 +5,7 @@
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::plan::{DEMO_MINUTES, PresenterGuide};
+use lessons::plan::PresenterGuide;
 use lessons::script;
 use protocol::room::plan::{Content, Plan, Stop};
 use web_sys::UrlSearchParams;
@@ -47,7 +47,7 @@ fn linked_plan(course: Course) -> Result<(Plan, bool), String> {
     if let Some(minutes) = fields.get("minutes").and_then(|minutes| minutes.parse().ok()) {
         let plan = course.built_in(minutes);
         let plan = plan.ok_or_else(|| format!("No built-in plan takes {minutes} minutes."))?;
-        return Ok((plan, minutes != DEMO_MINUTES));
+        return Ok((course.expand(&plan), plan.is_timed_for_devices()));
     }
     let plan: Plan =
         protocol::json::from_str(&fields.get("plan").ok_or(DAMAGED)?).map_err(|_| DAMAGED)?;

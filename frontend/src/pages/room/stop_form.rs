@@ -20,12 +20,27 @@ pub(super) fn discard_draft() {
     Scope::Tab.remove(DRAFT);
 }
 
+/// What the time of a stop in a plan depends on.
+#[derive(Clone, Copy)]
+pub(super) struct Planning {
+    pub(super) course: Course,
+    /// A vote on devices takes longer than a show of hands.
+    pub(super) has_devices: bool,
+}
+
+impl Planning {
+    pub(super) fn estimated_minutes(self, stop: &Stop) -> u32 {
+        let estimate = catalog::estimate(&self.course.guide.read_value(), &stop.content);
+        estimate.seconds(self.has_devices).div_ceil(60)
+    }
+}
+
 #[component]
 pub(super) fn StopForm(
     initial: Stop,
     /// Set for a stop in a plan, which also has timing and notes.
     #[prop(optional)]
-    course: Option<Course>,
+    planning: Option<Planning>,
     submit_label: &'static str,
     /// Receives a valid stop.
     on_submit: Callback<Stop>,
@@ -34,14 +49,14 @@ pub(super) fn StopForm(
     let draft = Scope::Tab.load::<(Stop, Stop)>(DRAFT).filter(|(from, _)| *from == initial);
     let stop = RwSignal::new(draft.map_or_else(|| initial.clone(), |(_, edited)| edited));
     let timed = move |mut stop: Stop| {
-        if let Some(course) = course {
-            stop.minutes = course.estimated_minutes(&stop.content);
+        if let Some(planning) = planning {
+            stop.minutes = planning.estimated_minutes(&stop);
         }
         labeled(stop)
     };
     let fields = match initial.content {
         Content::Lesson(_) => {
-            let course = course.map(|course| course.entries.get_value()).unwrap_or_default();
+            let course = planning.map(|it| it.course.entries.get_value()).unwrap_or_default();
             let lessons = course.iter().filter_map(|entry| catalog::lesson(&course, &entry.slug));
             let kind = catalog::kind(&initial.content);
             let lessons = lessons.filter(|stop| catalog::kind(&stop.content) == kind);
@@ -67,7 +82,7 @@ pub(super) fn StopForm(
     view! {
         <form id="stop-form" tabindex="-1" on:submit=submit>
             {fields}
-            {course.map(|course| planning_fields(stop, course))}
+            {planning.map(|planning| planning_fields(stop, planning))}
             <div class="room-actions room-submit">
                 {alert(problem)}
                 <button class="button primary" type="submit">{submit_label}</button>
@@ -236,8 +251,8 @@ fn question_fields(stop: RwSignal<Stop>) -> AnyView {
     .into_any()
 }
 
-fn planning_fields(stop: RwSignal<Stop>, course: Course) -> AnyView {
-    let estimate = move || course.estimated_minutes(&stop.read().content);
+fn planning_fields(stop: RwSignal<Stop>, planning: Planning) -> AnyView {
+    let estimate = move || planning.estimated_minutes(&stop.read());
     view! {
         <label class="room-field">
             "Minutes"

@@ -31,7 +31,8 @@ pub(crate) fn talk_page() -> AnyView {
 /// Starts the built-in demo, or continues it after a reload.
 pub(super) fn demo_page() -> AnyView {
     with_course(|course| {
-        let connection = talk::open(DEMO, course.built_in(DEMO_MINUTES).unwrap_or_default());
+        let plan = course.built_in(DEMO_MINUTES).map(|plan| course.expand(&plan));
+        let connection = talk::open(DEMO, plan.unwrap_or_default());
         if connection.workshop.read().visit == 0 {
             keep_presenting();
             connection.go(Target::Next);

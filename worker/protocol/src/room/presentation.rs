@@ -112,6 +112,13 @@ pub struct Presentation {
     pub n_dropped_rounds: u32,
 }
 
+impl Presentation {
+    /// The first of the stops at `indices` that is not skipped.
+    pub fn first_kept(&self, indices: impl IntoIterator<Item = usize>) -> Option<usize> {
+        indices.into_iter().find(|index| !self.skipped.contains(index))
+    }
+}
+
 /// What the presenter's screen shows, beyond its [position](super::PresenterPosition).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -14,7 +14,7 @@ use crate::client::lesson;
 use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
 use crate::pages::room::challenge;
-use crate::pages::room::screens::{self, JOIN_SCRIPT, closing_script};
+use crate::pages::room::screens::{self, JOIN_SCRIPT, Screen, closing_script};
 use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
 use crate::room::forecast;
@@ -48,6 +48,8 @@ pub(super) struct CurrentStop {
     pub(super) script: Memo<Option<Script>>,
     /// The ID of the presenter's variant, and the step.
     pub(super) position: Memo<Option<(String, usize)>>,
+    /// The screens of a lesson or a scenario.
+    screens: Memo<Option<Vec<Screen>>>,
 }
 
 impl CurrentStop {
@@ -81,7 +83,14 @@ impl CurrentStop {
             let shown = connection.presenter_position()?;
             Some((variant_id(script.read().as_ref()?, &shown.variant), shown.step as usize))
         });
-        Self { connection, stop, source, retry, script, position }
+        let variant = Memo::new(move |_| position.get().map(|(variant, _)| variant));
+        let screens = Memo::new(move |_| match &*source.read() {
+            Some(Ok(Source::Lesson(lesson, focus))) => {
+                Some(screens::of_lesson(lesson, focus, Some(&variant.get()?)))
+            }
+            _ => script.read().as_ref().map(screens::of_scenario),
+        });
+        Self { connection, stop, source, retry, script, position, screens }
     }
 
     pub(super) fn title(self) -> String {
@@ -118,29 +127,24 @@ impl CurrentStop {
         challenge::projected_place(self.connection).screen.fix().is_some()
     }
 
-    /// The screens of a lesson or a scenario, and the index of the one on the projector.
-    fn screens(self) -> Option<(Vec<screens::Screen>, usize)> {
-        let (variant, step) = self.position.get()?;
-        let all = match &*self.source.read() {
-            Some(Ok(Source::Lesson(lesson, focus))) => {
-                screens::of_lesson(lesson, focus, Some(&variant))
-            }
-            _ => screens::of_scenario(self.script.read().as_ref()?),
-        };
+    /// Calls `read` with the screens, and the index of the one on the projector.
+    fn with_screens<T>(self, read: impl FnOnce(&[Screen], usize) -> T) -> Option<T> {
+        let ((variant, step), screens) = (self.position.get()?, self.screens.read());
+        let all = screens.as_ref()?;
         // A part's hidden steps count as the screen that follows them.
         let index =
             all.iter().position(|screen| screen.variant == variant && screen.step >= step)?;
-        Some((all, index))
+        Some(read(all, index))
     }
 
     /// The share of this stop that is still to come, without and with the open screen.
     pub(super) fn share_left(self) -> RangeInclusive<f64> {
-        let (estimates, index) = match (&*self.source.read(), self.screens()) {
-            _ if self.connection.workshop.read().is_aside => return 0.0..=1.0,
-            (Some(Ok(Source::Challenge(_))), _) => challenge::progress(self.connection),
-            (_, Some((all, index))) => (all.iter().map(|it| it.estimate).collect(), index),
-            _ => return 0.0..=1.0,
+        let progress = match &*self.source.read() {
+            _ if self.connection.workshop.read().is_aside => None,
+            Some(Ok(Source::Challenge(_))) => Some(challenge::progress(self.connection)),
+            _ => self.with_screens(|all, at| (all.iter().map(|it| it.estimate).collect(), at)),
         };
+        let Some((estimates, index)) = progress else { return 0.0..=1.0 };
         let seconds: Vec<_> = estimates.iter().map(|estimate| estimate.seconds(true)).collect();
         forecast::share_left(&seconds, index)
     }
@@ -162,7 +166,7 @@ impl CurrentStop {
                 let retry = button("Try again", move || self.retry.notify());
                 view! { <p role="alert">{problem}</p> {retry} }.into_any()
             }
-            _ => self.screens().map(|(all, index)| all[index].text())?,
+            _ => self.with_screens(|all, index| all[index].text())?,
         })
     }
 }

@@ -69,8 +69,8 @@ impl Room {
 
     pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
         let n_stops = self.plan.stops.len();
-        let (at, skipped) = (&mut self.record.navigation, &self.record.presentation.skipped);
-        let (is_kept, position_before) = (|index: &usize| !skipped.contains(index), at.position);
+        let (at, presentation) = (&mut self.record.navigation, &self.record.presentation);
+        let position_before = at.position;
         match to {
             Target::Next | Target::Back if at.aside.is_some() => at.aside = None,
             Target::Next if at.has_ended => return Ok(()),
@@ -78,7 +78,7 @@ impl Room {
             Target::Next => {
                 let is_in_lobby = at.screen == Screen::Lobby;
                 let from = at.position.map_or(0, |index| index + usize::from(!is_in_lobby));
-                match (from..n_stops).find(is_kept) {
+                match presentation.first_kept(from..n_stops) {
                     Some(next) => at.select_stop(next),
                     None if is_in_lobby && n_stops == 0 => return Ok(()),
                     None => at.has_ended = true,
@@ -86,7 +86,7 @@ impl Room {
             }
             Target::Back => match (&at.screen, at.position) {
                 (Screen::Lobby, _) | (_, None) => return Ok(()),
-                (Screen::Planned, Some(index)) => match (0..index).rfind(is_kept) {
+                (Screen::Planned, Some(index)) => match presentation.first_kept((0..index).rev()) {
                     Some(previous) => at.select_stop(previous),
                     None => {
                         (at.screen, at.position, at.started_at_ms) = (Screen::Lobby, None, None)
