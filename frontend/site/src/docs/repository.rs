@@ -26,11 +26,14 @@ pub(super) struct Repository<'a>(BTreeMap<String, Vec<&'a str>>);
 
 impl<'a> Repository<'a> {
     pub(super) fn new(paths: &BTreeSet<&'a str>) -> Self {
+        let mut n_files = BTreeMap::<_, usize>::new();
+        for path in paths {
+            *n_files.entry(page(path, DEPTH_MAX)).or_default() += 1;
+        }
         let mut pages = BTreeMap::<_, Vec<_>>::new();
         for &path in paths {
             let own = page(path, DEPTH_MAX);
-            let n_files = paths.iter().filter(|other| page(other, DEPTH_MAX) == own).count();
-            let page = if n_files < OWN_PAGE_FILES_MIN { page(path, 1) } else { own };
+            let page = if n_files[&own] < OWN_PAGE_FILES_MIN { page(path, 1) } else { own };
             pages.entry(page).or_default().push(path);
         }
         Self(pages)
