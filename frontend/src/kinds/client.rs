@@ -91,8 +91,11 @@ fn without_belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) 
     if is_awaiting_outcome(client, snapshot) {
         return plain("waiting");
     }
-    if let Some((transaction, outcome, _)) = &client.last_outcome {
-        let mut card = plain(outcome);
+    // A step can return to an earlier transaction, and the card is read beside that one's messages.
+    let involved = &snapshot.emphasis.involved;
+    let in_step = client.outcomes.iter().rfind(|outcome| involved.contains(&outcome.transaction));
+    if let Some(outcome) = in_step.or(client.outcomes.last()) {
+        let (mut card, transaction) = (plain(&outcome.label), outcome.transaction.name());
         card.add_either(format!("outcome of {transaction}"), transaction, Tone::Plain);
         return card;
     }
@@ -114,8 +117,28 @@ fn without_belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) 
 fn is_awaiting_outcome(client: &Client, snapshot: &Snapshot) -> bool {
     let Activity::Waiting { on } = &client.activity else { return false };
     let is_answered =
-        client.last_outcome.as_ref().is_some_and(|(.., at)| at + 1 == snapshot.cursor);
+        client.outcomes.last().is_some_and(|outcome| outcome.index + 1 == snapshot.cursor);
     on.object_kind() == Some(ObjectKind::Transaction)
         && !is_answered
         && !snapshot.object(on).is_some_and(Object::is_finished)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_logs::{lesson, node};
+
+    #[test]
+    fn the_card_shows_the_outcome_of_the_transaction_in_the_open_step() {
+        let log = lesson("the-coordinator-dies", "decided");
+        let shown = |step| {
+            let mut snapshot = log.snapshot_at(log.len());
+            log.stage(&mut snapshot, Some(step), &[]);
+            let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
+            let card = card(snapshot.client(&node("client/App")).unwrap(), moment);
+            format!("{}, {}", card.value, card.details[0].text)
+        };
+        assert_eq!(shown("second"), "aborted, outcome of tx-2");
+        assert_eq!(shown("back"), "unknown, outcome of tx-1");
+    }
 }

@@ -58,6 +58,15 @@ pub struct ReadValue {
     pub index: usize,
 }
 
+/// What a client has heard about one of its transactions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outcome {
+    pub transaction: NodeId,
+    pub label: String,
+    /// The index of the event that reported it.
+    pub index: usize,
+}
+
 /// A client in a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Client {
@@ -73,9 +82,8 @@ pub struct Client {
     pub majority: Option<Majority>,
     /// The latest read of each key.
     pub reads: Vec<ReadValue>,
-    /// The name of the client's latest transaction, the outcome that the client received, and the
-    /// index of that event.
-    pub last_outcome: Option<(String, String, usize)>,
+    /// The latest outcome of each of the client's transactions, oldest first.
+    pub outcomes: Vec<Outcome>,
     /// Whether the client emits no events, and is known only from its requests to objects.
     pub is_untraced: bool,
 }
@@ -92,13 +100,18 @@ impl Client {
         self.sent_token.filter(|_| is_elected).unwrap_or(belief.token)
     }
 
+    pub(super) fn record_outcome(&mut self, transaction: &NodeId, label: String, index: usize) {
+        self.outcomes.retain(|outcome| outcome.transaction != *transaction);
+        self.outcomes.push(Outcome { transaction: transaction.clone(), label, index });
+    }
+
     /// Drops what belongs to the scenario that ended at the event `end`. `is_used` says which
     /// objects the next scenario has.
     pub(super) fn forget_before(&mut self, end: usize, is_used: &dyn Fn(&NodeId) -> bool) {
         self.beliefs.retain(|belief| is_used(&belief.lease));
         self.reads.retain(|read| read.index >= end);
         self.majority.take_if(|majority| majority.index < end);
-        self.last_outcome.take_if(|(.., index)| *index < end);
+        self.outcomes.retain(|outcome| outcome.index >= end);
     }
 
     /// Creates an idle client.
@@ -111,7 +124,7 @@ impl Client {
             sent_token: None,
             majority: None,
             reads: Vec::new(),
-            last_outcome: None,
+            outcomes: Vec::new(),
             is_untraced: false,
         }
     }

@@ -93,7 +93,7 @@ impl Snapshot {
                         (true, "refused") => RETRY_REJECTED.to_owned(),
                         (true, outcome) => outcome.replace('_', " "),
                     };
-                    client.last_outcome = Some((from.name().to_owned(), outcome, index));
+                    client.record_outcome(from, outcome, index);
                 }
             }
             TraceKind::ClientPaused => client.activity = Activity::Paused { since_ms: at_ms },
@@ -223,8 +223,8 @@ impl Snapshot {
             }
             // Playback pauses here, with the rejection drawn as if it had reached the client.
             TraceKind::RunRefused { .. } => {
-                let outcome = (event.node.name().to_owned(), RETRY_REJECTED.to_owned(), index);
-                self.client_mut(&sender).last_outcome = Some(outcome);
+                let label = RETRY_REJECTED.to_owned();
+                self.client_mut(&sender).record_outcome(&event.node, label, index);
             }
             _ => {}
         }
