@@ -64,7 +64,7 @@ test("a decision made twice loses money, and made once does not", () =>
     await lesson.run();
     // Alice has paid, Bob has not been told: the line says that this is not over.
     await lesson.showsBalances({ alice: 50, bob: 100 });
-    assert.equal(await lesson.stake.innerText(), "Total $150, and +$50 in doubt");
+    assert.equal(await lesson.stake.innerText(), "Total $150, and +$50 not yet applied");
 
     await lesson.predict(/because Bob misses a second vote/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);

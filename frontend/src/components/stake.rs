@@ -217,7 +217,7 @@ fn money_line(money: &Money) -> (Tone, String) {
     match (surplus, money.pending) {
         (0, 0) => (Tone::Plain, total),
         (0, pending) => {
-            (Tone::Warning, format!("{total}, and {} in doubt", signed_dollars(pending)))
+            (Tone::Warning, format!("{total}, and {} not yet applied", signed_dollars(pending)))
         }
         _ if money.total() == money.opening_total => {
             (Tone::Harm, format!("✕ {total}: {amount} will be {verb}"))
