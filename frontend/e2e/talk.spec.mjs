@@ -125,6 +125,7 @@ test("the hour's script has every stop's time, every answer and the key diagrams
     const text = await page.getByRole("main").innerText();
     assert.match(text, /minute 0 to 6[^]*Part 2: B takes over[^]*minute 55 to 60/i);
     assert.equal(text.match(/Correct:/g).length, 7);
+    assert.match(text, /Goal: Make the ledger lose[^]*if token < highest: reject[^]*Solution, one move per press/);
     for (const caption of [...CAPTIONS, "Both participants vote yes, and the coordinator logs COMMIT"]) {
       await page.getByRole("img", { name: caption }).waitFor();
     }

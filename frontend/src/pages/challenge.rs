@@ -4,7 +4,7 @@
 //! The rules are in `search::challenge`. The page's state is a [`Place`], which the URL holds.
 
 mod attack;
-mod board;
+pub(super) mod board;
 pub(super) mod checker;
 mod coach;
 pub(super) mod fixes;

@@ -1,7 +1,7 @@
 //! Each actor's code with its current line, and the tray of moves.
 
 use leptos::prelude::*;
-use search::challenge::{Actor, Choice, CodeLine, Tone};
+use search::challenge::{Actor, Choice, CodeLine, Tone, View};
 
 use super::game::{Game, Hint};
 use crate::browser::focus::{focus_in_place, is_lost};
@@ -12,13 +12,9 @@ const TRAY_ID: &str = "challenge-moves";
 
 /// `footer` ends the tray.
 pub(super) fn board(game: Game, footer: AnyView) -> AnyView {
-    let cards = move || {
-        let view = game.view.read();
-        view.actors.iter().chain(&view.services).cloned().map(card).collect_view()
-    };
     let ids = move || game.view.get().choices.into_iter().map(|choice| choice.id);
     view! {
-        <div class="challenge-board">{cards}</div>
+        <div class="challenge-board">{move || cards(&game.view.read())}</div>
         <div class="challenge-tray">
             <div id=TRAY_ID class="challenge-moves" role="group" aria-label="Moves" tabindex="-1" data-single-press="">
                 <For each=ids key=String::clone children=move |id| button(game, id) />
@@ -27,6 +23,10 @@ pub(super) fn board(game: Game, footer: AnyView) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+pub(in crate::pages) fn cards(view: &View) -> AnyView {
+    view.actors.iter().chain(&view.services).cloned().map(card).collect_view().into_any()
 }
 
 fn card(Actor { name, status, tone, code, .. }: Actor) -> AnyView {

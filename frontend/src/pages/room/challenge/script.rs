@@ -5,7 +5,7 @@ use lessons::challenge::{Challenge, Fix};
 use lessons::estimate::Estimate;
 
 use super::projected_place;
-use super::solution::Solution;
+use super::solution::{Solution, code};
 use super::standings::standings;
 use crate::components::inline_code::with_code;
 use crate::pages::challenge::place::Screen;
@@ -49,6 +49,7 @@ pub(in crate::pages::room) fn in_print(challenge: &Challenge, has_devices: bool)
     let shortest = Solution::new(&challenge.summary.slug, Signal::default());
     view! {
         {task(challenge, has_devices)}
+        {code(&challenge.summary.slug)}
         {solution(challenge, shortest)}
         {shortest.diagram(challenge)}
         {vote()}

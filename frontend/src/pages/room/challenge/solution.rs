@@ -1,4 +1,4 @@
-//! A shortest solution of a challenge, as a list of moves and as a diagram.
+//! A challenge on paper: its code, and a shortest solution as a list of moves and as a diagram.
 
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
@@ -6,10 +6,16 @@ use lessons::script;
 use search::challenge::{Attempt, Query, Request, Response, View};
 
 use crate::components::inline_code::with_code;
+use crate::pages::challenge::board::cards;
 use crate::pages::challenge::checker::Checker;
 use crate::pages::challenge::staging::stage;
 use crate::pages::room::key_diagram::{drawing_placeholder, still};
 use crate::what_if::simulate;
+
+/// The code before the first move.
+pub(in crate::pages::room) fn code(slug: &str) -> AnyView {
+    Attempt::new(slug, None, &[]).ok().map(|start| cards(&start.view())).into_any()
+}
 
 #[derive(Clone, Copy)]
 pub(in crate::pages::room) struct Solution {

@@ -10,7 +10,7 @@ use protocol::room::{Round, Topic};
 
 use crate::chunks::lazy_view;
 use crate::client::lesson::step_url;
-use crate::pages::room::challenge::solution::Solution;
+use crate::pages::room::challenge::solution::{Solution, code};
 use crate::pages::room::key_diagram::key_diagram;
 use crate::pages::room::screens::{self, Screen};
 use crate::room::material::Material;
@@ -33,13 +33,16 @@ pub(super) fn section(
         Some(text) => {
             let is_revealed = rounds.iter().all(|round| round.is_revealed);
             let (setup, explanation) = (prose(&text.setup_html), prose(&text.explanation_html));
+            let slug = slug.to_owned();
+            let url = format!("/challenges/{slug}");
+            let listings = lazy_view!(challenge, |slug: String| code(&slug));
             let solution = is_revealed.then(|| {
                 let diagram = lazy_view!(challenge, |text: Challenge| {
                     Solution::new(&text.summary.slug, Signal::default()).diagram(&text)
                 });
                 view! { {diagram} {explanation} }
             });
-            (format!("/challenges/{slug}"), view! { {setup} {solution} {entries()} }.into_any())
+            (url, view! { {setup} {listings} {solution} {entries()} }.into_any())
         }
         None => {
             let (lesson, focus) = material.lesson_with_focus(slug)?;
