@@ -89,8 +89,8 @@ pub struct Release {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ForceRelease {
-    /// The fencing token of the grant to revoke. Prevents revoking a newer grant by accident
-    /// (FC-26).
+    /// The fencing token of the grant to revoke. Prevents revoking a newer grant by accident.
+    // Case FC-26.
     pub token: FencingToken,
     /// The reason to record in the event log: 1 to 200 characters.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = REASON_LENGTH_MAX)))]

@@ -147,7 +147,7 @@ pub enum TxnInput {
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum TxnReply {
-    /// The transaction committed. Some participants may not have applied it yet (FC-12b).
+    /// The transaction committed. Some participants may not have applied it yet.
     Committed {
         /// The number of participants that have not yet acknowledged.
         n_pending: u64,
