@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { serverForTests } from "../../worker/tests/support.mjs";
 import { HomePage, LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
+import { PHONE, inView } from "./presenting.mjs";
 
 const CODE = "horse&100%#<b>";
 const INVITATION = `#access=${encodeURIComponent(CODE)}`;
@@ -61,9 +62,10 @@ test("an invitation's code reaches no request URL, and attendees need only the r
       await attendee.getByTestId("waiting").waitFor();
       await startLesson(attendee);
       await badge(attendee, "live");
+      await attendee.setViewportSize(PHONE.viewport);
       await attendee.goto("/room");
       await attendee.getByTestId("open-room").click();
-      await attendee.getByRole("button", { name: "Enter access code" }).waitFor();
+      await inView(attendee.getByRole("button", { name: "Enter access code" }));
     });
   }));
 

@@ -9,6 +9,7 @@ use super::credentials::PRESENT;
 use super::{DEMO, TALK, script, talk};
 use crate::browser::focus::focus_in_place;
 use crate::browser::history::go_to;
+use crate::browser::scroll::reveal_bottom;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
@@ -49,6 +50,13 @@ pub(crate) fn RoomsPage() -> impl IntoView {
 fn Entrance(start_demo: Callback<()>) -> impl IntoView {
     set_title("Workshop room");
     let failure = RwSignal::new(None::<ApiError>);
+    // On a phone, the error is below the window.
+    let error_box = NodeRef::<leptos::html::Div>::new();
+    Effect::new(move |_| {
+        if let (Some(_), Some(element)) = (failure.get(), error_box.get()) {
+            reveal_bottom(element.into());
+        }
+    });
     let is_busy = RwSignal::new(false);
     let create = move |_| {
         if is_busy.get_untracked() {
@@ -109,7 +117,7 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
                     </p>
                 </div>
             </div>
-            {move || failure.get().map(error_alert)}
+            <div node_ref=error_box>{move || failure.get().map(error_alert)}</div>
             <HostedRooms />
         </main>
     }
