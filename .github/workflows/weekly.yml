@@ -52,7 +52,10 @@ jobs:
           persist-credentials: false
       - run: npm audit --package-lock-only
       - if: ${{ !cancelled() }}
-        run: rustup toolchain install && cargo install --locked cargo-audit && cargo audit
+        run: |
+          rustup toolchain install && cargo install --locked cargo-audit
+          cargo audit
+          cargo audit --file xtask/tools/Cargo.lock
 
   # worker/src/entry.js depends on the runtime's internals, and Cloudflare's runtime cannot be pinned.
   newest-workerd:
