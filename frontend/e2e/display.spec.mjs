@@ -44,9 +44,10 @@ test("an unsupported browser gets the text and a notice, and no lab", () =>
     const notice = page.getByText("This browser is too old");
     await new LessonPage(page).open("the-fence");
     assert.ok(await notice.isHidden());
-    await page.route("**/lessons/the-fence", async (route) => {
-      const html = await (await route.fetch()).text();
-      await route.fulfill({ contentType: "text/html", body: html.replace("selector(:has(*))", "selector(:unknown)") });
+    // The browser drops every rule that uses `:has()`, as Firefox 120 does.
+    await page.route(/(\/|the-fence|\.css)$/, async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, body: (await response.text()).replaceAll(":has(", ":unknown(") });
     });
     await page.goto("/lessons/the-fence");
     // Resolves once the app's script has finished, whether or not it has started the app.
@@ -54,6 +55,10 @@ test("an unsupported browser gets the text and a notice, and no lab", () =>
     await notice.waitFor();
     assert.deepEqual([await page.locator("#shell").count(), await page.locator("#shell ~ *").count()], [1, 0]);
     await page.getByRole("heading", { level: 1 }).waitFor();
+    await page.goto("/");
+    await notice.waitFor();
+    const demos = page.getByRole("region", { name: "Demos" }).getByRole("heading");
+    assert.equal(await demos.count(), 1, "the demos' texts share one place");
   }));
 
 /** Asserts that an element looks different after `change`. */
