@@ -196,14 +196,12 @@ export class AtomicWrite extends DurableObject<Env> {
     const { storage } = this.ctx;
     const { kv } = storage;
     const due = await storage.getAlarm(); // fix
-    const mark = kv.get<number>("mark") ?? 0;
-    if (token < mark) return "fenced";
+    const claimed = kv.get<number>("mark");
+    if (token !== claimed) return "fenced";
     const id = crypto.randomUUID();
     const body = { token, key, value };
-    // was: kv.put("mark", token);
     // was: await this.env.AUDIT.record(id, body);
     storage.transactionSync(() => {
-      kv.put("mark", token); // fix
       kv.put(`value:${key}`, value);
       kv.put(`outbox:${id}`, body); // fix
     });
@@ -211,7 +209,7 @@ export class AtomicWrite extends DurableObject<Env> {
     if (!due) await storage.setAlarm(now); // fix
     return "applied";
   }
-  // Omits: claims, idempotency keys, and
+  // Omits: claim(), idempotency keys, and
   // alarm(), which sends the outbox. One
   // lease per object, one write in flight.
 }

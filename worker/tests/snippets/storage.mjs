@@ -12,10 +12,12 @@ const outbox = async (ledger) => Object.keys(await ledger.state()).filter((key) 
 
 export const AtomicWrite = {
   with: "Outbox",
+  rows: { mark: 1 },
   failure: {
     title: "a slow audit call can't reorder two writes",
     async run(ledger) {
       const resume = await ledger.pause(...write(1, 95));
+      await ledger.seed({ mark: 2 });
       await ledger.call(...write(2, 120));
       await resume();
       return ledger.get("value:balance");
@@ -24,13 +26,13 @@ export const AtomicWrite = {
     fixed: "120",
   },
   invalid: badWrites(),
-  retry: { calls: [write(2, 120), write(1, 120)], results: ["applied", "fenced"] },
+  retry: { calls: [write(1, 120), write(0, 95), write(2, 95)], results: ["applied", "fenced", "fenced"] },
   crash: {
-    call: write(2, 120),
+    call: write(1, 120),
     async recover(ledger) {
       await ledger.drainAlarms();
-      const { mark, "value:balance": balance } = await ledger.state();
-      assert.deepEqual([mark, balance, auditIds(ledger).size], mark ? [2, "120", 1] : [undefined, undefined, 0]);
+      const { "value:balance": balance } = await ledger.state();
+      assert.deepEqual([balance, auditIds(ledger).size], balance ? ["120", 1] : [undefined, 0]);
     },
   },
   more: {
@@ -57,6 +59,7 @@ export const AtomicWrite = {
 
 export const Outbox = {
   with: "AtomicWrite",
+  rows: { mark: 1 },
   calls: [write(1, 95)],
   failure: {
     title: "an audit record survives a failed call, and is deleted once acknowledged",
@@ -92,6 +95,7 @@ export const Outbox = {
     async "real alarms retry until the acknowledgment, and then stop"() {
       const ledger = new Snippet("Outbox+AtomicWrite");
       ledger.respond = () => (ledger.sent.length < 3 ? UNREACHABLE : undefined);
+      await ledger.seed({ mark: 1 });
       await ledger.host("useRealAlarms");
       await ledger.call(...write(1, 95));
       await until(async () => (await outbox(ledger)).length === 0 && (await ledger.get("alarm")) === null);
