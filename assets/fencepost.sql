@@ -2,14 +2,14 @@
 --
 --   psql -f fencepost.sql [your usual connection options]
 --
--- Runs the SQL blocks of Production recipes and lesson 7's upsert, and prints each
--- one with its result.
+-- Shows how PostgreSQL answers single statements, starting with lesson 7's upsert.
+-- They are demonstrations, not complete procedures. For code to use, see the course's
+-- Production recipes, at /in-our-system.
 -- It uses only temporary tables and rolls back at the end, so it does not read or
 -- change your tables, and you can run it repeatedly.
 --
 -- One transaction plays both clients, A and B, and expires a lease by moving its
--- deadline into the past. In production, each client has its own connection and
--- commits after acquiring a lease and after each write.
+-- deadline into the past.
 
 \set ON_ERROR_STOP on
 \set QUIET on
@@ -104,7 +104,7 @@ SET value = excluded.value, token = excluded.token, version = ledger.version + 1
 RETURNING value, token, version;
 EXECUTE plain_write ('shop', 'balance', 95, 1);
 
-\echo '\n== 2. A lease row and idempotency keys (Production recipes) =='
+\echo '\n== 2. A lease row and idempotency keys =='
 DEALLOCATE fenced_write;
 DEALLOCATE plain_write;
 ROLLBACK TO sample_data;
@@ -236,7 +236,7 @@ WHERE name = 'orders' AND token = :mine;
 \echo '\n[2.15] The holder of a Redis lock takes its token from the fence.'
 UPDATE lease SET token = token + 1 WHERE name = 'orders' RETURNING token;
 
-\echo '\n== 3. Claiming with a token from another service (Production recipes) =='
+\echo '\n== 3. Claiming with a token from another service =='
 
 \echo '\n[3.1] B claims with token 34.'
 \set mine 34
@@ -250,7 +250,7 @@ UPDATE lease SET token = :mine
 WHERE name = 'orders'
   AND token <= :mine;
 
-\echo '\n== 4. A short nightly job (Production recipes) =='
+\echo '\n== 4. A short nightly job =='
 
 \echo '\n[4.1] A inserts the row for this date, so A owns the run.'
 \set day '''2026-12-21'''
@@ -264,7 +264,7 @@ ON CONFLICT (job, day) DO NOTHING;
 \echo '\n[4.3] B finds the run, and skips it.'
 SELECT 1 FROM runs WHERE job = 'payday' AND day = :day FOR SHARE;
 
-\echo '\n== 5. A long payroll job (Production recipes) =='
+\echo '\n== 5. A long payroll job =='
 
 \echo '\n[5.1] A acquires the lease and gets token 1.'
 UPDATE lease SET token = token + 1, until = now() + interval '1 minute'
@@ -340,7 +340,7 @@ INSERT INTO runs SELECT name, :day FROM lease
 WHERE name = 'payday' AND token = :mine FOR SHARE
 ON CONFLICT DO NOTHING;
 
-\echo '\n== 6. Queue workers (Production recipes) =='
+\echo '\n== 6. Queue workers =='
 
 \echo '\n[6.1] A takes job 1 as attempt 1.'
 UPDATE jobs SET attempt = attempt + 1, until = now() + interval '1 minute'
@@ -381,7 +381,7 @@ SELECT result FROM jobs
 WHERE id = :id AND attempt = :attempt AND done_at IS NOT NULL
 FOR SHARE;
 
-\echo '\n== 7. Payments (Production recipes) =='
+\echo '\n== 7. Payments =='
 
 \echo '\n[7.1] A starts a $20 transfer by inserting its idempotency key and arguments.'
 \set payment '''t1'''
@@ -437,32 +437,21 @@ INSERT INTO outbox (id, message) SELECT :payment, :message FROM paying;
 \set payment '''p1'''
 SELECT message FROM outbox WHERE id = :payment FOR SHARE;
 
-\echo '\n== 8. Recovering after a restore (Production recipes) =='
+\echo '\n== 8. Compare-and-swap =='
 
-\echo '\n[8.1] An operator raises every token above any that the backup may have lost.'
-UPDATE lease SET
-  token = greatest(token + 1, (extract(epoch FROM now()) * 1000)::bigint),
-  until = now() + interval '1 minute';
-
-\echo '\n[8.2] B, which held token 2, can no longer renew.'
-UPDATE lease SET until = now() + interval '1 minute'
-WHERE name = 'payday' AND token = :mine AND until > now();
-
-\echo '\n== 9. Compare-and-swap (Production recipes) =='
-
-\echo '\n[9.1] The balance is set back to $100, at a new version.'
+\echo '\n[8.1] The balance is set back to $100, at a new version.'
 UPDATE ledger SET value = 100, version = 10 WHERE owner = 'shop' AND key = 'balance';
 
-\echo '\n[9.2] A and B both read it.'
+\echo '\n[8.2] A and B both read it.'
 SELECT value, version FROM ledger WHERE owner = 'shop' AND key = 'balance';
 
-\echo '\n[9.3] B writes $120.'
+\echo '\n[8.3] B writes $120.'
 \set value 120
 \set version 10
 UPDATE ledger SET value = :value, version = version + 1
 WHERE owner = 'shop' AND key = 'balance' AND version = :version;
 
-\echo '\n[9.4] A writes $95 with the version that it read, so no row changes.'
+\echo '\n[8.4] A writes $95 with the version that it read, so no row changes.'
 \set value 95
 UPDATE ledger SET value = :value, version = version + 1
 WHERE owner = 'shop' AND key = 'balance' AND version = :version;

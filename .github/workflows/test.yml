@@ -30,7 +30,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install --yes redis-server
       - uses: ./.github/actions/stages
         with:
-          stages: format,lint,unit,gate,golden,docs,model,tools
+          stages: format,lint,unit,gate,golden,docs,model,tools,recipes
 
   build:
     runs-on: ubuntu-24.04

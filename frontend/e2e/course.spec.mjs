@@ -92,7 +92,7 @@ test("a statement is copied as it is printed, with the keyboard too", () =>
     await page.goto("/in-our-system");
     await copy.first().click();
     await page.getByRole("status").filter({ hasText: "Copied" }).waitFor();
-    assert.equal(await copied(), "CREATE TABLE runs (job text, day date, PRIMARY KEY (job, day));");
+    assert.equal(await copied(), "npx wrangler dev --config durable-object.toml");
 
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("somebody-elses-store")).last);
@@ -110,7 +110,7 @@ test("where the browser has no clipboard, a statement has no button", () =>
       Object.defineProperty(Navigator.prototype, "clipboard", { get: () => undefined });
     });
     await page.goto("/in-our-system");
-    await page.getByText("CREATE TABLE runs").waitFor();
+    await page.getByText("npx wrangler dev").waitFor();
     assert.equal(await page.getByRole("button", { name: "Copy", exact: true }).count(), 0);
   }));
 

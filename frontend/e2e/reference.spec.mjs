@@ -22,6 +22,14 @@ const RELEASED_ANCHORS = {
     "shops-and-phones-go-on-without-a-network",
     "many-machines-must-agree-on-one-thing",
     "two-at-once-would-only-be-a-waste",
+    "send-the-operation-to-one-durable-object",
+    "you-use-a-redis-lock",
+    "two-clients-update-one-row",
+    "build-a-fenced-lease-in-postgresql",
+    "renew-a-lease-and-cancel-the-work",
+    "choose-a-ttl",
+    "recover-after-a-failover-or-a-restore",
+    "checklist",
   ],
   "/trial": [
     "count-each-round-counts-once",
@@ -93,14 +101,19 @@ test("/claims filters by verdict and links an incident to its source", () =>
     assert.equal(await link.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
   }));
 
-test("the link to fencepost.sql downloads the file", () =>
+test("a recipe's link downloads its file, and fencepost.sql keeps its URL", () =>
   browser.visit({}, async (page) => {
+    const source = (path) => readFile(new URL(`../../${path}`, import.meta.url), "utf8");
     await page.goto("/in-our-system");
-    const link = page.getByRole("link", { name: "fencepost.sql" });
-    const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
-    assert.equal(download.suggestedFilename(), "fencepost.sql");
-    const expected = await readFile(new URL("../../assets/fencepost.sql", import.meta.url), "utf8");
-    assert.equal(await readFile(await download.path(), "utf8"), expected);
+    for (const name of ["redis-lock.mjs", "durable-object.toml"]) {
+      const link = page.getByRole("link", { name }).first();
+      const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
+      assert.equal(download.suggestedFilename(), name);
+      assert.equal(await readFile(await download.path(), "utf8"), await source(`lessons/keep/${name}`));
+    }
+    const script = await page.request.get("/fencepost.sql");
+    assert.equal(script.headers()["content-disposition"], "attachment");
+    assert.equal(await script.text(), await source("assets/fencepost.sql"));
   }));
 
 test("an experiment reports a bundle that fails to load", () =>
@@ -128,6 +141,6 @@ for (const [path, anchors] of Object.entries(RELEASED_ANCHORS)) {
   test(`${path} keeps its released anchors`, () =>
     browser.visit({}, async (page) => {
       await page.goto(path);
-      for (const anchor of anchors) await page.locator(`h2#${anchor}`).waitFor();
+      for (const anchor of anchors) await page.locator(`main #${anchor}`).waitFor();
     }));
 }

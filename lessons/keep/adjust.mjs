@@ -1,72 +1,98 @@
-// Changes a balance in PostgreSQL exactly once, even if callers pause, crash or retry.
+// Changes balances in PostgreSQL exactly once, even if callers pause, crash or
+// retry. `pool` is a node-postgres pool, in a database that has `SCHEMA`.
 //
-//   await adjust(pool, { account: "shop", id: "refund-7", amount: 2000 });
+//   await openAccount(pool, "alice");
+//   await openAccount(pool, "bob");
+//   await adjust(pool, { account: "alice", id: "deposit-1", amount: 10000 });
+//   await transfer(pool, { from: "alice", to: "bob", id: "t1", amount: 3000 });
 //
-// Prefer `adjust`, which needs no lock. Use `adjustWithLease` only if slow code in the client must compute the
-// new balance. Both return "applied" or "duplicate". A connection error can follow the commit, so it doesn't
-// mean failure: retry with the same `id` and arguments.
+// Only a returned outcome is final. After an error, the operation may have been
+// applied, or may still be, so retry with the same `id` and arguments.
 //
 // No update is lost, and no operation is applied twice, provided that:
 //
-// - Each statement commits on its own, on the primary. Pass a pool, and not a client inside a transaction.
-//   The isolation level is Read Committed, the default. At a stricter level, concurrent calls can also fail
-//   with a serialization error, which is safe to retry.
-// - A commit is never lost. A restore or an asynchronous failover can erase a key or a token. So can a
-//   synchronous failover, if a commit's wait for the standby was canceled.
-// - A key is kept for as long as its operation can be retried or redelivered. Nothing here deletes one.
-// - Only these two functions change a balance. You can mix them on one account.
+// - A commit is never lost, as it can be in a failover or a restore.
+// - Only the recipes write to these tables, and no row is deleted.
+// - Each statement commits on its own, on the primary, at the default isolation
+//   level. Pass a pool, and not a client inside a transaction.
 
 export const SCHEMA = `
   CREATE TABLE accounts (
     id text PRIMARY KEY,
     -- In cents. The limit keeps a balance exact as a JavaScript number.
     balance bigint NOT NULL CHECK (abs(balance) <= ${Number.MAX_SAFE_INTEGER}),
-    -- The highest fencing token that has claimed this account, and whether that claim still stands.
+    -- The highest fencing token that has claimed this account, and whether that
+    -- claim still stands.
     token bigint NOT NULL DEFAULT 0,
     claimed boolean NOT NULL DEFAULT false);
 
-  -- Each applied operation's idempotency key and arguments.
+  -- Each operation's idempotency key and arguments.
   CREATE TABLE operations (
     id text PRIMARY KEY,
     account text NOT NULL,
     amount bigint NOT NULL,
     applied_at timestamptz NOT NULL DEFAULT now());
 
-  -- Never delete a row: its tokens would restart at 1, below the account's.
   CREATE TABLE leases (
     account text PRIMARY KEY,
     token bigint NOT NULL,
     until timestamptz NOT NULL);`;
 
 /**
- * @typedef {{ query(text: string, values: unknown[]): Promise<import("pg").QueryResult> }} Database
- * @typedef {object} Operation
- * @property {string} account
- * @property {string} id The idempotency key, unique across accounts. Derive it from the refund or the order,
- *   so that a restarted job sends the same key.
- * @property {number} amount In cents. A negative amount is a debit, and can overdraw the account. To prevent that,
- *   add `CHECK (balance >= 0)` to `accounts`. A debit that it rejects stores no key, so a retry can still be applied.
+ * @import { QueryResult } from "pg"
+ * @typedef {object} Database
+ * @property {(text: string, values: unknown[]) => Promise<QueryResult>} query
  */
 
 /**
- * Adds `amount` to the balance. PostgreSQL reads and writes in one statement, so the client never holds an old
- * balance, and it can pause anywhere.
+ * @typedef {object} Operation
+ * @property {string} account
+ * @property {string} id The idempotency key, unique across accounts. Derive it
+ *   from the refund or the order, so that a restarted job sends the same key.
+ * @property {number} amount In cents. A negative amount is a debit.
+ */
+
+/**
+ * Returns the new balance. Each retry can run it again, so it must have no side
+ * effects. An error from it is not final: another attempt can still be applied.
+ * @callback Compute
+ * @param {number} balance
+ * @param {number} amount
+ * @returns {number | Promise<number>}
+ */
+
+/**
+ * Creates an account with a balance of 0, unless it exists.
+ * @param {Database} db
+ * @param {string} account
+ */
+export async function openAccount(db, account) {
+  checkNames({ account });
+  await db.query(
+    "INSERT INTO accounts (id, balance) VALUES ($1, 0) ON CONFLICT DO NOTHING",
+    [account],
+  );
+}
+
+/**
+ * Adds `amount` to the balance, even if that overdraws the account.
  * @param {Database} db
  * @param {Operation} operation
  * @returns {Promise<"applied" | "duplicate">}
  */
 export async function adjust(db, operation) {
   const { account, id, amount } = checked(operation);
-  // One statement is one transaction, so the key and the change commit together.
-  // Ending the claim fences a lease holder that has read the old balance, and would overwrite this change.
+  // Ending the claim fences a lease holder that has read the old balance.
   const write = await db.query(
     `WITH target AS (
        SELECT id FROM accounts WHERE id = $1 FOR UPDATE
      ), new AS (
-       INSERT INTO operations (account, id, amount) SELECT id, $2, $3 FROM target
+       INSERT INTO operations (account, id, amount)
+       SELECT id, $2, $3 FROM target
        ON CONFLICT (id) DO NOTHING RETURNING account
      )
-     UPDATE accounts SET balance = balance + $3, claimed = false FROM new WHERE id = new.account`,
+     UPDATE accounts SET balance = balance + $3, claimed = false
+     FROM new WHERE id = new.account`,
     [account, id, amount],
   );
   if (write.rowCount === 1) return "applied";
@@ -74,63 +100,99 @@ export async function adjust(db, operation) {
   throw new Error(`Account ${account} doesn't exist.`);
 }
 
-/** Another caller got in the way, and this call changed no balance. Retry with the same key after a random delay. */
+/** @typedef {{from: string, to: string, id: string, amount: number}} Transfer */
+
+/**
+ * Moves `amount` between two accounts, or returns "rejected" if `from` has less
+ * than that. A rejection uses up the key.
+ * @param {Database} db
+ * @param {Transfer} transfer
+ * @returns {Promise<"applied" | "duplicate" | "rejected">}
+ */
+export async function transfer(db, { from, to, id, amount }) {
+  checkNames({ from, to, id });
+  checkPositive({ amount });
+  if (from === to) throw new TypeError(`from and to are both ${from}.`);
+  // Locking in a fixed order keeps opposite transfers from deadlocking.
+  const { rows } = await db.query(
+    `WITH pair AS (
+       SELECT id, balance FROM accounts WHERE id IN ($1, $2)
+       ORDER BY id FOR UPDATE
+     ), debit AS (
+       INSERT INTO operations (account, id, amount)
+       SELECT id, $3, CASE WHEN balance >= $5 THEN -$5 ELSE 0 END
+       FROM pair WHERE id = $1 AND (SELECT count(*) FROM pair) = 2
+       ON CONFLICT (id) DO NOTHING RETURNING -amount AS moved
+     ), credit AS (
+       INSERT INTO operations (account, id, amount)
+       SELECT $2, $4, moved FROM debit
+     )
+     UPDATE accounts SET balance = balance +
+       CASE WHEN id = $1 THEN -moved ELSE moved END, claimed = false
+     FROM debit WHERE id IN ($1, $2) RETURNING moved > 0 AS applied`,
+    [from, to, id, creditKey(id), amount],
+  );
+  if (rows.length > 0) return rows[0].applied ? "applied" : "rejected";
+  return earlierOutcome(db, { from, to, id, amount });
+}
+
+/**
+ * A transfer stores its debit under its own key, and its credit under this one.
+ * @param {string} id
+ */
+const creditKey = (id) => JSON.stringify({ transferCredit: id });
+
+/**
+ * The outcome of a transfer whose statement changed nothing.
+ * @param {Database} db
+ * @param {Transfer} transfer
+ * @returns {Promise<"duplicate" | "rejected">}
+ */
+async function earlierOutcome(db, { from, to, id, amount }) {
+  const debit = await findOperation(db, id);
+  if (!debit) throw new Error(`Account ${from} or ${to} doesn't exist.`);
+  const credit = await findOperation(db, creditKey(id));
+  if (debit.account === from && credit?.account === to) {
+    if (credit.amount === amount) return "duplicate";
+    if (credit.amount === 0) return "rejected";
+  }
+  throw new Error(`Key ${id} was already used for a different operation.`);
+}
+
+/** Another caller got in the way. Retry with backoff and jitter. */
 export class LeaseError extends Error {
   name = "LeaseError";
 }
 
 /**
- * Replaces the balance with the result of `compute`. Each retry can run `compute` again, so it must have no side
- * effects. Any `adjust` during `compute` forces a retry, so on a busy account this function may never finish.
- * An error from `compute` stores no key, so another attempt with this key can still be applied.
+ * Replaces the balance with the result of `compute`, under a lease.
  * @param {Database} db
  * @param {Operation} operation
- * @param {(balance: number, amount: number) => number | Promise<number>} compute
- * @param {number} ttlMs The lease isn't renewed, so allow for `compute`. A short TTL wastes work, but loses no data.
- * @returns {Promise<"applied" | "duplicate">}
+ * @param {Compute} compute
+ * @param {number} ttlMs The lease isn't renewed, so allow for `compute`.
  */
 export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
   const { account, id, amount } = checked(operation);
-  if (typeof compute !== "function") throw new TypeError(`compute must be a function, not ${compute}.`);
-  if (!Number.isSafeInteger(ttlMs) || ttlMs <= 0) throw new TypeError(`ttlMs must be an integer above 0: ${ttlMs}.`);
+  checkFunctions({ compute });
+  checkPositive({ ttlMs });
 
   const token = await acquire(db, account, ttlMs);
   try {
-    // Claim before reading. Otherwise the previous holder could still write after our read, and we'd erase that.
     await claim(db, account, token);
-    const read = await db.query("SELECT balance FROM accounts WHERE id = $1", [account]);
-    // That balance may include another attempt at this operation. If so, `compute` must not get to reject it,
-    // say for lack of funds. This check follows the read, so that it covers every attempt that the read saw.
+    const old = await readBalance(db, account);
+    // `old` may already include another attempt at this operation.
     if (await isDuplicate(db, { account, id, amount })) return "duplicate";
-
-    const balance = await compute(Number(read.rows[0].balance), amount);
-    if (!Number.isSafeInteger(balance)) throw new TypeError(`compute must return an integer, not ${balance}.`);
-
-    // The lease may have expired by now, so the write itself checks the token.
-    // FOR UPDATE makes a new holder's claim wait, so that it can't come between the check and the commit.
-    const write = await db.query(
-      `WITH target AS (
-         SELECT id FROM accounts WHERE id = $1 AND token = $4 AND claimed FOR UPDATE
-       ), new AS (
-         INSERT INTO operations (account, id, amount) SELECT id, $2, $3 FROM target
-         ON CONFLICT (id) DO NOTHING RETURNING account
-       )
-       UPDATE accounts SET balance = $5 FROM new WHERE id = new.account`,
-      [account, id, amount, token, balance],
-    );
-    if (write.rowCount === 1) return "applied";
-    if (await isDuplicate(db, { account, id, amount })) return "duplicate";
-    throw new LeaseError(`Another caller claimed or changed account ${account}. Retry with key ${id}.`);
+    const balance = await compute(old, amount);
+    return await fencedWrite(db, { account, id, amount }, token, balance);
   } finally {
-    // The token stops us from releasing the next holder's lease. If the release fails, the lease expires.
-    await db
-      .query("UPDATE leases SET until = '-infinity' WHERE account = $1 AND token = $2", [account, token])
-      .catch(() => {});
+    // If the release fails, the lease expires.
+    await release(db, account, token).catch(() => {});
   }
 }
 
 /**
- * Acquires the account's lease, and returns a fencing token that is higher than every earlier one.
+ * Acquires the account's lease, and returns a fencing token that is higher than
+ * every earlier one, including those that redis-lock.mjs took from the account.
  * @param {Database} db
  * @param {string} account
  * @param {number} ttlMs
@@ -139,16 +201,20 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
 async function acquire(db, account, ttlMs) {
   const { rows } = await db.query(
     `WITH granted AS (
-       INSERT INTO leases SELECT id, 1, now() + $2 * interval '1 millisecond' FROM accounts WHERE id = $1
-       ON CONFLICT (account) DO UPDATE SET token = leases.token + 1, until = excluded.until
+       INSERT INTO leases
+       SELECT id, token + 1, now() + $2 * interval '1 millisecond'
+       FROM accounts WHERE id = $1
+       ON CONFLICT (account) DO UPDATE
+       SET token = greatest(leases.token + 1, excluded.token),
+           until = excluded.until
        WHERE leases.until < now() RETURNING token
      )
      SELECT (SELECT token FROM granted) AS token FROM accounts WHERE id = $1`,
     [account, ttlMs],
   );
   if (rows.length === 0) throw new Error(`Account ${account} doesn't exist.`);
-  if (rows[0].token === null) throw new LeaseError(`The lease on account ${account} is held. Retry later.`);
-  return rows[0].token;
+  if (rows[0].token !== null) return rows[0].token;
+  throw new LeaseError(`The lease on account ${account} is held. Retry later.`);
 }
 
 /**
@@ -158,29 +224,138 @@ async function acquire(db, account, ttlMs) {
  * @param {string} token
  */
 async function claim(db, account, token) {
-  const sql = "UPDATE accounts SET token = $2, claimed = true WHERE id = $1 AND token < $2";
-  const { rowCount } = await db.query(sql, [account, token]);
-  if (rowCount === 0) throw new LeaseError(`A newer holder has claimed account ${account}. Retry later.`);
+  const { rowCount } = await db.query(
+    `UPDATE accounts SET token = $2, claimed = true
+     WHERE id = $1 AND token < $2`,
+    [account, token],
+  );
+  if (rowCount === 1) return;
+  throw new LeaseError(
+    `A newer holder has claimed account ${account}. Retry later.`,
+  );
 }
 
 /**
- * Whether this operation was already applied. Throws if its key belongs to a different one.
+ * The token stops a stale holder from releasing the next holder's lease.
+ * @param {Database} db
+ * @param {string} account
+ * @param {string} token
+ */
+async function release(db, account, token) {
+  await db.query(
+    "UPDATE leases SET until = '-infinity' WHERE account = $1 AND token = $2",
+    [account, token],
+  );
+}
+
+/**
+ * @param {Database} db
+ * @param {string} account
+ */
+export async function readBalance(db, account) {
+  const sql = "SELECT balance FROM accounts WHERE id = $1";
+  const { rows } = await db.query(sql, [account]);
+  if (rows.length === 0) throw new Error(`Account ${account} doesn't exist.`);
+  return Number(rows[0].balance);
+}
+
+// The remaining exports are parts that the other recipes share.
+
+/**
+ * Stores the key and the balance, if the claim of `token` still stands.
+ * @param {Database} db
+ * @param {Operation} operation
+ * @param {string} token
+ * @param {number} balance
+ * @returns {Promise<"applied" | "duplicate">}
+ */
+export async function fencedWrite(db, { account, id, amount }, token, balance) {
+  checkComputed(balance);
+  // FOR UPDATE keeps a new claim from coming between the check and the commit.
+  const write = await db.query(
+    `WITH target AS (
+       SELECT id FROM accounts
+       WHERE id = $1 AND token = $4 AND claimed FOR UPDATE
+     ), new AS (
+       INSERT INTO operations (account, id, amount)
+       SELECT id, $2, $3 FROM target
+       ON CONFLICT (id) DO NOTHING RETURNING account
+     )
+     UPDATE accounts SET balance = $5 FROM new WHERE id = new.account`,
+    [account, id, amount, token, balance],
+  );
+  if (write.rowCount === 1) return "applied";
+  if (await isDuplicate(db, { account, id, amount })) return "duplicate";
+  throw new LeaseError(
+    `Another caller claimed or changed account ${account}. Retry with key ${id}.`,
+  );
+}
+
+/**
+ * Whether this operation was already applied. Throws if its key belongs to a
+ * different one.
  * @param {Database} db
  * @param {Operation} operation
  */
-async function isDuplicate(db, { account, id, amount }) {
-  // A row lock is a write, so this waits for a synchronous standby. A plain SELECT could report a key that a
-  // failover then erases.
-  const [stored] = (await db.query("SELECT account, amount FROM operations WHERE id = $1 FOR SHARE", [id])).rows;
+export async function isDuplicate(db, { account, id, amount }) {
+  const stored = await findOperation(db, id);
   if (!stored) return false;
-  if (stored.account === account && Number(stored.amount) === amount) return true;
-  throw new Error(`Key ${id} was already used for amount ${stored.amount} on account ${stored.account}.`);
+  if (stored.account === account && stored.amount === amount) return true;
+  throw new Error(
+    `Key ${id} was already used for amount ${stored.amount} on account ${stored.account}.`,
+  );
+}
+
+/**
+ * @param {Database} db
+ * @param {string} id
+ * @returns {Promise<{account: string, amount: number} | undefined>}
+ */
+async function findOperation(db, id) {
+  // A row lock is a write, so this waits for a synchronous standby. A plain
+  // SELECT could report a key that a failover then erases.
+  const sql = "SELECT account, amount FROM operations WHERE id = $1 FOR SHARE";
+  const [row] = (await db.query(sql, [id])).rows;
+  return row && { account: row.account, amount: Number(row.amount) };
 }
 
 /** @param {Operation} operation */
-function checked({ account, id, amount }) {
-  if (typeof account !== "string" || !account) throw new TypeError(`account must be a nonempty string: ${account}.`);
-  if (typeof id !== "string" || !id) throw new TypeError(`id must be a nonempty string: ${id}.`);
-  if (!Number.isSafeInteger(amount)) throw new TypeError(`amount must be an integer number of cents: ${amount}.`);
+export function checked({ account, id, amount }) {
+  checkNames({ account, id });
+  checker("an integer number of cents", Number.isSafeInteger)({ amount });
   return { account, id, amount };
+}
+
+/** @param {number} balance */
+export function checkComputed(balance) {
+  if (Number.isSafeInteger(balance)) return;
+  throw new TypeError(`compute must return an integer, not ${balance}.`);
+}
+
+export const checkNames = checker(
+  "a nonempty string",
+  (value) => typeof value === "string" && value !== "",
+);
+export const checkPositive = checker(
+  "an integer above 0",
+  (value) => Number.isSafeInteger(value) && Number(value) > 0,
+);
+export const checkFunctions = checker(
+  "a function",
+  (value) => typeof value === "function",
+);
+
+/**
+ * Returns a function that throws if any of the named arguments is invalid.
+ * @param {string} expected
+ * @param {(value: unknown) => boolean} isValid
+ * @returns {(named: Record<string, unknown>) => void}
+ */
+function checker(expected, isValid) {
+  return (named) => {
+    for (const [name, value] of Object.entries(named)) {
+      if (isValid(value)) continue;
+      throw new TypeError(`${name} must be ${expected}: ${value}.`);
+    }
+  };
 }

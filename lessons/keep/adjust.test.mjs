@@ -4,8 +4,13 @@
 //   DATABASE_URL=postgres://user:password@localhost/database node --test
 //
 // The tests create their own schema and drop it afterward, so they don't touch your tables.
-// To see why the token, the claim and the key are there, remove one from adjust.mjs and run them again.
-// Keep the row locks even if the tests pass without one, because some matter only in a race or a failover.
+//
+// To see why each safeguard is there, make one of these edits everywhere in adjust.mjs, and run the tests again:
+//
+// 1. Replace `token = $4` with `token >= $4`. The test "token:" finds 95 instead of 120.
+// 2. Move `await claim(db, account, token);` down one line. The test "claim:" finds 120 instead of 115.
+// 3. Replace `SELECT id, $2, $3` with `SELECT id, $2::text || random(), $3`. The test "key:" finds 140 instead of 120.
+// 4. Delete `, claimed = false`. The test "mixing:" finds 95 instead of 115.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -14,25 +19,46 @@ import { after, before, beforeEach, test } from "node:test";
 
 import pg from "pg";
 
-import { LeaseError, SCHEMA, adjust, adjustWithLease } from "./adjust.mjs";
+import {
+  LeaseError,
+  SCHEMA,
+  adjust,
+  adjustWithLease,
+  transfer,
+} from "./adjust.mjs";
 
 /** @import { Database, Operation } from "./adjust.mjs" */
 
 const connectionString = process.env.DATABASE_URL;
 if (!connectionString) {
-  throw new Error("DATABASE_URL is not set. Set it to a URL such as postgres://user:password@localhost/database.");
+  throw new Error(
+    "DATABASE_URL is not set. Set it to a URL such as postgres://user:password@localhost/database.",
+  );
 }
 const schema = `adjust_test_${randomBytes(8).toString("hex")}`;
-const settings = { connectionString, options: `-c search_path=${schema}` };
+const settings = {
+  connectionString,
+  options: `-c search_path=${schema}`,
+  connectionTimeoutMillis: 10_000,
+  query_timeout: 10_000,
+};
 const pool = new pg.Pool(settings);
 
-before(async () => {
-  await pool.query(`CREATE SCHEMA ${schema}`);
-  const { rows } = await pool.query("SELECT current_schema()");
-  const advice = "search_path was ignored. Connect without a pooler, and remove `options` from DATABASE_URL.";
-  assert.equal(rows[0].current_schema, schema, advice);
-  await pool.query(SCHEMA);
+// A pooler either rejects the option that sets `search_path`, with a protocol violation, or ignores it.
+const PROTOCOL_VIOLATION = "08P01";
+const ADVICE =
+  "Connect without a pooler, and remove `options` from DATABASE_URL.";
+const shown = await pool.query("SHOW search_path").catch((cause) => {
+  throw cause.code === PROTOCOL_VIOLATION
+    ? new Error(`${cause.message}. ${ADVICE}`, { cause })
+    : cause;
 });
+if (shown.rows[0].search_path !== schema) {
+  await pool.end();
+  throw new Error(`search_path was ignored. ${ADVICE}`);
+}
+
+before(() => pool.query(`CREATE SCHEMA ${schema}; ${SCHEMA}`));
 
 // Each test starts with a balance of 100.
 beforeEach(() =>
@@ -41,7 +67,11 @@ beforeEach(() =>
     INSERT INTO ${schema}.accounts (id, balance) VALUES ('shop', 100), ('other', 100)`),
 );
 
-after(() => pool.query(`DROP SCHEMA IF EXISTS ${schema} CASCADE`).finally(() => pool.end()));
+after(() =>
+  pool
+    .query(`DROP SCHEMA IF EXISTS ${schema} CASCADE`)
+    .finally(() => pool.end()),
+);
 
 const CHARGE = { account: "shop", id: "charge-1", amount: -5 };
 const REFUND = { account: "shop", id: "refund-7", amount: 20 };
@@ -52,9 +82,22 @@ const add = (balance, amount) => balance + amount;
 const addWithLease = (db, operation) => adjustWithLease(db, operation, add);
 
 const balance = async () =>
-  Number((await pool.query("SELECT balance FROM accounts WHERE id = 'shop'")).rows[0].balance);
+  Number(
+    (await pool.query("SELECT balance FROM accounts WHERE id = 'shop'")).rows[0]
+      .balance,
+  );
 /** Moves the deadline into the past, so that no test has to wait for a TTL. */
-const expireLease = () => pool.query("UPDATE leases SET until = now() - interval '1 second'");
+const expireLease = () =>
+  pool.query("UPDATE leases SET until = now() - interval '1 second'");
+
+/**
+ * @param {() => Promise<boolean>} condition
+ * @param {string} message The failure, if the condition doesn't hold within five seconds.
+ */
+async function until(condition, message) {
+  const deadline = Date.now() + 5000;
+  while (!(await condition())) assert.ok(Date.now() < deadline, message);
+}
 
 /** @param {unknown} error */
 function asRetry(error) {
@@ -63,7 +106,12 @@ function asRetry(error) {
 }
 
 /** Text that identifies each step's SQL statement. */
-const STEPS = { acquire: "INSERT INTO leases", claim: "claimed = true", read: "SELECT balance", write: "SET balance" };
+const STEPS = {
+  acquire: "INSERT INTO leases",
+  claim: "claimed = true",
+  read: "SELECT balance",
+  write: "SET balance",
+};
 
 /**
  * Starts `adjustWithLease` and pauses it after one step, as a garbage collection might.
@@ -108,10 +156,16 @@ async function dropReply(call) {
         if (!text.includes(STEPS.write)) return client.query(text, values);
         socket.pause();
         const reply = client.query(text, values);
-        const deadline = Date.now() + 10_000;
-        while ((await balance()) === 100) assert.ok(Date.now() < deadline, "the write never committed");
-        socket.destroy();
-        return reply;
+        const committed = until(
+          async () => (await balance()) !== 100,
+          "the write never committed",
+        );
+        // Cut the connection even if the write failed, or the caller's next statement would wait behind this one.
+        const [result] = await Promise.all([
+          reply,
+          committed.finally(() => socket.destroy()),
+        ]);
+        return result;
       },
     });
   } finally {
@@ -139,11 +193,13 @@ test("row lock: a write waits for an uncommitted change, and is then fenced by i
     await other.query("BEGIN");
     await adjust(other, REFUND);
     const outcomeA = resumeA();
-    const blocked = "SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
-    const deadline = Date.now() + 10_000;
-    while ((await other.query(blocked)).rowCount === 0) assert.ok(Date.now() < deadline, "A never waited");
-    await other.query("COMMIT");
-    await outcomeA;
+    const blocked =
+      "SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+    const waiting = until(
+      async () => (await other.query(blocked)).rowCount !== 0,
+      "A never waited",
+    );
+    await Promise.all([outcomeA, waiting.then(() => other.query("COMMIT"))]);
   } finally {
     other.release(true);
   }
@@ -153,7 +209,8 @@ test("row lock: a write waits for an uncommitted change, and is then fenced by i
 test("a charge that another attempt has made is a duplicate, and not a lack of funds", async () => {
   const charge = { ...CHARGE, amount: -60 };
   /** @type {(balance: number, amount: number) => number} */
-  const spend = (funds, amount) => (funds + amount >= 0 ? funds + amount : assert.fail("insufficient funds"));
+  const spend = (funds, amount) =>
+    funds + amount >= 0 ? funds + amount : assert.fail("insufficient funds");
   /** @type {Database} */
   const slow = {
     async query(text, values) {
@@ -165,13 +222,16 @@ test("a charge that another attempt has made is a duplicate, and not a lack of f
   assert.equal(await balance(), 40);
 });
 
-test("a CHECK constraint rejects an overdraft, and stores no key", async (t) => {
-  await pool.query("ALTER TABLE accounts ADD CONSTRAINT covered CHECK (balance >= 0)");
-  t.after(() => pool.query("ALTER TABLE accounts DROP CONSTRAINT covered"));
-  const charge = { ...CHARGE, amount: -120 };
-  await assert.rejects(adjust(pool, charge), /covered/);
+test("a transfer that was rejected stays rejected after a deposit", async () => {
+  const payment = { from: "shop", to: "other", id: "payment-1", amount: 120 };
+  assert.equal(await transfer(pool, payment), "rejected");
   await adjust(pool, REFUND);
-  assert.equal(await adjust(pool, charge), "applied");
+  assert.equal(await transfer(pool, payment), "rejected");
+  assert.equal(
+    await transfer(pool, { ...payment, id: "payment-2" }),
+    "applied",
+  );
+  assert.equal(await balance(), 0);
 });
 
 test("claim: a paused holder can't write between the next holder's read and write", async () => {
@@ -217,11 +277,18 @@ test("mixing: a paused holder can't overwrite a change by adjust", async () => {
 });
 
 test("adjust loses no update among concurrent callers", async () => {
-  await Promise.all(Array.from({ length: 50 }, (_, n) => adjust(pool, { ...REFUND, id: `refund-${n}` })));
+  await Promise.all(
+    Array.from({ length: 50 }, (_, n) =>
+      adjust(pool, { ...REFUND, id: `refund-${n}` }),
+    ),
+  );
   assert.equal(await balance(), 100 + 50 * 20);
 });
 
-for (const [name, change] of Object.entries({ adjust, adjustWithLease: addWithLease })) {
+for (const [name, change] of Object.entries({
+  adjust,
+  adjustWithLease: addWithLease,
+})) {
   test(`key: ${name} pays once if it is retried after a lost reply`, async () => {
     await assert.rejects(
       dropReply((db) => change(db, REFUND)),
@@ -237,25 +304,54 @@ for (const [name, change] of Object.entries({ adjust, adjustWithLease: addWithLe
   });
 
   test(`${name} applies one of many concurrent duplicates`, async () => {
-    const outcomes = await Promise.all(Array.from({ length: 20 }, () => change(pool, REFUND).catch(asRetry)));
+    const outcomes = await Promise.all(
+      Array.from({ length: 20 }, () => change(pool, REFUND).catch(asRetry)),
+    );
     assert.equal(outcomes.filter((outcome) => outcome === "applied").length, 1);
     assert.equal(await balance(), 120);
   });
 
   test(`${name} rejects a key that is reused with other arguments`, async () => {
     await change(pool, REFUND);
-    await assert.rejects(change(pool, { ...REFUND, amount: 25 }), /already used/);
-    await assert.rejects(change(pool, { ...REFUND, account: "other" }), /already used/);
-    assert.equal((await pool.query("SELECT sum(balance) FROM accounts")).rows[0].sum, "220");
+    await assert.rejects(
+      change(pool, { ...REFUND, amount: 25 }),
+      /already used/,
+    );
+    await assert.rejects(
+      change(pool, { ...REFUND, account: "other" }),
+      /already used/,
+    );
+    assert.equal(
+      (await pool.query("SELECT sum(balance) FROM accounts")).rows[0].sum,
+      "220",
+    );
   });
 
   test(`${name} writes nothing for a bad argument or an unknown account`, async () => {
-    const badValues = { account: [undefined, "", 7], id: [undefined, "", 7], amount: [undefined, "20", 0.5, NaN] };
+    const badValues = {
+      account: [undefined, "", 7],
+      id: [undefined, "", 7],
+      amount: [undefined, "20", 0.5, NaN],
+    };
     for (const [field, values] of Object.entries(badValues)) {
-      for (const value of values) await assert.rejects(change(pool, { ...REFUND, [field]: value }), TypeError);
+      for (const value of values)
+        await assert.rejects(
+          change(pool, { ...REFUND, [field]: value }),
+          TypeError,
+        );
     }
-    await assert.rejects(change(pool, { ...REFUND, account: "missing" }), /doesn't exist/);
-    assert.equal((await pool.query("SELECT account FROM operations UNION SELECT account FROM leases")).rowCount, 0);
+    await assert.rejects(
+      change(pool, { ...REFUND, account: "missing" }),
+      /doesn't exist/,
+    );
+    assert.equal(
+      (
+        await pool.query(
+          "SELECT account FROM operations UNION SELECT account FROM leases",
+        )
+      ).rowCount,
+      0,
+    );
     assert.equal(await balance(), 100);
   });
 }
@@ -263,7 +359,10 @@ for (const [name, change] of Object.entries({ adjust, adjustWithLease: addWithLe
 test("a failed compute stores no key and releases the lease, and a duplicate skips compute", async () => {
   const reject = () => Promise.reject(new Error("insufficient funds"));
   const addHalfACent = () => 100.5;
-  await assert.rejects(adjustWithLease(pool, CHARGE, reject), /insufficient funds/);
+  await assert.rejects(
+    adjustWithLease(pool, CHARGE, reject),
+    /insufficient funds/,
+  );
   await assert.rejects(adjustWithLease(pool, CHARGE, addHalfACent), TypeError);
   assert.equal(await addWithLease(pool, CHARGE), "applied");
   assert.equal(await adjustWithLease(pool, CHARGE, reject), "duplicate");

@@ -22,6 +22,7 @@ mod markdown;
 mod page;
 mod plans;
 mod question;
+mod recipes;
 mod short;
 mod simulate;
 

@@ -198,11 +198,7 @@ impl TransferScenario {
         let text = "One run is no proof, but no crash can split a transfer, provided that every log \
                     survives. The price is waiting: a yes vote holds its money until the decision \
                     arrives.";
-        Advice {
-            recipe: Some("/in-our-system#a-payment-goes-through-two-services"),
-            offers: reverse.into_iter().collect(),
-            ..Advice::new(text)
-        }
+        Advice { offers: reverse.into_iter().collect(), ..Advice::new(text) }
     }
 }
 

@@ -5,9 +5,11 @@
 //! - `[lesson 4](lesson:the-fence)`: another lesson;
 //! - `[the electors](article:electors)`: an article;
 //! - `[Objects](pane:tables)`: opens a tab next to the diagram;
+//! - `[a nightly job](anchor:nightly)`: no link, but the target of the URL fragment `#nightly`;
 //! - `[a report](https://example.com)` and `[the glossary](/glossary)`: ordinary links.
 //!
-//! A code block tagged `experiment` embeds an experiment (`experiments.rs`).
+//! A code block tagged `experiment` embeds an experiment (`experiments.rs`), and one tagged
+//! `recipe` quotes a recipe (`recipes.rs`).
 //!
 //! Invariant: other URL schemes and raw HTML are rejected, so the front end can insert the result
 //! without sanitizing it.
@@ -15,9 +17,9 @@
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
 use super::glossary::annotate;
-use super::{ARTICLES, experiments};
+use super::{ARTICLES, experiments, recipes};
 use crate::highlight::{JAVASCRIPT, line_html};
-use crate::html::escape_attribute;
+use crate::html::{escape_attribute, escape_text};
 use crate::lesson::source_url;
 
 /// Embeds a source file, keyed by the path that trace events use.
@@ -80,6 +82,9 @@ const STARTERS: &[(&str, &str)] = &[
 /// The ids of the tabs that `pane:` links can open.
 const PANES: [&str; 5] = ["lanes", "requests", "tables", "source", "transcript"];
 
+/// A code block whose info string starts with one of these is replaced by what it names.
+const EMBEDS: [&str; 3] = ["experiment ", "recipe ", "starter "];
+
 /// Code blocks in these languages get a Copy button.
 const COPYABLE_LANGUAGES: [&str; 4] = ["powershell", "sql", "sh", "yaml"];
 
@@ -118,11 +123,11 @@ impl Renderer {
     pub(super) fn html(&mut self, markdown: &str) -> String {
         // The nesting depth of links, emphasis and code blocks, which get no tooltips.
         let mut n_plain = 0_u32;
-        let mut in_source = false;
+        let mut link_end = None;
         let mut in_copyable = false;
         let mut in_javascript = false;
-        let mut in_starter = false;
-        let mut experiment: Option<(String, String)> = None;
+        // The info string and the text of an open code block that embeds something.
+        let mut embed: Option<(String, String)> = None;
         let mut events = Vec::new();
         for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
             match &event {
@@ -139,22 +144,26 @@ impl Renderer {
                 }
                 continue;
             }
-            if let (Event::Text(text), Some((_, outputs))) = (&event, &mut experiment) {
-                outputs.push_str(text);
+            if let (Event::Text(text), Some((_, body))) = (&event, &mut embed) {
+                body.push_str(text);
                 continue;
             }
             events.push(match event {
                 Event::Start(Tag::Link { link_type, dest_url, title, id }) => {
                     if let Some(target) = dest_url.strip_prefix("source:") {
-                        in_source = true;
+                        link_end = Some("</a>");
                         Event::InlineHtml(self.source_tag(target).into())
+                    } else if let Some(id) = dest_url.strip_prefix("anchor:") {
+                        link_end = Some("</span>");
+                        let id = escape_attribute(id);
+                        Event::InlineHtml(format!("<span id=\"{id}\">").into())
                     } else {
                         let dest_url = self.resolve(&dest_url).into();
                         Event::Start(Tag::Link { link_type, dest_url, title, id })
                     }
                 }
-                Event::End(TagEnd::Link) if std::mem::take(&mut in_source) => {
-                    Event::InlineHtml(CowStr::Borrowed("</a>"))
+                Event::End(TagEnd::Link) if let Some(tag) = link_end.take() => {
+                    Event::InlineHtml(CowStr::Borrowed(tag))
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
                     if COPYABLE_LANGUAGES.contains(&language.as_ref()) =>
@@ -179,22 +188,13 @@ impl Renderer {
                     Event::InlineHtml("</code></pre>\n".into())
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
-                    if language.starts_with("starter ") =>
+                    if EMBEDS.iter().any(|kind| language.starts_with(kind)) =>
                 {
-                    in_starter = true;
-                    Event::InlineHtml(self.starter_html(&language["starter ".len()..]).into())
-                }
-                Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_starter) => continue,
-                Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
-                    if language.starts_with("experiment ") =>
-                {
-                    let name = language.trim_start_matches("experiment ").to_owned();
-                    experiment = Some((name, String::new()));
+                    embed = Some((language.into_string(), String::new()));
                     continue;
                 }
-                Event::End(TagEnd::CodeBlock) if experiment.is_some() => {
-                    let (name, outputs) = experiment.take().unwrap_or_default();
-                    match experiments::html(&name, &outputs) {
+                Event::End(TagEnd::CodeBlock) if let Some((info, body)) = embed.take() => {
+                    match embed_html(&info, &body) {
                         Ok(html) => Event::InlineHtml(html.into()),
                         Err(problem) => {
                             self.problems.push(problem);
@@ -214,20 +214,6 @@ impl Renderer {
         let mut out = String::new();
         html::push_html(&mut out, events.into_iter());
         out
-    }
-
-    /// Renders a starter client in a collapsed block.
-    fn starter_html(&mut self, name: &str) -> String {
-        let Some((_, text)) = STARTERS.iter().find(|(known, _)| *known == name) else {
-            self.problems.push(format!("there is no starter {name}"));
-            return String::new();
-        };
-        let mut code = String::new();
-        html::push_html(&mut code, std::iter::once(Event::Text(CowStr::Borrowed(text))));
-        format!(
-            "<details><summary>{name}</summary>{COPYABLE_OPEN}{code}{}</details>\n",
-            copyable_close()
-        )
     }
 
     /// Renders one line without the enclosing `<p>`.
@@ -277,6 +263,23 @@ impl Renderer {
             }
         }
     }
+}
+
+fn embed_html(info: &str, body: &str) -> Result<String, String> {
+    match (info.split_once(' '), body) {
+        (Some(("experiment", name)), _) => experiments::html(name, body),
+        (Some(("recipe", target)), "") => recipes::html(target),
+        (Some(("starter", name)), "") => starter_html(name),
+        _ => Err(format!("the code block `{info}` must be empty")),
+    }
+}
+
+/// Renders a starter client in a collapsed block.
+fn starter_html(name: &str) -> Result<String, String> {
+    let found = STARTERS.iter().find(|(known, _)| *known == name);
+    let (_, text) = found.ok_or_else(|| format!("there is no starter {name}"))?;
+    let (code, close) = (escape_text(text), copyable_close());
+    Ok(format!("<details><summary>{name}</summary>{COPYABLE_OPEN}{code}{close}</details>\n"))
 }
 
 /// A term with a tooltip that works by mouse, touch and keyboard.

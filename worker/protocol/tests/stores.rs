@@ -1,39 +1,20 @@
 //! Contract tests for a resource backed by an external store, run against the simulator and a
 //! real PostgreSQL. The Worker's tests run the same cases against D1 and R2.
 //!
-//! The submodules run the course's SQL and `fencepost.sql` on PostgreSQL, and its Redis commands
-//! on Redis.
+//! The submodules run `fencepost.sql`, and check what the lessons say about PostgreSQL.
 
-#[path = "stores/database_locks.rs"]
-mod database_locks;
-#[path = "stores/decision_table/mod.rs"]
-mod decision_table;
 #[path = "stores/demo.rs"]
 mod demo;
-#[path = "stores/duplicates.rs"]
-mod duplicates;
-#[path = "stores/external_store.rs"]
-mod external_store;
-#[path = "stores/fenced_lease.rs"]
-mod fenced_lease;
-#[path = "stores/jobs.rs"]
-mod jobs;
-#[path = "stores/payments.rs"]
-mod payments;
-#[path = "stores/recovery.rs"]
-mod recovery;
-#[path = "stores/redis.rs"]
-mod redis;
-#[path = "stores/redis_lock.rs"]
-mod redis_lock;
+#[path = "stores/isolation.rs"]
+mod isolation;
 #[path = "stores/postgres.rs"]
 mod postgres;
-#[path = "stores/printed.rs"]
-mod printed;
 #[path = "stores/schema.rs"]
 mod schema;
 #[path = "stores/session.rs"]
 mod session;
+#[path = "stores/two_phase_commit.rs"]
+mod two_phase_commit;
 
 use postgres::Postgres;
 use protocol::fence::outside::{CREATE, Memory, Statement, StoreResponse};

@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result};
 use crate::fingerprint;
 use crate::project::Project;
 use crate::report::{Failure, Report, Timing};
-use crate::setup::{postgres, redis};
+use crate::setup::postgres;
 use crate::test::context::{Context, Tier};
 
 /// Name prefixes of the test files that have their own stage.
@@ -32,7 +32,6 @@ const CRATES: &[&str] = &[
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     let mut command = unit_tests(context)?;
     command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
-    redis::ensure(context.project)?;
     run(context, "unit tests", command)
 }
 

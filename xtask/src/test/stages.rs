@@ -68,6 +68,7 @@ pub(super) const STAGES: &[Stage] = &[
     tests("docs", BOTH, Background, "documentation examples, and rustdoc", rust::docs),
     tests("model", QUICK, Background, "exhaustive model checks", rust::model),
     check("tools", EXTENDED, Background, "clippy on the build tools", lint_tools),
+    tests("recipes", EXTENDED, Foreground, "the recipes on PostgreSQL and Redis", workerd::recipes),
     check("build", EXTENDED, Foreground, "release build and size budgets", workerd::build),
     tests("live", BOTH, Foreground, "lessons and other scripts on workerd", workerd::live),
     tests("worker", BOTH, Foreground, "the Worker on workerd", workerd::worker),

@@ -8,7 +8,7 @@ use crate::project::Profile;
 use crate::release::{deploy, package};
 use crate::report::Report;
 use crate::runtime::TestServer;
-use crate::setup::{browsers, postgres};
+use crate::setup::{browsers, postgres, redis};
 use crate::smoke;
 use crate::test::context::{Context, Tier};
 use crate::test::node::{Listed, NodeTests};
@@ -64,13 +64,18 @@ pub(super) fn build(context: &Context<'_>) -> Result<Report> {
 
 pub(super) fn worker(context: &Context<'_>) -> Result<Report> {
     context.ensure_build()?;
-    let postgres = postgres::ensure(context.project)?;
-    let env = &[("POSTGRES_BIN", postgres.as_os_str())];
-    let tests = NodeTests { env, ..node_tests(context, "worker/tests") };
-    tests.run_files("worker tests", context.filter, |file| {
+    node_tests(context, "worker/tests").run_files("worker tests", context.filter, |file| {
         let is_slow = SLOW_WORKER_TESTS.contains(&file);
         context.includes(if is_slow { Tier::Extended } else { Tier::Quick })
     })
+}
+
+pub(super) fn recipes(context: &Context<'_>) -> Result<Report> {
+    let postgres = postgres::ensure(context.project)?;
+    redis::ensure(context.project)?;
+    let env = &[("POSTGRES_BIN", postgres.as_os_str())];
+    let tests = NodeTests { env, ..node_tests(context, "lessons/tests/recipes") };
+    tests.run("recipe tests", context.filter)
 }
 
 pub(super) fn live(context: &Context<'_>) -> Result<Report> {

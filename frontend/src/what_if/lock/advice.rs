@@ -144,7 +144,7 @@ impl LockScenario {
         let (choice, condition, recipe) = match self.design {
             Design::RedisLock => return self.longer_pause(),
             Design::Fencing => (
-                "Choose this for long work on several rows.",
+                "Choose this if clients should take turns at slow work on one row.",
                 "tokens only rise, each holder claims before it reads, and every write checks its token",
                 "/in-our-system#you-use-a-redis-lock",
             ),

@@ -46,43 +46,6 @@ impl Postgres {
         server
     }
 
-    /// Starts a standby that streams from this server.
-    pub(crate) fn start_standby(&self) -> Self {
-        let standby = Self::in_new_directory();
-        let host = format!("--host={}", self.dir.display());
-        let options = ["--pgdata=data", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"];
-        standby.run("pg_basebackup", &[&options[..], &[&host]].concat(), "");
-        standby.launch();
-        self.wait_for("SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'");
-        standby
-    }
-
-    /// Makes every commit that writes wait for a standby.
-    pub(crate) fn require_standby(&self) {
-        self.query("ALTER SYSTEM SET synchronous_standby_names = '*'; SELECT pg_reload_conf();");
-        self.wait_for("SELECT 1 WHERE current_setting('synchronous_standby_names') = '*'");
-        // Commits start to wait only after the checkpointer has seen the new setting.
-        self.query("CHECKPOINT");
-    }
-
-    /// Waits until a commit is waiting for the standby, and cancels that wait.
-    pub(crate) fn cancel_commit_wait(&self) {
-        self.wait_for(
-            "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'",
-        );
-    }
-
-    /// Cuts this standby off from its primary.
-    pub(crate) fn disconnect(&self) {
-        self.query("ALTER SYSTEM SET primary_conninfo = ''; SELECT pg_reload_conf();");
-        self.wait_for("SELECT 1 WHERE NOT EXISTS (SELECT FROM pg_stat_wal_receiver)");
-    }
-
-    /// Returns a SQL script that restores the database.
-    pub(crate) fn dump(&self) -> String {
-        self.run("pg_dump", &[], "")
-    }
-
     fn in_new_directory() -> Self {
         let number = N_STARTED.fetch_add(1, Ordering::Relaxed);
         let name = format!("fencepost-{}-{number}", std::process::id());
@@ -120,7 +83,7 @@ impl Postgres {
     }
 
     /// Waits until `sql` returns a row.
-    pub(crate) fn wait_for(&self, sql: &str) {
+    fn wait_for(&self, sql: &str) {
         let started = Instant::now();
         while self.query(sql).is_empty() {
             assert!(started.elapsed() < WAIT_TIMEOUT, "no row from: {sql}");

@@ -6,9 +6,7 @@ use std::path::Path;
 use protocol::fence::outside::CREATE;
 
 use crate::demo::SCRIPT;
-use crate::fenced_lease::Sql;
 use crate::postgres::Postgres;
-use crate::printed::sql_blocks;
 
 /// The section of the script that creates the tables and the sample data.
 pub(crate) fn schema() -> &'static str {
@@ -17,11 +15,10 @@ pub(crate) fn schema() -> &'static str {
     &SCRIPT[start..end]
 }
 
-/// The schema's `CREATE TABLE` statement for one table.
-pub(crate) fn create_table(name: &str) -> String {
-    let prefix = format!("CREATE TABLE {name} (");
-    let found = split_statements(schema()).into_iter().find(|sql| sql.starts_with(&prefix));
-    found.unwrap_or_else(|| panic!("the schema has no table {name}"))
+/// The contents of a page's `sql` code blocks.
+fn sql_blocks(markdown: &str) -> Vec<&str> {
+    let blocks = markdown.split("```sql\n").skip(1);
+    blocks.map(|rest| rest.split_once("```").expect("the block is closed").0).collect()
 }
 
 /// Splits SQL into statements with normalized whitespace, dropping comments and `psql` commands.
@@ -41,7 +38,7 @@ fn pages_with_sql() -> Vec<(String, String)> {
         .map(|path| (path.display().to_string(), fs::read_to_string(path).expect("a text file")))
         .filter(|(_, markdown)| !sql_blocks(markdown).is_empty())
         .collect();
-    assert!(pages.len() >= 2, "found only {} pages with SQL", pages.len());
+    assert!(!pages.is_empty(), "found no page with SQL");
     pages
 }
 
@@ -80,18 +77,4 @@ fn each_table_has_one_definition() {
 fn the_ledger_matches_the_workers_d1_table() {
     let d1_table = format!("{CREATE};");
     assert!(split_statements(schema()).iter().any(|sql| sql.eq_ignore_ascii_case(&d1_table)));
-}
-
-#[test]
-fn the_lesson_and_the_recipe_can_be_pasted_into_one_database() {
-    let blocks = sql_blocks(include_str!("../../../../lessons/content/somebody-elses-store.md"));
-    let find = |text| *blocks.iter().find(|sql| sql.contains(text)).expect(text);
-    let (upsert, create_ledger) = (find("<= excluded.token"), find("CREATE TABLE"));
-    let recipe = Sql::from_page();
-    let server = Postgres::start(create_ledger);
-    server.query(&format!("PREPARE upsert AS {upsert} EXECUTE upsert ('shop', 'balance', 95, 1);"));
-    server.query(recipe.create);
-    server.query(recipe.acquire);
-    server.query(&recipe.write("1", "w1", "120"));
-    assert_eq!(server.query("SELECT * FROM ledger").trim(), "shop|balance|120|1|2");
 }

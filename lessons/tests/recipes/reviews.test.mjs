@@ -8,9 +8,9 @@ import { after, test } from "node:test";
 import { compileFunction } from "node:vm";
 
 import { startPostgres } from "./harness/postgres.mjs";
-import { until } from "./support.mjs";
+import { until } from "../../../worker/tests/support.mjs";
 
-const lesson = readFileSync(new URL("../../lessons/content/do-you-need-a-lock.md", import.meta.url), "utf8");
+const lesson = readFileSync(new URL("../../content/do-you-need-a-lock.md", import.meta.url), "utf8");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1]);
 const [reportCode, adjustCode, remindCode, stockCode, depositCode, cleanUpCode, ...untested] = blocks;
 

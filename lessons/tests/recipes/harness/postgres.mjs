@@ -32,11 +32,12 @@ export async function startPostgres() {
   const run = (program, ...args) => promisify(execFile)(join(bin, program), args, { cwd: folder, env, ...user });
 
   await run("initdb", "--username=test", "--auth=trust", "--no-sync");
-  const options = `-F -c listen_addresses='' -c max_prepared_transactions=4 -k '${folder}'`;
+  const options = `-F -c listen_addresses='' -c max_connections=200 -c max_prepared_transactions=4 -k '${folder}'`;
   await run("pg_ctl", "start", "--wait", "--log=log", "--options", options);
   return {
     /** The connection string for a client library. */
     url: `postgres://test@${encodeURIComponent(folder)}/postgres`,
+    path: join(folder, ".s.PGSQL.5432"),
     async sql(parts, ...values) {
       const text = String.raw({ raw: parts }, ...values.map(literal));
       const { stdout } = await run("psql", "--no-psqlrc", "--no-align", "--pset=footer=off", "--command", text);

@@ -3,12 +3,6 @@
 use crate::postgres::Postgres;
 use crate::session::Session;
 
-pub(super) const ROW: super::Row = [
-    "**Two-phase commit** when several stores must commit together.",
-    "Every participant can prepare, no log is lost, and you accept blocking while the \
-     coordinator is down.",
-];
-
 const DEBIT: &str = "BEGIN; UPDATE account SET balance = balance - 30;";
 const CREDIT: &str = "BEGIN; UPDATE account SET balance = balance + 30;";
 const READ: &str = "SELECT balance FROM account;";
@@ -85,7 +79,7 @@ fn a_transfer_is_atomic_only_if_both_sides_prepare_and_wait_for_the_logged_decis
     assert_eq!(bank.balances(), ["70", "100"]);
 }
 
-/// Verifies what the lesson "two-accounts-one-decision" and the payment recipe say about isolation.
+/// Verifies what the lesson "two-accounts-one-decision" says about isolation.
 #[test]
 fn plain_reads_see_half_a_transfer_and_locking_reads_wait() {
     let mut bank = Participants::start();
@@ -103,19 +97,11 @@ fn plain_reads_see_half_a_transfer_and_locking_reads_wait() {
     assert_eq!(reader.receive(), "130");
 }
 
-/// Verifies the payment recipe's advice to store a key inside the prepared transaction.
 #[test]
-fn a_reused_transaction_id_pays_twice_and_a_stored_key_does_not() {
-    let mut bank = Participants::start();
-    for _ in 0..2 {
-        bank.commit_half();
-        bank.commit_the_rest();
-    }
-    assert_eq!(bank.balances(), ["40", "160"]);
-
-    bank.alice.query("CREATE TABLE transfers (id text PRIMARY KEY);");
-    let debit =
-        format!("{DEBIT} INSERT INTO transfers VALUES ('p1'); PREPARE TRANSACTION 'debit';");
-    bank.alice.query(&format!("{debit} COMMIT PREPARED 'debit';"));
-    assert!(bank.alice.query(&debit).contains("duplicate key"));
+fn the_lesson_names_the_setting_that_disables_prepared_transactions_by_default() {
+    let setting = "max_prepared_transactions";
+    let default = format!("SELECT boot_val FROM pg_settings WHERE name = '{setting}'");
+    assert_eq!(Postgres::start("").query(&default).trim(), "0");
+    let lesson = include_str!("../../../../lessons/content/two-accounts-one-decision.md");
+    assert!(lesson.contains(setting));
 }

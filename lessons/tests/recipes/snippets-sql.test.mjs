@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { startPostgres } from "./harness/postgres.mjs";
-import { SQL, revert } from "./snippets/source.mjs";
+import { SQL, revert } from "../../../worker/tests/snippets/source.mjs";
 
 const statementsOf = (source) => source.replace(/^--.*$/gm, "").split(";");
 

@@ -1,0 +1,72 @@
+// One attempt at each recipe's operation. `run` returns an outcome or throws, and `effect` is what a success must
+// do to the money. A program with `rejections` may also end in one of those, which must move nothing.
+
+import { PRICE } from "./world.mjs";
+
+export const add = async (balance, amount) => balance + amount;
+
+/** A program that changes the shop's balance with `change(recipes, clients, operation)`. */
+export const adjusting = (name, change) => ({
+  name,
+  change,
+  run: (world, clients, { id, amount }) => change(world.recipes, clients, { account: world.shop, id, amount }),
+  effect: (amount) => ({ shop: amount }),
+});
+
+export const ADJUST = adjusting("adjust", (recipes, { db }, operation) => recipes.adjust(db, operation));
+export const SWAP = adjusting("compareAndSwap", (recipes, { db }, operation, compute = add) =>
+  recipes.compareAndSwap(db, operation, compute),
+);
+export const LEASE = adjusting("adjustWithLease", (recipes, { db }, operation, compute = add) =>
+  recipes.adjustWithLease(db, operation, compute),
+);
+export const REDIS = adjusting("adjustWithRedis", (recipes, clients, operation, compute = add) =>
+  recipes.adjustWithRedis(clients, operation, compute),
+);
+
+export const OBJECT = {
+  ...adjusting("the Durable Object", (_, { worker }, operation) => worker(operation)),
+  effect: (amount) => ({ object: amount }),
+};
+
+const transferring = (name, amount) => ({
+  name,
+  rejections: ["rejected"],
+  run: ({ recipes, shop, other }, { db }, { id }) => recipes.transfer(db, { from: shop, to: other, id, amount }),
+  effect: () => ({ shop: -amount, other: amount }),
+});
+
+/** The shop can afford one of these, but not two. */
+export const TRANSFER = transferring("transfer", 60);
+/** The shop can afford this only after another program's deposit. */
+export const LARGE_TRANSFER = transferring("a transfer that needs a deposit", 104);
+
+const paying = (name, card, rejections) => ({
+  name,
+  rejections,
+  async run({ recipes, order }, { db, charge }, { id }) {
+    const status = await recipes.checkout(db, { order, id, card });
+    if (status !== "pending") return status;
+    await recipes.sendNext(db, charge);
+    throw new Error("The payment was pending. Poll again.");
+  },
+  effect: () => ({ shop: PRICE, card: -PRICE }),
+});
+
+export const PAYMENT = paying("a card payment", "good", ["rejected"]);
+export const DECLINE = paying("a declined payment", "empty", ["rejected", "declined"]);
+
+/** The programs that the page says can share an account. */
+export const MIXABLE = [ADJUST, TRANSFER, LARGE_TRANSFER, SWAP, LEASE, REDIS, PAYMENT, DECLINE];
+
+/** The same program, in a caller that first creates the rows. */
+export const fromMissingRows = (program) => ({
+  ...program,
+  isMissing: true,
+  async run(world, clients, operation) {
+    const { recipes, shop, other, order } = world;
+    for (const account of [shop, other]) await recipes.openAccount(clients.db, account);
+    await recipes.createOrder(clients.db, { id: order, account: shop, amount: PRICE });
+    return program.run(world, clients, operation);
+  },
+});

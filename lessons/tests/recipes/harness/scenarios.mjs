@@ -1,0 +1,125 @@
+// Schedules that the sweeps don't reach, because they need a third caller or a long wait.
+
+import assert from "node:assert/strict";
+
+import { PAUSE, startWithFault } from "./faults.mjs";
+import { Operation, verify } from "./oracle.mjs";
+import { ADJUST, DECLINE, LEASE, PAYMENT, REDIS, add } from "./programs.mjs";
+import { countBlocked, forEachRequest, untilDoneOrBlocked } from "./schedules.mjs";
+
+/** Starts `program`, and stops it inside `compute`. Returns a function that resumes it. */
+export async function pauseInCompute({ recipes, clients }, program, operation) {
+  const [reached, resumed] = [Promise.withResolvers(), Promise.withResolvers()];
+  const outcome = program.change(recipes, clients, operation, async (balance, amount) => {
+    reached.resolve();
+    await resumed.promise;
+    return add(balance, amount);
+  });
+  await Promise.race([reached.promise, outcome]);
+  return () => {
+    resumed.resolve();
+    return outcome.catch((error) => error.name);
+  };
+}
+
+export async function holdersTakeTurns(world, [program]) {
+  const deposit = (id) => ({ account: world.shop, id, amount: 5 });
+  const resumeA = await pauseInCompute(world, program, deposit("a"));
+  await world.passTime();
+  const resumeB = await pauseInCompute(world, program, deposit("b"));
+  assert.equal(await resumeA(), "LeaseError");
+
+  const c = new Operation(world, program, "c", 5);
+  await c.attempt();
+  assert.match(String(c.errors), /is held/, "progress: a holder keeps its lock until the TTL");
+  assert.equal(await resumeB(), "applied");
+  await c.attempt();
+  assert.deepEqual(c.outcomes, ["applied"], "progress: a finished holder frees its lock");
+}
+
+export async function leaseFollowsRedisTokens(world) {
+  for (const [index, program] of [LEASE, REDIS, REDIS, LEASE].entries()) {
+    const operation = new Operation(world, program, index, 5);
+    await operation.attempt();
+    assert.deepEqual(operation.outcomes, ["applied"], "progress: an uncontended call succeeds");
+  }
+}
+
+/** Locks the shop's row, and returns a function that unlocks it. */
+async function lockShop({ db, shop }) {
+  const blocker = await db.connect();
+  await blocker.query(`BEGIN; SELECT FROM accounts WHERE id = '${shop}' FOR UPDATE`);
+  return () => blocker.query("COMMIT").finally(() => blocker.release());
+}
+
+export async function timeoutFreesConnection(world) {
+  const unlock = await lockShop(world);
+  await new Operation(world, ADJUST, "a", 5).attempt();
+  const blocked = await countBlocked(world);
+  await unlock();
+  assert.equal(blocked, 0, "progress: a timeout frees its connection");
+}
+
+/** Both transfers queue behind a lock on one account. Out of order, the second would hold the other account. */
+export async function oppositeTransfersFinish(world) {
+  const { db, recipes, shop, other } = world;
+  const unlock = await lockShop(world);
+  const calls = [];
+  for (const [from, to] of [
+    [shop, other],
+    [other, shop],
+  ]) {
+    calls.push(recipes.transfer(db, { from, to, id: from, amount: 30 }).catch(String));
+    await untilDoneOrBlocked(world, calls.at(-1), calls.length);
+  }
+  await unlock();
+  assert.deepEqual(await Promise.all(calls), ["applied", "applied"], "progress: transfers don't deadlock");
+}
+
+/** A second sender records the decline, and the customer starts another payment before the first sender resumes. */
+export function declinedOrderIsPaidAgain(world) {
+  return forEachRequest(async (step) => {
+    await world.reset();
+    const [declined, paid] = [DECLINE, PAYMENT].map((program, name) => new Operation(world, program, name));
+    const call = await startWithFault(world, declined.attempt, PAUSE, step);
+    await declined.redeliver();
+    await world.recipes.checkout(world.db, { order: world.order, id: paid.id, card: "good" });
+    await call.resume();
+    await paid.redeliver();
+    assert.deepEqual(paid.outcomes, ["paid"], "progress: a declined order can be paid again");
+    await verify(world, [declined, paid]);
+    return call.isHit;
+  });
+}
+
+/** Every reply is lost for more than a day, and then the provider forgets the key. */
+export async function oldPaymentIsNotResent(world) {
+  const { db, recipes, order, provider, clients } = world;
+  const loseReply = (request) => clients.charge(request).then(() => Promise.reject(new Error("lost")));
+  await recipes.checkout(db, { order, id: "old", card: "good" });
+  for (let hours = 0; hours < 24; hours += 5) {
+    await assert.rejects(recipes.sendNext(db, loseReply));
+    await world.passTime(5 * 3600);
+  }
+  provider.forgetKeys();
+  const result = await recipes.sendNext(db, clients.charge).catch(String);
+  assert.equal(provider.charges.length, 1, "safety: a card is charged once");
+  assert.match(result, /Payment old has no outcome/);
+
+  await recipes.recordOutcome(db, "old", "paid");
+  await assert.rejects(recipes.recordOutcome(db, "old", "declined"), /Payment old is paid/);
+  const { money, state } = await world.observe();
+  assert.deepEqual([money.shop, state], [-money.card, "paid"]);
+}
+
+export async function failingPaymentBlocksNoOther(world) {
+  const { db, recipes } = world;
+  await recipes.checkout(db, { order: world.order, id: "failing", card: "good" });
+  await world.reset();
+  await recipes.checkout(db, { order: world.order, id: "healthy", card: "good" });
+  const charge = async ({ key }) => (key === "failing" ? "processing" : "paid");
+  await assert.rejects(recipes.sendNext(db, charge), /outcome must be/, "safety: only a final outcome is stored");
+  await world.passTime();
+  await recipes.sendNext(db, charge).catch(() => {});
+  assert.equal((await world.observe()).state, "paid", "progress: an order reaches its final state");
+}

@@ -1,0 +1,87 @@
+// One test's tables, clients and payment provider.
+
+import { importRecipes } from "./files.mjs";
+import { startProvider } from "./services.mjs";
+
+/** The price of the order that `World.reset` creates. */
+export const PRICE = 7;
+
+let lastId = 0;
+
+export class World {
+  /** `edits` changes the recipes, `tables` replaces their schema, and `worker` runs the Durable Object. */
+  static async create(t, stores, { edits, tables, worker } = {}) {
+    const [recipes, provider] = [await importRecipes(edits), await startProvider()];
+    t.after(() => provider.stop());
+    const world = Object.assign(new World(), { recipes, provider, worker, schema: `world_${++lastId}` });
+    const addresses = { db: stores.postgres.url, redis: stores.redis.path, provider: provider.port };
+    world.clients = world.connect(t, addresses);
+    world.db = world.clients.db;
+    await world.db.query(`CREATE SCHEMA ${world.schema}; ${tables ?? recipes.SCHEMA}; ${recipes.OUTBOX_SCHEMA}`);
+    await world.reset();
+    return world;
+  }
+
+  /** Creates the clients that the recipes recommend. */
+  connect(t, addresses) {
+    const db = this.recipes.createPool(`${addresses.db}?options=-csearch_path=${this.schema}`);
+    const redis = this.recipes.createRedis(addresses.redis);
+    t.after(() => Promise.all([db.end(), redis.disconnect()]));
+    const post = (url, body) => fetch(url, { method: "POST", body: JSON.stringify(body) });
+    return {
+      db,
+      redis,
+      // It ignores the signal, so that the recipe's own timeout is tested.
+      charge: async (request) => (await post(`http://127.0.0.1:${addresses.provider}`, request)).text(),
+      worker: async (operation) => (await (await post(this.worker.url, operation)).json()).outcome,
+    };
+  }
+
+  /** Switches to two new accounts with 100 each and an unpaid order, or to rows that don't exist yet. */
+  async reset({ isMissing = false } = {}) {
+    const id = ++lastId;
+    Object.assign(this, { shop: `shop-${id}`, other: `other-${id}`, order: `order-${id}` });
+    this.opening = isMissing ? 0 : 100;
+    this.provider.charges.length = 0;
+    if (isMissing) return;
+    await this.db.query(
+      `INSERT INTO accounts VALUES ('${this.shop}', 100), ('${this.other}', 100);
+       INSERT INTO orders VALUES ('${this.order}', '${this.shop}', ${PRICE})`,
+    );
+  }
+
+  /** Moves every stored deadline as if this much time had passed. The default outlasts each TTL and retry delay. */
+  async passTime(seconds = 31) {
+    const passed = `interval '${seconds} seconds'`;
+    const shorten = `
+      local left = redis.call("PTTL", KEYS[1])
+      if left > 0 then redis.call("PEXPIRE", KEYS[1], left - ARGV[1]) end`;
+    await Promise.all([
+      this.db.query(
+        `UPDATE leases SET until = until - ${passed} WHERE account = '${this.shop}';
+         UPDATE outbox SET due_at = due_at - ${passed}, first_sent_at = first_sent_at - ${passed}
+         WHERE status = 'pending'`,
+      ),
+      this.clients.redis.eval(shorten, 1, `lock:${this.shop}`, seconds * 1000),
+    ]);
+  }
+
+  /** The order's state, and how much each balance has changed. It doesn't use the recipes' own records. */
+  async observe() {
+    const { rows } = await this.db.query(
+      `SELECT (SELECT balance FROM accounts WHERE id = $1) AS shop,
+              (SELECT balance FROM accounts WHERE id = $2) AS other,
+              (SELECT state FROM orders WHERE id = $3)`,
+      [this.shop, this.other, this.order],
+    );
+    const { shop, other, state } = rows[0];
+    const object = this.worker && (await (await fetch(`${this.worker.url}?account=${this.shop}`)).json());
+    const money = {
+      shop: shop - this.opening,
+      other: other - this.opening,
+      card: this.provider.charges.reduce((total, amount) => total - amount, 0),
+      object: object?.balance ?? 0,
+    };
+    return { money, state };
+  }
+}

@@ -1,0 +1,148 @@
+// Removes each safeguard from its recipe, and checks which of the harness's assertions notices.
+// network.test.mjs does the same for the timeouts, and durable-object.test.mjs for that recipe.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { codeBlocks } from "./harness/files.mjs";
+import * as programs from "./harness/programs.mjs";
+import * as scenarios from "./harness/scenarios.mjs";
+import { injectEachFault, interleave } from "./harness/schedules.mjs";
+import { startStores } from "./harness/services.mjs";
+import { World } from "./harness/world.mjs";
+
+const { ADJUST, DECLINE, LARGE_TRANSFER, LEASE, PAYMENT, REDIS, SWAP, TRANSFER } = programs;
+const FIRST_DEPOSIT = programs.fromMissingRows(ADJUST);
+
+const stores = await startStores();
+
+const MONEY = "safety: money adds up";
+const FINAL = "safety: an outcome is final";
+const OVERDRAFT = "safety: a transfer never overdraws";
+const ONE_CHARGE = "safety: a card is charged once";
+const ORDER = "progress: an order reaches its final state";
+const RETRY = "progress: a retry gets an outcome";
+const KEEPS = "progress: a holder keeps its lock until the TTL";
+const FREES = "progress: a finished holder frees its lock";
+
+const NO_KEY = ["SELECT id, $2, $3 FROM", "SELECT id, $2::text || random(), $3 FROM"];
+const KEEP_CLAIM = [", claimed = false", ""];
+const [CLAIM, READ] = ["await claim(db, account, token);", "const old = await readBalance(db, account);"];
+
+/** For each file and safeguard: the edit that removes it, the assertion that fails, the check and its programs. */
+const SAFEGUARDS = {
+  "pool.mjs": {
+    "the server's timeout": [
+      ["statement_timeout: 4000,", ""],
+      "progress: a timeout frees its connection",
+      scenarios.timeoutFreesConnection,
+    ],
+  },
+  "adjust.mjs": {
+    "keeping an existing account": [
+      ["ON CONFLICT DO NOTHING", "ON CONFLICT (id) DO UPDATE SET balance = 0"],
+      MONEY,
+      injectEachFault,
+      FIRST_DEPOSIT,
+      FIRST_DEPOSIT,
+    ],
+    "the key in adjust": [NO_KEY, MONEY, injectEachFault, ADJUST],
+    "the key in a fenced write": [NO_KEY, MONEY, injectEachFault, LEASE],
+    "the key in transfer": [
+      ["[from, to, id, creditKey(id),", "[from, to, Math.random(), Math.random(),"],
+      FINAL,
+      injectEachFault,
+      TRANSFER,
+    ],
+    "ending the claim in adjust": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, ADJUST],
+    "ending the claim in transfer": [KEEP_CLAIM, MONEY, injectEachFault, REDIS, TRANSFER],
+    "the funds check": [["balance >= $5", "$5 > 0"], OVERDRAFT, injectEachFault, LARGE_TRANSFER],
+    "storing a rejection": [
+      ["if (rows.length > 0)", `await db.query("DELETE FROM operations WHERE amount = 0"); if (rows.length > 0)`],
+      FINAL,
+      injectEachFault,
+      LARGE_TRANSFER,
+      ADJUST,
+    ],
+    "the row locks in transfer": [["ORDER BY id FOR UPDATE", ""], OVERDRAFT, interleave, TRANSFER, TRANSFER],
+    "the lock order": [
+      ["ORDER BY id", "ORDER BY id = $2"],
+      "progress: transfers don't deadlock",
+      scenarios.oppositeTransfersFinish,
+    ],
+    "the token check": [["token = $4", "token >= $4"], MONEY, interleave, LEASE, LEASE],
+    "claiming before the read": [[`${CLAIM}\n    ${READ}`, READ + CLAIM], MONEY, interleave, LEASE, LEASE],
+    "the row lock in a fenced write": [["claimed FOR UPDATE", "claimed"], MONEY, interleave, LEASE, ADJUST],
+    "the claim's token check": [[" AND token < $2", ""], MONEY, interleave, LEASE, REDIS],
+    "the lease's expiry": [["leases.until < now()", "leases.until = '-infinity'"], RETRY, injectEachFault, LEASE],
+    "the release": [
+      ["await release(db, account, token)", "Promise.resolve()"],
+      FREES,
+      scenarios.holdersTakeTurns,
+      LEASE,
+    ],
+    "the release's token": [["AND token = $2", "AND token >= $2"], KEEPS, scenarios.holdersTakeTurns, LEASE],
+    "skipping past the account's token": [
+      [", excluded.token)", ")"],
+      "progress: an uncontended call succeeds",
+      scenarios.leaseFollowsRedisTokens,
+    ],
+  },
+  "compare-and-swap.mjs": {
+    "the comparison": [["balance = $4", "$4 > 0"], MONEY, injectEachFault, SWAP, ADJUST],
+    "the row lock": [[" FOR UPDATE", ""], MONEY, interleave, SWAP, ADJUST],
+    "the key": [NO_KEY, MONEY, injectEachFault, SWAP],
+    "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, SWAP],
+  },
+  "redis-lock.mjs": {
+    "a new token": [["token + 1", "token"], MONEY, injectEachFault, REDIS, REDIS],
+    "the TTL": [[', "PX", TTL_MS', ""], RETRY, injectEachFault, REDIS],
+    NX: [[', "NX"', ""], KEEPS, scenarios.holdersTakeTurns, REDIS],
+    "the random owner": [["randomUUID()", '"me"'], KEEPS, scenarios.holdersTakeTurns, REDIS],
+    "the release": [['"DEL"', '"GET"'], FREES, scenarios.holdersTakeTurns, REDIS],
+  },
+  "outbox.mjs": {
+    "the provider's key": [
+      ["charge(request,", "charge({ ...request, key: Math.random() },"],
+      MONEY,
+      injectEachFault,
+      PAYMENT,
+    ],
+    "crediting only once": [[" AND state = 'paying'", ""], MONEY, injectEachFault, PAYMENT],
+    "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PAYMENT],
+    "checking the order's state": [["WHEN state = 'unpaid'", "WHEN true"], RETRY, injectEachFault, PAYMENT, PAYMENT],
+    "the order's row lock": [["$1 FOR UPDATE", "$1"], RETRY, interleave, PAYMENT, PAYMENT],
+    "finishing the order": [["SET state = $3", "SET state = coalesce(state, $3)"], ORDER, injectEachFault, PAYMENT],
+    "reopening a declined order": [[': "unpaid"', ': "paying"'], ORDER, injectEachFault, DECLINE],
+    "checking the order's payment": [["payment = $1 AND", ""], RETRY, scenarios.declinedOrderIsPaidAgain],
+    resending: [["now() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, PAYMENT],
+    "taking turns": [["now() + interval '30 seconds'", "due_at"], ORDER, scenarios.failingPaymentBlocksNoOther],
+    "the 12-hour limit": [["rows[0].too_old", "false"], ONE_CHARGE, scenarios.oldPaymentIsNotResent],
+    "keeping the first attempt's time": [
+      ["coalesce(first_sent_at, now())", "now()"],
+      ONE_CHARGE,
+      scenarios.oldPaymentIsNotResent,
+    ],
+  },
+};
+
+for (const [file, safeguards] of Object.entries(SAFEGUARDS)) {
+  for (const [name, [edit, assertion, check, ...callers]] of Object.entries(safeguards)) {
+    test(`${file} without ${name} fails "${assertion}"`, async (t) => {
+      const world = await World.create(t, stores, { edits: { [file]: [edit] } });
+      await assert.rejects(check(world, callers), { message: new RegExp(`^${assertion}`) });
+    });
+  }
+}
+
+test("the Redis section's first function overwrites the next holder's update", async (t) => {
+  const world = await World.create(t, stores);
+  const code = codeBlocks("js").find((block) => block.includes("function unsafeAdjust"));
+  const unsafeAdjust = new Function("{ withLock, readBalance }", `return ${code}`)(world.recipes);
+  const unsafe = programs.adjusting("unsafeAdjust", (_, ...args) => unsafeAdjust(...args));
+  const resume = await scenarios.pauseInCompute(world, unsafe, { account: world.shop, amount: -5 });
+  await world.passTime();
+  await unsafeAdjust(world.clients, { account: world.shop, amount: 20 }, programs.add);
+  assert.equal(await resume(), "applied");
+  assert.equal(await world.recipes.readBalance(world.db, world.shop), 95);
+});
