@@ -206,11 +206,8 @@ test("row lock: a write waits for an uncommitted change, and is then fenced by i
   assert.equal(await balance(), 120);
 });
 
-test("a charge that another attempt has made is a duplicate, and not a lack of funds", async () => {
+test("a charge that another attempt has made is a duplicate, and isn't computed again", async () => {
   const charge = { ...CHARGE, amount: -60 };
-  /** @type {(balance: number, amount: number) => number} */
-  const spend = (funds, amount) =>
-    funds + amount >= 0 ? funds + amount : assert.fail("insufficient funds");
   /** @type {Database} */
   const slow = {
     async query(text, values) {
@@ -218,7 +215,10 @@ test("a charge that another attempt has made is a duplicate, and not a lack of f
       return pool.query(text, values);
     },
   };
-  assert.equal(await adjustWithLease(slow, charge, spend), "duplicate");
+  assert.equal(
+    await adjustWithLease(slow, charge, () => assert.fail("computed again")),
+    "duplicate",
+  );
   assert.equal(await balance(), 40);
 });
 
@@ -357,12 +357,9 @@ for (const [name, change] of Object.entries({
 }
 
 test("a failed compute stores no key and releases the lease, and a duplicate skips compute", async () => {
-  const reject = () => Promise.reject(new Error("insufficient funds"));
+  const reject = () => Promise.reject(new Error("compute failed"));
   const addHalfACent = () => 100.5;
-  await assert.rejects(
-    adjustWithLease(pool, CHARGE, reject),
-    /insufficient funds/,
-  );
+  await assert.rejects(adjustWithLease(pool, CHARGE, reject), /compute failed/);
   await assert.rejects(adjustWithLease(pool, CHARGE, addHalfACent), TypeError);
   assert.equal(await addWithLease(pool, CHARGE), "applied");
   assert.equal(await adjustWithLease(pool, CHARGE, reject), "duplicate");

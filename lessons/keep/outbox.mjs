@@ -36,8 +36,8 @@ export const OUTBOX_SCHEMA = `
 /**
  * @typedef {object} Payment
  * @property {string} order
- * @property {string} id The idempotency key. Paying again after a decline is a
- *   new payment, with a new key.
+ * @property {string} id The idempotency key, which no other operation has.
+ *   Paying again after a decline is a new payment, with a new key.
  * @property {string} card The provider's ID for the card, not its number.
  */
 
@@ -140,13 +140,19 @@ export async function recordOutcome(db, id, outcome) {
   if (outcome !== "paid" && outcome !== "declined") {
     throw new TypeError(`outcome must be "paid" or "declined": ${outcome}.`);
   }
+  // The credit uses the payment's key, so `adjust` can't repeat it.
   await db.query(
     `WITH finished AS (
        UPDATE orders SET state = $3 WHERE payment = $1 AND state = 'paying'
        RETURNING account, amount
      ), credited AS (
        UPDATE accounts SET balance = balance + amount, claimed = false
-       FROM finished WHERE id = account AND $2 = 'paid'
+       FROM finished WHERE id = account AND $2 = 'paid' AND (account, amount)
+         NOT IN (SELECT account, amount FROM operations WHERE id = $1)
+       RETURNING account, amount
+     ), stored AS (
+       INSERT INTO operations (id, account, amount)
+       SELECT $1, account, amount FROM credited
      )
      UPDATE outbox SET status = $2 FROM finished WHERE id = $1`,
     [id, outcome, outcome === "paid" ? "paid" : "unpaid"],

@@ -75,13 +75,13 @@ export async function adjustWithRedis({ db, redis }, operation, compute) {
  */
 export async function withLock(redis, key, work) {
   const owner = randomUUID();
-  // One command, because a crash between SETNX and EXPIRE would leave no TTL.
-  const granted = await redis.call("SET", key, owner, "NX", "PX", TTL_MS);
-  if (!granted) throw new LeaseError(`${key} is held. Retry later.`);
   try {
+    // One command: a crash between SETNX and EXPIRE would leave no TTL.
+    const granted = await redis.call("SET", key, owner, "NX", "PX", TTL_MS);
+    if (!granted) throw new LeaseError(`${key} is held. Retry later.`);
     return await work();
   } finally {
-    // If the release fails, the lock expires.
+    // A SET that timed out may have succeeded. If this fails, the lock expires.
     await redis.call("EVAL", UNLOCK, 1, key, owner).catch(() => {});
   }
 }

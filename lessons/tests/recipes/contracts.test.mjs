@@ -7,6 +7,7 @@ import { test } from "node:test";
 import pg from "pg";
 
 import { SCHEMA, adjust } from "../../keep/adjust.mjs";
+import { startWithFault } from "./harness/faults.mjs";
 import { codeBlocks, temporaryFolder } from "./harness/files.mjs";
 import { Operation, verify } from "./harness/oracle.mjs";
 import { startPostgres } from "./harness/postgres.mjs";
@@ -159,4 +160,29 @@ test("a duplicate waits for the standby: canceling that wait only warns, and ter
   while ((await pool.query(terminateWait)).rowCount === 0) assert.ok(Date.now() < deadline, "no call waited");
   await terminated;
   assert.match(warnings[0], /already committed locally/);
+});
+
+test("a payment is credited once if a webhook also passes its key to adjust", async (t) => {
+  const world = await World.create(t, stores);
+  const { recipes, db, clients } = world;
+  const send = () => recipes.sendNext(db, clients.charge);
+  const webhook = () => adjust(db, { account: world.shop, id: world.order, amount: PRICE });
+  for (const calls of [
+    [send, webhook],
+    [webhook, send],
+  ]) {
+    await world.reset();
+    await recipes.checkout(db, { order: world.order, id: world.order, card: "good" });
+    for (const call of calls) await call();
+    const { money, state } = await world.observe();
+    assert.deepEqual([money.shop, state], [PRICE, "paid"]);
+  }
+});
+
+test("a lost reply to SET leaves no Redis lock behind", async (t) => {
+  const world = await World.create(t, stores);
+  const operation = new Operation(world, REDIS, "a", 5);
+  await startWithFault(world, operation.attempt, "loses the reply to", 1);
+  await operation.attempt();
+  assert.deepEqual(operation.outcomes, ["applied"]);
 });

@@ -108,7 +108,12 @@ const SAFEGUARDS = {
       injectEachFault,
       PAYMENT,
     ],
-    "crediting only once": [[" AND state = 'paying'", ""], MONEY, injectEachFault, PAYMENT],
+    "finishing only once": [
+      [" AND state = 'paying'", ""],
+      "progress: PostgreSQL accepts every statement",
+      interleave,
+      PAYMENT,
+    ],
     "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PAYMENT],
     "checking the order's state": [["WHEN state = 'unpaid'", "WHEN true"], RETRY, injectEachFault, PAYMENT, PAYMENT],
     "the order's row lock": [["$1 FOR UPDATE", "$1"], RETRY, interleave, PAYMENT, PAYMENT],
