@@ -122,7 +122,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     assert.equal(await isWide(), false);
     await lesson.runToEnd();
     assert.equal(await isWide(), false);
-    for (const tab of ["Objects", "Source", "Transcript", "Timeline"]) {
+    for (const tab of ["Objects", "Source", "Transcript"]) {
       await openTab(page, tab);
       await chunksLoaded(page);
       assert.equal(await isWide(), false, tab);

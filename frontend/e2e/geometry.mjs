@@ -1,8 +1,7 @@
 // What is wrong with the labels of a picture, as it is drawn: runs in the page.
 
 /**
- * Every label that is cut, stands on another one, or is struck through by a line. A line may run
- * behind a label that has a ground, or a rim of its own. Boxes are those of the letters, without
+ * Every label that is cut, or stands on another one. Boxes are those of the letters, without
  * the room above and below them.
  */
 export function flaws(selector) {
@@ -11,13 +10,6 @@ export function flaws(selector) {
     return { left: left + 0.5, right: right - 0.5, top: top + spare, bottom: bottom - spare };
   };
   const meet = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-  const sample = (way) => {
-    const toScreen = way.getScreenCTM();
-    const length = way.getTotalLength();
-    return Array.from({ length: Math.ceil(length / 3) + 1 }, (_, nth) =>
-      way.getPointAtLength(Math.min(nth * 3, length)).matrixTransform(toScreen),
-    );
-  };
   const found = [];
   for (const drawing of document.querySelectorAll(selector)) {
     const room = drawing.getBoundingClientRect();
@@ -25,10 +17,8 @@ export function flaws(selector) {
     const texts = [...drawing.querySelectorAll("text")]
       .filter((text) => text.textContent.trim() !== "")
       .map((text) => {
-        const { stroke, strokeWidth } = getComputedStyle(text);
-        const hasGround = stroke !== "none" && parseFloat(strokeWidth) >= 3;
         const box = inner(text.getBoundingClientRect());
-        return { text, words: text.textContent.trim(), box, hasGround };
+        return { text, words: text.textContent.trim(), box };
       })
       .filter(({ box }) => box.right > box.left);
     const cards = [...drawing.querySelectorAll(".state > .box")].map((card) => card.getBoundingClientRect());
@@ -43,17 +33,6 @@ export function flaws(selector) {
       }
       for (const other of texts.slice(nth + 1)) {
         if (meet(box, other.box)) found.push(`"${words}" and "${other.words}" stand on each other`);
-      }
-    }
-    for (const way of drawing.querySelectorAll("path.edge")) {
-      const bounds = way.getBoundingClientRect();
-      let points;
-      for (const { text, words, box, hasGround } of texts) {
-        // Sampling a path is slow, and it cannot cross a label outside its bounding box.
-        if (!meet(box, bounds)) continue;
-        const isLater = !hasGround || text.compareDocumentPosition(way) & Node.DOCUMENT_POSITION_FOLLOWING;
-        const isOn = ({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom;
-        if (isLater && (points ??= sample(way)).some(isOn)) found.push(`"${words}" is struck through`);
       }
     }
   }

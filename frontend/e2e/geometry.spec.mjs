@@ -1,4 +1,4 @@
-// In the real fonts, every label of the most crowded diagrams and timelines is legible. A native test
+// In the real fonts, every label of the most crowded diagrams is legible. A native test
 // checks every lesson's diagram with estimated widths.
 //
 // FENCEPOST_LESSONS=slug,slug checks those lessons instead. FENCEPOST_SCREENSHOTS=folder saves a
@@ -17,9 +17,8 @@ const SCREENS = [
   { name: "phone", width: 390, height: 664, textMin: 11, isSaved: true },
   { name: "projector", width: 1280, height: 720, textMin: 18, isPresenting: true },
 ];
-const TIMELINE_SCREENS = [
-  { name: "laptop with the timeline", width: 1280, height: 720, textMin: 13 },
-  { name: "phone with the timeline", width: 390, height: 844, textMin: 11 },
+const DOCK_SCREENS = [
+  { name: "laptop with the dock", width: 1280, height: 720, textMin: 13 },
 ];
 const SCREENSHOTS = process.env.FENCEPOST_SCREENSHOTS;
 /** So many lessons are played side by side: most of their time they wait for a lease to run out. */
@@ -37,7 +36,7 @@ async function flawsByStep(chapters, { steps, textMin, check, captions }) {
     chapters[step].click();
     // A diagram is laid out again once its size is known. Wait until that second frame is rendered.
     await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
-    const all = [...check.flaws("#stage .stage-drawing"), ...check.flaws(".lanes-drawing"), ...check.smallText(textMin)];
+    const all = [...check.flaws("#stage .stage-drawing"), ...check.smallText(textMin)];
     // A derived caption means that the page took the run for one that left its script.
     const caption = document.querySelector("#stage .stage-caption").textContent;
     if (captions.length > 0 && !captions.includes(caption)) all.push(`"${caption}" is not the lesson's caption`);
@@ -73,9 +72,8 @@ async function look(page, place, captions) {
     if (isPresenting) await page.keyboard.press("p");
   };
   for (const screen of SCREENS) await checkScreen(screen);
-  await openTab(page, "Timeline");
-  await page.locator(".lanes-drawing").waitFor();
-  for (const screen of TIMELINE_SCREENS) await checkScreen(screen);
+  await openTab(page, "Transcript");
+  for (const screen of DOCK_SCREENS) await checkScreen(screen);
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.locator(".dock").getByRole("button", { name: /^Close/ }).click();
   return found;
@@ -99,7 +97,7 @@ async function play(page, slug) {
   return [...found, ...(await look(page, slug, captions))];
 }
 
-test("no label is too small, cut, covered or struck through, in any step of a crowded lesson", async () => {
+test("no label is too small, cut or covered, in any step of a crowded lesson", async () => {
   const queue = [...slugs];
   const found = [];
   const work = async () => {

@@ -56,15 +56,6 @@ class Inspector {
     const command = await this.page.evaluate(() => navigator.clipboard.readText());
     return JSON.parse((await promisify(execFile)("sh", ["-c", command])).stdout);
   }
-
-  /** Clicks the point at `distance` pixels along an SVG path. */
-  async clickPath(path, distance) {
-    const [x, y] = await path.evaluate((element, length) => {
-      const point = element.getPointAtLength(length).matrixTransform(element.getScreenCTM());
-      return [point.x, point.y];
-    }, distance);
-    await this.page.mouse.click(x, y);
-  }
 }
 
 test("the inspector matches the browser's traffic, and its curl command and editor reach the lab", () =>
@@ -81,8 +72,6 @@ test("the inspector matches the browser's traffic, and its curl command and edit
     await lesson.diagram.getByRole("button", { name: /^A to ledger: write \$120/ }).click();
     await inspector.section("Response").getByText("Response lost.").waitFor();
     assert.match(await inspector.section("Rows changed").innerText(), /value: 100 → 120/);
-    await inspector.tab("Timeline");
-    await inspector.clickPath(page.locator('.lanes-drawing [class="edge"]'), 12);
     await inspector.details.getByRole("heading", { name: /^write: A/ }).waitFor();
 
     const list = await inspector.list(6);
@@ -176,26 +165,17 @@ test("the bar summarizes the latest request, and opens it", () =>
     assert.match(await inspector.latest.innerText(), /→ 200 changed \(rejected\) · \d+ ms$/);
   }));
 
-test("the timeline keeps the active row and the axis in view", () =>
-  browser.visit({ viewport: { width: 1280, height: 720 }, networkErrors: ["ERR_FAILED"] }, async (page) => {
-    await page.route("**/api/**", (route) => route.abort());
+test("the dock's slider moves through the log, and keeps the focus at both ends", () =>
+  browser.visit({}, async (page) => {
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
-    await lesson.open("a-transfer-under-a-lease?rules=bare&step=wakes");
-    await lesson.prediction.waitFor();
-    await inspector.tab("Timeline");
-    await lesson.answer(/./);
-    // The coordinator of A's transfer has the last row, which does not fit without scrolling.
-    await page.waitForFunction(() => {
-      const [body, axis, dock] = [".lanes-body", ".lanes-axis", ".dock"].map((selector) =>
-        document.querySelector(selector).getBoundingClientRect(),
-      );
-      const row = [...document.querySelectorAll(".lane-name")]
-        .map((name) => name.getBoundingClientRect())
-        .reduce((lowest, name) => (name.top > lowest.top ? name : lowest));
-      const hasScrolled = document.querySelector(".lanes-body").scrollTop > 0;
-      return hasScrolled && row.bottom <= body.bottom && axis.bottom <= dock.bottom;
-    });
-    assert.notEqual(await page.locator(".lanes-axis .tick-name").count(), 0);
+    await lesson.openLiveAt(REPLIES.step("lost-write"));
+    await inspector.tab("Transcript");
+    const slider = inspector.panel.getByRole("slider", { name: "Position in the log" });
+    await slider.press("Home");
+    await inspector.latest.getByText("No requests yet").waitFor();
+    await page.keyboard.press("End");
+    await inspector.latest.getByText(/200 released/).waitFor();
+    assert.equal(await slider.inputValue(), await slider.getAttribute("max"));
   }));
 
 test("a lab shows another client's RPCs and its objects, and its read-only view has no secret", () =>

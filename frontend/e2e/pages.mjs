@@ -194,7 +194,7 @@ export class LessonPage {
     this.compare = page.getByTestId("compare-page");
     this.lost = page.getByTestId("connection-lost");
     this.stepLabel = page.locator(".eyebrow").getByText(/^Step \d+ of \d+$/);
-    this.position = page.getByLabel("Position in the recording");
+    this.position = page.locator(".more-menu").getByLabel("Position in the log");
   }
 
   async open(slug) {

@@ -9,7 +9,7 @@
 
 pub(crate) mod anatomy;
 pub mod stake;
-pub mod timeline;
+pub mod event_slider;
 pub mod rejection_card;
 pub mod source;
 pub mod diagram;

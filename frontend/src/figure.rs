@@ -11,7 +11,7 @@ use crate::chunks::lazy_view;
 use crate::components::fault_tray::FaultTray;
 use crate::components::stake::Why;
 use crate::inspector::dock::Dock;
-pub(crate) use crate::inspector::dock::{PANES, initial_pane};
+pub(crate) use crate::inspector::dock::{initial_pane, linked_pane};
 use crate::playback::Snapshot;
 use crate::room::context::InRoom;
 use crate::session::Session;

@@ -65,11 +65,6 @@ pub(crate) fn sentence(
     dispatch!(kind, sentence(subject, sender, event))
 }
 
-/// A timeline caption of two or three words, or `None` if the event needs no caption.
-pub(crate) fn caption(kind: ObjectKind, event: &TraceKind) -> Option<String> {
-    dispatch!(kind, caption(event))
-}
-
 /// Where the diagram describes an object's event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Place {

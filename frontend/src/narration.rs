@@ -87,18 +87,6 @@ pub fn sentence_in_log(log: &Playback, index: usize) -> String {
     }
 }
 
-/// A short label for the event's dot on the timeline, or `None` if it needs none.
-pub fn caption(event: &TraceEvent) -> Option<String> {
-    match &event.node {
-        NodeId::Client(_) => client::caption(&event.kind),
-        NodeId::Object(kind, _) => kinds::caption(*kind, &event.kind)
-            .or_else(|| call::caption(&event.kind))
-            .or_else(|| message::caption(&event.kind))
-            .or_else(|| host_state::caption(&event.kind)),
-        NodeId::Lab => None,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use protocol::ids::{FencingToken, ObjectKind};
@@ -171,7 +159,7 @@ mod tests {
                     sentence_with_code(event).matches('`').count().is_multiple_of(2),
                     "{name}: {event:?}"
                 );
-                let unmarked = sentence(event) + &caption(event).unwrap_or_default();
+                let unmarked = sentence(event);
                 assert!(!unmarked.contains('`'), "{name}: {unmarked}");
                 kinds.extend(event.node.object_kind());
             }

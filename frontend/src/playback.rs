@@ -32,7 +32,6 @@ pub mod snapshot;
 mod staging;
 mod status;
 mod steps;
-pub mod tracks;
 pub mod transfer;
 pub mod verdict;
 
@@ -51,7 +50,6 @@ use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
 pub(crate) use steps::StepSpan;
-use tracks::Tracks;
 use verdict::Findings;
 
 /// The number of events between checkpoints.
@@ -63,7 +61,8 @@ pub struct Playback {
     entries: Vec<Entry>,
     checkpoints: Vec<Snapshot>,
     latest: Snapshot,
-    tracks: Tracks,
+    /// Each event's time. It never decreases, although each node has its own clock.
+    times_ms: Vec<u64>,
     steps: Vec<StepSpan>,
     intervals: Intervals,
     checkers: Checkers,
@@ -86,7 +85,7 @@ impl Playback {
             entries: Vec::new(),
             checkpoints: vec![empty.clone()],
             latest: empty,
-            tracks: Tracks::default(),
+            times_ms: Vec::new(),
             steps: Vec::new(),
             intervals: Intervals::default(),
             checkers: Checkers::new(),
@@ -186,7 +185,7 @@ impl Playback {
     /// Updates everything that is derived from the log. `self.latest` already includes `event`.
     fn observe(&mut self, event: &TraceEvent) {
         let position = self.entries.len();
-        self.tracks.observe(position, event, &self.latest);
+        self.times_ms.push(self.latest.at_ms);
         self.intervals.observe(position, event, &self.latest);
         let n_earlier = self.checkers.violations().len();
         self.checkers.observe(event);
@@ -264,9 +263,9 @@ impl Playback {
         snapshot
     }
 
-    /// The timeline's data.
-    pub fn tracks(&self) -> &Tracks {
-        &self.tracks
+    /// The time from the first event to the one at `index`.
+    pub fn elapsed_ms(&self, index: usize) -> u64 {
+        self.times_ms[index] - self.times_ms[0]
     }
 
     /// The diagram's bars, and the events that raised a fence.

@@ -1,7 +1,7 @@
 //! The simulator's driver: an in-memory lab with a virtual clock.
 //!
 //! The golden tests always use it. The front end uses it, labeled as simulated, when there is no
-//! server. Messages have a fixed one-way latency by default, which keeps the timeline readable.
+//! server. Messages have a fixed one-way latency by default.
 //!
 //! Invariant: runs are deterministic. The same script produces a byte-identical log.
 

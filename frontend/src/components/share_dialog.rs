@@ -143,8 +143,8 @@ pub(crate) fn SharePanel(
     };
     let has_scenario = scenario.is_some();
     let png_description = match has_scenario {
-        true => "The diagram, and the timeline if open. Can be imported into the sandbox.",
-        false => "The diagram, and the timeline if open.",
+        true => "The diagram and its caption. Can be imported into the sandbox.",
+        false => "The diagram and its caption.",
     };
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">
@@ -177,15 +177,12 @@ fn sequence_diagram(_: &str, log: &Playback) -> String {
 }
 
 fn transcript(title: &str, log: &Playback) -> String {
-    let start_ms = log.start_ms();
-    // Use the timeline's times, which are monotonic even though each node has its own clock.
-    let times_ms = log.tracks().times_ms.iter();
     let mut has_started = false;
-    let lines = log.events().zip(times_ms).filter_map(|(event, at_ms)| {
+    let lines = log.events().enumerate().filter_map(|(index, event)| {
         has_started |= matches!(event.node, NodeId::Client(_));
         // Omit the initial rule changes, which the script already lists.
         let is_included = has_started || !matches!(event.kind, TraceKind::RulesChanged { .. });
-        let elapsed_s = at_ms.saturating_sub(start_ms) as f64 / 1_000.0;
+        let elapsed_s = log.elapsed_ms(index) as f64 / 1_000.0;
         is_included.then(|| format!("{elapsed_s:>9.3} s  {}\n", narration::sentence(event)))
     });
     format!("{title}\n\n{}", lines.collect::<String>())

@@ -4,12 +4,13 @@
 
 use leptos::html::Ol;
 use leptos::prelude::*;
+use protocol::trace::TraceKind;
 
 use crate::browser::scroll;
 use crate::components::inline_code::with_code;
-use crate::layout::timeline::{Dot, dot};
 use crate::narration;
 use crate::playback::Playback;
+use crate::playback::rejection::rejection_outcome;
 use crate::wording::title;
 
 /// The maximum number of events rendered at once.
@@ -114,24 +115,45 @@ fn Entry(line: Line, cursor: Signal<usize>, on_seek: Callback<usize>) -> impl In
 
 fn line(log: &Playback, index: usize) -> Option<Line> {
     let event = log.event(index)?;
-    // Use the timeline's times, which are monotonic even though each node has its own clock.
-    let at_ms = log.tracks().times_ms.get(index).copied().unwrap_or(event.at_ms);
-    let elapsed_ms = at_ms.saturating_sub(log.start_ms());
-    let class = match dot(event) {
-        Dot::Rejected => "rejected",
-        Dot::Applied => "good",
-        Dot::Granted => "holds",
-        Dot::Fault | Dot::Crashed => "fault",
-        _ => "plain",
-    };
     let is_broken = log.has_violation_at(event.seq);
     Some(Line {
         index,
-        time: format!("{:.3} s", elapsed_ms as f64 / 1000.0),
+        time: format!("{:.3} s", log.elapsed_ms(index) as f64 / 1000.0),
         node: title(&event.node),
         sentence: narration::sentence_in_log(log, index),
-        class: if is_broken { "broken" } else { class },
+        class: if is_broken { "broken" } else { class(&event.kind) },
     })
+}
+
+/// The CSS class that colors an event's line.
+fn class(kind: &TraceKind) -> &'static str {
+    use TraceKind::*;
+    match kind {
+        _ if rejection_outcome(kind).is_some() => "rejected",
+        LeaseGranted { .. }
+        | LeaseRenewed { .. }
+        | ElectionStored { .. }
+        | Prepared { .. }
+        | Claimed { .. } => "holds",
+        WriteApplied { .. } | HoldCommitted { .. } | OperationApplied { .. } => "good",
+        Crashed { .. }
+        | RequestDropped { .. }
+        | RequestDelayed { .. }
+        | RequestDuplicated { .. }
+        | ReplyDropped { .. }
+        | ReplyFailed { .. }
+        | MessageDropped { .. }
+        | MessageDuplicated { .. }
+        | MessageFailed { .. }
+        | RulesChanged { .. }
+        | ClockSet { .. }
+        | FaultsSet { .. }
+        | CrashArmed { .. }
+        | AlarmSuppressed
+        | AlarmResumed
+        | ClientPaused => "fault",
+        _ => "plain",
+    }
 }
 
 /// A visually hidden ARIA live region that announces the current event. Mount it once per page,

@@ -18,13 +18,13 @@ use crate::browser::screen::{narrow_screen, watch_size};
 use crate::browser::scroll;
 use crate::chunks::{lazy_view, load};
 use crate::client::lab_view::LabView;
+use crate::components::event_slider::event_slider;
 use crate::components::icon::Icon;
 use crate::components::tabs::{Tab, Tabs};
 use crate::playback::Snapshot;
 
 /// Lessons link to the tabs by these IDs.
-pub(crate) const PANES: [Tab; 5] = [
-    ("lanes", "Timeline"),
+const PANES: [Tab; 4] = [
     ("requests", "Requests"),
     ("tables", "Objects"),
     ("source", "Source"),
@@ -38,6 +38,15 @@ const RESIZE_STEP_PX: f64 = 32.0;
 /// The open tab. There is none until the learner or a link opens one.
 pub(crate) fn initial_pane() -> RwSignal<&'static str> {
     RwSignal::new(COLLAPSED)
+}
+
+/// The tab that a link such as `#tab-tables` opens.
+pub(crate) fn linked_pane(href: &str) -> Option<&'static str> {
+    match href.strip_prefix("#tab-")? {
+        // Released lessons can link to a timeline. The transcript lists the same events.
+        "lanes" => Some("transcript"),
+        linked => PANES.into_iter().map(|(id, _)| id).find(|id| *id == linked),
+    }
 }
 
 #[component]
@@ -73,12 +82,9 @@ pub(crate) fn Dock(
             scroll::page_to(DOCK_ID);
         }
     });
-    let inputs = PaneInputs { lab_view, snapshot, inspector, object, on_seek, on_open };
+    let inputs = PaneInputs { lab_view, snapshot, inspector, object, on_seek };
     let panels = PANES.into_iter().map(|(id, _)| {
-        // The timeline stays mounted once it has been opened, to keep its zoom and position.
-        let is_mounted = Memo::new(move |was_mounted: Option<&bool>| {
-            pane.get() == id || (id == "lanes" && was_mounted == Some(&true))
-        });
+        let is_mounted = Memo::new(move |_| pane.get() == id);
         let content = move || {
             is_mounted.get().then(|| {
                 lazy_view!(panels, |id: &'static str, inputs: PaneInputs| panes::content(
@@ -86,15 +92,13 @@ pub(crate) fn Dock(
                 ))
             })
         };
-        // The timeline does not scroll by page, so it leaves Page Up and Page Down to the lesson.
-        let (class, tabindex) = if id == "lanes" { ("lanes-pane", -1) } else { ("pane", 0) };
         view! {
             <div
-                class=class
+                class="pane"
                 role="tabpanel"
                 id=format!("panel-{id}")
                 aria-labelledby=format!("tab-{id}")
-                tabindex=tabindex
+                tabindex="0"
                 hidden=move || pane.get() != id
             >
                 {content}
@@ -109,11 +113,12 @@ pub(crate) fn Dock(
         scroll::after_paint(|| focus(OPEN_BUTTON_ID));
     };
     let expand = move |_| {
-        pane.set("lanes");
-        scroll::after_paint(|| focus("tab-lanes"));
+        pane.set("requests");
+        scroll::after_paint(|| focus("tab-requests"));
         // Below a debrief, the panel would otherwise open off screen.
         scroll::page_to(DOCK_ID);
     };
+    let is_open = Memo::new(move |_| pane.get() != COLLAPSED);
     let size = move || match pane.get() {
         COLLAPSED => "collapsed",
         _ if is_maximized.get() => "maximized",
@@ -143,6 +148,7 @@ pub(crate) fn Dock(
                     <Icon name="close" />
                 </button>
             </div>
+            {move || is_open.get().then(|| event_slider(lab_view, on_seek))}
             {panels}
         </aside>
     }
@@ -215,5 +221,17 @@ fn ResizeHandle(dock: NodeRef<Aside>, height: RwSignal<Option<f64>>) -> impl Int
             on:pointermove=on_move
             on:keydown=on_key
         ></div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_released_link_opens_a_tab() {
+        let open = |id| super::linked_pane(&format!("#tab-{id}"));
+        for id in ["requests", "tables", "source", "transcript"] {
+            assert_eq!(open(id), Some(id));
+        }
+        assert_eq!((open("lanes"), open("other")), (Some("transcript"), None));
     }
 }

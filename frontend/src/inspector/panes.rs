@@ -8,7 +8,6 @@ use super::request_list::Requests;
 use super::state::LazyInspector;
 use crate::client::lab_view::LabView;
 use crate::components::source::Source;
-use crate::components::timeline::Timeline;
 use crate::components::transcript::Transcript;
 use crate::playback::Snapshot;
 
@@ -24,16 +23,13 @@ pub(super) struct PaneInputs {
     pub(super) object: RwSignal<Option<NodeId>>,
     /// Moves the cursor.
     pub(super) on_seek: Callback<usize>,
-    /// Opens the request with this ID.
-    pub(super) on_open: Callback<String>,
 }
 
 /// Renders the tab with this ID.
 pub(super) fn content(id: &str, inputs: PaneInputs) -> AnyView {
-    let PaneInputs { lab_view, snapshot, inspector, object, on_seek, on_open } = inputs;
+    let PaneInputs { lab_view, snapshot, inspector, object, on_seek } = inputs;
     let LabView { playback, cursor, .. } = lab_view;
     match id {
-        "lanes" => view! { <Timeline playback cursor on_seek on_open /> }.into_any(),
         "requests" => inspector.get().map(|inspector| view! { <Requests inspector /> }).into_any(),
         "tables" => inspector
             .get()

@@ -51,17 +51,6 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
     Some(text)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::VotesAccepted { .. } => "accepted",
-        TraceKind::BallotPromised { .. } => "promised",
-        TraceKind::BallotRefused { .. } => "rejected",
-        _ => return None,
-    };
-    Some(text.to_owned())
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let lines = accepted_votes(object).map(|(txn, votes)| format!("{txn}: {votes}"));

@@ -113,29 +113,6 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
     Some(text)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::Claimed { token, .. } => format!("claimed {token}"),
-        TraceKind::ClaimRefused { .. } => "fenced".to_owned(),
-        TraceKind::AccountOpened { balance } => format!("opened {}", dollars(*balance)),
-        TraceKind::Prepared { .. } => "yes".to_owned(),
-        TraceKind::PrepareRefused { .. } => "no".to_owned(),
-        TraceKind::HoldCommitted { delta, .. } => format!("commit {}", signed_dollars(*delta)),
-        TraceKind::HoldAborted { .. } => "aborted".to_owned(),
-        TraceKind::TombstoneLeft { .. } => "tombstone".to_owned(),
-        TraceKind::DecisionRefused { answer, .. } => answer.as_str().to_owned(),
-        TraceKind::HoldResolved { decision, .. } => format!("manual {decision}"),
-        TraceKind::Precommitted { .. } => "PRECOMMIT".to_owned(),
-        TraceKind::DecidedAlone { decision, .. } => format!("{decision}s alone"),
-        TraceKind::BallotBegun { ballot, .. } => format!("ballot {ballot}"),
-        TraceKind::OutcomeLearned { decision, .. } => format!("learns {decision}"),
-        TraceKind::MixedFound { .. } => "mixed".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let record = object.record_of::<Account>();

@@ -56,23 +56,6 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
     Some(text)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::ElectionStored { holder: Some(holder), version, since, .. }
-            if version == since =>
-        {
-            format!("{holder} leads")
-        }
-        TraceKind::ElectionStored { holder: None, .. } => "no leader".to_owned(),
-        TraceKind::ElectionStored { version, .. } => format!("version {version}"),
-        TraceKind::ElectionRefused { .. } => "rejected".to_owned(),
-        TraceKind::ElectionDeleted { .. } => "deleted".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let leases = object.record_of::<ApiServer>().map(|record| &record.leases);

@@ -105,30 +105,6 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
     Some(text)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::LeaseGranted { token, .. } => format!("granted {token}"),
-        TraceKind::LeaseRenewed { token, .. } => format!("renewed {token}"),
-        TraceKind::LeaseRefused { .. } => "rejected".to_owned(),
-        TraceKind::LeaseExpired { .. } => "expired".to_owned(),
-        TraceKind::LeaseReleased { forced: None, .. } => "released".to_owned(),
-        TraceKind::LeaseReleased { .. } => "revoked".to_owned(),
-        TraceKind::RenewalRefused { .. } => "lost".to_owned(),
-        TraceKind::ReleaseRefused { .. } => "not holder".to_owned(),
-        TraceKind::WaiterQueued { .. } => "queued".to_owned(),
-        TraceKind::WaiterTimedOut { .. } => "timed out".to_owned(),
-        TraceKind::WaiterLeft { .. } => "left queue".to_owned(),
-        TraceKind::ReleaseRepeated { .. } => "already released".to_owned(),
-        TraceKind::LockDelayBegun { .. } => "lock delay".to_owned(),
-        TraceKind::RequestRepeated { .. } => "duplicate".to_owned(),
-        TraceKind::RequestExpired { .. } => "too late".to_owned(),
-        TraceKind::RequestConflicted { .. } => "conflict".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
     let State::Lease(lease) = &object.state else { return String::new() };

@@ -89,24 +89,6 @@ fn with_token(token: FencingToken) -> String {
     if token.get() == 0 { String::new() } else { format!(" with token {token}") }
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::Claimed { token, .. } => format!("claimed {token}"),
-        TraceKind::WriteAdmitted { value, .. } => format!("admitted {value}"),
-        TraceKind::WriteApplied { value, .. } => format!("applied {value}"),
-        TraceKind::WriteRepeated { .. } => "duplicate".to_owned(),
-        TraceKind::WriteConflicted { .. } => "conflict".to_owned(),
-        TraceKind::WriteRefused { outcome, .. } => outcome.replace('_', " "),
-        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => "fenced".to_owned(),
-        TraceKind::ValueRead { value, .. } => {
-            value.map_or("no value".to_owned(), |value| format!("read {value}"))
-        }
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };

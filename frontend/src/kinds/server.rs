@@ -36,18 +36,6 @@ pub(super) fn sentence(server: &str, sender: Option<&str>, event: &TraceKind) ->
     Some(text)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::Locked { .. } => "locked",
-        TraceKind::LockRefused { .. } => "rejected",
-        TraceKind::Unlocked { .. } => "unlocked",
-        TraceKind::UnlockRefused { .. } => "not holder",
-        _ => return None,
-    };
-    Some(text.to_owned())
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
     let clock_ms = at_ms.saturating_add_signed(object.host.clock_offset_ms);

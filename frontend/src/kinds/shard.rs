@@ -81,24 +81,6 @@ fn seconds(ms: u64) -> String {
     format!("{:.1} s", ms as f64 / 1_000.0)
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::OperationNumbered { number, .. } => format!("assigned {number}"),
-        TraceKind::OperationApplied { number, .. } => format!("applied {number}"),
-        TraceKind::OperationRepeated { .. } => "duplicate".to_owned(),
-        TraceKind::OperationConflicted { .. } => "conflict".to_owned(),
-        TraceKind::OperationMisplaced { .. } => "out of order".to_owned(),
-        TraceKind::OperationRefused { outcome, .. } => outcome.replace('_', " "),
-        TraceKind::WorkBegun { .. } => "busy".to_owned(),
-        TraceKind::WorkDone { n, .. } => format!("{n} done"),
-        TraceKind::ShardSealed { .. } => "sealed".to_owned(),
-        TraceKind::ShardOpened { .. } => "opened".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Shard(shard) = &object.state else { return String::new() };

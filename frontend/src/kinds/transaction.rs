@@ -126,22 +126,6 @@ fn format_vote(vote: Vote) -> String {
     }
 }
 
-/// A timeline caption of two or three words.
-pub(super) fn caption(event: &TraceKind) -> Option<String> {
-    let text = match event {
-        TraceKind::PreparingRecorded { .. } => "PREPARING".to_owned(),
-        TraceKind::PrecommitRecorded { .. } => "PRECOMMIT".to_owned(),
-        TraceKind::BallotBegun { ballot, .. } => format!("ballot {ballot}"),
-        TraceKind::OutcomeLearned { decision, .. } => format!("learns {decision}"),
-        TraceKind::DecisionRecorded { decision, .. } => decision.as_str().to_ascii_uppercase(),
-        TraceKind::TransactionDone { .. } => "DONE".to_owned(),
-        TraceKind::MixedFound { .. } => "mixed".to_owned(),
-        TraceKind::WrittenOff { .. } => "written off".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}
-
 /// Describes the object's state for screen readers.
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Transaction(record) = &object.state else { return String::new() };

@@ -24,14 +24,3 @@ pub(super) fn sentence(object: &str, sender: Option<&str>, kind: &TraceKind) -> 
         (_, true) => format!("{owner} `{operation}` request arrives, but the response is delayed."),
     })
 }
-
-/// The event's timeline label.
-pub(super) fn caption(kind: &TraceKind) -> Option<String> {
-    let TraceKind::CallDisturbed { is_reply, how, .. } = kind else { return None };
-    Some(match (how.as_str(), is_reply) {
-        ("lost", true) => "reply lost".to_owned(),
-        ("down" | "unreachable", _) => "not delivered".to_owned(),
-        ("doubled", _) => "duplicated".to_owned(),
-        (how, _) => how.to_owned(),
-    })
-}

@@ -95,26 +95,3 @@ pub(super) fn failure_phrase(reason: &str) -> String {
         other => format!("could not be called ({other})"),
     }
 }
-
-/// The event's timeline label.
-pub(super) fn caption(kind: &TraceKind) -> Option<String> {
-    let text = match kind {
-        TraceKind::RequestSent { operation, .. } => operation.replace('-', " "),
-        TraceKind::RequestDelayed { delay_ms, .. } => format!("delayed {}", span(*delay_ms)),
-        TraceKind::RequestDropped { .. } => "request lost".to_owned(),
-        TraceKind::RequestDuplicated { .. } => "duplicated".to_owned(),
-        TraceKind::ReplyDropped { .. } => "reply lost".to_owned(),
-        TraceKind::ReplyFailed { reason, .. } => format!("no reply: {reason}"),
-        TraceKind::ClientResumed { .. } => "resumes".to_owned(),
-        TraceKind::ClientRefrained { .. } => "skips request".to_owned(),
-        TraceKind::MajorityGained { n_locked, n_servers, .. } => {
-            format!("{n_locked} of {n_servers} locks")
-        }
-        TraceKind::MajorityMissed { n_locked, n_servers, .. } if n_locked * 2 > *n_servers => {
-            "locks expired".to_owned()
-        }
-        TraceKind::MajorityMissed { .. } => "no majority".to_owned(),
-        _ => return None,
-    };
-    Some(text)
-}

@@ -103,20 +103,3 @@ fn crash_point_phrase(at: CrashPoint) -> &'static str {
         CrashPoint::BeforeDone => " before logging DONE",
     }
 }
-
-/// The event's timeline label.
-pub(super) fn caption(kind: &TraceKind) -> Option<String> {
-    let text = match kind {
-        TraceKind::CrashArmed { .. } => "will crash",
-        TraceKind::Crashed { .. } => "crash",
-        TraceKind::Restarted { .. } => "restart",
-        TraceKind::LossNoticed { .. } => "storage lost",
-        TraceKind::RulesChanged { .. } => "rules",
-        TraceKind::ClockSet { .. } => "clock",
-        TraceKind::FaultsSet { .. } => "faults",
-        TraceKind::AlarmSuppressed => "alarm suspended",
-        TraceKind::AlarmResumed => "alarm resumed",
-        _ => return None,
-    };
-    Some(text.to_owned())
-}

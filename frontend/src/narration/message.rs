@@ -58,15 +58,3 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
     };
     Some(text)
 }
-
-/// The event's timeline label.
-pub(super) fn caption(kind: &TraceKind) -> Option<String> {
-    let text = match kind {
-        TraceKind::MessageDropped { .. } => "dropped",
-        TraceKind::MessageDuplicated { .. } => "duplicated",
-        TraceKind::MessageFailed { reason, .. } if reason == "crashed" => "no reply",
-        TraceKind::MessageFailed { .. } => "not delivered",
-        _ => return None,
-    };
-    Some(text.to_owned())
-}

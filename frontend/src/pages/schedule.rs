@@ -3,9 +3,11 @@
 //! The schedule comes from a file or, with `?live`, from `cli/check/viewer.mjs`. It has its
 //! own format instead of a lab's typed events, because learners choose their own tables.
 
+mod drawing;
 mod format;
 mod layout;
 mod report;
+mod shapes;
 mod storage;
 mod timeline;
 #[cfg(test)]

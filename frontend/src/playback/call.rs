@@ -6,19 +6,13 @@
 use std::sync::Arc;
 
 use protocol::ids::{FencingToken, NodeId};
-use protocol::trace::{MessageId, RequestParams, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
 
 use super::client::Belief;
 use super::message::{Message, Phase};
 use super::snapshot::Snapshot;
 
 impl Snapshot {
-    /// The sender of `request`, if it is an untraced client.
-    pub(super) fn untraced_sender(&self, request: &MessageId) -> Option<NodeId> {
-        let node = NodeId::Client(sender_of(request)?);
-        self.client(&node).is_some_and(|client| client.is_untraced).then_some(node)
-    }
-
     /// Applies an object's event to the untraced call that caused it, adding the client if it is
     /// new. Returns `true` if the event needs no further handling.
     pub(super) fn apply_untraced_call(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {

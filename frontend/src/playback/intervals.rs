@@ -1,13 +1,13 @@
 //! The intervals that the diagram draws as bars, and the events that raise a fence.
 //!
-//! The timeline's bars can end at a time. These start and end at events, because the diagram's axis
-//! is the order of the log.
+//! They start and end at events, because the diagram's axis is the order of the log.
 
 use std::ops::Range;
 
 use protocol::fence::Guard;
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, sender_of};
+use protocol::transaction::account::Account;
 
 use super::{Object, Snapshot, State, is_partition};
 
@@ -122,9 +122,16 @@ impl Intervals {
             .into_iter()
             .flatten()
             .any(|it| is_partition(&it) && it.message == "*");
-        for kind in
-            begun.into_iter().filter(|kind| is_total || !matches!(kind, IntervalKind::Partition(_)))
-        {
+        let takes_effect = |kind: &IntervalKind| match kind {
+            IntervalKind::Partition(_) => is_total,
+            // A participant that has committed votes yes again, without being in doubt.
+            IntervalKind::Doubt(transaction) => snapshot
+                .object(&event.node)
+                .and_then(Object::record_of::<Account>)
+                .is_some_and(|record| record.in_doubt().any(|(name, _)| name == transaction)),
+            _ => true,
+        };
+        for kind in begun.into_iter().filter(takes_effect) {
             self.begin(index, &event.node, kind);
         }
         if let Some(object) = unreachable(event).and_then(|node| snapshot.object(node)) {

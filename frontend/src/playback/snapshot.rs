@@ -65,11 +65,6 @@ impl Snapshot {
         }
     }
 
-    /// Whether a step or request has started.
-    pub fn has_begun(&self) -> bool {
-        self.has_begun
-    }
-
     /// The lease authorities.
     pub fn leases(&self) -> impl Iterator<Item = &Lease> {
         self.objects.iter().filter_map(|object| as_lease(object))

@@ -8,7 +8,7 @@ use std::ops::Range;
 use protocol::invariant::{Invariant, Violation};
 
 use super::Playback;
-use super::tracks::BarKind;
+use super::intervals::IntervalKind;
 
 /// What the page shows for an invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,9 +62,9 @@ impl Playback {
         let stalled: Vec<_> =
             violations.filter_map(|(index, _)| Some(self.event(index)?.node.name())).collect();
         let mut status = Status::Holds;
-        for bar in self.tracks().bars.iter().filter(|bar| bar.from.known_from() < cursor) {
-            let BarKind::InDoubt { transaction, .. } = &bar.kind else { continue };
-            let is_in_doubt = bar.to.is_none_or(|end| end.known_from() >= cursor);
+        for interval in self.intervals().before(cursor) {
+            let IntervalKind::Doubt(transaction) = &interval.kind else { continue };
+            let is_in_doubt = interval.is_open_at(cursor);
             if is_in_doubt && stalled.contains(&transaction.as_str()) {
                 return Status::Violated;
             }

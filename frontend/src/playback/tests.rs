@@ -4,7 +4,7 @@ use protocol::fence::Guard;
 use protocol::rules::Preset;
 use protocol::trace::ObjectRecord;
 
-use super::tracks::{Bar, BarKind};
+use super::intervals::IntervalKind;
 use super::*;
 use crate::test_logs::{TestLab, acquire, node, paused_holder, transfers, write};
 
@@ -120,35 +120,27 @@ fn rejected_message_keeps_its_token_and_outcome() {
     assert_eq!(message.phase, Phase::Rejected("fenced".to_owned()));
 }
 
-/// At every cursor, the timeline's open in-doubt bars match the participants' durable records.
+/// At every cursor, the diagram's open in-doubt bars match the participants' durable records.
 #[test]
 fn in_doubt_bars_match_participant_records() {
     for (name, log) in crate::test_logs::all_lessons() {
         for cursor in 1..=log.len() {
             let snapshot = log.snapshot_at(cursor);
-            let mut stored: Vec<(String, BarKind)> = Vec::new();
+            let mut stored = Vec::new();
             for object in &snapshot.objects {
-                let participant = object.node.to_string();
                 if let Some(ObjectRecord::Account(record)) = object.record() {
-                    stored.extend(record.in_doubt().map(|(transaction, hold)| {
-                        let transaction = transaction.to_string();
-                        (participant.clone(), BarKind::InDoubt { transaction, delta: hold.delta })
-                    }));
+                    stored.extend(record.in_doubt().map(|(name, _)| (&object.node, name)));
                 }
             }
-            let tracks = log.tracks();
-            let is_open = |bar: &&Bar| {
-                let is_over = bar.to.is_some_and(|to| to.known_from() < cursor);
-                matches!(bar.kind, BarKind::InDoubt { .. })
-                    && bar.from.known_from() < cursor
-                    && !is_over
-            };
-            let drawn = tracks.bars.iter().filter(is_open);
-            let mut drawn: Vec<_> =
-                drawn.map(|bar| (tracks.lanes[bar.lane].to_string(), bar.kind.clone())).collect();
-            let sort_key = |entry: &(String, BarKind)| format!("{entry:?}");
-            drawn.sort_by_key(sort_key);
-            stored.sort_by_key(sort_key);
+            let open = log.intervals().before(cursor).iter().filter(|it| it.is_open_at(cursor));
+            let mut drawn: Vec<_> = open
+                .filter_map(|interval| match &interval.kind {
+                    IntervalKind::Doubt(name) => Some((&interval.node, name)),
+                    _ => None,
+                })
+                .collect();
+            drawn.sort();
+            stored.sort();
             assert_eq!(drawn, stored, "{name} at {cursor}");
         }
     }

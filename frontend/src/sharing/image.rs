@@ -26,7 +26,6 @@ const GAP: f64 = 12.0;
 const CAPTION_HEIGHT: f64 = 28.0;
 /// A generous estimate of a caption character's average width, in pixels.
 const CHAR_WIDTH: f64 = 9.0;
-const NAMES_WIDTH: f64 = 130.0;
 /// PNG pixels per CSS pixel.
 const SCALE: f64 = 2.0;
 
@@ -61,7 +60,7 @@ const INHERITED: [&str; 15] = [
 const NON_INHERITED: [(&str, &str); 3] =
     [("opacity", "1"), ("transform", "none"), ("dominant-baseline", "auto")];
 
-/// Renders the diagram, its caption and the timeline (if open) as an SVG.
+/// Renders the diagram and its caption as an SVG.
 pub(crate) async fn svg(title: &str, fragment: Option<&str>) -> Option<String> {
     let (text, _) = render(title, fragment).ok()?;
     Some(with_fonts(&text).await)
@@ -92,7 +91,7 @@ pub(crate) async fn png(title: &str, fragment: Option<&str>) -> Option<Vec<u8>> 
 
 /// A copy of a diagram's drawing, for an HTML file that has no stylesheet.
 pub(crate) fn standalone(drawing: &Element) -> Option<Element> {
-    let copy = with_styles(drawing, (0.0, 0.0)).ok()?;
+    let copy = with_styles(drawing).ok()?;
     let background = property(&drawing.closest(".stage").ok()??, "background-color");
     copy.set_attribute("style", &format!("background:{background}")).ok()?;
     copy.set_attribute("role", "img").ok()?;
@@ -141,7 +140,7 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
     let color = diagram.closest(".figure")?.map(|figure| property(&figure, "background-color"));
     background.set_attribute("fill", &color.unwrap_or("white".to_owned()))?;
     root.append_child(&background)?;
-    let diagram = with_styles(&diagram, (0.0, 0.0))?;
+    let diagram = with_styles(&diagram)?;
     root.append_child(&diagram)?;
     for source in [find(".stage-caption > span"), find(".stakes > .stake")].into_iter().flatten() {
         let text = source.text_content();
@@ -151,36 +150,9 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
             height += CAPTION_HEIGHT;
         }
     }
-    if let Some(timeline) = find(".lanes-drawing").filter(|timeline| size(timeline).1 > 0.0) {
-        let top = timeline.get_bounding_client_rect().top();
-        let drawing = with_styles(&timeline, (NAMES_WIDTH, height))?;
-        root.append_child(&drawing)?;
-        let names = document().query_selector_all(".lane-name")?;
-        for index in 0..names.length() {
-            let Some(name) = names.get(index).and_then(|node| node.dyn_into::<Element>().ok())
-            else {
-                continue;
-            };
-            let rect = name.get_bounding_client_rect();
-            let middle = rect.top() + rect.height() / 2.0 - top;
-            let label = name.text_content().unwrap_or_default();
-            let name = text_element(&name, (GAP, height + middle), label.trim())?;
-            root.append_child(&name)?;
-        }
-        height += size(&timeline).1;
-        if let Some(axis) = find(".lanes-axis svg") {
-            let drawing = with_styles(&axis, (NAMES_WIDTH, height))?;
-            root.append_child(&drawing)?;
-            height += size(&axis).1;
-        }
-        height += GAP;
-    }
-    let timeline_width =
-        find(".lanes-drawing").map_or(0.0, |timeline| NAMES_WIDTH + size(&timeline).0);
-    let size = (width.max(timeline_width), height);
-    root.set_attribute("width", &format!("{:.0}", size.0))?;
-    root.set_attribute("height", &format!("{:.0}", size.1))?;
-    Ok((XmlSerializer::new()?.serialize_to_string(&root)?, size))
+    root.set_attribute("width", &format!("{width:.0}"))?;
+    root.set_attribute("height", &format!("{height:.0}"))?;
+    Ok((XmlSerializer::new()?.serialize_to_string(&root)?, (width, height)))
 }
 
 fn element(name: &str, attributes: &[(&str, &str)]) -> Result<Element, JsValue> {
@@ -223,8 +195,8 @@ fn wrap(text: &str, max_chars: f64) -> Vec<String> {
     lines
 }
 
-/// Clones a drawing with its computed styles inlined, positioned at `(x, y)`.
-fn with_styles(drawing: &Element, (x, y): (f64, f64)) -> Result<Element, JsValue> {
+/// Clones a drawing with its computed styles inlined.
+fn with_styles(drawing: &Element) -> Result<Element, JsValue> {
     let copy: Element = drawing.clone_node_with_deep(true)?.dyn_into()?;
     let (all, copies) = (drawing.query_selector_all("*")?, copy.query_selector_all("*")?);
     inline_styles(drawing, &copy, None)?;
@@ -238,8 +210,6 @@ fn with_styles(drawing: &Element, (x, y): (f64, f64)) -> Result<Element, JsValue
         }
         inline_styles(&original, &copy, original.parent_element().as_ref())?;
     }
-    copy.set_attribute("x", &format!("{x:.1}"))?;
-    copy.set_attribute("y", &format!("{y:.1}"))?;
     Ok(copy)
 }
 

@@ -1,6 +1,6 @@
 //! The event log's format: what happened, where, in which order, and why.
 //!
-//! Every view (diagram, timeline, tables, transcript, invariants) is a function of a list of these
+//! Every view (diagram, requests, tables, transcript, invariants) is a function of a list of these
 //! events and a cursor. The lab assigns each event its `seq`. The pair of `node` and `local_seq`
 //! identifies an event permanently, so resending a batch is idempotent.
 //!

@@ -27,7 +27,7 @@ use crate::client::api::ObjectStatus;
 use crate::client::traffic::{Received, Traffic};
 use crate::notify::Notify;
 
-/// Simulated one-way latency, long enough to be visible on the timeline.
+/// Simulated one-way latency, so that a request and its response have different times.
 const LATENCY_MS: u64 = 24;
 /// The minimum timer delay. Events closer together than this are batched.
 const TIMER_MIN_MS: u64 = 15;

@@ -3,10 +3,9 @@
 use leptos::prelude::*;
 
 use crate::browser::focus::focus;
+use crate::components::event_slider::event_slider;
 use crate::components::icon::Icon;
 use crate::components::keys::Dialog;
-use crate::narration;
-use crate::playback::Playback;
 use crate::session::Session;
 
 const BUTTON: &str = "more-button";
@@ -63,7 +62,7 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
             {play_item}
             {items}
             {restart_item}
-            {event_slider(session)}
+            {event_slider(session.lab_view, Callback::new(move |n| session.show_event(n)))}
         </div>
         <Dialog title="Start over?" open=is_confirming>
             <p>"Your position and your answers here are cleared."</p>
@@ -75,35 +74,4 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
             </div>
         </Dialog>
     }
-}
-
-/// Moves the cursor through the events that have happened so far.
-fn event_slider(session: Session) -> AnyView {
-    let n_events = move || session.playback.with(Playback::len);
-    let description = move || {
-        let cursor = session.cursor.get();
-        session.playback.with(|log| {
-            let event = cursor.checked_sub(1).and_then(|index| log.event(index));
-            let text = event.map_or("no events yet".to_owned(), narration::sentence);
-            format!("event {cursor} of {}: {text}", log.len())
-        })
-    };
-    view! {
-        <label>
-            "Position in the recording"
-            <input
-                type="range"
-                aria-valuetext=description
-                min="0"
-                max=n_events
-                prop:value=move || session.cursor.get().min(n_events())
-                on:input=move |event| {
-                    if let Ok(cursor) = event_target_value(&event).parse() {
-                        session.show_event(cursor);
-                    }
-                }
-            />
-        </label>
-    }
-    .into_any()
 }

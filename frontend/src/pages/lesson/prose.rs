@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
 use crate::components::prediction::{Grading, PredictionCard};
-use crate::figure::PANES;
+use crate::figure::linked_pane;
 use crate::pages::lesson::compare::compare_page;
 use crate::pages::lesson::{attempt, next, paper, phone};
 use crate::room::context::{InRoom, Role};
@@ -76,8 +76,7 @@ fn open_pane(event: &web_sys::MouseEvent, pane: RwSignal<&'static str>) {
     let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
     let link = target.and_then(|element| element.closest("a[href^='#tab-']").ok().flatten());
     let Some(href) = link.and_then(|link| link.get_attribute("href")) else { return };
-    let linked_pane = PANES.iter().find(|(id, _)| href.strip_prefix("#tab-") == Some(id));
-    if let Some((id, _)) = linked_pane {
+    if let Some(id) = linked_pane(&href) {
         event.prevent_default();
         pane.set(id);
         // In a debrief and on a phone, the panel is below the text.

@@ -1,27 +1,24 @@
 //! Places a schedule's events on the timeline.
 //!
-//! A lab's timeline omits labels that don't fit. A shrunk schedule is short and every message
-//! matters, so this layout moves events apart until all labels fit.
-
-use protocol::trace::MessageId;
+//! A shrunk schedule is short and every message matters, so events move apart until all labels fit.
 
 use super::format::{Event, Kind, Schedule};
-use crate::layout::measure;
-use crate::layout::timeline::{
-    self, BarStyle, Dot, LABEL, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL,
+use super::shapes::{
+    BarStyle, Dot, EdgeStatus, FOOT, LABEL, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL,
     TimelineLayout, Tone,
 };
-use crate::playback::tracks::EdgeStatus;
+use crate::layout::measure;
 use crate::wording::span;
 
 /// The minimum distance between events, in pixels.
 const STEP: f64 = 26.0;
+/// The distance between lanes.
+const LANE: f64 = 54.0;
 /// The space on each side of a label.
 const LABEL_GAP: f64 = 6.0;
 const LABEL_WIDTH_MAX: f64 = 260.0;
 
 pub(super) struct Layout {
-    /// Has one dot per event, in order.
     picture: TimelineLayout,
     pub(super) width: f64,
 }
@@ -30,17 +27,17 @@ impl Layout {
     pub(super) fn new(schedule: &Schedule) -> Self {
         let nodes = schedule.nodes();
         let lane_of = |name: &str| nodes.iter().position(|node| *node == name).unwrap_or(0);
-        let order: Vec<_> = (0..nodes.len()).collect();
-        let (rows, height) = timeline::rows(nodes.len(), &order, f64::INFINITY);
+        let rows = (1..=nodes.len()).map(|lane| LANE * lane as f64).collect();
+        let height = LANE * (nodes.len() as f64 + 0.5) + FOOT;
         let mut picture = TimelineLayout { rows, height, ..TimelineLayout::default() };
         let mut label_ends = vec![0.0; nodes.len()];
         let mut x = 0.0_f64;
-        for (index, event) in schedule.events.iter().enumerate() {
+        for event in &schedule.events {
             let lane = lane_of(&event.node);
             x = (x + STEP).max(label_ends[lane]);
             let (y, (dot, tone)) = (picture.rows[lane], style(event.kind));
             let violates = event.kind == Kind::Violation;
-            picture.dots.push(PlacedDot { index, x, y, dot, violates });
+            picture.dots.push(PlacedDot { x, y, dot });
             if !event.label.is_empty() {
                 // A violation's label is the invariant's name, which alone would state the opposite.
                 let prefix = if violates { "Violated: " } else { "" };
@@ -90,7 +87,6 @@ impl Layout {
     /// Adds a line for each delivery or drop of a message, or a stub if it is still in flight.
     fn add_edges(&mut self, events: &[Event], send: usize, to_lane: usize) {
         let TimelineLayout { dots, rows, edges, .. } = &mut self.picture;
-        let Ok(request) = MessageId::try_from(send.to_string().as_str()) else { return };
         let from = &dots[send];
         let related = events.iter().zip(&*dots).filter(|(e, _)| e.message == events[send].message);
         let mut outcomes: Vec<_> = related
@@ -107,7 +103,6 @@ impl Layout {
             let progress = if fate == EdgeStatus::Arrived { 1.0 } else { 0.6 };
             PlacedEdge {
                 ends: [(from.x, from.y), (x, from.y + (rows[to_lane] - from.y) * progress)],
-                request: request.clone(),
                 fate,
                 is_reply: events[send].kind == Kind::Response,
                 is_spotlit: false,
@@ -153,10 +148,10 @@ pub(super) fn style(kind: Kind) -> (Dot, Tone) {
         Kind::Request => (Dot::Plain, Tone::Strong),
         Kind::Response | Kind::Restart | Kind::Resume => (Dot::Plain, Tone::Soft),
         Kind::Deliver | Kind::Note => (Dot::Minor, Tone::Soft),
-        Kind::Commit => (Dot::Applied, Tone::Good),
-        Kind::Alarm => (Dot::Granted, Tone::Holds),
+        Kind::Commit => (Dot::Commit, Tone::Good),
+        Kind::Alarm => (Dot::Alarm, Tone::Holds),
         Kind::Drop | Kind::Pause | Kind::Fault => (Dot::Fault, Tone::Fault),
-        Kind::Crash => (Dot::Crashed, Tone::Fault),
-        Kind::Violation => (Dot::Rejected, Tone::Bad),
+        Kind::Crash => (Dot::Crash, Tone::Fault),
+        Kind::Violation => (Dot::Violation, Tone::Bad),
     }
 }

@@ -7,12 +7,12 @@ use leptos::prelude::*;
 
 use super::format::Schedule;
 use super::layout::{long_span, style};
+use super::shapes::Tone;
 use super::storage::storage;
 use super::timeline::timeline;
 use crate::browser::scroll;
 use crate::components::inline_code::with_code;
 use crate::components::keys::{self, KeyAction};
-use crate::layout::timeline::Tone;
 
 pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
     let (violation, last) = (schedule.violation_index(), schedule.events.len() - 1);

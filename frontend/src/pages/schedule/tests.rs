@@ -2,10 +2,9 @@ use serde_json::{Value, json};
 
 use super::format::Schedule;
 use super::layout::Layout;
+use super::shapes::{EdgeStatus, LABEL};
 use super::storage::{Change, diff};
 use crate::layout::measure;
-use crate::layout::timeline::LABEL;
-use crate::playback::tracks::EdgeStatus;
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.
 fn example() -> Value {
@@ -43,7 +42,9 @@ fn every_message_has_its_lines_and_no_labels_overlap() {
         ]
     );
     assert_eq!((picture.bars[0].x0, picture.bars[0].x1), (picture.dots[4].x, picture.dots[5].x));
-    assert!(picture.dots.iter().all(|dot| layout.event_at(dot.x, dot.y) == Some(dot.index)));
+    for (index, dot) in picture.dots.iter().enumerate() {
+        assert_eq!(layout.event_at(dot.x, dot.y), Some(index));
+    }
     assert_eq!(picture.labels.len(), 6);
     for (index, label) in picture.labels.iter().enumerate() {
         let right = label.x + measure::sans(&label.text, LABEL);

@@ -1,14 +1,14 @@
-//! A schedule's timeline. It shares its drawing and styles with a lab's timeline.
+//! A schedule's timeline.
 
 use std::sync::Arc;
 
 use leptos::html::Div;
 use leptos::prelude::*;
 
+use super::drawing::draw;
 use super::format::Schedule;
 use super::layout::Layout;
 use crate::browser::scroll::after_paint;
-use crate::components::timeline::drawing::{draw, draw_axis};
 
 /// Space kept visible to the right of the cursor for the selected event's label, in pixels.
 const LOOKAHEAD: f64 = 220.0;
@@ -58,8 +58,7 @@ pub(super) fn timeline(schedule: Arc<Schedule>, selected: RwSignal<usize>) -> An
                     aria-valuetext=move || crate::wording::plain(&schedule.describe(selected.get()))
                 >
                     <svg width=width height=height aria-hidden="true" on:click=on_click>
-                        {move || draw(&picture.read(), 0.0, width, selected.get() + 1)}
-                        {draw_axis(&picture.read_untracked(), 0.0, width)}
+                        {move || draw(&picture.read(), width, selected.get() + 1)}
                     </svg>
                 </div>
             </div>
