@@ -106,6 +106,10 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     let started_at = Instant::now();
     let stages = options.stages()?;
     let profile = options.profile(env::var(PROFILE_VARIABLE).ok().as_deref())?;
+    let needs_browser = stages.iter().any(|stage| matches!(stage.name, "browser" | "deploy"));
+    if needs_browser {
+        browsers::check(project)?;
+    }
     setup::ensure(project)?;
     let context = Context {
         project,
@@ -218,7 +222,7 @@ mod tests {
 
     #[test]
     fn a_stage_that_cannot_run_is_rejected() {
-        for (only, extended) in [("unti", false), ("unit", true)] {
+        for (only, extended) in [("unti", false), ("format", true)] {
             let options = Options { only: Some(only.into()), extended, ..Options::default() };
             assert!(options.stages().is_err_and(|error| error.to_string().contains(only)));
         }

@@ -18,7 +18,7 @@
 //! The first four rules are required for correctness, and the next three are redundant safeguards.
 //! The four rules that are not listed concern balances, legs and inquiries, and make no difference
 //! to a single transaction with well-behaved clients. `replay/transfer.rs` finds violations for
-//! three of them by adding extra requests, and the protocol crate's `tests/two_phase.rs` has a
+//! three of them by adding extra requests, and the protocol crate's `simulation` test has a
 //! schedule for each.
 //!
 //! K1, N7 and the other case numbers are defined in `lessons/cases.toml`. The released variants of

@@ -27,6 +27,11 @@ const OTHER_ENGINES: &[Package] = &[
 
 static INSTALLING: Mutex<Option<JoinHandle<()>>> = Mutex::new(None);
 
+/// Fails if the user has to install Chromium, so that a run says so before its first test.
+pub(crate) fn check(project: &Project) -> Result<()> {
+    if apt::is_available() { Ok(()) } else { chromium::ensure(project).map(drop) }
+}
+
 pub(crate) fn install_in_background(project: &Project, needs_all_engines: bool) {
     let project = project.clone();
     if let (true, Ok(mut installing)) = (apt::is_available(), INSTALLING.lock()) {

@@ -35,7 +35,8 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
              to the path of Chromium or Chrome"
         );
     }
-    apt::install(project, "chromium", "CHROMIUM")?;
+    apt::install(project, "chromium", "CHROMIUM")
+        .context("the browser tests need Chromium or Chrome")?;
     find().context("apt-get installed chromium, but it is in none of the usual places")
 }
 

@@ -1,7 +1,7 @@
 //! Runs `cargo test` and parses its output.
 //!
-//! Tests are split into stages by file name: `model*`, `golden*`, `dependencies`, and the rest. All
-//! stages share one compilation.
+//! Cargo compiles a crate again for each profile and each set of features, so every stage uses one
+//! of two [`Selection`]s.
 
 use std::fs;
 use std::process::Command;
@@ -15,10 +15,24 @@ use crate::report::{Failure, Report, Timing};
 use crate::setup::postgres;
 use crate::test::context::{Context, Tier};
 
-/// Name prefixes of the test files that have their own stage.
-const STAGE_PREFIXES: &[&str] = &["model", "golden", "dependencies"];
+/// Packages that compile together.
+struct Selection {
+    profile: &'static str,
+    packages: &'static [&'static str],
+}
 
-/// The crates to search for integration tests and documentation examples.
+/// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
+const LIGHT: Selection =
+    Selection { profile: "dev", packages: &["checker", "lessons", "protocol", "site", "xtask"] };
+
+/// The views, the Worker and the exhaustive tests, on optimized state machines.
+const HEAVY: Selection =
+    Selection { profile: "test", packages: &["fencepost-worker", "frontend", "search"] };
+
+/// The integration tests of the `unit` stage. The others have their own stages.
+const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
+
+/// The crates to search for documentation examples.
 const CRATES: &[&str] = &[
     "frontend",
     "frontend/site",
@@ -29,63 +43,58 @@ const CRATES: &[&str] = &[
     "xtask",
 ];
 
+impl Selection {
+    /// A command that runs these integration tests.
+    fn command(&self, context: &Context<'_>, tests: &[&str]) -> Command {
+        let mut command = context.cargo();
+        command.args(["test", "--no-fail-fast", "--profile", self.profile]);
+        command.args(self.packages.iter().flat_map(|package| ["--package", package]));
+        command.args(tests.iter().flat_map(|test| ["--test", test]));
+        command
+    }
+}
+
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
-    let mut command = unit_tests(context)?;
-    command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
-    run(context, "unit tests", command)
+    let mut report = Report::default();
+    if context.includes(Tier::Quick) {
+        let mut command = LIGHT.command(context, &UNIT_TESTS);
+        report += run(context, "unit tests", command.args(["--lib", "--bin", "xtask"]))?;
+    }
+    if context.includes(Tier::Extended) {
+        let mut command = HEAVY.command(context, &[]);
+        report += run(context, "views and sweeps", command.arg("--lib"))?;
+        let mut command = LIGHT.command(context, &["stores"]);
+        command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
+        report += run(context, "store tests", &mut command)?;
+    }
+    Ok(report)
 }
 
 pub(super) fn gate(context: &Context<'_>) -> Result<Report> {
-    run(context, "dependency gate", named(context, "dependencies")?)
+    run(context, "dependency gate", &mut LIGHT.command(context, &["dependencies"]))
 }
 
 pub(super) fn golden(context: &Context<'_>) -> Result<Report> {
-    run(context, "golden tests", named(context, "golden")?)
+    run(context, "golden tests", &mut LIGHT.command(context, &["golden"]))
 }
 
 pub(super) fn model(context: &Context<'_>) -> Result<Report> {
-    run(context, "model tests", named(context, "model")?)
+    run(context, "model tests", &mut HEAVY.command(context, &["model"]))
 }
 
 pub(super) fn docs(context: &Context<'_>) -> Result<Report> {
-    let mut report = Report::default();
-    if context.includes(Tier::Quick) {
-        report += run(context, "documentation tests", doc_tests(context)?)?;
-    }
-    if context.includes(Tier::Extended) && context.filter.is_none() {
+    let mut report = run(context, "documentation tests", &mut doc_tests(context)?)?;
+    if context.filter.is_none() {
         report += context.check("rustdoc", &mut rustdoc(context))?;
     }
     Ok(report)
 }
 
-fn run(context: &Context<'_>, label: &str, mut command: Command) -> Result<Report> {
+fn run(context: &Context<'_>, label: &str, command: &mut Command) -> Result<Report> {
     if let Some(filter) = context.filter {
         command.args(["--", filter]);
     }
-    context.run_tests(label, &mut command, read)
-}
-
-/// All tests without a stage of their own.
-fn unit_tests(context: &Context<'_>) -> Result<Command> {
-    let mut command = cargo_test(context);
-    // Skip the front end's binaries, which are thin wrappers. Testing them would compile its
-    // library a second time, the slowest step of the run.
-    command.args(["--lib", "--bin", "xtask"]);
-    for file in files(context.project)? {
-        if !STAGE_PREFIXES.iter().any(|start| file.starts_with(start)) {
-            command.args(["--test", &file]);
-        }
-    }
-    Ok(command)
-}
-
-/// The test files whose name starts with `start`.
-fn named(context: &Context<'_>, start: &str) -> Result<Command> {
-    let mut command = cargo_test(context);
-    for file in files(context.project)?.iter().filter(|file| file.starts_with(start)) {
-        command.args(["--test", file]);
-    }
-    Ok(command)
+    context.run_tests(label, command, read)
 }
 
 /// The documentation examples.
@@ -121,30 +130,6 @@ fn rustdoc(context: &Context<'_>) -> Command {
     let mut command = context.cargo();
     command.args(["doc", "--workspace", "--no-deps", "--document-private-items", "--keep-going"]);
     command.env("RUSTDOCFLAGS", "--deny warnings");
-    command
-}
-
-/// The names of all integration tests.
-fn files(project: &Project) -> Result<Vec<String>> {
-    let mut names = Vec::new();
-    for folder in CRATES {
-        let tests = project.path(folder).join("tests");
-        for file in fingerprint::files_below(&tests)? {
-            // Files in subfolders are modules, not test targets.
-            if file.parent() == Some(&tests)
-                && file.extension().is_some_and(|extension| extension == "rs")
-                && let Some(name) = file.file_stem()
-            {
-                names.push(name.to_string_lossy().into_owned());
-            }
-        }
-    }
-    Ok(names)
-}
-
-fn cargo_test(context: &Context<'_>) -> Command {
-    let mut command = context.cargo();
-    command.args(["test", "--workspace", "--no-fail-fast"]);
     command
 }
 
@@ -200,6 +185,39 @@ mod tests {
     use std::path::Path;
 
     use super::*;
+
+    fn cargo_output(command: &mut Command) -> String {
+        let output = command.output().unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    #[test]
+    fn every_package_and_integration_test_belongs_to_a_stage() {
+        let args = ["metadata", "--no-deps", "--format-version=1"];
+        let metadata = cargo_output(Command::new(env!("CARGO")).args(args));
+        let metadata: serde_json::Value = serde_json::from_str(&metadata).unwrap();
+        // The `examples` stage tests the reference Worker, on workerd.
+        let packages = [LIGHT.packages, HEAVY.packages, &["coordination"]].concat();
+        let tests = [&UNIT_TESTS[..], &["dependencies", "golden", "model", "stores"]].concat();
+        for package in metadata["packages"].as_array().unwrap() {
+            assert!(packages.iter().any(|name| package["name"] == *name), "{}", package["name"]);
+            let targets = package["targets"].as_array().unwrap();
+            for target in targets.iter().filter(|target| target["kind"][0] == "test") {
+                assert!(tests.iter().any(|name| target["name"] == *name), "{target}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_quick_tier_compiles_neither_leptos_nor_browser_bindings() {
+        let mut command = Command::new(env!("CARGO"));
+        command.args(["tree", "--prefix=none"]);
+        command.args(LIGHT.packages.iter().flat_map(|package| ["--package", package]));
+        for line in cargo_output(&mut command).lines() {
+            assert!(!line.starts_with("leptos") && !line.starts_with("wasm-bindgen"), "{line}");
+        }
+    }
 
     #[test]
     fn documentation_examples_are_found_in_every_library() {

@@ -60,13 +60,13 @@ const fn tests(
 /// The stages, in the order that `--only` runs them.
 pub(super) const STAGES: &[Stage] = &[
     check("format", QUICK, First, "the code is formatted", format),
-    check("lint", QUICK, First, "oxlint, stylelint, prettier, tsc and clippy", lint),
-    tests("unit", QUICK, First, "unit and integration tests", rust::unit),
+    check("lint", BOTH, First, "oxlint, stylelint, prettier, tsc and clippy", lint),
+    tests("unit", BOTH, First, "unit and integration tests", rust::unit),
     tests("gate", QUICK, First, "what each crate may depend on", rust::gate),
     tests("examples", EXTENDED, Background, "the reference Workers on workerd", workerd::examples),
     tests("golden", QUICK, Background, "every lesson's script in the simulator", rust::golden),
-    tests("docs", BOTH, Background, "documentation examples, and rustdoc", rust::docs),
-    tests("model", QUICK, Background, "exhaustive model checks", rust::model),
+    tests("docs", EXTENDED, Background, "documentation examples, and rustdoc", rust::docs),
+    tests("model", EXTENDED, Background, "model checks, and the challenges", rust::model),
     check("tools", EXTENDED, Background, "clippy on the build tools", lint_tools),
     tests("recipes", EXTENDED, Foreground, "the recipes on PostgreSQL and Redis", workerd::recipes),
     check("build", EXTENDED, Foreground, "release build and size budgets", workerd::build),
@@ -88,8 +88,13 @@ fn format(context: &Context<'_>) -> Result<Report> {
 }
 
 fn lint(context: &Context<'_>) -> Result<Report> {
-    let mut report = web_lint::check(context)?;
-    report += clippy(context, "clippy", "")?;
+    let mut report = Report::default();
+    if context.includes(Tier::Quick) {
+        report += web_lint::check(context)?;
+    }
+    if context.includes(Tier::Extended) {
+        report += clippy(context, "clippy", "")?;
+    }
     Ok(report)
 }
 

@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
 
-#[path = "api/example.rs"]
 mod example;
-#[path = "api/schema.rs"]
 mod schema;
 
 use schema::Schemas;

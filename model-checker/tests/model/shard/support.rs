@@ -6,11 +6,6 @@
 //!
 //! Liveness is not checked. Stateright's `eventually` is unreliable on cyclic paths, so progress is
 //! checked as reachability (`sometimes`).
-#![allow(dead_code, unused_imports, reason = "each test binary uses its own part")]
-#![allow(unreachable_pub, reason = "a test binary exports nothing")]
-
-pub mod claims;
-pub mod shards;
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -28,8 +23,6 @@ pub struct StepResult<M: Machine> {
     pub events: Vec<TraceKind>,
     /// The second half of the step, if an `atomic_…` rule is off.
     pub deferred: Option<M::Input>,
-    /// When the alarm fires next.
-    pub next_deadline: Option<u64>,
 }
 
 /// Restores a state machine from `record`, applies one input and collects the effects.
@@ -42,13 +35,8 @@ pub fn step<M: Machine>(
     let mut machine = M::restore(Some(record.clone()), rules);
     let mut effects = Effects::<M>::new();
     machine.step(now_ms, input, &mut effects);
-    let mut result = StepResult {
-        record: record.clone(),
-        reply: None,
-        events: Vec::new(),
-        deferred: None,
-        next_deadline: machine.next_deadline(),
-    };
+    let mut result =
+        StepResult { record: record.clone(), reply: None, events: Vec::new(), deferred: None };
     for effect in effects {
         match effect {
             Effect::Persist(record) => {
@@ -67,12 +55,6 @@ pub fn step<M: Machine>(
     }
     assert!(result.record == *machine.record(), "a step must persist every change");
     result
-}
-
-/// Prints a result that the harness shows if the test fails, to help update the expected value.
-#[allow(clippy::print_stdout, reason = "captured by the test harness")]
-pub fn print_on_failure(text: &str) {
-    println!("{text}");
 }
 
 /// Explores every state. Returns the names of the discovered properties and the number of states.

@@ -3,17 +3,11 @@
 //!
 //! The submodules run `fencepost.sql`, and check what the lessons say about PostgreSQL.
 
-#[path = "stores/demo.rs"]
 mod demo;
-#[path = "stores/isolation.rs"]
 mod isolation;
-#[path = "stores/postgres.rs"]
 mod postgres;
-#[path = "stores/schema.rs"]
 mod schema;
-#[path = "stores/session.rs"]
 mod session;
-#[path = "stores/two_phase_commit.rs"]
 mod two_phase_commit;
 
 use postgres::Postgres;
@@ -22,7 +16,7 @@ use protocol::fence::{FenceInput, FenceReply, FenceRules, FencedResource, Read, 
 use protocol::machine::{Effect, Effects, Machine};
 use protocol::rules::{RuleValue, Rules as _};
 
-const CONTRACT: &str = include_str!("stores/contract.txt");
+const CONTRACT: &str = include_str!("contract.txt");
 
 /// Runs the contract cases whose rules contain `store`. `perform` executes a statement for a case.
 fn check_contract(store: &str, mut perform: impl FnMut(&str, &Statement) -> StoreResponse) {

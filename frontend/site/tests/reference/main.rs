@@ -5,19 +5,12 @@
 use std::fs;
 use std::path::Path;
 
-#[path = "reference/api.rs"]
 mod api;
-#[path = "reference/examples.rs"]
 mod examples;
-#[path = "reference/limits.rs"]
 mod limits;
-#[path = "reference/markdown.rs"]
 mod markdown;
-#[path = "reference/rules.rs"]
 mod rules;
-#[path = "reference/script.rs"]
 mod script;
-#[path = "reference/source.rs"]
 mod source;
 
 /// Compares the named sections of a page in `docs/` with their generated Markdown.

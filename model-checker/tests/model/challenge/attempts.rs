@@ -4,7 +4,7 @@ use search::challenge::{
     Attempt, Error, MOVES_MAX, Query, Request, Response, SLUGS, Tone, respond, verdict,
 };
 
-use crate::support::{attempt, ids, shortest_win};
+use super::support::{attempt, ids, shortest_win};
 
 #[test]
 fn a_view_shows_results_the_current_line_and_spent_budgets() {

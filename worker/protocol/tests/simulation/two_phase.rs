@@ -1,16 +1,7 @@
 //! Scripted and random schedules for two-phase commit, under the published and the repaired rules.
 //!
 //! A prefix such as `k1` or `p3` names the failure case in `lessons/cases.toml`.
-#![allow(unreachable_pub, dead_code, reason = "a test binary exports nothing")]
 
-#[path = "two_phase/bank.rs"]
-mod bank;
-#[path = "simulation/draw.rs"]
-mod draw;
-#[path = "two_phase/random.rs"]
-mod random;
-
-use bank::{Bank, body, node};
 use protocol::control::{Control, Crash};
 use protocol::invariant::Invariant;
 use protocol::object::{Reply, Request};
@@ -20,6 +11,8 @@ use protocol::transaction::account::AccountReply;
 use protocol::transaction::coordinator::TxnReply;
 
 use Preset::{Published, Repaired};
+
+use crate::bank::{Bank, body, node};
 
 const ALL: [&str; 3] = ["account/a", "account/b", "transaction/t"];
 
@@ -596,7 +589,7 @@ fn in_doubt_and_total(bank: &Bank) -> (bool, i64) {
 fn repaired_rules_are_safe_and_terminate_under_random_schedules() {
     let (mut n_done, mut n_committed, mut n_crashes, mut n_lost) = (0, 0, 0, 0);
     for seed in 0..N_SEEDS {
-        let bank = random::run(seed, Repaired);
+        let bank = crate::random_transfers::run(seed, Repaired);
         assert_eq!(bank.violations(), [], "seed {seed}");
         assert_eq!(in_doubt_and_total(&bank), (false, 300), "seed {seed}");
         n_done += bank.count(|kind| matches!(kind, TraceKind::TransactionDone { .. }));
@@ -614,7 +607,7 @@ fn published_rules_violate_invariants_under_random_schedules() {
     let mut violations = std::collections::BTreeSet::new();
     let mut n_in_doubt = 0;
     for seed in 0..N_SEEDS {
-        let bank = random::run(seed, Published);
+        let bank = crate::random_transfers::run(seed, Published);
         violations.extend(bank.violations());
         n_in_doubt += u64::from(in_doubt_and_total(&bank).0);
     }
@@ -633,7 +626,8 @@ fn published_rules_violate_invariants_under_random_schedules() {
 
 #[test]
 fn same_seed_produces_same_log() {
-    let (first, second) = (random::run(7, Repaired), random::run(7, Repaired));
+    let (first, second) =
+        (crate::random_transfers::run(7, Repaired), crate::random_transfers::run(7, Repaired));
     assert!(first.world.log() == second.world.log());
-    assert!(first.world.log() != random::run(8, Repaired).world.log());
+    assert!(first.world.log() != crate::random_transfers::run(8, Repaired).world.log());
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use search::challenge::{Attempt, MOVES_MAX, SLUGS};
 
+use super::random::play;
+use super::support::{attempt, ids};
+use super::verdicts::EXPECTED;
 use crate::draw::Rng;
-use crate::random::play;
-use crate::support::{attempt, ids};
-use crate::verdicts::EXPECTED;
 
 #[test]
 fn every_random_losing_run_ends_with_a_reason_from_that_run() {

@@ -7,7 +7,7 @@ use lessons::script::{Script, parse};
 
 /// Each released variant: its lesson, its ID and its steps.
 fn released() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {
-    include_str!("../src/former_steps.txt").lines().map(|line| {
+    include_str!("../../src/former_steps.txt").lines().map(|line| {
         let mut words = line.split(' ');
         (words.next().unwrap(), words.next().unwrap(), words.map(str::to_owned).collect())
     })

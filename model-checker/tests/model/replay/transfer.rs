@@ -1,8 +1,8 @@
 //! Replays two-phase commit schedules in the simulator.
 
+use super::playing::{assert_script_passes, run_script};
+use super::schedules::{random_walk, search};
 use crate::draw::Rng;
-use crate::playing::{assert_script_passes, run_script};
-use crate::schedules::{random_walk, search};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
 use search::{Action, Bounds, ExtraRequest, Transfer, TransferProperty};

@@ -15,16 +15,20 @@
 //! A client that missed a response may retry at the new shard immediately, because the old shard
 //! transfers its latest operations with the keys (FC-29). A rejection from a shard that is behind
 //! the client's map is not final, because that shard may still open at the client's epoch.
-//! `simulation.rs` covers that case.
+//! The `simulation` test in `protocol` covers that case.
 
-mod model;
+mod claims;
+mod shards;
+mod support;
 
 use std::collections::BTreeSet;
 
-use model::shards::{MigrationModel, ShardProperty};
-use model::{explore, print_on_failure, shortest_counterexample};
 use protocol::rules::{RuleValue, Rules};
 use protocol::shard::ShardRules;
+
+use crate::checker::print_on_failure;
+use shards::{MigrationModel, ShardProperty};
+use support::{explore, shortest_counterexample};
 
 fn repaired(n_ops: u8) -> MigrationModel {
     MigrationModel {

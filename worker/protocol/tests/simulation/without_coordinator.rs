@@ -1,11 +1,6 @@
 //! Scripted schedules for three-phase commit and Paxos Commit, which test how participants finish a
 //! transaction when the coordinator does not respond.
-#![allow(unreachable_pub, dead_code, reason = "a test binary exports nothing")]
 
-#[path = "two_phase/bank.rs"]
-mod bank;
-
-use bank::{Bank, body};
 use protocol::control::Control;
 use protocol::invariant::Invariant;
 use protocol::object::{Reply, Request};
@@ -13,6 +8,8 @@ use protocol::rules::Preset;
 use protocol::sim::Ticket;
 use protocol::trace::{CrashPoint, DeliveryMode, TraceKind};
 use protocol::transaction::acceptor::AcceptorReply;
+
+use crate::bank::{Bank, body};
 
 const THREE_PHASE: &str = r#","three_phase":true"#;
 const PAXOS: &str = r#","acceptors":["x","y","z"]"#;

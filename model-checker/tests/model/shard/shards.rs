@@ -20,7 +20,7 @@ use protocol::trace::TraceKind;
 use stateright::{Model, Property};
 
 use super::claims::properties;
-use super::step;
+use super::support::step;
 
 properties! {
     MigrationModel, MigrationState;

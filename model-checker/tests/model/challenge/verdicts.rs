@@ -2,7 +2,7 @@
 
 use search::challenge::{Attempt, FixVerdict, SLUGS, fixes, verdict};
 
-use crate::support::{attempt, shortest_win, simulate};
+use super::support::{attempt, shortest_win, simulate};
 
 /// Each challenge's fewest moves, and the only fix that holds.
 pub const EXPECTED: [(&str, usize, &str); 10] = [

@@ -2,7 +2,7 @@
 
 use search::challenge::SLUGS;
 
-use crate::support::{attempt, ids};
+use super::support::{attempt, ids};
 
 /// The challenge, the fix and the moves of a win. Together they use every kind of move ID.
 const WINS: &[(&str, Option<&str>, &str)] = &[

@@ -11,7 +11,7 @@ use search::report::{
 };
 use search::{Bounds, ExtraRequest, Transfer};
 
-use crate::lease::repaired_model;
+use super::lease::repaired_model;
 
 fn relevant_rules<M: Replayable + Copy>(model: M, invariant: &str) -> Vec<String> {
     let explained = advance_explained(&mut explorer(model, Some(invariant)), &model, STATES_MAX);

@@ -6,8 +6,8 @@ use lessons::challenge::ChangeKind;
 use lessons::publish::Course;
 use search::challenge::{SLUGS, fixes};
 
-use crate::support::attempt;
-use crate::verdicts::EXPECTED;
+use super::support::attempt;
+use super::verdicts::EXPECTED;
 
 /// Every line of code that the page shows.
 fn shown_code(slug: &str, fix: Option<&str>) -> BTreeSet<String> {

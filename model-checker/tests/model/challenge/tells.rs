@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lessons::challenge::{ChangeKind, Fix};
 use lessons::publish::Course;
 
-use crate::verdicts::EXPECTED;
+use super::verdicts::EXPECTED;
 
 /// How many more of the ten challenges a shortcut may solve than guessing does.
 const ADVANTAGE_MAX: f64 = 1.5;

@@ -1,18 +1,17 @@
 //! Exhaustive checks of small models. All invariants hold with every rule on. Turning one rule off
 //! violates exactly the invariants that the rule protects.
 //!
-//! All models share one test binary, so that every core stays busy until the last test finishes.
+//! The challenges and the replays share this test binary, so that every core stays busy to the end.
 #![allow(unreachable_pub, reason = "a test binary exports nothing")]
 
-#[path = "model/checker.rs"]
+mod challenge;
 mod checker;
-#[path = "model/fence.rs"]
+#[path = "../../../worker/protocol/tests/simulation/draw.rs"]
+mod draw;
 mod fence;
-#[path = "model/lease.rs"]
 mod lease;
-#[path = "model/silence.rs"]
+mod replay;
+mod shard;
 mod silence;
-#[path = "model/two_phase.rs"]
 mod two_phase;
-#[path = "model/verdicts.rs"]
 mod verdicts;

@@ -6,8 +6,8 @@ use lessons::runner::delivery::held_messages;
 use protocol::invariant::{self, Invariant};
 use search::challenge::{Actor, SLUGS, View};
 
+use super::support::{attempt, simulate, variants};
 use crate::draw::Rng;
-use crate::support::{attempt, simulate, variants};
 
 /// Plays random enabled moves until none is left or `n_moves` are played. Returns every view.
 pub fn play(slug: &str, fix: Option<&str>, rng: &mut Rng, n_moves: u64) -> Vec<View> {

@@ -13,7 +13,7 @@ type Trial<'a> = (&'a str, &'a str, Outcome, &'a str);
 
 macro_rules! log {
     ($name:literal) => {
-        ($name, include_str!(concat!("trials/", $name, ".json")))
+        ($name, include_str!(concat!("../trials/", $name, ".json")))
     };
 }
 

@@ -5,26 +5,17 @@
 //!
 //! The seeds are fixed. A failure reports its seed: pass it to `run_lease` or `run_shards` to
 //! reproduce the schedule.
-#![allow(unreachable_pub, reason = "a test binary exports nothing")]
-
-#[path = "simulation/draw.rs"]
-mod draw;
-#[path = "simulation/holder.rs"]
-mod holder;
-#[path = "simulation/network.rs"]
-mod network;
-#[path = "simulation/router.rs"]
-mod router;
 
 use std::collections::BTreeSet;
 
-use holder::Holder;
-use network::{Actor, Lab};
 use protocol::ids::NodeId;
 use protocol::invariant::{Invariant, check};
 use protocol::rules::Preset;
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
-use router::{Mover, Worker};
+
+use crate::holder::Holder;
+use crate::network::{Actor, Lab};
+use crate::router::{Mover, Worker};
 
 const N_SEEDS: u64 = 300;
 

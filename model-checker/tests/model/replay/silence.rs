@@ -1,8 +1,8 @@
 //! Replays three-phase commit and Paxos Commit schedules in the simulator.
 
+use super::playing::{assert_script_passes, run_script};
+use super::schedules::{random_walk, search};
 use crate::draw::Rng;
-use crate::playing::{assert_script_passes, run_script};
-use crate::schedules::{random_walk, search};
 use search::nonblocking::schedule::replay;
 use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 

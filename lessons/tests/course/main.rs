@@ -1,0 +1,13 @@
+//! Checks the course: its scripts, its text and the files that it publishes.
+
+mod answers;
+mod cases;
+mod coverage;
+mod faults;
+mod former_steps;
+mod injected;
+mod name_errors;
+mod path_terms;
+mod published;
+mod script_properties;
+mod shortcuts;

@@ -1,0 +1,8 @@
+//! Replays the model checker's schedules in the full simulator and checks that the results match.
+
+mod cause;
+mod lease;
+mod playing;
+mod schedules;
+mod silence;
+mod transfer;
