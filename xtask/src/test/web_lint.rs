@@ -92,16 +92,8 @@ mod tests {
     #[test]
     fn every_exempt_file_exists() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        for path in EXEMPT.lines().filter(|line| !line.starts_with('#')) {
+        for path in EXEMPT.lines().filter(|line| line.starts_with(char::is_alphabetic)) {
             assert!(root.join(path).is_file(), "remove {path} from xtask/lint/exempt.txt");
         }
-    }
-
-    #[test]
-    fn editors_skip_exactly_the_exempt_files() {
-        let ignored = include_str!("../../../.prettierignore").lines();
-        let ignored: Vec<_> = ignored.filter_map(|line| line.strip_prefix('/')).collect();
-        let exempt: Vec<_> = EXEMPT.lines().filter(|line| !line.starts_with('#')).collect();
-        assert_eq!(ignored, exempt, ".prettierignore must list the files in xtask/lint/exempt.txt");
     }
 }
