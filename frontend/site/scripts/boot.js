@@ -2,6 +2,7 @@
 // Policy forbids inline scripts.
 import init, { loadAhead } from "./app.js";
 import { prefetch } from "./fetch_chunk.js";
+import { fetchGzippedWasm } from "./gzipped_wasm.js";
 import { replaceBy } from "./shell.js";
 import { followTranslations } from "./translation.js";
 
@@ -16,8 +17,11 @@ addEventListener("prepare-for-offline", () => {
   keepOfflineCopy();
 });
 
+// The build defines IS_DEV.
+const wasm = () => (IS_DEV ? fetchGzippedWasm("/app.wasm") : "/app.wasm");
+
 // Runs the app's `main`, which mounts the page.
-const hasStarted = await replaceBy(() => init({ module_or_path: "/app.wasm" }));
+const hasStarted = await replaceBy(() => init({ module_or_path: wasm() }));
 
 /** Downloads what the reader will need next. */
 async function downloadAhead() {

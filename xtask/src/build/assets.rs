@@ -80,9 +80,10 @@ pub(crate) fn write(
     let early = fs::read_to_string(project.path(SCRIPTS).join("early.js"))?;
     manifest.add(dist, "early.js", manifest.rewrite(&early).as_bytes())?;
     manifest.add_chunks(dist, bundles)?;
-    for bundle in ["searcher", "app"] {
-        let wasm = format!("{bundle}.wasm");
-        manifest.add(dist, &wasm, &fs::read(bundles.join(&wasm))?)?;
+    // See `gzipped_wasm.js`.
+    let app = if profile == Profile::Dev { "app.wasm.gz" } else { "app.wasm" };
+    for (bundle, wasm) in [("searcher", "searcher.wasm"), ("app", app)] {
+        manifest.add(dist, &format!("{bundle}.wasm"), &fs::read(bundles.join(wasm))?)?;
         let script = format!("{bundle}.js");
         let text = manifest.rewrite(&fs::read_to_string(bundles.join(&script))?);
         manifest.add(dist, &script, text.as_bytes())?;

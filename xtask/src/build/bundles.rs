@@ -47,7 +47,8 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
     ("boot_player.js", "player.js", NODE),
 ];
 /// The scripts that the boot scripts import.
-const IMPORTS: [&str; 4] = ["shell.js", "translation.js", "fetch_chunk.js", "read_chunk.js"];
+const IMPORTS: [&str; 5] =
+    ["shell.js", "gzipped_wasm.js", "translation.js", "fetch_chunk.js", "read_chunk.js"];
 
 /// Cargo's output, before it is turned into bundles.
 pub(crate) struct Compiled {
@@ -58,7 +59,7 @@ pub(crate) struct Compiled {
 
 /// Runs cargo if the sources changed. This step needs neither Node nor the build tools.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Compiled> {
-    let digest = Fingerprint::new(concat!(file!(), " 8"))
+    let digest = Fingerprint::new(concat!(file!(), " 9"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.name())
@@ -110,6 +111,11 @@ pub(crate) fn finish(project: &Project, profile: Profile, compiled: Compiled) ->
         })
     };
     in_parallel(work, work)?;
+    if profile == Profile::Dev {
+        let mut gzip = project.command("gzip");
+        gzip.args(["-1", "--keep", "--no-name"]).arg(output.join("app.wasm"));
+        progress::run(project, "app: gzip", &mut gzip)?;
+    }
     bundle_scripts(project, profile, &staging, &output)?;
     stamp.write()?;
     Ok(output)
@@ -120,8 +126,7 @@ fn bind(project: &Project, profile: Profile, name: &str, wasm: &Path, folder: &P
     let mut command = project.command(tools::wasm_bindgen(project)?);
     command
         .args(["--target", "web", "--no-typescript", "--out-name", name])
-        // Function names are 40% of a development build, and static assets are limited to 25 MiB
-        // each. Panics still report their location.
+        // Function names are 40% of a development build. Panics still report their location.
         .args(["--remove-name-section", "--no-demangle"])
         // Chunks import the function table and the stack pointer.
         .args((profile == Profile::Release).then_some("--keep-lld-exports"))
@@ -179,6 +184,7 @@ fn bundle_scripts(
             .args([boot, "--bundle", "--format=esm", super::assets::BROWSER_TARGET])
             .args(["--log-level=warning", "--legal-comments=none"])
             .args(platform)
+            .arg(format!("--define:IS_DEV={}", profile == Profile::Dev))
             .args((profile == Profile::Release).then_some("--minify"))
             .arg(format!("--outfile={}", output.join(name).display()));
         progress::run(project, &format!("{name}: bundle"), &mut command)?;
