@@ -3,8 +3,9 @@
 mod actions;
 mod anatomy;
 mod stage;
-pub(crate) mod staging;
 
+use frontend_core::playback::Snapshot;
+use frontend_core::session::outline::step_heading;
 use leptos::prelude::*;
 
 use crate::chunks::lazy_view;
@@ -12,10 +13,8 @@ use crate::components::fault_tray::FaultTray;
 use crate::components::stake::Why;
 use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{initial_pane, linked_pane};
-use crate::playback::Snapshot;
 use crate::room::context::InRoom;
-use crate::session::Session;
-use crate::session::outline::step_heading;
+use crate::session::{Session, staging};
 
 /// The interactive diagram, with its caption and its stake.
 #[component]

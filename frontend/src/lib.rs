@@ -2,10 +2,9 @@
 //!
 //! It contains no protocol logic. Events and what-if results come from the `protocol` crate.
 //!
-//! Start with `playback`, which derives the state at a cursor from the log. Like `sequence`,
-//! `layout`, `narration` and `explain`, it is plain Rust. `kinds` has one file per object kind. `client`
-//! connects to a lab, `client::lab_view` holds its reactive state, and `session` adds a lesson's
-//! state. `pages`, `figure` and `components` render.
+//! [`frontend_core`] has the logic that needs no browser. Here, `client` connects to a lab,
+//! `client::lab_view` holds its reactive state, and `session` adds a lesson's state. `pages`,
+//! `figure` and `components` render.
 //!
 //! `docs/frontend.md` has the module layers and the code behind each screen.
 #![allow(
@@ -21,27 +20,16 @@ mod browser;
 mod chunks;
 mod client;
 mod components;
-mod layout;
-mod explain;
-mod faults;
 mod figure;
 mod inspector;
-mod kinds;
-mod narration;
 mod notify;
 mod pages;
-mod playback;
 mod node_api;
 mod room;
-#[cfg(test)]
-mod test_logs;
-mod sequence;
 mod session;
 mod sharing;
 #[cfg(test)]
 mod prerender;
-mod what_if;
-mod wording;
 
 use leptos::mount::{mount_to, mount_to_body};
 use wasm_bindgen::JsCast as _;

@@ -9,6 +9,8 @@ use std::fs;
 use std::path::Path;
 
 use any_spawner::Executor;
+use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::test_logs::{label, play, shortest_win};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use lessons::script;
@@ -19,9 +21,6 @@ use crate::client::lab_view::PRESET;
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
-use crate::playback::{Playback, Snapshot};
-use crate::session;
-use crate::test_logs::{label, play, shortest_win};
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
 const SIZES: [(&str, StillSize); 2] =
@@ -81,7 +80,7 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     let script = script::parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
-    let beginning = still(&session::empty_playback(&script, &variant), 0);
+    let beginning = still(&Playback::for_script(&script, &variant), 0);
     let log = play(script, &variant);
     let first_question = steps.iter().position(|step| step.prediction(&variant).is_some());
     let next = first_question.and_then(|index| steps.get(index + 1));

@@ -1,6 +1,7 @@
 //! Workshop rooms: the connection, each role's behavior, and the widgets that lesson pages and room
 //! pages share. Nothing here imports a page.
 
+pub(crate) mod addresses;
 pub(crate) mod advance;
 mod attendee;
 pub(crate) mod attendee_bar;

@@ -1,28 +1,28 @@
 //! A script, the user's progress through it, and the lab that shows it.
 //!
-//! [`machine`] decides everything. A [`Session`] is its Leptos shell: it turns what the user does
+//! [`Machine`] decides everything. A [`Session`] is its Leptos shell: it turns what the user does
 //! into inputs ([`controls`]), performs the effects ([`effects`], [`jobs`]), and offers the state to
 //! views ([`queries`]).
 //!
 //! Invariant: the machine changes only in [`Session::dispatch`].
 
 mod controls;
-pub(crate) mod divergence;
 mod effects;
 mod jobs;
-pub(crate) mod machine;
 mod manual;
-pub(crate) mod outline;
-mod plan;
 mod queries;
-pub(crate) mod record;
-mod saved;
+pub(crate) mod staging;
 mod store;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Deref;
 use std::sync::Arc;
 
+use frontend_core::playback::Playback;
+use frontend_core::session::divergence::{self, AnswerKey, Divergence};
+use frontend_core::session::machine::{Failure, Input, LogState, Machine, Role};
+use frontend_core::session::plan::Plan;
+use frontend_core::session::step_starts;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
@@ -31,20 +31,16 @@ use lessons::script::Script;
 
 use crate::client::live::LabDriver;
 use crate::client::socket::ConnectionState;
-use crate::playback::Playback;
 
 pub(crate) use crate::client::lab_view::{CursorTarget, LabError, LabView, Mode};
-use divergence::{AnswerKey, Divergence};
 use jobs::{JobLoop, Work};
-use machine::{Failure, Input, LogState, Machine, Role};
-use plan::Plan;
 use store::Store;
 
 /// A cheap, copyable handle.
 #[derive(Clone, Copy)]
 pub(crate) struct Session {
     pub(crate) lab_view: LabView,
-    /// The open step: 0 is the introduction, and [`outline`] lists what follows the last step.
+    /// The open step: 0 is the introduction, and the outline lists what follows the last step.
     pub(crate) step: Memo<usize>,
     /// The variant of the script.
     pub(crate) variant: Memo<String>,
@@ -119,7 +115,8 @@ impl Session {
     }
 
     fn with_plan(role: Role, plan: Plan) -> Self {
-        let lab_view = LabView::new(empty_playback(&plan.script, plan.script.default_variant()));
+        let lab_view =
+            LabView::new(Playback::for_script(&plan.script, plan.script.default_variant()));
         if matches!(role, Role::Presenter | Role::Attendee) {
             lab_view.keep_reconnecting();
         }
@@ -197,27 +194,4 @@ impl Session {
         }
         self.report_halt(&phase, &new_phase);
     }
-}
-
-/// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
-pub(crate) fn empty_playback(script: &Script, variant: &str) -> Playback {
-    Playback::new(script.preset(variant))
-        .with_clients(&script.cast.clients)
-        .with_objects(script.initial_objects(variant))
-        .with_rules(script.initial_rules(variant))
-        .with_host_groups(script.machines_of(variant))
-}
-
-/// The index of each step's marker event, in step order.
-fn step_starts(log: &Playback, script: &Script, variant: &str) -> Vec<usize> {
-    let mut steps = script.steps_of(variant).peekable();
-    let spans =
-        log.steps().iter().filter(|span| steps.next_if(|step| step.id == span.id).is_some());
-    spans.map(|span| span.start).collect()
-}
-
-/// The cursor at the end of `step`, which is where the next step or an experiment starts.
-pub(crate) fn end_of_step(log: &Playback, script: &Script, variant: &str, step: usize) -> usize {
-    let next_start = step_starts(log, script, variant).get(step).copied();
-    next_start.or(log.off_script_start()).unwrap_or(log.len())
 }

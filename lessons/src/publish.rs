@@ -189,7 +189,9 @@ impl Course {
         for (source, lesson) in sources.iter().zip(&lessons) {
             let in_lesson = |problem| Problems(vec![format!("{}: {problem}", source.slug)]);
             let page = Page::parse(source.markdown).map_err(in_lesson)?;
-            let full = focus::read(lesson, &page).map_err(in_lesson)?;
+            let mut full = focus::read(lesson, &page).map_err(in_lesson)?;
+            full.attempts = attempts::read(lesson, &page)
+                .map_err(|problem| in_lesson(format!("attempts: {problem}")))?;
             add_to_guide(&mut guide, lesson, &full, &page.notes).map_err(in_lesson)?;
             for (version, text) in &page.short_versions {
                 let (mut short, focus) = short::read(*version, text, lesson, &full)

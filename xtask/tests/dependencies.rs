@@ -80,6 +80,12 @@ fn lessons_adds_only_strsim_to_protocol() {
     check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
+#[test]
+fn the_front_ends_core_adds_no_dependencies_to_lessons() {
+    let own = &["frontend-core", "lessons", "protocol", "strsim"];
+    check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);
+}
+
 /// One different feature of `syn` makes cargo compile it and every derive macro a second time.
 #[test]
 fn xtask_shares_its_macros_with_the_workspace() {

@@ -7,42 +7,13 @@ pub(crate) mod scenarios;
 
 use std::collections::BTreeMap;
 
+use frontend_core::session::record::Answers;
+use frontend_core::session::saved::Place;
 use lessons::former_names;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = "fencepost.";
-
-/// The chosen option, by question ID.
-pub(crate) type Answers = BTreeMap<String, usize>;
-
-/// The stored form of a learner's record in a lesson (see `session::saved`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Place {
-    /// The ID of a live lab to continue in, or an empty string.
-    pub(crate) lab: String,
-    /// The script variant.
-    pub(crate) variant: String,
-    /// Which step is open; 0 is the introduction.
-    pub(crate) step: usize,
-    #[serde(default)]
-    pub(crate) answers: Answers,
-    /// Whether a step was running when this was saved. Only older releases set it.
-    #[serde(default)]
-    pub(crate) running: bool,
-    /// A hash of the script that ran in the lab. Releases up to 0.2 did not save one.
-    #[serde(default)]
-    pub(crate) digest: u32,
-    /// The variant's step IDs, which locate `step` after the script changes. Empty if not saved.
-    #[serde(default)]
-    pub(crate) step_ids: Vec<String>,
-    /// The number of steps that the learner has started. Older releases did not save it.
-    #[serde(default)]
-    pub(crate) n_reached: Option<usize>,
-    /// The other variants that the learner has opened. Their `step` is unused.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) others: Vec<Self>,
-}
 
 /// The learner's furthest progress in a lesson.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

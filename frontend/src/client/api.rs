@@ -6,6 +6,7 @@ mod error;
 
 use std::cell::RefCell;
 
+use frontend_core::requests::exchange::Received;
 use gloo_timers::callback::Timeout;
 use protocol::control::{Control, ControlCall, ControlKind, ControlReply};
 use protocol::host::Envelope;
@@ -22,7 +23,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, RequestCache, RequestInit, Response};
 
 use crate::browser::{clock, storage};
-use crate::client::traffic::{Received, Traffic};
+use crate::client::traffic::Traffic;
 
 use error::response_error;
 pub(crate) use error::{ApiError, Problem, malformed};

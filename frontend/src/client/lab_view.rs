@@ -12,6 +12,7 @@ mod play;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use frontend_core::playback::{Playback, Snapshot};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
@@ -22,7 +23,6 @@ use crate::client::api::ApiError;
 use crate::client::live::LabDriver;
 use crate::client::socket::{ConnectionState, Socket};
 use crate::notify::Notify;
-use crate::playback::{Playback, Snapshot};
 
 /// The initial rules for new objects.
 pub(crate) const PRESET: Preset = Preset::Repaired;

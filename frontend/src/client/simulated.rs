@@ -1,5 +1,6 @@
 //! Adapts the protocol's simulator for use in the browser.
 
+use frontend_core::requests::exchange::Received;
 use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
@@ -11,7 +12,6 @@ use protocol::trace::TraceEvent;
 
 use crate::client::api::ObjectStatus;
 use crate::client::live::Simulator;
-use crate::client::traffic::Received;
 
 /// Creates an empty lab. New objects start with the preset's rules.
 pub(crate) fn lab(now_ms: u64, preset: Preset) -> Box<dyn Simulator> {

@@ -4,39 +4,11 @@
 
 use std::cell::{Ref, RefCell};
 
+use frontend_core::requests::exchange::{Exchange, Received};
 use leptos::prelude::{ArcTrigger, Notify as _, Track as _};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::RequestBody;
-use protocol::trace::MessageId;
-use serde::{Deserialize, Serialize};
-
-/// One attempt to send a request. Retries and duplicates share the request's ID.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Exchange {
-    pub(crate) id: Option<MessageId>,
-    pub(crate) to: NodeId,
-    pub(crate) operation: String,
-    pub(crate) body: String,
-    pub(crate) result: Received,
-}
-
-/// What an attempt received.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) enum Received {
-    /// No response has arrived yet.
-    Nothing,
-    NetworkError,
-    Http {
-        status: u16,
-        body: String,
-        duration_ms: u32,
-    },
-    /// The simulator's response body. It has no status code and no real latency.
-    Simulated(String),
-    /// The reason that a simulated object did not respond.
-    Unavailable(String),
-}
 
 /// A lab's captured requests, oldest first.
 #[derive(Default)]

@@ -2,12 +2,12 @@
 
 mod state;
 
+use frontend_core::wording::plain;
 use leptos::html::Figure;
 use leptos::prelude::*;
 
 use super::diagram::observe;
 use super::inline_code::with_code;
-use crate::wording::plain;
 pub(crate) use state::Anatomy;
 use state::{Instance, Notes};
 

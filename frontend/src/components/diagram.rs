@@ -3,15 +3,15 @@
 //! [`drawing`] renders the [`Grid`] as one SVG, which is all that a still or an exported image needs.
 //! The controls are HTML and lie over it: the list of [`events`], and a button on each card.
 
+use frontend_core::layout::grid::{Grid, View};
+use frontend_core::narration;
+use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::wording::plain;
 use leptos::html::Figure;
 use leptos::prelude::*;
 
 use crate::client::lab_view::clock::Time;
 use crate::components::inline_code::with_code;
-use crate::layout::grid::{Grid, View};
-use crate::narration;
-use crate::playback::{Playback, Snapshot};
-use crate::wording::plain;
 
 mod cards;
 mod drawing;

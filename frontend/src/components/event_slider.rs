@@ -1,9 +1,9 @@
 //! A slider that moves the cursor through the events that have happened so far.
 
+use frontend_core::narration;
 use leptos::prelude::*;
 
 use crate::client::lab_view::LabView;
-use crate::narration;
 
 pub(crate) fn event_slider(lab_view: LabView, on_seek: Callback<usize>) -> AnyView {
     let LabView { playback, cursor, .. } = lab_view;

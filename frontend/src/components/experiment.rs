@@ -4,6 +4,7 @@
 //! Invariant: the lab's results come only from its event log, so a cell has no result until its
 //! step has run.
 
+use frontend_core::playback::Playback;
 use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
@@ -16,7 +17,6 @@ use web_sys::{Element, HtmlElement};
 use super::inline_code::with_code;
 use super::measured_run::{MeasuredRun, by_step};
 use crate::chunks::lazy_view;
-use crate::playback::Playback;
 use crate::session::{LabError, Mode, Session};
 
 /// Returns a `NodeRef` that mounts the experiments inside its element once the element loads.
@@ -144,7 +144,7 @@ fn results(steps: &[Step], log: &Playback) -> Vec<Option<&'static str>> {
 
 #[cfg(test)]
 mod tests {
-    use crate::test_logs::play;
+    use frontend_core::test_logs::play;
 
     use super::*;
 

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use frontend_core::faults::{self, Experiment, FaultList};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use wasm_bindgen::JsCast as _;
 
 use super::fault_button::fault_button;
 use crate::browser::focus::focus_in_place;
-use crate::faults::{self, Experiment, FaultList};
 use crate::session::Session;
 
 /// The list's element ID. A page shows one list at a time.

@@ -4,6 +4,11 @@
 
 mod object;
 
+use frontend_core::kinds;
+use frontend_core::kinds::menu_action::MenuAction;
+use frontend_core::kinds::scenario::Scenario;
+use frontend_core::playback::{Client, Snapshot};
+use frontend_core::session::machine::Runtime;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::message::Message;
@@ -12,11 +17,6 @@ use super::fault_list::fault_list;
 use super::icon::Icon;
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
-use crate::kinds;
-use crate::kinds::menu_action::MenuAction;
-use crate::kinds::scenario::Scenario;
-use crate::playback::{Client, Snapshot};
-use crate::session::machine::Runtime;
 use crate::session::{Mode, Session};
 use object::object_row;
 

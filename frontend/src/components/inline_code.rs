@@ -1,8 +1,7 @@
 //! Inline code in plain-text sentences.
 
+use frontend_core::wording::code_spans;
 use leptos::prelude::*;
-
-use crate::wording::code_spans;
 
 /// Renders `text`, with the parts between backticks as `<code>`.
 pub(crate) fn with_code(text: &str) -> AnyView {

@@ -1,13 +1,13 @@
 //! Runs a script in its own session and derives per-step measurements from the event log.
 
+use frontend_core::playback::Playback;
+use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::record::Record;
 use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceEvent;
 
-use crate::playback::Playback;
 use crate::session::Session;
-use crate::session::machine::{Intent, Role, Runtime};
-use crate::session::record::Record;
 
 /// A run that is independent of the lesson's run. This is a cheap, copyable handle.
 #[derive(Clone, Copy)]

@@ -1,5 +1,7 @@
 //! Banners for connection problems and lab errors, with a recovery action where one exists.
 
+use frontend_core::session::machine::Runtime;
+use frontend_core::wording::literal;
 use leptos::prelude::*;
 
 use super::access::access_code_button;
@@ -12,8 +14,6 @@ use crate::client::lab_view::{LabError, LabView, Mode};
 use crate::client::retry;
 use crate::client::socket::ConnectionState;
 use crate::session::Session;
-use crate::session::machine::Runtime;
-use crate::wording::literal;
 
 /// Shows a lab's connection banner and its current error, if any.
 #[component]

@@ -3,6 +3,7 @@
 mod more_menu;
 mod progress_bar;
 
+use frontend_core::session::machine::Press;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 
@@ -10,7 +11,6 @@ use super::diagram::selection;
 use super::icon::Icon;
 use super::keys::KeyAction;
 use crate::session::Session;
-use crate::session::machine::Press;
 
 use more_menu::MoreMenu;
 pub(crate) use more_menu::menu_item;

@@ -1,10 +1,10 @@
 //! A multiple-choice question that asks the learner to predict a step's outcome.
 
+use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
 
 use super::icon::Icon;
-use crate::session::record::NO_GUESS;
 
 /// Whether a finished step can be used to grade its question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

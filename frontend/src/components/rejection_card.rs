@@ -1,12 +1,12 @@
 //! Explains a rejection: the value in the request, the value that the object had stored, the rule
 //! that compared them, and what the state machine would have done without that rule.
 
+use frontend_core::explain::Rejection;
+use frontend_core::wording::capitalize;
 use leptos::prelude::*;
 
 use crate::components::case_link::CaseLink;
 use crate::components::inline_code::with_code;
-use crate::explain::Rejection;
-use crate::wording::capitalize;
 
 /// Shows why a request was rejected, and what would have happened without the rule.
 #[component]

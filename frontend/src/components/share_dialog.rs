@@ -1,5 +1,7 @@
 //! Sharing and export: a link to the scenario, images of the diagram, and the event log.
 
+use frontend_core::narration;
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use lessons::html::escape_attribute;
 use lessons::script::Script;
@@ -13,8 +15,6 @@ use super::keys::Dialog;
 use crate::browser::storage;
 use crate::chunks::lazy_view;
 use crate::client::lab_view::LabView;
-use crate::narration;
-use crate::playback::Playback;
 use crate::sharing::link::{Fragment, LENGTH_SAFE};
 use crate::sharing::{deployment_url, file, image, link, mermaid, recording};
 

@@ -5,6 +5,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use frontend_core::explain::excerpt::{Excerpt, excerpt};
 use leptos::html::Div;
 use leptos::prelude::*;
 use lessons::highlight::{RUST, line_html};
@@ -14,7 +15,6 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::scroll;
-use crate::explain::excerpt::{Excerpt, excerpt};
 use crate::loading::load_latest;
 
 thread_local! {

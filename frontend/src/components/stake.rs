@@ -3,6 +3,8 @@
 
 use std::cmp::Reverse;
 
+use frontend_core::playback::{Money, Playback, Snapshot, Status, Tone};
+use frontend_core::wording::{dollars, lost_or_created, signed_dollars};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use protocol::ids::ObjectKind;
@@ -10,8 +12,6 @@ use protocol::invariant::Invariant;
 
 use crate::chunks::lazy_view;
 use crate::components::keys::Dialog;
-use crate::playback::{Money, Playback, Snapshot, Status, Tone};
-use crate::wording::{dollars, lost_or_created, signed_dollars};
 
 mod why;
 

@@ -5,12 +5,11 @@
 
 mod columns;
 
+use frontend_core::playback::{Object, Snapshot};
 use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::table::{Cell, Rows, TableSchema};
 use protocol::trace::ObjectRecord;
-
-use crate::playback::{Object, Snapshot};
 
 /// A table formatted for display.
 #[derive(Clone, Debug, PartialEq)]

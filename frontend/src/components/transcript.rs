@@ -2,16 +2,16 @@
 //!
 //! A long log renders only a window around the cursor, with buttons for earlier and later events.
 
+use frontend_core::narration;
+use frontend_core::playback::Playback;
+use frontend_core::playback::rejection::rejection_outcome;
+use frontend_core::wording::title;
 use leptos::html::Ol;
 use leptos::prelude::*;
 use protocol::trace::TraceKind;
 
 use crate::browser::scroll;
 use crate::components::inline_code::with_code;
-use crate::narration;
-use crate::playback::Playback;
-use crate::playback::rejection::rejection_outcome;
-use crate::wording::title;
 
 /// The maximum number of events rendered at once.
 const WINDOW_LEN: usize = 240;

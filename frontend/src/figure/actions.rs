@@ -1,12 +1,12 @@
 //! The action menus of a lesson's diagram. A node's menu is its row from the fault tray.
 
+use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::selection::Selection;
 use crate::components::fault_tray;
-use crate::playback::Snapshot;
 use crate::session::Session;
 
 /// Makes every node that the script declares selectable.

@@ -1,18 +1,18 @@
 //! A session's diagram, with its controls and its stake.
 
+use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
 use lessons::runner::delivery;
 
-use super::staging::Staged;
 use super::{actions, anatomy, is_outside_steps};
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::held::Deliveries;
 use crate::components::icon::Icon;
 use crate::components::stake::{Stake, Why};
-use crate::playback::Snapshot;
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
+use crate::session::staging::Staged;
 
 pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, why: Why) -> AnyView {
     if anatomy::is_selected() {

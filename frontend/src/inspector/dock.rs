@@ -1,6 +1,7 @@
 //! The tabbed panel below the diagram. It starts collapsed to a bar that shows the latest request,
 //! and can be resized and maximized.
 
+use frontend_core::playback::Snapshot;
 use leptos::html::Aside;
 use leptos::prelude::*;
 use protocol::ids::NodeId;
@@ -21,7 +22,6 @@ use crate::client::lab_view::LabView;
 use crate::components::event_slider::event_slider;
 use crate::components::icon::Icon;
 use crate::components::tabs::{Tab, Tabs};
-use crate::playback::Snapshot;
 
 /// Lessons link to the tabs by these IDs.
 const PANES: [Tab; 4] = [

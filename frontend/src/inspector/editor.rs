@@ -1,5 +1,7 @@
 //! "Edit and resend": validates an edited body and sends it to the lab as a new request.
 
+use frontend_core::playback::EDITED_ID_PREFIX;
+use frontend_core::requests::body;
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use protocol::host::Envelope;
@@ -7,14 +9,12 @@ use protocol::ids::{Label, NodeId};
 use protocol::object::RequestBody;
 use wasm_bindgen_futures::spawn_local;
 
-use super::body;
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID};
 use super::known_request::KnownRequest;
 use super::state::Inspector;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
 use crate::components::inline_code::with_code;
-use crate::playback::EDITED_ID_PREFIX;
 
 /// The client that sends edited requests. The original client may be paused, and a response to it
 /// would change what it believes.

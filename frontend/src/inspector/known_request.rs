@@ -1,14 +1,14 @@
 //! Reconstructs a client's request from captured traffic or from the event log.
 
+use frontend_core::playback::Playback;
+use frontend_core::requests::calls::CallKind;
+use frontend_core::requests::logged;
+use frontend_core::requests::rows::Row;
 use leptos::prelude::window;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::Operation;
 
-use super::calls::CallKind;
-use super::logged;
-use super::rows::Row;
 use crate::client::api::object_path;
-use crate::playback::Playback;
 
 /// A client's request, as far as it was recorded.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,13 +1,13 @@
 //! The dock's one-line summary of the latest request at the cursor.
 
+use frontend_core::playback::{Message, Phase, Playback, Snapshot};
+use frontend_core::requests::exchange::{Exchange, Received};
+use frontend_core::wording::latency;
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 
 use crate::client::lab_view::LabView;
-use crate::client::traffic::{Exchange, Received};
-use crate::playback::{Message, Phase, Playback, Snapshot};
-use crate::wording::span;
 
 /// A button that opens the latest request in the inspector.
 #[component]
@@ -143,9 +143,4 @@ impl Summary {
         };
         Self { sender, target, result }
     }
-}
-
-/// Formats a request's duration, in milliseconds unless it is long.
-pub(super) fn latency(ms: u64) -> String {
-    if ms < 10_000 { format!("{ms} ms") } else { span(ms) }
 }

@@ -3,20 +3,20 @@
 //! Rows and restarts come from the log, so they follow the cursor. The ID, alarm and memory are
 //! read from the object itself, and only while this tab is open.
 
+use frontend_core::playback::{HostState, Snapshot};
+use frontend_core::requests::body;
+use frontend_core::wording::title;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::has_alarm;
 use wasm_bindgen_futures::spawn_local;
 
-use super::body;
 use super::state::{Access, Inspector, LAB_PLACEHOLDER};
 use crate::browser::clock::time_of_day;
 use crate::client::api::{self, ObjectStatus};
 use crate::client::live::LabDriver;
 use crate::components::tables::Tables;
-use crate::playback::{HostState, Snapshot};
-use crate::wording::title;
 
 /// Each displayed object costs requests, so the rest must be selected by name.
 const SHOWN_MAX: usize = 12;
@@ -216,7 +216,7 @@ fn read_status(
 }
 
 /// The Durable Object class that `wrangler.toml` binds for this kind of object.
-pub(super) fn class_name(kind: ObjectKind) -> &'static str {
+fn class_name(kind: ObjectKind) -> &'static str {
     match kind {
         ObjectKind::Lease => "LeaseAuthority",
         ObjectKind::Resource => "FencedResource",
@@ -248,4 +248,21 @@ fn in_flight_state(status: &ObjectStatus) -> String {
 
 fn local_time(at_ms: u64) -> String {
     format!("{}:{:02}", time_of_day(at_ms), at_ms / 1_000 % 60)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn class_names_match_the_wrangler_config() {
+        let config = include_str!("../../../worker/wrangler.toml");
+        for kind in ObjectKind::ALL {
+            let (binding, class) = (kind.plural().to_uppercase(), class_name(kind));
+            assert!(
+                config.contains(&format!("\"{binding}\"\nclass_name = \"{class}\"")),
+                "{class}"
+            );
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! The contents of the dock's tabs. They are in the `panels` chunk.
 
+use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
 use protocol::ids::NodeId;
 
@@ -9,7 +10,6 @@ use super::state::LazyInspector;
 use crate::client::lab_view::LabView;
 use crate::components::source::Source;
 use crate::components::transcript::Transcript;
-use crate::playback::Snapshot;
 
 /// For how many events the Source tab keeps showing a decision.
 const DECISION_LOOKBACK: usize = 12;

@@ -1,26 +1,26 @@
 //! One call in full: its request, its response, the rows it changed and the rule that decided it.
 
+use frontend_core::narration;
+use frontend_core::requests::body;
+use frontend_core::requests::calls::{CallKind, Progress};
+use frontend_core::requests::changes::{CellChange, RowChange, changed_rows};
+use frontend_core::requests::exchange::Received;
+use frontend_core::requests::rows::Row;
+use frontend_core::wording::{named, title};
 use leptos::prelude::*;
 use protocol::trace::DecidedBy;
 use wasm_bindgen_futures::spawn_local;
 
-use super::body;
-use super::calls::{CallKind, Progress};
-use super::changes::{CellChange, RowChange, changed_rows};
 use super::editor::Editor;
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID, row_id};
 use super::known_request::KnownRequest;
-use super::rows::Row;
 use super::state::{Access, Inspector, LAB_PLACEHOLDER};
 use crate::browser::clipboard;
 use crate::browser::focus::focus;
 use crate::browser::scroll::after_paint;
-use crate::client::traffic::Received;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::components::source::Source;
-use crate::narration;
-use crate::wording::{named, title};
 
 #[component]
 pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl IntoView {

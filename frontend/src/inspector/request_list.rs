@@ -1,16 +1,16 @@
 //! The Requests tab: a filterable list of calls, beside the details of the selected one.
 
+use frontend_core::requests::calls::CallKind;
+use frontend_core::requests::rows::Row;
+use frontend_core::wording::title;
 use leptos::html::Table;
 use leptos::prelude::*;
 
-use super::calls::CallKind;
 use super::element_ids::{DETAILS_ID, row_id};
 use super::request_details::RequestDetails;
-use super::rows::Row;
 use super::state::{Access, Inspector};
 use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll;
-use crate::wording::title;
 
 /// How many rows are rendered at first, and added by "Show earlier calls".
 const PAGE_ROWS: usize = 200;

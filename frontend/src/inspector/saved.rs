@@ -1,10 +1,10 @@
 //! Keeps the latest lab's captured requests in `sessionStorage`, so that they survive a reload.
 
+use frontend_core::requests::exchange::{Exchange, Received};
 use leptos::prelude::*;
 use web_sys::Storage;
 
 use crate::client::lab_view::{LabView, Mode};
-use crate::client::traffic::{Exchange, Received};
 
 const KEY: &str = "fencepost.requests";
 const SAVED_MAX: usize = 500;

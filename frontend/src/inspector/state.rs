@@ -3,10 +3,10 @@
 //! Invariant: the lab's ID is a credential, so the inspectors display [`LAB_PLACEHOLDER`] instead.
 //! The ID appears only in a copied `curl` command, and rooms do not offer that command.
 
+use frontend_core::requests::calls::Calls;
+use frontend_core::requests::rows::{Row, rows};
 use leptos::prelude::*;
 
-use super::calls::Calls;
-use super::rows::{Row, rows};
 use crate::client::lab_view::{LabView, Mode};
 use crate::room::context::InRoom;
 

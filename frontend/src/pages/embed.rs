@@ -3,6 +3,8 @@
 //! Invariant: it is always simulated in the browser, so readers of a popular page create no
 //! Durable Objects on the deployment.
 
+use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::record::Record;
 use leptos::prelude::*;
 
 use crate::browser::tab_title::set_title;
@@ -11,11 +13,9 @@ use crate::components::diagram::Diagram;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction};
 use crate::components::transcript::LiveSentence;
-use crate::figure::staging::{Staged, staged};
 use crate::loading::start_loading;
 use crate::session::Session;
-use crate::session::machine::{Intent, Role, Runtime};
-use crate::session::record::Record;
+use crate::session::staging::{Staged, staged};
 use crate::sharing::initial_scenario::{self, InitialScenario};
 
 /// `/embed`

@@ -10,6 +10,8 @@ mod verdicts;
 
 use std::rc::Rc;
 
+use frontend_core::explain::caption;
+use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
 use protocol::ids::NodeId;
 use protocol::mistake::Mistakes;
@@ -34,9 +36,7 @@ use crate::components::stake::{Stake, Why};
 use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::explain::caption;
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::playback::{Playback, Snapshot};
 use crate::sharing::recording::Recording;
 
 /// Scales the delay between events relative to a lesson, to keep up with a real client.

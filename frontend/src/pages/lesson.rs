@@ -14,6 +14,9 @@ mod experiments;
 
 use std::sync::Arc;
 
+use frontend_core::session::machine::{self, Intent, Runtime};
+use frontend_core::session::outline::Page;
+use frontend_core::session::record::Record;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::former_names;
@@ -40,9 +43,6 @@ use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
-use crate::session::machine::{self, Intent, Runtime};
-use crate::session::outline::Page;
-use crate::session::record::Record;
 
 use compare::CompareDialog;
 use divergence_notice::DivergenceNotice;

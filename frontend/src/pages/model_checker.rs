@@ -12,6 +12,7 @@ mod saved;
 mod search_worker;
 mod nonblocking_form;
 
+use frontend_core::wording::thousands;
 use leptos::prelude::*;
 use search::explorer::Progress;
 use search::lease::model::LeaseModel;
@@ -26,7 +27,6 @@ use crate::browser::tab_title::set_title;
 use crate::components::icon::Icon;
 use crate::pages::lesson::LessonPlayer;
 use crate::pages::model_checker::search_worker::SearchWorker;
-use crate::wording::thousands;
 
 /// The search's status. Serialized in the history entry.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

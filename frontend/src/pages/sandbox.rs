@@ -14,6 +14,8 @@ mod runtime;
 mod saved;
 mod state;
 
+use frontend_core::session::machine::Press;
+use frontend_core::what_if::Ready;
 use gloo_timers::callback::Timeout;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
@@ -39,13 +41,11 @@ use crate::figure::{Details, Figure, initial_pane};
 use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
 use crate::session::LabError;
-use crate::session::machine::Press;
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
 
 use crate::sharing::initial_scenario::{self, InitialScenario};
-use crate::what_if::Ready;
 use builder::Builder;
 use editor::Editor;
 use library::Library;

@@ -1,5 +1,6 @@
 //! Starts a script for this page's role, and lets an attendee go solo in a separate lab.
 
+use frontend_core::session::machine::{Intent, Runtime};
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use protocol::room::{ClientMessage, Question, SoloPosition};
@@ -9,7 +10,6 @@ use super::context::{InRoom, Role};
 use super::position::record_of;
 use crate::client::api;
 use crate::session::Session;
-use crate::session::machine::{Intent, Runtime};
 
 /// In larger rooms, solo runs use the simulator. One lab per attendee would exceed the free plan's
 /// daily quota.

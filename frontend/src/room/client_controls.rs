@@ -1,12 +1,12 @@
 //! Lets an attendee control one of the clients in the presenter's lab.
 
+use frontend_core::narration;
 use leptos::prelude::*;
 use protocol::ids::{Label, NodeId};
 use protocol::room::ClientMessage;
 
 use super::connection::RoomConnection;
 use crate::components::fault_tray;
-use crate::narration;
 use crate::session::Session;
 
 /// The client's buttons. Hiding the page, for example by locking the phone, pauses the client.

@@ -15,7 +15,7 @@ use protocol::room::{
 };
 use serde::Serialize;
 
-use super::invitation::Addresses;
+use super::addresses::Addresses;
 use super::storage::Identity;
 use super::widgets::count;
 use crate::client::reconnect::ConnectionState;

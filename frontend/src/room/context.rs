@@ -1,5 +1,6 @@
 //! The context through which a lesson page learns its room and its role.
 
+use frontend_core::session::machine;
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::ids::{Label, Name};
@@ -9,7 +10,7 @@ use protocol::room::presentation::Projection;
 
 use super::connection::RoomConnection;
 use crate::components::prediction::Grading;
-use crate::session::{Session, machine};
+use crate::session::Session;
 
 /// A page's role in its room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

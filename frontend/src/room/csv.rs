@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use frontend_core::wording::plain;
 use lessons::html::plain_text;
 use protocol::room::{Round, Topic};
 use search::challenge::MOVES_MAX;
 
 use super::material::Material;
-use crate::wording::plain;
 
 /// Starts with a byte-order mark, so that spreadsheets detect UTF-8.
 const HEADER: &str = "\u{feff}number,lesson,variant,question,round,status,answer,correct,votes\r\n";

@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use protocol::room::Target;
 
+use super::addresses::for_typing;
 use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
-use super::invitation::for_typing;
 use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who receive an update for every join.

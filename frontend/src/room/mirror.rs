@@ -5,6 +5,8 @@
 
 use std::rc::Rc;
 
+use frontend_core::playback::Playback;
+use frontend_core::session::machine::{Intent, Runtime};
 use leptos::prelude::*;
 use protocol::room::PresenterPosition;
 use wasm_bindgen_futures::spawn_local;
@@ -16,8 +18,7 @@ use super::sustained::sustained;
 use crate::browser::clock::Clock;
 use crate::client::live::LabDriver;
 use crate::client::reconnect::ConnectionState;
-use crate::session::machine::{Intent, Runtime};
-use crate::session::{Mode, Session, empty_playback};
+use crate::session::{Mode, Session};
 
 type Position = Memo<Option<PresenterPosition>>;
 
@@ -33,8 +34,10 @@ impl InRoom {
         let run = Memo::new(move |_| shown.get().map(|shown| (shown.variant, shown.view)));
         Effect::new(move |_| {
             let Some((variant, view)) = run.get() else { return };
-            session
-                .reset(empty_playback(&session.script(), &variant_id(&session.script(), &variant)));
+            session.reset(Playback::for_script(
+                &session.script(),
+                &variant_id(&session.script(), &variant),
+            ));
             sync_position(session, shown);
             if let Some(view) = view {
                 spawn_local(attach(session, session.generation(), view.to_string(), shown));

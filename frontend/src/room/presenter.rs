@@ -4,6 +4,9 @@ mod fallback;
 mod next_press;
 mod what_if;
 
+use frontend_core::playback::Client;
+use frontend_core::session::machine::{Intent, Press as NextPress, Runtime};
+use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::script::{Command, parse_command};
@@ -19,9 +22,6 @@ use super::projection::cue;
 use super::sustained::sustained;
 use crate::client::api;
 use crate::components::playback_bar::BackHandler;
-use crate::playback::Client;
-use crate::session::machine::{Intent, Press as NextPress, Runtime};
-use crate::session::record::NO_GUESS;
 use crate::session::{CursorTarget, Mode, Session};
 
 impl InRoom {

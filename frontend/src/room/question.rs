@@ -1,11 +1,10 @@
 //! One model for the questions of lessons and challenges, and those that a presenter writes.
 
+use frontend_core::wording::plain;
 use lessons::challenge::Challenge;
 use lessons::html::escape_text;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::room::plan::Choices;
-
-use crate::wording::plain;
 
 /// A question that is ready to render. A presenter's text is escaped.
 #[derive(Clone, Debug, PartialEq, Eq)]

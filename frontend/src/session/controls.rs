@@ -2,15 +2,15 @@
 
 use std::ops::Range;
 
+use frontend_core::session::machine::{Input, Intent, Runtime};
+use frontend_core::session::outline::Part;
+use frontend_core::session::plan::Plan;
+use frontend_core::session::record::{Position, Record};
 use leptos::prelude::*;
 use lessons::former_names;
 use lessons::script::Script;
 
 use super::Session;
-use super::machine::{Input, Intent, Runtime};
-use super::outline::Part;
-use super::plan::Plan;
-use super::record::{Position, Record};
 
 impl Session {
     /// Discards what is on screen, and opens a record. An unknown variant means the default one.

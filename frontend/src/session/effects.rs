@@ -1,12 +1,13 @@
 //! Performs the machine's effects on the screen and in storage.
 
+use frontend_core::playback::Playback;
+use frontend_core::session::end_of_step;
+use frontend_core::session::machine::{Effect, Halt, Input, Move, Phase};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
 use super::jobs::Job;
-use super::machine::{Effect, Halt, Input, Move, Phase};
-use super::{LabError, Mode, Session, empty_playback, end_of_step};
-use crate::playback::Playback;
+use super::{LabError, Mode, Session};
 
 /// How long autoplay waits at the end of a step.
 const READING_MS: u32 = 1_600;
@@ -48,7 +49,7 @@ impl Session {
     }
 
     pub(super) fn empty_log(self) -> Playback {
-        empty_playback(&self.script(), &self.variant.get_untracked())
+        Playback::for_script(&self.script(), &self.variant.get_untracked())
     }
 
     fn leave_lab(self, mode: Mode) {

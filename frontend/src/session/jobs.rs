@@ -6,6 +6,10 @@
 use std::pin::pin;
 use std::rc::Rc;
 
+use frontend_core::session::machine::{Failure, Input, Intent, Load, Problem, Role, Runtime};
+use frontend_core::session::record::{Record, Run};
+use frontend_core::session::saved::Place;
+use frontend_core::session::{divergence, saved};
 use futures_channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
 use futures_util::StreamExt as _;
 use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, select};
@@ -15,10 +19,7 @@ use lessons::runner::{Check, RunError, Runner};
 use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
-use super::machine::{Failure, Input, Intent, Load, Problem, Role, Runtime};
-use super::record::{Record, Run};
-use super::{LabError, Mode, Session, divergence, saved};
-use crate::browser::storage::Place;
+use super::{LabError, Mode, Session};
 use crate::client::api::ApiError;
 use crate::client::lab_view::open::{SIMULATOR_FAILED, simulated_lab};
 use crate::client::live::LabDriver;

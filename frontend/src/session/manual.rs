@@ -2,6 +2,9 @@
 
 use std::rc::Rc;
 
+use frontend_core::faults::{Experiment, Lab};
+use frontend_core::session::machine::{Action, Input, Phase, Press, Runtime};
+use frontend_core::wording::literal;
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
@@ -14,12 +17,9 @@ use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::jobs::Work;
-use super::machine::{Action, Input, Phase, Press, Runtime};
 use super::{LabError, Session};
 use crate::chunks::load;
 use crate::client::live::LabDriver;
-use crate::faults::{Experiment, Lab};
-use crate::wording::literal;
 
 /// An experiment plays this fast, so that its result appears within a few seconds.
 const EXPERIMENT_PACE: f64 = 0.1;

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use frontend_core::playback::Playback;
+use frontend_core::session::machine::{CursorState, Press, Role, Runtime};
+use frontend_core::session::outline::{Outline, Page, Part};
+use frontend_core::session::record::Position;
+use frontend_core::session::step_starts;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::script::{Declarations, Predict, Script};
 
-use super::machine::{CursorState, Press, Role, Runtime};
-use super::outline::{Outline, Page, Part};
-use super::record::Position;
-use super::{CursorTarget, Mode, Session, step_starts};
-use crate::playback::Playback;
+use super::{CursorTarget, Mode, Session};
 
 impl Session {
     /// The current script. Does not subscribe; see [`Self::track_script`].
@@ -105,7 +106,12 @@ impl Session {
 
     /// The cursor at the end of `step`, which is where the next step or an experiment starts.
     pub(crate) fn end_of_step(self, step: usize) -> usize {
-        super::end_of_step(&self.playback.read(), &self.script.read(), &self.variant.read(), step)
+        frontend_core::session::end_of_step(
+            &self.playback.read(),
+            &self.script.read(),
+            &self.variant.read(),
+            step,
+        )
     }
 
     /// The one-based step that contains the event before `cursor`, or 0 during the setup.

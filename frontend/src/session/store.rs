@@ -3,15 +3,17 @@
 //! Invariant: a tab adopts the other tabs' changes before it handles an input, so that its own
 //! write never erases them.
 
+use frontend_core::session::machine::{Input, Intent, Machine, Runtime};
+use frontend_core::session::outline::{Page, Part};
+use frontend_core::session::plan::Plan;
+use frontend_core::session::record::{NO_GUESS, Record};
+use frontend_core::session::saved;
+use frontend_core::session::saved::Place;
 use leptos::prelude::*;
 use protocol::hash::fnv1a_32;
 
-use super::machine::{Input, Intent, Machine, Runtime};
-use super::outline::{Page, Part};
-use super::plan::Plan;
-use super::record::{NO_GUESS, Record};
-use super::{Session, saved};
-use crate::browser::storage::{self, Place, Progress};
+use super::Session;
+use crate::browser::storage::{self, Progress};
 
 pub(super) struct Store {
     slug: String,

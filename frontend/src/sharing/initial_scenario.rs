@@ -1,5 +1,6 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
+use frontend_core::what_if::Ready;
 use lessons::former_names;
 use lessons::script::{Script, parse};
 
@@ -7,7 +8,6 @@ use crate::browser::history::replace_url;
 use crate::browser::storage::scenarios;
 use crate::client::lesson;
 use crate::sharing::link::{self, Carrier, LinkTarget};
-use crate::what_if::Ready;
 
 /// The URL fragment of a scenario that is too long for a link, and is in the tab's storage instead.
 const IN_THIS_TAB: &str = "#this-tab";

@@ -10,10 +10,10 @@
 //!
 //! Invariant: a link from any release opens in every later one.
 
+use frontend_core::wording::thousands;
 use lessons::script::Script;
 
 use super::deflate::{DecompressError, compress, decompress};
-use crate::wording::thousands;
 
 /// Some chat apps and browsers truncate longer URLs.
 pub(crate) const LENGTH_SAFE: usize = 2_000;

@@ -2,11 +2,10 @@
 
 use core::fmt::Write as _;
 
+use frontend_core::narration::describe_rule_changes;
+use frontend_core::wording::{span, title};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
-
-use crate::narration::describe_rule_changes;
-use crate::wording::{span, title};
 
 /// Longer diagrams are hard to read, and some hosts do not render them.
 const LINES_MAX: usize = 100;
@@ -102,10 +101,10 @@ fn escape(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::play;
     use lessons::script::parse;
 
     use super::*;
-    use crate::test_logs::play;
 
     #[test]
     fn names_that_start_with_a_keyword_are_unchanged() {

@@ -61,13 +61,13 @@ pub(crate) fn write<'a>(title: &str, events: impl Iterator<Item = &'a TraceEvent
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::playback::Playback;
+    use frontend_core::test_logs::lesson;
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
 
     use super::*;
     use crate::client::lab_view::PRESET;
-    use crate::playback::Playback;
-    use crate::test_logs::lesson;
 
     const EVENT: &str =
         r#"{"seq":1,"at_ms":1,"node":"lab","lamport":1,"local_seq":1,"kind":"lab_created"}"#;

@@ -3,7 +3,6 @@
 use protocol::ids::NodeId;
 use protocol::invariant::Checkers;
 
-use super::attempts;
 use super::directive::Directive;
 use super::listing;
 use super::page::Page;
@@ -40,8 +39,6 @@ pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
     }
     focus.steps.iter_mut().for_each(|step| step.hides_epochs = !front_matter.shows_epochs);
     focus.shows_anatomy = lesson.entry.slug == FIRST_LESSON;
-    focus.attempts =
-        attempts::read(lesson, page).map_err(|problem| format!("attempts: {problem}"))?;
     focus.ending.clone_from(&front_matter.ending);
     focus.comparison.clone_from(&front_matter.comparison);
     Ok(focus)

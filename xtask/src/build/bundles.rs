@@ -26,6 +26,8 @@ const MINIFY_IMPORTS: &str = "xtask/src/build/imports.mjs";
 const SOURCES: &[&str] = &[
     "frontend/Cargo.toml",
     "frontend/build.rs",
+    "frontend/core/Cargo.toml",
+    "frontend/core/src",
     "frontend/src",
     "lessons/Cargo.toml",
     "lessons/scenes",

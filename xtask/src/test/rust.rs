@@ -22,12 +22,16 @@ struct Selection {
 }
 
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
-const LIGHT: Selection =
-    Selection { profile: "dev", packages: &["checker", "lessons", "protocol", "site", "xtask"] };
+const LIGHT: Selection = Selection {
+    profile: "dev",
+    packages: &["checker", "frontend-core", "lessons", "protocol", "site", "xtask"],
+};
 
 /// The views, the Worker and the exhaustive tests, on optimized state machines.
-const HEAVY: Selection =
-    Selection { profile: "test", packages: &["fencepost-worker", "frontend", "search"] };
+const HEAVY: Selection = Selection {
+    profile: "test",
+    packages: &["fencepost-worker", "frontend", "frontend-core", "search"],
+};
 
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];

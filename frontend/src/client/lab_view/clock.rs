@@ -9,6 +9,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use frontend_core::playback::{Client, Snapshot};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -16,7 +17,6 @@ use wasm_bindgen::prelude::Closure;
 
 use super::LabView;
 use crate::browser::screen::prefers_reduced_motion;
-use crate::playback::{Client, Snapshot};
 
 /// The fraction of the lag recovered per frame.
 const CATCH_UP: f64 = 0.06;

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
@@ -15,7 +16,6 @@ use crate::client::live::{LabDriver, SimulatorFactory};
 use crate::client::retry::Retry;
 use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
-use crate::playback::Playback;
 
 pub(crate) const SIMULATOR_FAILED: &str =
     "The simulator failed to load. Check your connection, then retry or reload the page.";

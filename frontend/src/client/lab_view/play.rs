@@ -5,13 +5,13 @@
 //!
 //! Invariant: at most one timer is running, and it only advances the cursor.
 
+use frontend_core::playback::Playback;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use protocol::trace::{Annotation, TraceKind};
 
 use super::{CursorTarget, LabView};
 use crate::browser::screen::prefers_reduced_motion;
-use crate::playback::Playback;
 
 /// How long an event is shown at normal speed.
 const MESSAGE_MS: f64 = 620.0;

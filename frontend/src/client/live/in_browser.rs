@@ -10,6 +10,7 @@ use std::pin::Pin;
 use std::rc::{Rc, Weak};
 use std::task::Poll;
 
+use frontend_core::requests::exchange::Received;
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use lessons::driver::Answer;
@@ -24,7 +25,7 @@ use protocol::trace::TraceEvent;
 use super::log::EventLog;
 use crate::browser::clock::Clock;
 use crate::client::api::ObjectStatus;
-use crate::client::traffic::{Received, Traffic};
+use crate::client::traffic::Traffic;
 use crate::notify::Notify;
 
 /// Simulated one-way latency, so that a request and its response have different times.

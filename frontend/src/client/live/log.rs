@@ -130,11 +130,11 @@ impl EventLog {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::paused_holder;
     use protocol::rules::Preset;
     use protocol::trace::DeltaEncoder;
 
     use super::*;
-    use crate::test_logs::paused_holder;
 
     #[test]
     fn log_ignores_duplicates_detects_gaps_and_expands_deltas() {
@@ -146,7 +146,8 @@ mod tests {
         assert!(changes.iter().any(|event| event.changes.is_some()));
 
         let log = EventLog::default();
-        let playback = Rc::new(RefCell::new(crate::playback::Playback::new(Preset::Repaired)));
+        let playback =
+            Rc::new(RefCell::new(frontend_core::playback::Playback::new(Preset::Repaired)));
         let seen = Rc::clone(&playback);
         assert!(log.append(changes[..4].to_vec()));
         log.subscribe(move |new_events| {

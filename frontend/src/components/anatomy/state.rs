@@ -240,10 +240,10 @@ fn is_flush(sent: &TraceEvent) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::play;
     use lessons::script::parse;
 
     use super::*;
-    use crate::test_logs::play;
 
     const SCRIPT: &str = include_str!("../../../../lessons/scripts/what-is-a-durable-object.txt");
 

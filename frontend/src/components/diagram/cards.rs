@@ -1,13 +1,13 @@
 //! What lies over each card: a button if its nodes have actions, and its description for screen readers.
 
+use frontend_core::kinds;
+use frontend_core::layout::grid::Grid;
+use frontend_core::playback::{Activity, Snapshot};
+use frontend_core::wording::role;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::selection::{Selection, control_id};
-use crate::kinds;
-use crate::layout::grid::Grid;
-use crate::playback::{Activity, Snapshot};
-use crate::wording::role;
 
 pub(super) fn buttons(
     grid: Memo<Grid>,

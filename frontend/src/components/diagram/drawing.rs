@@ -1,14 +1,14 @@
 //! Renders a [`Grid`] as SVG. A row or a bar keeps its element for as long as it is drawn, so the style
 //! sheet can animate it: it slides when older rows fold, and a new message travels.
 
+use frontend_core::kinds::card::Moment;
+use frontend_core::layout::cards;
+use frontend_core::layout::grid::{Entry, FOLD, Grid, Key};
+use frontend_core::layout::shape::{Group, Shape};
+use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
 
 use crate::client::lab_view::clock::Time;
-use crate::kinds::card::Moment;
-use crate::layout::cards;
-use crate::layout::grid::{Entry, FOLD, Grid, Key};
-use crate::layout::shape::{Group, Shape};
-use crate::playback::Snapshot;
 
 /// The longest forward jump that is animated. One tick of playback may skip a few silent events.
 const TICK_EVENTS_MAX: usize = 8;

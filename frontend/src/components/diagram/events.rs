@@ -3,6 +3,7 @@
 //! The list is the scroller. The drawing shows the rows that it has scrolled to, so the names and the
 //! cards never scroll away.
 
+use frontend_core::layout::grid::{FOLD, Grid, Key};
 use leptos::html::Ol;
 use leptos::prelude::*;
 use protocol::trace::MessageId;
@@ -12,7 +13,6 @@ use web_sys::{HtmlElement, KeyboardEvent};
 use super::held::{self, Deliveries};
 use super::inspection::Inspection;
 use crate::browser::scroll::after_paint;
-use crate::layout::grid::{FOLD, Grid, Key};
 
 #[derive(Clone, Copy)]
 struct List {

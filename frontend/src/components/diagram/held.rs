@@ -3,6 +3,7 @@
 //! Invariant: a message has buttons only while it is held in the lab's latest state, wherever the cursor
 //! is, because the buttons act on that state.
 
+use frontend_core::layout::grid::Held;
 use leptos::prelude::*;
 use lessons::runner::delivery::HeldMessage;
 use wasm_bindgen::JsCast as _;
@@ -11,7 +12,6 @@ use super::inspection::Inspection;
 use crate::browser::focus::{self, focus_in_place};
 use crate::browser::scroll::after_paint;
 use crate::components::playback_bar::NEXT_BUTTON;
-use crate::layout::grid::Held;
 
 /// The held messages of a lab that the learner controls.
 #[derive(Clone, Copy)]

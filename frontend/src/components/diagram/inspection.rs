@@ -1,13 +1,13 @@
 //! Keeps the rows still while the reader looks at one, or at the history behind the fold.
 
+use frontend_core::layout::grid::{Key, View};
+use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::sequence;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
 use crate::browser::focus::focus_in_place;
 use crate::components::playback_bar::NEXT_BUTTON;
-use crate::layout::grid::{Key, View};
-use crate::playback::{Playback, Snapshot};
-use crate::sequence;
 
 /// What the reader is inspecting, if anything. The diagram follows the log otherwise.
 #[derive(Clone, Copy)]

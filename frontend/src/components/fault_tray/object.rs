@@ -1,15 +1,15 @@
 //! The fault controls for one Durable Object: crashes, network, clock, alarm and rules.
 
+use frontend_core::kinds;
+use frontend_core::kinds::scenario::Scenario;
+use frontend_core::playback::{Object, Snapshot};
+use frontend_core::wording::{self, span};
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::{has_alarm, rules};
 use protocol::rules::Preset;
 
 use super::{action_control, button, group, sends_messages, toggle_button};
-use crate::kinds;
-use crate::kinds::scenario::Scenario;
-use crate::playback::{Object, Snapshot};
-use crate::wording::{self, span};
 
 /// Crash points as (script syntax, label) pairs. A coordinator has extra points for 2PC.
 fn crash_points(kind: Option<ObjectKind>) -> Vec<(&'static str, &'static str)> {

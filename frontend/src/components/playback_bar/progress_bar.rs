@@ -1,9 +1,9 @@
 //! One dot for each page of a lesson, in groups: its parts, Compare and the takeaways.
 
+use frontend_core::session::outline::{Outline, Part};
 use leptos::prelude::*;
 
 use crate::session::Session;
-use crate::session::outline::{Outline, Part};
 
 #[component]
 pub(super) fn ProgressBar(session: Session, chapters: Signal<Vec<String>>) -> impl IntoView {

@@ -2,15 +2,15 @@
 
 use std::ops::Range;
 
+use frontend_core::explain;
+use frontend_core::playback::rejection::rejection_outcome;
+use frontend_core::playback::{Playback, Snapshot, Status};
 use leptos::prelude::*;
 use protocol::invariant::Invariant;
 
 use super::{Standing, Why};
 use crate::components::inline_code::with_code;
 use crate::components::rejection_card::RejectionCard;
-use crate::explain;
-use crate::playback::rejection::rejection_outcome;
-use crate::playback::{Playback, Snapshot, Status};
 
 pub(super) fn content(
     playback: Signal<Playback>,

@@ -1,5 +1,6 @@
 //! "Fix it": the candidate fixes, the model checker's verdict, and the attack on the fixed code.
 
+use frontend_core::wording::thousands;
 use leptos::prelude::*;
 use lessons::challenge::{ChangeKind, ChangeLine, Fix};
 use lessons::html::escape_text;
@@ -12,7 +13,6 @@ use super::place::Screen;
 use super::widgets::{action, count_moves, replay_button};
 use crate::browser::storage;
 use crate::components::inline_code::with_code;
-use crate::wording::thousands;
 
 /// The text above the fixes, or above the chosen one.
 pub(super) fn introduction(game: Game, screen: &Screen) -> AnyView {

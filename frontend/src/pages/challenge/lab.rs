@@ -6,10 +6,11 @@
 
 use std::rc::Rc;
 
+use frontend_core::playback::Playback;
+use frontend_core::simulation::Simulation;
 use leptos::prelude::*;
 use lessons::runner::Runner;
 use lessons::script::{self, Script};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::invariant::Invariant;
 use wasm_bindgen_futures::spawn_local;
 
@@ -17,8 +18,6 @@ use crate::client::api::{self, ApiError};
 use crate::client::lab_view::{LabView, Mode};
 use crate::client::live::LabDriver;
 use crate::inspector::dock::initial_pane;
-use crate::playback::Playback;
-use crate::session::empty_playback;
 
 /// A single move plays faster than a lesson's step, to keep up with the learner's clicks.
 const MOVE_PACE: f64 = 0.5;
@@ -69,11 +68,10 @@ impl Lab {
     /// Shows a simulated run of the script. Animates the steps after the first `n_seen`, or none.
     pub(super) fn simulate(self, text: &str, n_seen: Option<usize>) -> Result<(), String> {
         let script = script::parse(text).map_err(|error| error.to_string())?;
-        let preset = script.preset(script.default_variant());
-        let driver = Rc::new(SimDriver::new(js_sys::Date::now() as u64, preset));
-        let result = block_on(Runner::new(script.clone(), Rc::clone(&driver)).run_to_end());
-        self.view.reset(empty_playback(&script, script.default_variant()));
-        self.view.show_recording(driver.world().log().to_vec());
+        let mut simulation = Simulation::new(script.clone(), js_sys::Date::now() as u64);
+        let result = simulation.run_to_end();
+        self.view.reset(Playback::for_script(&script, script.default_variant()));
+        self.view.show_recording(simulation.events());
         self.view.mode.set(Mode::Simulated);
         self.live_run.set(LiveRun::NotStarted);
         self.script.set_value(script);
@@ -145,7 +143,7 @@ impl Lab {
 
     fn show_live(self, script: &Script, run: Finished) -> LiveRun {
         let simulated = self.violated();
-        self.view.reset(empty_playback(script, script.default_variant()));
+        self.view.reset(Playback::for_script(script, script.default_variant()));
         self.view.attach(run.driver, Mode::Live(run.lab));
         self.view.skip();
         let is_same = run.is_as_expected && self.violated() == simulated;

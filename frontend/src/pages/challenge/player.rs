@@ -1,6 +1,7 @@
 //! A challenge's layout: text and moves on the left, the diagram on the right, and a bar below. On
 //! a phone, the diagram is above the moves.
 
+use frontend_core::wording::plain;
 use leptos::prelude::*;
 use search::challenge::SLUGS;
 
@@ -19,7 +20,6 @@ use crate::components::stake::Stake;
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
 use crate::room::context::{InRoom, Role};
-use crate::wording::plain;
 
 const TITLE_ID: &str = "challenge-title";
 const FIRST_CAPTION: &str = "Your move. You decide what runs next, and what fails.";

@@ -1,9 +1,8 @@
 //! Decides what a challenge's diagram shows.
 
+use frontend_core::playback::{Object, Playback, Snapshot};
 use protocol::ids::ObjectKind;
 use search::challenge::View;
-
-use crate::playback::{Object, Playback, Snapshot};
 
 /// Stages a snapshot of an attempt's `log` in its zero-based `step`.
 pub(crate) fn stage(

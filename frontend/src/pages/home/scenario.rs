@@ -9,6 +9,7 @@
 
 use std::rc::Rc;
 
+use frontend_core::playback::Playback;
 use futures_util::lock::Mutex;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -23,7 +24,6 @@ use super::clients::{self, Action, ClientId, Clients};
 use super::page_contains;
 use crate::client::lab_view::{CursorTarget, LabError, LabView, PRESET};
 use crate::client::live::LabDriver;
-use crate::playback::Playback;
 
 /// The TTL of A's lease.
 const TTL_MS: u64 = 6_000;

@@ -1,5 +1,7 @@
 //! Preset faults that expose clients that are correct only when nothing fails.
 
+use frontend_core::playback::Playback;
+use frontend_core::wording::{capitalize, plain_name};
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use protocol::control::{Control, Crash, Fault, FaultAction, FollowUp};
@@ -8,8 +10,6 @@ use protocol::trace::{CrashPoint, Storage};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::lab_view::{LabError, LabView};
-use crate::playback::Playback;
-use crate::wording::{capitalize, plain_name};
 
 /// A button label and a function that builds the control request.
 type FaultPreset = (&'static str, fn() -> Control);

@@ -1,5 +1,6 @@
 //! The results of a client's run: a trial verdict, or a summary and a list of mistakes.
 
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use protocol::mistake::{Mistake, Mistakes, Tally};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -7,7 +8,6 @@ use protocol::trial::{self, Fact, Outcome, Verdict};
 
 use crate::client::lab_view::LabView;
 use crate::components::inline_code::with_code;
-use crate::playback::Playback;
 
 /// The capacity of a lab's event log.
 const EVENTS_MAX: usize = 20_000;

@@ -1,5 +1,7 @@
 //! A dialog in which the learner watches a wrong repair fail, in the simulator.
 
+use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::record::Record;
 use leptos::prelude::*;
 use lessons::focus::{Attempts, Focus};
 use lessons::lesson::Prediction;
@@ -8,10 +10,8 @@ use lessons::script::parse;
 use crate::chunks::lazy_view;
 use crate::components::diagram::Diagram;
 use crate::components::keys::Dialog;
-use crate::figure::staging::{Staged, staged};
 use crate::session::Session;
-use crate::session::machine::{Intent, Role, Runtime};
-use crate::session::record::Record;
+use crate::session::staging::{Staged, staged};
 
 /// The options of `question` that have an attempt.
 pub(super) fn options(focus: &Focus, question: &Prediction) -> Vec<usize> {

@@ -1,5 +1,6 @@
 //! The code beside the diagram, with each client's current line marked from the log.
 
+use frontend_core::session::outline::Part;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::listing::{Listing, ListingLine};
@@ -8,7 +9,6 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::components::code_card::code_card;
 use crate::session::Session;
-use crate::session::outline::Part;
 
 /// Mirrors `site/templates/partials/listings.html`.
 pub(super) fn code(session: Session, focus: Focus) -> AnyView {
@@ -104,8 +104,9 @@ fn current_lines<'a>(
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::{COURSE, lesson};
+
     use super::*;
-    use crate::test_logs::{COURSE, lesson};
 
     /// Each position that a client takes in a lesson's function, as the line's operation.
     fn trail(slug: &str, variant: &str, client: &str) -> String {

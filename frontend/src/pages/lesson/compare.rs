@@ -4,6 +4,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use frontend_core::narration;
+use frontend_core::playback::rejection::rejection_outcome;
+use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::outline::Part;
+use frontend_core::session::record::Record;
 use leptos::prelude::*;
 use lessons::focus::{Focus, StepFocus};
 use lessons::lesson::Lesson;
@@ -15,12 +20,7 @@ use crate::components::diagram::Diagram;
 use crate::components::inline_code::with_code;
 use crate::components::keys::Dialog;
 use crate::components::stake::Stake;
-use crate::figure::staging::{Staged, staged};
-use crate::narration;
-use crate::playback::rejection::rejection_outcome;
-use crate::session::machine::{Intent, Role, Runtime};
-use crate::session::outline::Part;
-use crate::session::record::Record;
+use crate::session::staging::{Staged, staged};
 use crate::session::{LabError, Mode, Session};
 
 /// The page after Part 2.
@@ -291,10 +291,9 @@ fn outcomes_by_step(session: Session, skipped: &[String]) -> Vec<StepOutcomes> {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::session::outline::{Outline, Part};
+    use frontend_core::test_logs::{COURSE, lesson as play_lesson};
     use lessons::script::parse;
-
-    use crate::session::outline::{Outline, Part};
-    use crate::test_logs::{COURSE, lesson as play_lesson};
 
     /// Two red diagrams would otherwise suggest that Part 2 changed nothing.
     #[test]

@@ -1,12 +1,12 @@
 //! Tells the learner that the run has diverged from the script, and how to get back on it.
 
+use frontend_core::session::divergence::Divergence;
+use frontend_core::session::outline::Part;
 use leptos::prelude::*;
 
 use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
-use crate::session::divergence::Divergence;
-use crate::session::outline::Part;
 use crate::session::{LabError, Session};
 
 #[component]

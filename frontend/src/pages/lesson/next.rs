@@ -3,6 +3,8 @@
 //! A presenter with a two-button clicker can get through questions and on to the next lesson: the
 //! first press scrolls the next control into view, and the second activates it.
 
+use frontend_core::session::machine::Press;
+use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
@@ -13,8 +15,6 @@ use crate::browser::scroll;
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::components::prediction::option_id;
 use crate::session::Session;
-use crate::session::machine::Press;
-use crate::session::record::NO_GUESS;
 
 /// The element ID of the current step's question.
 pub(super) const QUESTION: &str = "question";

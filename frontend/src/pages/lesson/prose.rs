@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::lesson::{Lesson, Prediction, VariantProse};
@@ -14,7 +15,6 @@ use crate::pages::lesson::compare::compare_page;
 use crate::pages::lesson::{attempt, next, paper, phone};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
-use crate::session::outline::{Page, Part};
 
 mod grading;
 mod debrief;

@@ -1,12 +1,12 @@
 //! Input fields shared by the model checker's forms.
 
+use frontend_core::kinds;
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use wasm_bindgen::JsCast as _;
 
 use super::query::Limit;
 use crate::components::case_link::CaseLink;
-use crate::kinds;
 
 /// Looks up a query value in `choices`, whose entries are (query value, label, value).
 pub(super) fn parse_choice<T: Copy>(

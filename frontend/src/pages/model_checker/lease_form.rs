@@ -243,8 +243,9 @@ fn rule_switch(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::kinds;
+
     use super::*;
-    use crate::kinds;
 
     #[test]
     fn form_lists_and_describes_every_relevant_rule() {

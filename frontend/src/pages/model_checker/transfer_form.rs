@@ -209,8 +209,9 @@ fn rule_switch(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::kinds;
+
     use super::*;
-    use crate::kinds;
 
     #[test]
     fn form_lists_and_describes_every_relevant_rule() {

@@ -1,12 +1,12 @@
 //! The end of the one-hour path: the code reviews' score, the questions to revisit and next steps.
 
+use frontend_core::session::record::Answers;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::lesson::Lesson;
 use lessons::script;
 
 use super::{Saved, is_done, with_retry};
-use crate::browser::storage::Answers;
 use crate::client::lesson;
 
 /// A card's URL, kind, title and text.
@@ -158,8 +158,9 @@ fn card(step: NextStep<'_>) -> AnyView {
 mod tests {
     use std::collections::BTreeSet;
 
+    use frontend_core::session::record::NO_GUESS;
+
     use super::*;
-    use crate::session::record::NO_GUESS;
 
     #[test]
     fn every_question_on_the_path_is_graded_once_under_its_own_title() {

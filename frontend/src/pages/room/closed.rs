@@ -1,12 +1,12 @@
 //! What a room page shows before it has joined, and after its connection has closed.
 
+use frontend_core::wording::thousands;
 use leptos::prelude::*;
 use protocol::room::{ATTENDEES_MAX, POLLING_ATTENDEES_MAX};
 
 use crate::client::reconnect::ConnectionState;
 use crate::room::connection::{CloseReason, RoomConnection};
 use crate::room::widgets::button;
-use crate::wording::thousands;
 
 /// Shows `page` from the first room state until the connection closes permanently.
 pub(super) fn unless_closed(

@@ -1,5 +1,8 @@
 //! A still of a script after one of its steps, for a plan's script and an attendee's notes.
 
+use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::script;
@@ -7,11 +10,8 @@ use lessons::script;
 use super::screens::Screen;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
-use crate::figure::staging::{Staged, staged};
-use crate::playback::{Playback, Snapshot};
 use crate::session::Session;
-use crate::session::machine::{Intent, Role, Runtime};
-use crate::session::record::{Record, Run};
+use crate::session::staging::{Staged, staged};
 
 /// The diagram after `screen` of the script `text`, if it is a key diagram.
 pub(super) fn key_diagram(text: &str, focus: &Focus, screen: &Screen) -> Option<AnyView> {

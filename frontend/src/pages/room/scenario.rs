@@ -1,5 +1,6 @@
 //! A sandbox scenario in a room. The presenter steps through it and can inject faults.
 
+use frontend_core::session::machine::Press;
 use leptos::prelude::*;
 use lessons::script;
 use protocol::room::Target;
@@ -20,7 +21,6 @@ use crate::room::menu::RoomMenu;
 use crate::room::notices::{RoomNotices, attendee_lab_notice};
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
-use crate::session::machine::Press;
 
 pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
     match script::parse(text) {

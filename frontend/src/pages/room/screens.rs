@@ -1,6 +1,8 @@
 //! The text of each screen of a stop. The remote shows one screen at a time, the printed script has
 //! all of them, and an attendee's notes have those that lead to a question.
 
+use frontend_core::session::outline::{Outline, Page, Part, step_heading};
+use frontend_core::wording::plain;
 use leptos::prelude::*;
 use lessons::estimate::Estimate;
 use lessons::focus::Focus;
@@ -12,8 +14,6 @@ use lessons::script::{self, Script};
 use crate::components::code_card::code_card;
 use crate::room::question::Question;
 use crate::room::widgets::prose;
-use crate::session::outline::{Outline, Page, Part, step_heading};
-use crate::wording::plain;
 
 /// What to say before the first stop.
 pub(super) const JOIN_SCRIPT: &str = "Ask attendees to scan the QR code on the projector. They \
@@ -171,8 +171,9 @@ fn with_key_diagrams(mut screens: Vec<Screen>) -> Vec<Screen> {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::COURSE;
+
     use super::*;
-    use crate::test_logs::COURSE;
 
     fn all() -> impl Iterator<Item = (&'static str, Vec<Screen>)> {
         let short = COURSE.short_versions.iter().map(|(lesson, focus)| (lesson, focus));

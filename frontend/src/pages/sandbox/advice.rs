@@ -1,11 +1,11 @@
 //! The card that says how a run ended, and offers to replay it with a change.
 
+use frontend_core::what_if::{Advice, Outcome};
 use leptos::prelude::*;
 
 use crate::browser::focus::focus_in_place;
 use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
-use crate::what_if::{Advice, Outcome};
 
 const CARD: &str = "advice";
 

@@ -1,5 +1,7 @@
 //! The sandbox's Build tab: adds nodes and runs commands.
 
+use frontend_core::faults;
+use frontend_core::playback::Snapshot;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use lessons::focus::Focus;
@@ -10,9 +12,7 @@ use protocol::rules::{RuleValue, RulesUpdate};
 
 use super::{SandboxState, reference};
 use crate::components::fault_tray::all_controls;
-use crate::faults;
 use crate::pages::model_checker;
-use crate::playback::Snapshot;
 use crate::session::Session;
 
 /// The kinds of object that can be added, each with its label and default names.

@@ -1,5 +1,8 @@
 //! The controls of a scenario that the user builds: the list of faults, and the rules to replay it with.
 
+use frontend_core::session::machine::Intent;
+use frontend_core::session::record::Record;
+use frontend_core::what_if::rules::{self, Replay};
 use futures_util::future::{AbortHandle, abortable};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -10,10 +13,7 @@ use super::advice::{self, Report};
 use super::state::Version;
 use crate::browser::scroll;
 use crate::components::fault_list::fault_list;
-use crate::session::machine::Intent;
-use crate::session::record::Record;
 use crate::sharing::initial_scenario::InitialScenario;
-use crate::what_if::rules::{self, Replay};
 
 pub(super) fn controls(sandbox: SandboxState) -> AnyView {
     // On a phone the diagram is above the tabs.

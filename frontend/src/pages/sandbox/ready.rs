@@ -1,14 +1,14 @@
 //! The controls of a ready scenario: its sliders, its faults and its fixes.
 
+use frontend_core::session::machine::Runtime;
+use frontend_core::what_if::{Advice, Outcome, Ready, Slider, Toggle, simulate};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 
 use super::SandboxState;
 use super::advice::{self, Report};
 use crate::components::fault_list::FAULT_LIST;
-use crate::figure::staging::ChangingFocus;
-use crate::session::machine::Runtime;
-use crate::what_if::{Advice, Outcome, Ready, Slider, Toggle, simulate};
+use crate::session::staging::ChangingFocus;
 
 /// The buttons that open a ready scenario.
 pub(super) fn picker(sandbox: SandboxState) -> AnyView {

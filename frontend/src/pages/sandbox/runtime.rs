@@ -3,17 +3,17 @@
 //! Invariant: opening a scenario creates no lab. The simulator previews it until the first action, and
 //! runs a ready scenario until the user asks for a live run.
 
+use frontend_core::session::machine::{Intent, Runtime};
+use frontend_core::session::record::Record;
+use frontend_core::what_if::{LIVE_WAIT_MAX_MS, Ready};
+use frontend_core::wording::span;
 use leptos::prelude::*;
 use lessons::script::{ClientCommand, Command, Script};
 use protocol::object::Request;
 
 use super::SandboxState;
 use crate::components::badge::Badge;
-use crate::session::machine::{Intent, Runtime};
-use crate::session::record::Record;
 use crate::session::{LabError, Mode, Session};
-use crate::what_if::{LIVE_WAIT_MAX_MS, Ready};
-use crate::wording::span;
 
 /// A ready scenario's live run plays this fast, so that the diagram keeps up with its requests.
 const LIVE_PACE: f64 = 0.1;
@@ -179,10 +179,10 @@ fn total_wait_ms(script: &Script, variant: &str) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::COURSE;
     use lessons::script::parse;
 
     use super::*;
-    use crate::test_logs::COURSE;
 
     #[test]
     fn a_wait_for_an_expiry_lasts_for_the_latest_ttl_of_that_lease() {

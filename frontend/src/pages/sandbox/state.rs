@@ -3,6 +3,8 @@
 //! Invariant: every change of the scenario is a new [`Version`], whether it comes from a control or
 //! from an action that the session has recorded.
 
+use frontend_core::session::machine::{Intent, Runtime};
+use frontend_core::what_if::{Outcome, Ready};
 use leptos::prelude::*;
 use lessons::script::Script;
 
@@ -10,10 +12,8 @@ use super::runtime::RuntimeChoice;
 use super::saved::Autosave;
 use crate::browser::scroll::scroll_up;
 use crate::browser::storage::scenarios;
-use crate::session::machine::{Intent, Runtime};
 use crate::session::{LabError, Session};
 use crate::sharing::initial_scenario::InitialScenario;
-use crate::what_if::{Outcome, Ready};
 
 /// Bounds the memory that Undo uses.
 const VERSIONS_MAX: usize = 100;

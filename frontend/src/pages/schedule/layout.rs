@@ -2,13 +2,14 @@
 //!
 //! A shrunk schedule is short and every message matters, so events move apart until all labels fit.
 
+use frontend_core::layout::measure;
+use frontend_core::wording::span;
+
 use super::format::{Event, Kind, Schedule};
 use super::shapes::{
     BarStyle, Dot, EdgeStatus, FOOT, LABEL, PlacedBar, PlacedDot, PlacedEdge, PlacedLabel, SMALL,
     TimelineLayout, Tone,
 };
-use crate::layout::measure;
-use crate::wording::span;
 
 /// The minimum distance between events, in pixels.
 const STEP: f64 = 26.0;

@@ -1,10 +1,10 @@
+use frontend_core::layout::measure;
 use serde_json::{Value, json};
 
 use super::format::Schedule;
 use super::layout::Layout;
 use super::shapes::{EdgeStatus, LABEL};
 use super::storage::{Change, diff};
-use crate::layout::measure;
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.
 fn example() -> Value {

@@ -55,7 +55,7 @@ pub(super) fn timeline(schedule: Arc<Schedule>, selected: RwSignal<usize>) -> An
                     aria-valuemin="1"
                     aria-valuemax=count
                     aria-valuenow=move || selected.get() + 1
-                    aria-valuetext=move || crate::wording::plain(&schedule.describe(selected.get()))
+                    aria-valuetext=move || frontend_core::wording::plain(&schedule.describe(selected.get()))
                 >
                     <svg width=width height=height aria-hidden="true" on:click=on_click>
                         {move || draw(&picture.read(), width, selected.get() + 1)}

@@ -3,6 +3,7 @@
 //! A venue's network often drops traffic without an error, and a lab retries for 30 seconds. An
 //! audience won't wait that long, so the page probes the server whenever it is waiting for its lab.
 
+use frontend_core::session::machine::Runtime;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -10,7 +11,6 @@ use wasm_bindgen_futures::spawn_local;
 use crate::client::api;
 use crate::client::socket::ConnectionState;
 use crate::room::connection::RoomConnection;
-use crate::session::machine::Runtime;
 use crate::session::{Mode, Session};
 
 /// Most requests have finished by then, and need no probe.

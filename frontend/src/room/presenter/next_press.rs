@@ -1,5 +1,7 @@
 //! Describes what Next does in a lesson or a scenario.
 
+use frontend_core::session::machine::Press;
+use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
 use protocol::room::plan::Content;
 
@@ -7,8 +9,6 @@ use crate::room::advance::Advance;
 use crate::room::context::InRoom;
 use crate::room::widgets::quoted;
 use crate::session::Session;
-use crate::session::machine::Press;
-use crate::session::outline::{Page, Part};
 
 /// The button's label, and the end of the sentence "The next press …".
 pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String) {

@@ -1,15 +1,15 @@
 //! Runs the faults that a remote asks for, and tells it what came of them.
 
+use frontend_core::faults::FaultList;
 use leptos::prelude::*;
 use protocol::room::presentation::{Fault, WhatIf, WhatIfCommand};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::chunks::load;
 use crate::components::fault_list::Faults;
-use crate::faults::FaultList;
-use crate::figure::staging::staged;
 use crate::room::context::InRoom;
 use crate::session::Session;
+use crate::session::staging::staged;
 
 /// The list of faults is in a chunk that attendees don't need in order to join.
 pub(super) fn serve(room: InRoom, session: Session) {

@@ -1,3 +1,4 @@
+use frontend_core::test_logs::{COURSE, START_MS};
 use protocol::object::RequestBody;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -10,7 +11,6 @@ use protocol::host::Envelope;
 use protocol::ids::NodeId;
 
 use super::*;
-use crate::test_logs::{COURSE, START_MS};
 
 /// Compares each real response with what the log would have revealed about it.
 struct Checked {

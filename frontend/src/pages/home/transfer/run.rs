@@ -8,6 +8,7 @@
 
 use std::rc::Rc;
 
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use lessons::runner::{Check, Runner};
 use lessons::script::{self, Script};
@@ -18,8 +19,7 @@ use crate::client::lab_view::{LabError, LabView, PRESET};
 use crate::client::live::LabDriver;
 use crate::client::simulated;
 use crate::pages::home::steps::Position;
-use crate::playback::Playback;
-use crate::session::{Mode, empty_playback};
+use crate::session::Mode;
 
 /// Scales the delay between events relative to a lesson. Lower is faster.
 const PACE: f64 = 0.55;
@@ -129,7 +129,7 @@ fn demo_script() -> Script {
 }
 
 fn empty_log() -> Playback {
-    empty_playback(&demo_script(), "")
+    Playback::for_script(&demo_script(), "")
 }
 
 /// The number of events in the opening picture, which ends when the coordinator starts to prepare.

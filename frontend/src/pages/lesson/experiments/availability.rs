@@ -3,12 +3,12 @@
 //!
 //! Invariant: each outcome is read from the event log.
 
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
 use crate::components::measured_run::{MeasuredRun, by_step};
-use crate::playback::Playback;
 
 /// The slider's step and maximum, in tenths of a percent.
 const STEP_PERMILLE: u32 = 5;
@@ -149,9 +149,8 @@ fn percent(fraction: f64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::play;
     use lessons::script::parse;
-
-    use crate::test_logs::play;
 
     use super::*;
 

@@ -6,19 +6,18 @@
 mod trial;
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
+use frontend_core::playback::Playback;
+use frontend_core::simulation::Simulation;
+use frontend_core::wording::span;
 use leptos::prelude::*;
 use lessons::runner::Runner;
-use lessons::sim_driver::{SimDriver, block_on};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
-use crate::client::lab_view::{LabView, Mode, PRESET};
+use crate::client::lab_view::{LabView, Mode};
 use crate::components::diagram::Diagram;
-use crate::session;
-use crate::wording::span;
 
 use trial::{TimingFault, TrialResult};
 
@@ -58,9 +57,9 @@ fn texts(fault: TimingFault) -> [&'static str; 3] {
 
 /// Simulates one trial in the browser.
 fn simulate(fault: TimingFault, ms: u64, has_fence: bool) -> Result<TrialResult, String> {
-    let driver = Rc::new(SimDriver::new(0, PRESET));
-    let mut runner = Runner::new(trial::setup_script(has_fence), driver);
-    block_on(trial::run(&mut runner, fault, ms))
+    let mut simulation = Simulation::new(trial::setup_script(has_fence), 0);
+    let result = simulation.run(async |runner| trial::run(runner, fault, ms).await);
+    result.map_err(|error| error.to_string())
 }
 
 /// The experiment for a lesson, if it has one.
@@ -134,14 +133,14 @@ fn ThresholdExperiment(fault: TimingFault) -> impl IntoView {
 /// Runs the trial on Durable Objects in a separate lab, and shows its diagram.
 #[component]
 fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -> impl IntoView {
-    let lab_view = LabView::new(session::empty_playback(&trial::setup_script(false), ""));
+    let lab_view = LabView::new(Playback::for_script(&trial::setup_script(false), ""));
     let has_begun = RwSignal::new(false);
     let trial_result = RwSignal::new(None::<Result<TrialResult, String>>);
     let begin = move |_| {
         has_begun.set(true);
         trial_result.set(None);
         let (ms, script) = (ms.get_untracked(), trial::setup_script(has_fence.get_untracked()));
-        let generation = lab_view.reset(session::empty_playback(&script, ""));
+        let generation = lab_view.reset(Playback::for_script(&script, ""));
         spawn_local(async move {
             let Some(driver) = lab_view.create_and_attach(generation).await else { return };
             let mut runner = Runner::new(script, driver);

@@ -4,12 +4,12 @@
 //! Invariant: each rate is computed from the event log, from the start of the first operation to
 //! the end of the last.
 
+use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
 use crate::components::measured_run::{MeasuredRun, by_step};
-use crate::playback::Playback;
 
 /// The measurement for one number of keys.
 #[derive(Clone, Debug, PartialEq)]
@@ -118,9 +118,8 @@ fn measurements(steps: &[Step], log: &Playback) -> Vec<Measurement> {
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::play;
     use lessons::script::parse;
-
-    use crate::test_logs::play;
 
     use super::*;
 

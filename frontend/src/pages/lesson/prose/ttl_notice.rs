@@ -3,14 +3,14 @@
 //! The runner scales TTLs to the measured latency, so that the step can finish before the lease
 //! expires. The lesson text quotes the scripted TTL, so this notice gives the actual one.
 
+use frontend_core::playback::Playback;
+use frontend_core::wording::span;
 use leptos::prelude::*;
 use lessons::script::{ClientCommand, Command, Step};
 use protocol::ids::Label;
 use protocol::trace::TraceKind;
 
-use crate::playback::Playback;
 use crate::session::Session;
-use crate::wording::span;
 
 /// Extensions up to this size are too small to mention.
 const TOLERANCE_PERCENT: u64 = 10;
@@ -67,10 +67,10 @@ fn find_extension(
 
 #[cfg(test)]
 mod tests {
+    use frontend_core::test_logs::{lesson, play};
     use lessons::script::parse;
 
     use super::*;
-    use crate::test_logs::{lesson, play};
 
     #[test]
     fn extension_is_reported_only_when_the_grant_exceeds_the_scripted_ttl() {

@@ -1,5 +1,6 @@
 //! A challenge on paper: its code, and a shortest solution as a list of moves and as a diagram.
 
+use frontend_core::what_if::simulate;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::script;
@@ -10,7 +11,6 @@ use crate::pages::challenge::board::cards;
 use crate::pages::challenge::checker::Checker;
 use crate::pages::challenge::staging::stage;
 use crate::pages::room::key_diagram::{drawing_placeholder, still};
-use crate::what_if::simulate;
 
 /// The code before the first move.
 pub(in crate::pages::room) fn code(slug: &str) -> AnyView {

@@ -1,0 +1,63 @@
+//! The short list of experiments that fit a lab's current state.
+//!
+//! An experiment is a sequence of script commands. It sets up what it needs and injects one fault,
+//! or continues from an earlier fault. Its description says what it does, and never predicts what
+//! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
+//! outcome as a [`Promise`](crate::playback::verdict::Promise).
+//!
+//! Invariant: an experiment waits at most [`WAIT_MAX_MS`] for a TTL, and never moves a clock or
+//! revokes a lease to shorten that wait.
+
+mod commit;
+mod election;
+mod experiment;
+mod lab;
+mod lease;
+mod ledger;
+mod protected;
+mod recovery;
+mod redlock;
+mod shard;
+mod transfer;
+
+pub use experiment::Experiment;
+pub use lab::Lab;
+pub use transfer::open_account;
+
+const ENTRIES_MAX: usize = 6;
+/// Leaves room for new faults.
+const FOLLOW_UPS_MAX: usize = 4;
+const WAIT_MAX_MS: u64 = 3_000;
+
+/// What a learner can try next.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct FaultList {
+    /// Ways to continue from the faults that are in effect.
+    pub follow_ups: Vec<Experiment>,
+    pub faults: Vec<Experiment>,
+}
+
+pub fn list(lab: &Lab<'_>) -> FaultList {
+    let mut follow_ups = recovery::follow_ups(lab);
+    follow_ups.truncate(FOLLOW_UPS_MAX);
+    let mut by_kind =
+        [redlock::faults, election::faults, lease::faults, commit::faults, shard::faults]
+            .map(|faults| faults(lab));
+    // Each kind lists its most typical faults first, and the longest list gives way.
+    while by_kind.iter().map(Vec::len).sum::<usize>() + follow_ups.len() > ENTRIES_MAX {
+        by_kind.iter_mut().rev().max_by_key(|faults| faults.len()).and_then(Vec::pop);
+    }
+    let mut faults: Vec<_> = by_kind.into_iter().flatten().collect();
+    if faults.is_empty() {
+        faults.extend(
+            lab.shown()
+                .filter(|object| !object.host.is_down())
+                .take(2)
+                .map(|object| lab.crash(object)),
+        );
+    }
+    FaultList { follow_ups, faults }
+}
+
+#[cfg(test)]
+mod tests;

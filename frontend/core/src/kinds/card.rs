@@ -1,0 +1,165 @@
+//! What a card at the foot of a column says about the present. [`crate::layout::cards`] draws it.
+
+use protocol::ids::{NodeId, ObjectKind};
+
+use crate::playback::{Consequence, HostState, Snapshot, Tone};
+use crate::wording::{clock_offset_label, countdown, round_span};
+
+/// The present, as a card sees it.
+#[derive(Clone, Copy)]
+pub struct Moment<'a> {
+    pub snapshot: &'a Snapshot,
+    pub now_ms: u64,
+    /// Whether the clock advances. A card never shows a countdown that stands still.
+    pub is_running: bool,
+}
+
+/// A node's state: one value, and details in order of importance.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Card {
+    pub icon: Option<Icon>,
+    pub value: String,
+    /// The color of the value and the outline.
+    pub tone: Tone,
+    /// Whether the node has crashed or is paused.
+    pub is_down: bool,
+    /// An account's available, reserved and incoming funds, as fractions of its bar.
+    pub funds: Option<[f64; 3]>,
+    pub details: Vec<Detail>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Icon {
+    /// A ring with this fraction of a TTL left.
+    Ring(f64),
+    /// An open fence checks no tokens.
+    Fence { is_open: bool },
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Detail {
+    pub text: String,
+    /// Replaces `text` in a narrow card, unless it is empty.
+    pub short: String,
+    pub tone: Tone,
+}
+
+impl Card {
+    pub fn new(value: impl Into<String>, tone: Tone) -> Self {
+        Self { value: value.into(), tone, ..Self::default() }
+    }
+
+    pub fn add(&mut self, text: impl Into<String>, tone: Tone) {
+        self.add_either(text, "", tone);
+    }
+
+    /// Adds a detail that has a shorter form.
+    pub(crate) fn add_either(
+        &mut self,
+        text: impl Into<String>,
+        short: impl Into<String>,
+        tone: Tone,
+    ) {
+        self.details.push(Detail { text: text.into(), short: short.into(), tone });
+    }
+
+    /// Adds the faults that any object can have. A crash comes before everything else.
+    pub(super) fn with_faults(mut self, host: &HostState) -> Self {
+        let own = std::mem::take(&mut self.details);
+        self.is_down = host.crashed.is_some();
+        if self.is_down {
+            // Unless it stays down, an object restarts on its next call or alarm.
+            self.add(if host.is_down() { "down" } else { "crashed" }, Tone::Fault);
+        }
+        if host.clock_offset_ms != 0 {
+            self.add(clock_offset_label(host.clock_offset_ms), Tone::Fault);
+        }
+        if host.is_partitioned() {
+            self.add("partitioned", Tone::Fault);
+        }
+        self.details.extend(own);
+        let is_lasting = host.faults.iter().all(|fault| fault.times.is_none());
+        if !host.is_partitioned() && !host.faults.is_empty() && is_lasting {
+            self.add_either("network faults", "faults", Tone::Fault);
+        }
+        if host.will_crash {
+            self.add("will crash", Tone::Fault);
+        }
+        self
+    }
+
+    /// Adds what the node has suffered or prevented. Damage has its own row, so the card says what the
+    /// value should be instead.
+    pub(super) fn with_consequence(mut self, shown: Option<&Consequence>) -> Self {
+        let Some(Consequence { tone, label, short_label, lost, .. }) = shown else { return self };
+        match lost {
+            Some(lost) => self.add(lost, *tone),
+            None => self.add_either(label, *short_label, *tone),
+        }
+        self.details.rotate_right(1);
+        self.tone = if *tone == Tone::Earlier { self.tone } else { *tone };
+        self
+    }
+
+    /// The card of a lock that `holder` has for another `left_ms`. `ttl_ms` fills the ring.
+    pub(super) fn held(holder: &str, left_ms: u64, ttl_ms: u64, moment: Moment<'_>) -> Self {
+        let fraction = left_ms as f64 / ttl_ms.max(left_ms).max(1) as f64;
+        let mut card = Self { icon: Some(Icon::Ring(fraction)), ..Self::new(holder, Tone::Held) };
+        match (moment.snapshot.emphasis.hides_timers, moment.is_running) {
+            (true, _) => {}
+            (false, true) => card.add(format!("{} left", countdown(left_ms)), Tone::Held),
+            (false, false) => card.add(format!("TTL {}", round_span(ttl_ms)), Tone::Held),
+        }
+        card
+    }
+
+    /// The card of a lock without a holder.
+    pub(super) fn free(value: &str) -> Self {
+        Self { icon: Some(Icon::Ring(0.0)), ..Self::new(value, Tone::Plain) }
+    }
+}
+
+/// The card of a column that several nodes share. Each member also has a cell.
+pub fn shared(members: &[(&NodeId, Card)], moment: Moment<'_>) -> Card {
+    let mut card = Card::default();
+    let count = |matches: &dyn Fn(&NodeId, &Card) -> bool| {
+        members.iter().filter(|(node, card)| matches(node, card)).count()
+    };
+    let n_down = count(&|_, card| card.is_down);
+    let mut hosts = moment.snapshot.host_groups.iter();
+    let is_one_host = hosts.any(|host| members.iter().all(|(node, _)| host.contains(node)));
+    card.is_down = n_down == members.len();
+    let kind = members[0].0.object_kind();
+    let n_in_doubt = count(&|node, card| {
+        node.object_kind() == Some(ObjectKind::Account) && card.tone == Tone::Warning
+    });
+    // Two members have a line each.
+    if members.len() == 2 && !is_one_host {
+        for (node, own) in members {
+            card.add_either(format!("{}: {}", node.name(), own.value), &own.value, own.tone);
+        }
+        return card;
+    }
+    let counts = [
+        (count(&|_, card| card.tone == Tone::Harm), "damaged", Tone::Harm),
+        (n_down, if kind.is_some() { "down" } else { "paused" }, Tone::Fault),
+        (n_in_doubt, "in doubt", Tone::Warning),
+    ];
+    for (n, state, tone) in counts.into_iter().filter(|(n, ..)| *n > 0) {
+        card.add(format!("{n} {state}"), tone);
+    }
+    if is_one_host {
+        card.add_either("on one node", "one node", Tone::Plain);
+    }
+    // The cells of lock servers name their holders, but votes need a line.
+    let mut running = members.iter().filter(|(_, own)| !own.is_down).map(|(_, own)| &own.details);
+    if let (Some(ObjectKind::Acceptor), Some(votes)) = (kind, running.next())
+        && running.all(|others| others == votes)
+    {
+        card.details.extend(votes.first().cloned());
+    }
+    if matches!(kind, Some(ObjectKind::Server | ObjectKind::Acceptor)) {
+        card.add(format!("quorum: {}", members.len() / 2 + 1), Tone::Plain);
+    }
+    card
+}

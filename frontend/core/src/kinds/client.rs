@@ -1,0 +1,144 @@
+//! A client's card and notes in the diagram.
+
+use protocol::ids::ObjectKind;
+use protocol::trace::TraceKind;
+
+use super::card::{Card, Moment};
+use crate::playback::{Activity, Client, Object, Snapshot, Tone};
+use crate::wording::{clock_offset_label, countdown, token_label};
+
+/// The note for a client's own event.
+pub fn note(event: &TraceKind) -> Option<String> {
+    Some(match event {
+        TraceKind::ClientPaused => "pauses".to_owned(),
+        TraceKind::ClientResumed { .. } => "resumes".to_owned(),
+        TraceKind::MajorityGained { n_servers: 1, .. } => "has the lock".to_owned(),
+        TraceKind::MajorityGained { n_locked, n_servers, .. } => {
+            format!("{n_locked} of {n_servers}: has the lock")
+        }
+        TraceKind::MajorityMissed { n_locked, n_servers, .. } if 2 * n_locked > *n_servers => {
+            format!("{n_locked} of {n_servers}, but too late")
+        }
+        TraceKind::MajorityMissed { n_locked, n_servers, .. } => {
+            format!("{n_locked} of {n_servers}: no quorum")
+        }
+        TraceKind::ClientRefrained { .. } => "skips its request".to_owned(),
+        TraceKind::BeliefLost { reason, .. } if reason == "deadline" => {
+            "checks its lease: expired".to_owned()
+        }
+        TraceKind::Noted { .. } => match event.conclusion()? {
+            "valid" => "checks its lease: valid".to_owned(),
+            "follows" => format!("sees that {} leads", event.seen_leader()?.0),
+            "no_route" => "finds no route".to_owned(),
+            _ => return None,
+        },
+        _ => return None,
+    })
+}
+
+/// What the client believes that it holds, and whether that is true.
+pub fn card(client: &Client, moment: Moment<'_>) -> Card {
+    let mut card = belief(client, moment).unwrap_or_else(|| without_belief(client, moment));
+    if let Activity::Paused { since_ms } = client.activity {
+        card.is_down = true;
+        let paused_ms = moment.now_ms.saturating_sub(since_ms);
+        match moment.is_running && !moment.snapshot.emphasis.hides_timers && paused_ms >= 1_000 {
+            true => {
+                card.add_either(format!("paused {}", countdown(paused_ms)), "paused", Tone::Fault)
+            }
+            false => card.add("paused", Tone::Fault),
+        }
+    }
+    if client.clock_offset_ms != 0 {
+        card.add(clock_offset_label(client.clock_offset_ms), Tone::Fault);
+    }
+    card
+}
+
+fn belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) -> Option<Card> {
+    let (value, role, is_true) = match (client.beliefs.last(), &client.majority) {
+        (Some(latest), _) => {
+            let is_elected = latest.lease.object_kind() == Some(ObjectKind::Apiserver);
+            let is_true = |belief| snapshot.is_belief_true(&client.node, belief, now_ms);
+            let role = if is_elected { "leader" } else { "holder" };
+            let value = match snapshot.emphasis.hides_tokens {
+                true => "lease".to_owned(),
+                false => token_label(client.token_for(latest).get()),
+            };
+            (value, role, client.beliefs.iter().all(is_true))
+        }
+        (None, Some(majority)) => {
+            let value = match majority.n_servers {
+                1 => "lock".to_owned(),
+                n_servers => format!("{} of {n_servers}", majority.n_locked),
+            };
+            (value, "holder", snapshot.has_majority(majority, now_ms))
+        }
+        (None, None) => return None,
+    };
+    let mut card = Card::new(value, if is_true { Tone::Held } else { Tone::Warning });
+    match is_true {
+        // Its consequence, such as "two holders", says more.
+        true if snapshot.emphasis.consequence(&client.node).is_some() => {}
+        true => card.add(role, card.tone),
+        false => card.add(format!("stale {role}"), card.tone),
+    }
+    Some(card)
+}
+
+fn without_belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) -> Card {
+    let plain = |value: &str| Card::new(value, Tone::Plain);
+    if is_awaiting_outcome(client, snapshot) {
+        return plain("waiting");
+    }
+    // A step can return to an earlier transaction, and the card is read beside that one's messages.
+    let involved = &snapshot.emphasis.involved;
+    let in_step = client.outcomes.iter().rfind(|outcome| involved.contains(&outcome.transaction));
+    if let Some(outcome) = in_step.or(client.outcomes.last()) {
+        let (mut card, transaction) = (plain(&outcome.label), outcome.transaction.name());
+        card.add_either(format!("outcome of {transaction}"), transaction, Tone::Plain);
+        return card;
+    }
+    let has = |kind| snapshot.objects.iter().any(|object| object.kind == kind);
+    match snapshot.leases().any(|lease| lease.is_held_by(client.node.name(), now_ms)) {
+        // The card must not deny what the lease's card shows.
+        true => {
+            let mut card = plain("no token");
+            card.add_either("unaware of its grant", "unaware", Tone::Warning);
+            card
+        }
+        false if has(ObjectKind::Lease) || has(ObjectKind::Apiserver) => plain("no lease"),
+        false if has(ObjectKind::Server) => plain("no lock"),
+        false => plain("idle"),
+    }
+}
+
+/// A script may collect a transfer's outcome only in a later step, long after it has ended.
+fn is_awaiting_outcome(client: &Client, snapshot: &Snapshot) -> bool {
+    let Activity::Waiting { on } = &client.activity else { return false };
+    let is_answered =
+        client.outcomes.last().is_some_and(|outcome| outcome.index + 1 == snapshot.cursor);
+    on.object_kind() == Some(ObjectKind::Transaction)
+        && !is_answered
+        && !snapshot.object(on).is_some_and(Object::is_finished)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_logs::{lesson, node};
+
+    #[test]
+    fn the_card_shows_the_outcome_of_the_transaction_in_the_open_step() {
+        let log = lesson("the-coordinator-dies", "decided");
+        let shown = |step| {
+            let mut snapshot = log.snapshot_at(log.len());
+            log.stage(&mut snapshot, Some(step), &[]);
+            let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
+            let card = card(snapshot.client(&node("client/App")).unwrap(), moment);
+            format!("{}, {}", card.value, card.details[0].text)
+        };
+        assert_eq!(shown("second"), "aborted, outcome of tx-2");
+        assert_eq!(shown("back"), "unknown, outcome of tx-1");
+    }
+}

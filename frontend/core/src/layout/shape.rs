@@ -1,0 +1,87 @@
+//! The two things that a diagram is drawn with: paths and text.
+
+use super::measure;
+use crate::playback::Tone;
+
+/// One SVG element. The style sheet gives each class its colors.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Shape {
+    Path {
+        class: &'static str,
+        d: String,
+    },
+    /// `x` is the middle of the text, and `y` its baseline.
+    Text {
+        class: &'static str,
+        x: f64,
+        y: f64,
+        size: f64,
+        text: String,
+    },
+}
+
+/// Shapes that appear, move and are colored together.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Group {
+    pub class: &'static str,
+    pub tone: Tone,
+    pub shapes: Vec<Shape>,
+}
+
+/// An upright rectangle.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Rect {
+    pub left: f64,
+    pub top: f64,
+    pub width: f64,
+    pub height: f64,
+}
+
+impl Rect {
+    pub(crate) fn centered(x: f64, top: f64, width: f64, height: f64) -> Self {
+        Self { left: x - width / 2.0, top, width, height }
+    }
+
+    /// Its outline, with corners of at most this radius.
+    pub fn path(self, radius: f64) -> String {
+        let r = radius.min(self.width / 2.0).min(self.height / 2.0).max(0.0);
+        let (w, h, x, y) = (self.width - 2.0 * r, self.height - 2.0 * r, self.left + r, self.top);
+        let arc = format!("a{r:.1} {r:.1} 0 0 1");
+        format!(
+            "M{x:.1} {y:.1}h{w:.1}{arc} {r:.1} {r:.1}v{h:.1}{arc} -{r:.1} {r:.1}\
+             h-{w:.1}{arc} -{r:.1} -{r:.1}v-{h:.1}{arc} {r:.1} -{r:.1}z"
+        )
+    }
+}
+
+impl Group {
+    pub fn new(class: &'static str, tone: Tone) -> Self {
+        Self { class, tone, shapes: Vec::new() }
+    }
+
+    pub fn path(&mut self, class: &'static str, d: String) {
+        self.shapes.push(Shape::Path { class, d });
+    }
+
+    pub fn text(&mut self, class: &'static str, (x, y): (f64, f64), size: f64, text: String) {
+        self.shapes.push(Shape::Text { class, x, y, size, text });
+    }
+}
+
+/// A circle around `(x, y)`, starting at its top.
+pub fn circle((x, y): (f64, f64), r: f64) -> String {
+    format!("M{x:.1} {:.1}a{r} {r} 0 1 1 0 {}a{r} {r} 0 1 1 0 -{}", y - r, 2.0 * r, 2.0 * r)
+}
+
+/// Three pickets and their rail, 20 wide and 18 high around `(x, y)`.
+pub fn fence((x, y): (f64, f64)) -> String {
+    let picket = |left: f64| format!("M{:.1} {:.1}v-14l2.5 -4 2.5 4v14z", x + left, y + 9.0);
+    format!("M{:.1} {:.1}h24M{:.1} {:.1}h24", x - 12.0, y - 1.0, x - 12.0, y + 5.0)
+        + &[-9.5, -2.5, 4.5].map(picket).concat()
+}
+
+/// The first of `texts` that fits `width`, or else the last one, truncated.
+pub(crate) fn first_fit(texts: &[&str], size: f64, width: f64) -> String {
+    let found = texts.iter().find(|text| measure::sans(text, size) <= width).or(texts.last());
+    found.map_or(String::new(), |text| measure::fit(text, size, width))
+}

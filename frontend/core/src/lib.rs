@@ -1,0 +1,23 @@
+//! The front end's logic: everything that needs neither Leptos nor a browser.
+//!
+//! **This crate is internal.** Its items are public only for the `frontend` crate, and can change
+//! in any release.
+//!
+//! Start with [`playback`], which derives the state at a cursor from a lab's event log.
+//! `docs/frontend.md` has the module layers. Run the tests with `cargo test -p frontend-core`.
+#![allow(rustdoc::private_intra_doc_links, reason = "it is documented with its private items")]
+
+pub mod explain;
+pub mod faults;
+pub mod kinds;
+pub mod layout;
+pub mod narration;
+pub mod playback;
+pub mod requests;
+pub mod sequence;
+pub mod session;
+pub mod simulation;
+#[cfg(any(test, feature = "test-logs"))]
+pub mod test_logs;
+pub mod what_if;
+pub mod wording;

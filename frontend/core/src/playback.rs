@@ -1,0 +1,356 @@
+//! A lab's event log, and the lab's state at any position in it.
+//!
+//! A [`Playback`] is append-only. Every view is a function of the log and a cursor: `cursor` events
+//! have happened, and event `cursor - 1` is the current one. [`Playback::snapshot_at`] replays from
+//! the nearest checkpoint, so seeking applies fewer than [`CHECKPOINT_EVERY`] events, however long
+//! the log is.
+//!
+//! This module has no reactive types, no clock and no protocol logic. It only folds events.
+
+use std::sync::Arc;
+
+use lessons::script::Script;
+use protocol::ids::{Label, NodeId};
+use protocol::invariant::{Checkers, Invariant, Violation};
+use protocol::rules::{Preset, RulesUpdate};
+use protocol::trace::{TraceEvent, TraceKind};
+
+pub mod call;
+mod client;
+mod consequences;
+mod emphasis;
+mod host_state;
+mod entry;
+mod fold;
+pub(crate) mod intervals;
+mod rpc;
+mod lookup;
+pub mod message;
+pub mod money;
+mod object;
+pub mod rejection;
+pub mod snapshot;
+mod staging;
+mod status;
+mod steps;
+pub mod transfer;
+pub mod verdict;
+
+pub use client::{Activity, Client};
+pub use emphasis::{Consequence, Tone};
+pub use host_state::HostState;
+pub(crate) use host_state::is_partition;
+pub use message::{Message, Phase};
+pub use money::Money;
+pub use object::{Fence, Lease, Object, Resource, State, Transaction};
+pub use snapshot::Snapshot;
+pub use status::Status;
+pub use steps::EDITED_ID_PREFIX;
+
+use consequences::Consequences;
+use entry::Entry;
+use intervals::Intervals;
+use rejection::rejection_outcome;
+pub use steps::StepSpan;
+use verdict::Findings;
+
+/// The number of events between checkpoints.
+pub(crate) const CHECKPOINT_EVERY: usize = 64;
+
+/// An append-only event log with checkpoints for seeking.
+#[derive(Clone, Debug)]
+pub struct Playback {
+    entries: Vec<Entry>,
+    checkpoints: Vec<Snapshot>,
+    latest: Snapshot,
+    /// Each event's time. It never decreases, although each node has its own clock.
+    times_ms: Vec<u64>,
+    steps: Vec<StepSpan>,
+    intervals: Intervals,
+    checkers: Checkers,
+    findings: Findings,
+    consequences: Consequences,
+    relevant_invariants: Vec<(Invariant, usize)>,
+}
+
+impl Default for Playback {
+    fn default() -> Self {
+        Self::new(Preset::Repaired)
+    }
+}
+
+impl Playback {
+    /// Creates an empty log for a lab whose objects start with `preset`'s rules.
+    pub fn new(preset: Preset) -> Self {
+        let empty = Snapshot::new(preset);
+        Self {
+            entries: Vec::new(),
+            checkpoints: vec![empty.clone()],
+            latest: empty,
+            times_ms: Vec::new(),
+            steps: Vec::new(),
+            intervals: Intervals::default(),
+            checkers: Checkers::new(),
+            findings: Findings::default(),
+            consequences: Consequences::default(),
+            relevant_invariants: Vec::new(),
+        }
+    }
+
+    /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
+    pub fn for_script(script: &Script, variant: &str) -> Self {
+        Self::new(script.preset(variant))
+            .with_clients(&script.cast.clients)
+            .with_objects(script.initial_objects(variant))
+            .with_rules(script.initial_rules(variant))
+            .with_host_groups(script.machines_of(variant))
+    }
+
+    /// The initial rules of the lab's objects.
+    pub fn preset(&self) -> Preset {
+        self.latest.preset
+    }
+
+    /// Adds clients to the initial snapshot, in the given order.
+    pub fn with_clients(mut self, clients: &[Label]) -> Self {
+        for name in clients {
+            self.latest.add_client(NodeId::Client(name.clone()));
+        }
+        self.checkpoints = vec![self.latest.clone()];
+        self
+    }
+
+    /// Applies rule updates to the initial snapshot, so that the diagram is correct before the
+    /// script's setup has run.
+    pub(crate) fn with_rules<'a>(
+        mut self,
+        rules: impl IntoIterator<Item = (&'a NodeId, &'a RulesUpdate)>,
+    ) -> Self {
+        for (node, update) in rules {
+            if let Some(object) = self.latest.object_mut(node) {
+                object.reset_with_rules(update);
+            }
+        }
+        self.checkpoints = vec![self.latest.clone()];
+        self
+    }
+
+    /// Adds objects to the initial snapshot.
+    pub(crate) fn with_objects<'a>(
+        mut self,
+        objects: impl IntoIterator<Item = &'a NodeId>,
+    ) -> Self {
+        for object in objects {
+            self.latest.add_object(object);
+        }
+        self.checkpoints = vec![self.latest.clone()];
+        self
+    }
+
+    /// Sets the groups of objects that share a host.
+    pub(crate) fn with_host_groups<'a>(
+        mut self,
+        groups: impl Iterator<Item = &'a [NodeId]>,
+    ) -> Self {
+        self.latest.host_groups = groups.map(<[NodeId]>::to_vec).collect();
+        self.checkpoints = vec![self.latest.clone()];
+        self
+    }
+
+    /// Adds a node to every snapshot, as if it had been declared from the start.
+    pub fn declare(&mut self, node: &NodeId) {
+        for snapshot in self.checkpoints.iter_mut().chain([&mut self.latest]) {
+            match node {
+                NodeId::Client(_) if snapshot.client(node).is_none() => {
+                    snapshot.add_client(node.clone())
+                }
+                NodeId::Client(_) | NodeId::Lab => {}
+                NodeId::Object(..) => snapshot.add_object(node),
+            }
+        }
+    }
+
+    /// Builds a playback from a complete log.
+    #[cfg(any(test, feature = "test-logs"))]
+    pub(crate) fn from_events(
+        preset: Preset,
+        events: impl IntoIterator<Item = TraceEvent>,
+    ) -> Self {
+        let mut playback = Self::new(preset);
+        events.into_iter().for_each(|event| playback.push(event));
+        playback
+    }
+
+    /// A copy that has only the first `n_events`.
+    pub fn prefix(&self, n_events: usize) -> Self {
+        let initial = self.checkpoints[0].clone();
+        let mut prefix =
+            Self { checkpoints: vec![initial.clone()], latest: initial, ..Self::default() };
+        self.entries.iter().take(n_events).for_each(|entry| prefix.push(Arc::clone(&entry.event)));
+        prefix
+    }
+
+    /// Appends the next event of the log.
+    pub fn push(&mut self, event: impl Into<Arc<TraceEvent>>) {
+        let entry = Entry::from(event.into());
+        self.latest.apply(&entry);
+        steps::observe(&mut self.steps, self.entries.len(), &entry.event);
+        self.observe(&entry.event);
+        self.entries.push(entry);
+        if self.entries.len().is_multiple_of(CHECKPOINT_EVERY) {
+            self.checkpoints.push(self.latest.clone());
+        }
+    }
+
+    /// Updates everything that is derived from the log. `self.latest` already includes `event`.
+    fn observe(&mut self, event: &TraceEvent) {
+        let position = self.entries.len();
+        self.times_ms.push(self.latest.at_ms);
+        self.intervals.observe(position, event, &self.latest);
+        let n_earlier = self.checkers.violations().len();
+        self.checkers.observe(event);
+        let violations = &self.checkers.violations()[n_earlier..];
+        self.findings.observe(position, event, violations, &self.latest);
+        self.consequences.observe(position, event, self.findings.all(), &self.latest);
+        for invariant in self.checkers.relevant() {
+            if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
+                self.relevant_invariants.push((invariant, position));
+                self.relevant_invariants.sort_unstable();
+            }
+        }
+    }
+
+    /// The number of events, which is also the largest cursor.
+    #[allow(clippy::len_without_is_empty, reason = "callers use it as a cursor")]
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// The event at a zero-based index.
+    pub fn event(&self, index: usize) -> Option<&TraceEvent> {
+        self.entries.get(index).map(|entry| entry.event.as_ref())
+    }
+
+    /// The event at an index that was taken from this log.
+    pub fn at(&self, index: usize) -> &TraceEvent {
+        &self.entries[index].event
+    }
+
+    /// Whether the event at `index` drops a message because its sender has forgotten the transaction.
+    pub(crate) fn is_withdrawal(&self, index: usize) -> bool {
+        let is_drop = |event: &&TraceEvent| matches!(event.kind, TraceKind::MessageDropped { .. });
+        let own = self.at(index);
+        let cause = self.slice(0..index).rev().find(|event| !is_drop(event));
+        is_drop(&own)
+            && cause
+                .is_some_and(|it| it.kind == TraceKind::TransactionForgotten && it.node == own.node)
+    }
+
+    /// Like [`Self::event`], but returns a shared pointer.
+    pub(crate) fn shared_event(&self, index: usize) -> Option<Arc<TraceEvent>> {
+        self.entries.get(index).map(|entry| entry.event.clone())
+    }
+
+    /// All events in order.
+    pub fn events(&self) -> impl DoubleEndedIterator<Item = &TraceEvent> + ExactSizeIterator {
+        self.entries.iter().map(|entry| entry.event.as_ref())
+    }
+
+    /// The index of the event with sequence number `seq`.
+    pub fn index_of_seq(&self, seq: u64) -> Option<usize> {
+        self.entries.binary_search_by_key(&seq, |entry| entry.event.seq).ok()
+    }
+
+    /// The lab's state after the first `cursor` events.
+    pub fn snapshot_at(&self, cursor: usize) -> Snapshot {
+        let cursor = cursor.min(self.entries.len());
+        let mut snapshot = self.fold_to(cursor);
+        let verdict = self.verdict(cursor);
+        snapshot.emphasis.consequences = self.consequences(&verdict);
+        snapshot.emphasis.verdict_start = verdict.events.start;
+        snapshot.emphasis.unbalanced_earlier = self.unbalanced_earlier(&verdict);
+        snapshot
+    }
+
+    fn fold_to(&self, cursor: usize) -> Snapshot {
+        if cursor == self.entries.len() {
+            return self.latest.clone();
+        }
+        let nearest = (cursor / CHECKPOINT_EVERY).min(self.checkpoints.len() - 1);
+        let mut snapshot = self.checkpoints[nearest].clone();
+        for entry in &self.entries[nearest * CHECKPOINT_EVERY..cursor] {
+            snapshot.apply(entry);
+        }
+        snapshot
+    }
+
+    /// The time from the first event to the one at `index`.
+    pub fn elapsed_ms(&self, index: usize) -> u64 {
+        self.times_ms[index] - self.times_ms[0]
+    }
+
+    /// The diagram's bars, and the events that raised a fence.
+    pub(crate) fn intervals(&self) -> &Intervals {
+        &self.intervals
+    }
+
+    /// Whether `node` is a client that emits no events.
+    pub fn is_untraced(&self, node: &NodeId) -> bool {
+        self.latest.client(node).is_some_and(|client| client.is_untraced)
+    }
+
+    /// All invariant violations, in log order.
+    pub fn violations(&self) -> &[Violation] {
+        self.checkers.violations()
+    }
+
+    /// Whether the event with sequence number `seq` violated an invariant.
+    pub fn has_violation_at(&self, seq: u64) -> bool {
+        self.violations().binary_search_by_key(&seq, |violation| violation.seq).is_ok()
+    }
+
+    /// Whether the event is a rejection or violates an invariant. Lessons highlight these events.
+    pub fn is_decisive(&self, index: usize) -> bool {
+        self.event(index).is_some_and(|event| {
+            rejection_outcome(&event.kind).is_some() || self.has_violation_at(event.seq)
+        })
+    }
+
+    /// Where playback pauses after playing to `cursor`.
+    ///
+    /// Pauses on the last decisive event if only its reply and `BeliefLost` events follow it.
+    /// Otherwise returns `cursor`.
+    pub fn pause_position(&self, cursor: usize) -> usize {
+        let mut replied_to = None;
+        for n in (1..=cursor.min(self.len())).rev() {
+            let Some(event) = self.event(n - 1) else { break };
+            if self.is_decisive(n - 1) {
+                let is_same_request =
+                    replied_to.is_none_or(|request| event.request.as_ref() == Some(request));
+                return if is_same_request { n } else { cursor };
+            }
+            match (&event.kind, &event.request) {
+                (TraceKind::BeliefLost { .. }, _) => {}
+                (TraceKind::ReplyReceived { .. }, Some(request)) if replied_to.is_none() => {
+                    replied_to = Some(request);
+                }
+                _ => break,
+            }
+        }
+        cursor
+    }
+
+    /// The invariants that apply to this log, in [`Invariant::ALL`] order, each with the index of
+    /// the first relevant event.
+    pub fn relevant_invariants(&self) -> Vec<(Invariant, usize)> {
+        self.relevant_invariants.clone()
+    }
+
+    /// The Unix time of the first event in milliseconds, or 0 if the log is empty.
+    pub fn start_ms(&self) -> u64 {
+        self.entries.first().map_or(0, |entry| entry.event.at_ms)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,130 @@
+//! Reconstructs the calls of untraced clients: external programs that emit no events.
+//!
+//! Their requests, leases and reads are inferred from the receiving object's events. The log does
+//! not show whether a response reached the client.
+
+use std::sync::Arc;
+
+use protocol::ids::{FencingToken, NodeId};
+use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
+
+use super::client::Belief;
+use super::message::{Message, Phase};
+use super::snapshot::Snapshot;
+
+impl Snapshot {
+    /// Applies an object's event to the untraced call that caused it, adding the client if it is
+    /// new. Returns `true` if the event needs no further handling.
+    pub(super) fn apply_untraced_call(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
+        let Some(id) = &event.request else { return false };
+        let Some(node) = sender_of(id).map(NodeId::Client) else { return false };
+        if self.client(&node).is_none() && self.messages.iter().all(|message| message.id != *id) {
+            self.add_client(node.clone());
+            if let Some(client) = self.clients.last_mut() {
+                client.is_untraced = true;
+            }
+        }
+        let Some(client) =
+            self.clients.iter_mut().find(|client| client.node == node && client.is_untraced)
+        else {
+            return false;
+        };
+        update_beliefs(&mut client.beliefs, event);
+        // An untraced client runs no script, so no step marker will set this.
+        self.has_begun = true;
+        self.spotlight.get_or_insert_with(|| event.clone());
+        if self.messages.iter().all(|message| message.id != *id) {
+            let (operation, _, asked) = infer_request(&event.kind);
+            let route = (node, event.node.clone());
+            let sent = Message::sent(id.clone(), route, operation, index);
+            self.add_message(Message { is_untraced: true, params: asked, ..sent });
+        }
+        if let TraceKind::CallDisturbed { is_reply, how, .. } = &event.kind
+            && let Some(message) = self.messages.iter_mut().find(|message| message.id == *id)
+        {
+            message.phase = match (how.as_str(), is_reply) {
+                ("lost", true) => Phase::ReplyLost,
+                ("lost", false) => Phase::RequestLost,
+                ("down" | "unreachable", _) => Phase::Failed(how.clone()),
+                _ => return true,
+            };
+            return true;
+        }
+        false
+    }
+}
+
+/// Updates a client's beliefs to match the object's response.
+fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
+    if let TraceKind::ElectionStored { holder, since, lasts_ms, .. } = &event.kind {
+        beliefs.retain(|belief| belief.lease != event.node);
+        if let (Some(_), Ok(token)) = (holder, FencingToken::try_from(*since)) {
+            let (lease, gained_ms) = (event.node.clone(), event.at_ms);
+            beliefs.push(Belief { lease, token, until_ms: gained_ms + lasts_ms, gained_ms });
+        }
+        return;
+    }
+    let (TraceKind::LeaseGranted { token, expires_at_ms, .. }
+    | TraceKind::LeaseRenewed { token, expires_at_ms, .. }) = &event.kind
+    else {
+        if matches!(event.kind, TraceKind::LeaseReleased { .. } | TraceKind::RenewalRefused { .. })
+        {
+            beliefs.retain(|belief| belief.lease != event.node);
+        }
+        return;
+    };
+    beliefs.retain(|belief| belief.lease != event.node);
+    let (lease, until_ms, gained_ms) = (event.node.clone(), *expires_at_ms, event.at_ms);
+    beliefs.push(Belief { lease, token: *token, until_ms, gained_ms });
+}
+
+/// Infers a request's operation, summary and parameters from the event that it caused.
+pub(crate) fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
+    let no_params = RequestParams::default();
+    let with_token =
+        |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
+    match kind {
+        TraceKind::LeaseGranted { .. }
+        | TraceKind::LeaseRefused { .. }
+        | TraceKind::WaiterQueued { .. }
+        | TraceKind::RequestRepeated { .. } => ("acquire", "acquire".to_owned(), no_params),
+        TraceKind::LeaseRenewed { token, .. }
+        | TraceKind::RenewalRefused { presented: token, .. } => {
+            ("renew", format!("renew token {token}"), with_token(token))
+        }
+        TraceKind::LeaseReleased { token, .. }
+        | TraceKind::ReleaseRepeated { token }
+        | TraceKind::ReleaseRefused { presented: token, .. } => {
+            ("release", format!("release token {token}"), with_token(token))
+        }
+        TraceKind::Claimed { token, .. } | TraceKind::ClaimRefused { presented: token, .. } => {
+            ("claim", format!("claim · token {token}"), with_token(token))
+        }
+        TraceKind::WriteApplied { key, value, token, .. }
+        | TraceKind::WriteAdmitted { key, value, token, .. }
+        | TraceKind::WriteRefused { key, value, presented: token, .. } => {
+            let text = format!("write {key} = {value} · token {token}");
+            ("write", text, RequestParams { key: Some(key.clone()), ..with_token(token) })
+        }
+        TraceKind::WriteRepeated { key, .. } => {
+            ("write", format!("write {key}"), RequestParams { key: Some(key.clone()), ..no_params })
+        }
+        TraceKind::ValueRead { key, .. } | TraceKind::ReadRefused { key, .. } => {
+            ("read", format!("read {key}"), RequestParams { key: Some(key.clone()), ..no_params })
+        }
+        TraceKind::OperationApplied { summary, .. }
+        | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), no_params),
+        TraceKind::PreparingRecorded { .. } | TraceKind::OutcomeTold { .. } => {
+            ("run", "run".to_owned(), no_params)
+        }
+        TraceKind::ElectionStored { lease, .. } | TraceKind::ElectionRefused { lease, .. } => {
+            ("put", format!("put {lease}"), no_params)
+        }
+        TraceKind::ElectionDeleted { lease } => ("delete", format!("delete {lease}"), no_params),
+        TraceKind::AccountOpened { balance } => {
+            ("open", format!("open with ${balance}"), no_params)
+        }
+        TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), no_params),
+        _ => ("request", "request".to_owned(), no_params),
+    }
+}

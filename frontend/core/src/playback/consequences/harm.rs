@@ -1,0 +1,112 @@
+//! Words the label of a finding.
+
+use protocol::ids::NodeId;
+use protocol::transaction::Decision;
+
+use crate::playback::emphasis::{Consequence, Tone};
+use crate::playback::verdict::{Damage, Finding, WriteEffect};
+use crate::wording::{dollars, earlier_imbalance, lost_or_created, signed_dollars, stored_value};
+
+/// The label of a finding of the latest action.
+pub(super) fn current(finding: &Finding) -> Consequence {
+    let (label, short_label) = labels(&finding.damage);
+    let label = label.unwrap_or_else(|| short_label.to_owned());
+    let (tone, lost) = match &finding.damage {
+        // An invariant is violated, but a red card would call a correct balance wrong.
+        Damage::Write(write) if write.is_harmless() => (Tone::Warning, None),
+        Damage::Write(write) => (Tone::Harm, expected_value(write)),
+        Damage::ReversedTo(Decision::Abort) => (Tone::Harm, Some("was COMMIT".to_owned())),
+        Damage::ReversedTo(Decision::Commit) => (Tone::Harm, Some("was ABORT".to_owned())),
+        _ => (Tone::Harm, None),
+    };
+    let consequence = Consequence::new(finding.node.clone(), tone, label, short_label);
+    Consequence { lost, since: Some(finding.index), ..consequence }
+}
+
+/// The label of a finding that came before the latest action. A balance has [`imbalance`] instead.
+pub(super) fn earlier(finding: &Finding) -> Option<Consequence> {
+    let is_balance = matches!(&finding.damage, Damage::Write(write) if write.is_balance());
+    let shown = (!is_balance).then(|| current(finding))?;
+    let label = format!("earlier: {}", shown.label);
+    Some(Consequence {
+        tone: Tone::Earlier,
+        label,
+        short_label: "earlier damage",
+        lost: None,
+        ..shown
+    })
+}
+
+/// The label of a balance that earlier writes have left wrong by `surplus`.
+pub(super) fn imbalance(resource: NodeId, surplus: i64) -> Consequence {
+    Consequence::new(resource, Tone::Earlier, earlier_imbalance(surplus), "earlier damage")
+}
+
+/// The label, unless it equals the short label, and the short label.
+fn labels(damage: &Damage) -> (Option<String>, &'static str) {
+    let text = |label: &str| Some(label.to_owned());
+    let amount = |delta: &i64, rest: &str| Some(format!("{} {rest}", dollars(delta.abs())));
+    match damage {
+        Damage::TokenReused(token) => (Some(format!("token {token} issued again")), "token reused"),
+        Damage::TwoHolders => (None, "two holders"),
+        Damage::TwoLeaders => (None, "two leaders"),
+        Damage::Write(write) => write_labels(write),
+        Damage::StaleTransfer => (None, "stale transfer"),
+        Damage::RepeatedLeg(1..) => (None, "paid twice"),
+        Damage::RepeatedLeg(_) => (None, "charged twice"),
+        Damage::RepeatedOperation => (None, "applied twice"),
+        Damage::OutOfOrder => (text("applied out of order"), "out of order"),
+        Damage::TwoWriters => (text("two writers for one key"), "two writers"),
+        Damage::DecidedAlone(Decision::Commit) => (None, "committed alone"),
+        Damage::DecidedAlone(Decision::Abort) => (None, "aborted alone"),
+        Damage::Disagreement => (text("participants disagree"), "disagreement"),
+        Damage::InvalidCommit => (None, "invalid commit"),
+        Damage::ReversedTo(Decision::Commit) => (text("decision reversed to COMMIT"), "reversed"),
+        Damage::ReversedTo(Decision::Abort) => (text("decision reversed to ABORT"), "reversed"),
+        Damage::StuckLeg(delta) => (amount(delta, "stuck after the end"), "money stuck"),
+        Damage::LeftReservation => (text("left a reservation"), "money stuck"),
+        Damage::NoRecovery => (text("no alarm, no recovery"), "no recovery"),
+        Damage::OverdrawnBy(by) => (Some(format!("overdrawn by {}", dollars(*by))), "overdrawn"),
+        Damage::UnmatchedLeg(delta @ 1..) => (amount(delta, "never credited"), "never paid"),
+        Damage::UnmatchedLeg(delta) => (amount(delta, "never debited"), "never debited"),
+        Damage::TotalChanged => (None, "total changed"),
+        Damage::TwoOutcomes => (text("gave opposite outcomes"), "two outcomes"),
+    }
+}
+
+fn write_labels(write: &WriteEffect) -> (Option<String>, &'static str) {
+    let surplus = write.books.map(|books| books.surplus);
+    match (write.lost_updates(), write.original, surplus) {
+        (Some(_), ..) if write.is_harmless() => (None, "update overwritten"),
+        (Some(lost), ..) => (Some(lost), "update lost"),
+        (None, Some(_), _) if write.is_harmless() => {
+            (Some("same value written twice".to_owned()), "written twice")
+        }
+        (None, Some(_), surplus) => {
+            (surplus.map(|surplus| signed_dollars(surplus) + " applied twice"), "applied twice")
+        }
+        (None, None, _) => (Some("stale write accepted".to_owned()), "stale write"),
+    }
+}
+
+/// `should be $115`, or `overwrote $120` if the log does not say what the value should be.
+fn expected_value(write: &WriteEffect) -> Option<String> {
+    let value = |value: i64| stored_value(write.key.as_str(), value);
+    let expected = write.books.map(|books| format!("should be {}", value(books.expected)));
+    expected.or_else(|| Some(format!("overwrote {}", value(write.replaced.as_ref()?.value))))
+}
+
+impl WriteEffect {
+    /// Names what the write erased, for the label and the caption: `B's $20 is lost`.
+    pub(crate) fn lost_updates(&self) -> Option<String> {
+        let (first, others) = self.lost.split_first()?;
+        let whose = first.writer.as_ref().map_or("a client".to_owned(), ToString::to_string);
+        Some(match (others.len(), first.amount, self.books.map_or(0, |books| books.surplus)) {
+            (0, Some(deposit @ 1..), _) => format!("{whose}'s {} is lost", dollars(deposit)),
+            (0, Some(debit @ ..=-1), _) => format!("{whose}'s {} debit is lost", dollars(-debit)),
+            (0, ..) => format!("{whose}'s write is lost"),
+            (n, _, 0) => format!("{} writes are lost", n + 1),
+            (.., surplus) => format!("{} is {}", dollars(surplus.abs()), lost_or_created(surplus)),
+        })
+    }
+}

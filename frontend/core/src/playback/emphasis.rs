@@ -1,0 +1,124 @@
+//! What the diagram stresses in a snapshot: the nodes in focus, and what happened to them.
+
+use std::ops::Range;
+
+use lessons::focus::{RowLabel, StepFocus};
+use protocol::ids::{Name, NodeId};
+
+/// The presentation of a snapshot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Emphasis {
+    /// At most one per node.
+    pub consequences: Vec<Consequence>,
+    /// The nodes that the current step involves. In a crowded diagram, the others share columns.
+    pub involved: Vec<NodeId>,
+    /// Objects that a later step introduces, which are not drawn yet.
+    pub upcoming: Vec<NodeId>,
+    /// The index of the open step's first event, once that step has begun.
+    pub step_start: Option<usize>,
+    /// An author's wording, with the events of the step that it applies to.
+    pub row_labels: Vec<(Range<usize>, RowLabel)>,
+    /// Whether the learner's moves replace timers. Alarms, clock jumps and durations are then hidden.
+    pub hides_timers: bool,
+    /// Whether coordinator epochs are hidden.
+    pub hides_epochs: bool,
+    /// Whether fencing tokens and fences are hidden, because the lesson has yet to introduce them.
+    pub hides_tokens: bool,
+    /// What objects are in the lesson's story.
+    pub names: Vec<(NodeId, String)>,
+    /// The index of the first event of the current scenario. Earlier damage is not shown.
+    pub scenario_start: usize,
+    /// The index of the first event that the verdict covers. Damage before it is marked as earlier.
+    pub verdict_start: usize,
+    /// The transactions that lost or created money before the user's latest action.
+    pub unbalanced_earlier: Vec<Name>,
+}
+
+impl Emphasis {
+    /// The consequences to show. A safeguard that worked must not seem to deny the damage beside it.
+    pub fn shown(&self) -> impl Iterator<Item = &Consequence> {
+        let has_harm = self.has_harm();
+        self.consequences.iter().filter(move |shown| !has_harm || shown.tone != Tone::Protection)
+    }
+
+    /// The consequence that is shown on `node`.
+    pub fn consequence(&self, node: &NodeId) -> Option<&Consequence> {
+        self.shown().find(|consequence| consequence.node == *node)
+    }
+
+    /// Shows `label` as harm on `node`, in place of its consequence.
+    pub fn show_damage(&mut self, node: NodeId, label: String) {
+        self.consequences.retain(|consequence| consequence.node != node);
+        self.consequences.push(Consequence::new(node, Tone::Harm, label, ""));
+    }
+
+    /// Shows the damage that a lesson names for `step`.
+    pub fn show_scripted_damage(&mut self, step: &StepFocus) {
+        step.damage_labels()
+            .for_each(|(node, label)| self.show_damage(node.clone(), label.clone()));
+    }
+
+    /// Whether any object shows damage.
+    pub(crate) fn has_harm(&self) -> bool {
+        self.consequences.iter().any(|shown| shown.tone == Tone::Harm)
+    }
+}
+
+/// Damage that an object suffered, risks or prevented.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Consequence {
+    pub node: NodeId,
+    pub tone: Tone,
+    pub label: String,
+    /// The label for a crowded diagram. Empty if `label` has no shorter form.
+    pub short_label: &'static str,
+    /// What the object should have, such as `should be $115`.
+    pub lost: Option<String>,
+    /// The index of the event that caused it, if a single event did.
+    pub since: Option<usize>,
+}
+
+impl Consequence {
+    pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
+        Self { node, tone, label, short_label, lost: None, since: None }
+    }
+
+    /// Whether this is a participant that cannot get its decision, which no single event causes.
+    pub fn is_stuck(&self) -> bool {
+        self.tone == Tone::Warning && self.since.is_none()
+    }
+}
+
+/// What a color in the diagram means. A consequence has one of the last four.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tone {
+    #[default]
+    Plain,
+    /// A lock is held, or a decision is committed.
+    Held,
+    /// A pause, a crash, a partition, or a message that is lost or late.
+    Fault,
+    /// A violation did damage, or the lesson names damage that no invariant detects.
+    Harm,
+    /// Damage from before the user's latest action.
+    Earlier,
+    /// Valid work is blocked, or a violation has left the balance correct.
+    Warning,
+    /// A safeguard prevented harm.
+    Protection,
+}
+
+impl Tone {
+    /// The CSS class.
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Plain => "plain",
+            Self::Held => "held",
+            Self::Fault => "fault",
+            Self::Harm => "harm",
+            Self::Earlier => "earlier",
+            Self::Warning => "warning",
+            Self::Protection => "protection",
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! The one result behind the damage labels, the invariants and the caption.
+//!
+//! A [`Finding`] says what a violation did. A [`Verdict`] separates the findings of the user's latest
+//! action from the earlier ones, so that no view blames that action for damage that was already there.
+
+use std::ops::Range;
+
+use protocol::ids::{Name, NodeId};
+use protocol::invariant::Invariant;
+
+use super::Playback;
+
+mod evidence;
+mod finding;
+mod ledger;
+mod promise;
+
+pub(crate) use evidence::fenced_by;
+pub(super) use finding::Findings;
+pub(crate) use finding::{Damage, Finding, transaction_of};
+pub use ledger::WriteEffect;
+pub use promise::Promise;
+
+/// What a range of events did, and the damage that came before it.
+#[derive(Clone, Debug)]
+pub struct Verdict<'a> {
+    pub events: Range<usize>,
+    /// The findings up to the end of `events`, in log order.
+    all: &'a [Finding],
+}
+
+impl<'a> Verdict<'a> {
+    /// Whether the finding's violation came before these events, even if its damage came later.
+    pub fn is_earlier(&self, finding: &Finding) -> bool {
+        finding.violated_at < self.events.start
+    }
+
+    /// The findings of these events.
+    pub fn findings(&self) -> impl Iterator<Item = &'a Finding> {
+        let first = self.all.partition_point(|finding| finding.index < self.events.start);
+        self.all[first..].iter().filter(|finding| !self.is_earlier(finding))
+    }
+
+    pub fn earlier(&self) -> impl Iterator<Item = &'a Finding> {
+        self.all.iter().filter(|finding| self.is_earlier(finding))
+    }
+
+    /// The most concrete damage, and the latest of several.
+    pub fn headline(&self) -> Option<&'a Finding> {
+        self.findings().max_by_key(|finding| finding.severity())
+    }
+}
+
+impl Playback {
+    /// The verdict on a range of events.
+    pub fn verdict_on(&self, events: Range<usize>) -> Verdict<'_> {
+        let all = self.findings.all();
+        Verdict { all: &all[..all.partition_point(|finding| finding.index < events.end)], events }
+    }
+
+    /// The verdict after `cursor` events. It covers the user's latest action, without the transfers
+    /// that its setup let finish. If the user has not acted, it covers the whole log.
+    pub fn verdict(&self, cursor: usize) -> Verdict<'_> {
+        let action = self.steps_before(cursor).iter().rfind(|span| span.is_user_action());
+        let start = action.map_or(0, |span| {
+            span.transfer_start.filter(|start| *start < cursor).unwrap_or(span.start)
+        });
+        self.verdict_on(start..cursor)
+    }
+
+    /// Each resource whose balance is wrong after `cursor` events, with the money that it has too
+    /// much, or too little if negative.
+    pub(crate) fn imbalances(&self, cursor: usize) -> Vec<(NodeId, i64)> {
+        self.findings.ledgers().imbalances(cursor)
+    }
+
+    /// The transactions that lost or created money before the verdict's events.
+    pub(super) fn unbalanced_earlier(&self, verdict: &Verdict<'_>) -> Vec<Name> {
+        let unbalanced =
+            verdict.earlier().filter(|finding| finding.invariant == Invariant::MoneyConserved);
+        unbalanced
+            .filter_map(|finding| transaction_of(self.event(finding.index)?).cloned())
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests;

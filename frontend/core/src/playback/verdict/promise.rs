@@ -1,0 +1,47 @@
+//! What an experiment sets out to show.
+
+use strum::{EnumString, IntoStaticStr};
+
+/// The outcome that an experiment names in its marker. Stored logs and saved scripts contain the
+/// keywords, such as `stale_write`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum Promise {
+    /// A holder pauses, and another client takes over.
+    Pause,
+    /// A candidate deletes a Kubernetes Lease, and takes over.
+    DeleteLease,
+    /// A former holder writes.
+    StaleWrite,
+    /// A former holder starts a transfer.
+    StaleTransfer,
+    /// A client retries after a lost response.
+    LostResponse,
+    /// A lock server loses its lock, and another client requests the lock.
+    LostLock,
+    /// An object crashes.
+    Crash,
+    /// The coordinator of a new transfer crashes.
+    CoordinatorCrash,
+    /// An acceptor crashes before a new transfer.
+    AcceptorCrash,
+    /// A participant is cut off from the transfer that is in progress.
+    Partition,
+    /// A participant is cut off from a new transfer.
+    NewPartition,
+    /// A new transfer asks a participant for more than it has available.
+    Overspend,
+    /// A participant that is in doubt times out.
+    Timeout,
+    Restart,
+    Resume,
+    Heal,
+}
+
+impl Promise {
+    /// Whether the experiment is about the last transfer that it starts.
+    pub(crate) fn starts_transfer(self) -> bool {
+        use Promise::*;
+        matches!(self, StaleTransfer | CoordinatorCrash | AcceptorCrash | NewPartition | Overspend)
+    }
+}

@@ -1,0 +1,244 @@
+//! Turns a part of the log into the rows of a sequence diagram, in plain Rust.
+//!
+//! [`trips`] follows each message from its sender to its end. [`arrows`] and [`notes`] make rows of
+//! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit,
+//! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and
+//! [`crate::layout::grid`] places it.
+//!
+//! Invariant: rows are in log order, and fixed rules decide what each shows. Nothing here guesses
+//! which event caused another.
+
+use std::ops::Range;
+
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::{MessageId, TraceEvent, TraceKind};
+
+use crate::playback::{CHECKPOINT_EVERY, Consequence, Playback, Snapshot, Tone};
+
+mod arrows;
+mod durations;
+pub mod fold;
+pub mod labels;
+mod merge;
+mod notes;
+mod relevance;
+mod trips;
+
+pub use trips::Loss;
+
+/// How many events a diagram has rows for, until the reader asks for more.
+const WINDOW: usize = 256;
+/// How far back it reaches for the start of a fault or a doubt that still lasts.
+const WINDOW_MAX: usize = 2_000;
+
+/// One line of the diagram.
+#[derive(Clone, Debug)]
+pub struct Row<'a> {
+    /// The index of the event that gives the row its place.
+    pub index: usize,
+    /// The index of the event with which the row first appears. It never changes.
+    pub born: usize,
+    /// Every event that the row stands for.
+    pub events: Vec<usize>,
+    pub rank: Rank,
+    pub tone: Tone,
+    /// How many identical rows were merged into this one.
+    pub n_times: usize,
+    /// How long the bar that ends in this row has lasted, if that is worth saying.
+    pub took_ms: Option<u64>,
+    pub content: Content<'a>,
+}
+
+/// How long a row resists folding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Rank {
+    /// An acknowledgment, a cleanup or a gap.
+    Minor,
+    /// A request that changes nothing.
+    Routine,
+    /// A change to an object's state.
+    Change,
+    /// A fault, a rejection, damage, or a change of holder or decision.
+    Key,
+}
+
+#[derive(Clone, Debug)]
+pub enum Content<'a> {
+    Arrow(Arrow<'a>),
+    /// A note on the lifelines of these nodes.
+    Note(Vec<NodeId>, Note<'a>),
+    /// This many milliseconds passed without a row.
+    Gap(u64),
+}
+
+/// A message, or the same message to or from several members of a quorum.
+#[derive(Clone, Debug)]
+pub struct Arrow<'a> {
+    pub part: Part,
+    pub call: Call<'a>,
+    /// Never empty.
+    pub legs: Vec<Leg<'a>>,
+    /// The index of the row that shows the departure of this late message.
+    pub departure: Option<usize>,
+}
+
+/// The part of a call that an arrow draws.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// A message that is held, or that will arrive late.
+    Departure,
+    /// A message, and its response if that is routine.
+    Request,
+    /// The response to a client's request, or the rejection of any message.
+    Response,
+}
+
+/// A request or a message between objects.
+#[derive(Clone, Copy, Debug)]
+pub struct Call<'a> {
+    pub id: &'a MessageId,
+    pub operation: &'a str,
+    /// The event that sent it or, if its client logs nothing, the first event that it caused.
+    pub sent: &'a TraceEvent,
+    /// The event that sent a routine response, or with which a client received any response.
+    pub response: Option<&'a TraceEvent>,
+    /// The rejection that this message reports to its recipient.
+    pub reports: Option<&'a TraceEvent>,
+    /// Whether the network made this copy.
+    pub is_duplicate: bool,
+    /// Whether a client asks for a transfer that it or another client has already asked for.
+    pub is_retry: bool,
+}
+
+/// One sender and one recipient, in the direction of the arrow.
+#[derive(Clone, Debug)]
+pub struct Leg<'a> {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub end: End,
+    /// What the object did with the request.
+    pub result: Option<&'a TraceEvent>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    Arrived,
+    InTransit,
+    /// Held for manual delivery, with this number in its sender's outbox.
+    Held(u64),
+    /// The message left, and a later row shows how it ended.
+    Late,
+    Lost(Loss),
+}
+
+/// What a note says.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Note<'a> {
+    Event(&'a TraceEvent),
+    FenceRises(u64),
+    /// A lock ended without an event. Has its holder.
+    Expiry(&'a str),
+    /// The object is cut off from this sender, or from every node.
+    Partition(Option<&'a str>),
+    Healed,
+    Damage(Consequence),
+}
+
+impl<'a> Row<'a> {
+    fn new(index: usize, rank: Rank, tone: Tone, content: Content<'a>) -> Self {
+        Self {
+            index,
+            born: index,
+            events: vec![index],
+            rank,
+            tone,
+            n_times: 1,
+            took_ms: None,
+            content,
+        }
+    }
+
+    pub fn arrow(&self) -> Option<&Arrow<'a>> {
+        if let Content::Arrow(arrow) = &self.content { Some(arrow) } else { None }
+    }
+
+    /// The nodes that the row touches.
+    pub fn nodes(&self) -> Vec<&NodeId> {
+        match &self.content {
+            Content::Arrow(arrow) => {
+                arrow.legs.iter().flat_map(|leg| [&leg.from, &leg.to]).collect()
+            }
+            Content::Note(nodes, _) => nodes.iter().collect(),
+            Content::Gap(_) => Vec::new(),
+        }
+    }
+
+    /// Whether this is the PREPARE to which a participant voted yes.
+    pub(crate) fn begins_doubt(&self) -> bool {
+        let request = self.arrow().filter(|arrow| arrow.part == Part::Request);
+        let result = request.and_then(|arrow| arrow.legs[0].result);
+        result.is_some_and(|result| matches!(result.kind, TraceKind::Prepared { .. }))
+    }
+
+    /// The number of the held message that the row shows.
+    pub fn held(&self) -> Option<u64> {
+        if let End::Held(number) = self.arrow()?.legs[0].end { Some(number) } else { None }
+    }
+}
+
+impl Arrow<'_> {
+    /// Identifies the messages that an object sent together, such as the PREPAREs of one transfer.
+    pub(crate) fn broadcast(&self) -> Option<(&NodeId, &str, u64)> {
+        let Call { sent, operation, is_duplicate, .. } = self.call;
+        let is_request = matches!(sent.kind, TraceKind::MessageSent { reply_to: None, .. });
+        let is_on_time = self.part == Part::Request && self.departure.is_none() && !is_duplicate;
+        (is_request && is_on_time && !is_quorum_member(&sent.node))
+            .then_some((&sent.node, operation, sent.at_ms))
+    }
+}
+
+/// Whether the node is one of several that stand in for one service.
+pub(crate) fn is_quorum_member(node: &NodeId) -> bool {
+    matches!(node.object_kind(), Some(ObjectKind::Server | ObjectKind::Acceptor))
+}
+
+/// The rows for the events from `start` up to `snapshot`, and for any earlier message that was still
+/// on its way at `start`.
+pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row<'a>> {
+    let events: Range<usize> = start..snapshot.cursor.min(log.len());
+    let trips = trips::follow(log, events.clone());
+    let mut rows = notes::rows(log, snapshot, events, &trips);
+    rows.extend(arrows::rows(log, &trips, &rows));
+    rows.sort_by_key(|row| (row.index, order_within_event(log, row)));
+    durations::add(log, snapshot, &mut rows);
+    merge::merged(log, snapshot, rows)
+}
+
+/// An expiry or a partition has happened before the event that reveals it, unless that event moves the
+/// clock. An arrow comes before the notes of the event that it caused.
+fn order_within_event(log: &Playback, row: &Row<'_>) -> u8 {
+    let moves_clock = matches!(log.at(row.index).kind, TraceKind::ClockSet { .. });
+    match row.content {
+        Content::Note(_, Note::Expiry(_)) if !moves_clock => 0,
+        Content::Note(_, Note::Partition(_)) => 0,
+        Content::Arrow(_) => 1,
+        _ => 2,
+    }
+}
+
+/// Where a diagram's rows start, if it is `depth` times deeper than by default. A search of the whole
+/// log would make each frame cost more as the log grows.
+pub fn window_start(log: &Playback, snapshot: &Snapshot, depth: usize) -> usize {
+    let recent = snapshot.cursor.saturating_sub(WINDOW * depth);
+    // Inquiries must not push the fault that they are waiting on out of the picture.
+    let intervals = log.intervals().before(snapshot.cursor).iter();
+    let trouble = intervals.filter(|it| it.tenure().is_none() && it.is_open_at(snapshot.cursor));
+    let reach = snapshot.cursor.saturating_sub(WINDOW_MAX);
+    let starts =
+        trouble.filter(|it| it.start >= reach).map(|it| it.start.saturating_sub(CHECKPOINT_EVERY));
+    let start = starts.fold(recent, usize::min);
+    (start - start % CHECKPOINT_EVERY).max(snapshot.emphasis.scenario_start).min(snapshot.cursor)
+}
+
+#[cfg(test)]
+mod tests;

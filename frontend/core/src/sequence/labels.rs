@@ -1,0 +1,311 @@
+//! Words a row. What an object did is worded in [`crate::kinds`], and everything else here.
+
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::shard::Op;
+use protocol::trace::{MessageParams, RequestParams, Storage, TraceEvent, TraceKind};
+use protocol::transaction::Decision;
+use protocol::transaction::message::{Answer, Vote};
+
+use super::arrows::needs_own_response;
+use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Row};
+use crate::kinds::{self, Place};
+use crate::playback::call::infer_request;
+use crate::playback::{Snapshot, State};
+use crate::wording::{
+    decision_name, dollars, keyed_value, message_name, round_span, short_token, signed_dollars,
+    stored_value, token_label,
+};
+
+/// The label of the row at `position`. An author's wording replaces the derived one.
+pub fn label(rows: &[Row<'_>], position: usize, snapshot: &Snapshot) -> String {
+    let row = &rows[position];
+    let authored = snapshot.emphasis.row_labels.iter().find_map(|(events, own)| {
+        let is_meant = |row: &&Row<'_>| {
+            events.contains(&row.index) && key(row) == Some((&own.sender, &own.operation))
+        };
+        let n_before = is_meant(&row).then(|| rows[..position].iter().filter(is_meant).count())?;
+        own.labels.get(n_before).filter(|label| !label.is_empty())
+    });
+    authored.cloned().unwrap_or_else(|| derived(row, snapshot))
+}
+
+/// The sender and the operation by which an author selects a row. A request that is still on its way
+/// has none, because the author's wording may give its result.
+pub(super) fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {
+    match &row.content {
+        Content::Arrow(Arrow { part: Part::Request | Part::Response, call, legs, .. }) => {
+            (legs[0].end != End::InTransit).then(|| (legs[0].from.name(), call.operation))
+        }
+        Content::Note(nodes, Note::Event(event)) => Some((nodes[0].name(), event.kind.tag())),
+        _ => None,
+    }
+}
+
+fn derived(row: &Row<'_>, snapshot: &Snapshot) -> String {
+    let label = match &row.content {
+        Content::Arrow(arrow) if arrow.part == Part::Response => response(arrow),
+        Content::Arrow(arrow) => request(arrow, snapshot),
+        Content::Note(nodes, note) => {
+            let after = row.took_ms.map(|ms| format!(" after {}", round_span(ms)));
+            note_label(nodes, note, snapshot) + &after.unwrap_or_default()
+        }
+        Content::Gap(ms) => format!("{} later", round_span(*ms)),
+    };
+    if row.n_times > 1 { format!("{label} ×{}", row.n_times) } else { label }
+}
+
+/// What a message says: `write $95 · token 2`, `PREPARE -$30`.
+fn message(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
+    match arrow.call.sent.kind.message_params() {
+        Some(params) => object_message(&arrow.call, &params, snapshot),
+        None => client_request(&arrow.call, arrow.legs[0].result, snapshot),
+    }
+}
+
+fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
+    let prefix = if arrow.call.is_duplicate { "duplicate " } else { "" };
+    let name = format!("{prefix}{}", message(arrow, snapshot));
+    let [leg] = arrow.legs.as_slice() else { return name + &tally(&arrow.legs) };
+    let is_hidden = |result: &TraceEvent| {
+        snapshot.emphasis.hides_tokens && matches!(result.kind, TraceKind::LeaseGranted { .. })
+    };
+    let result = leg
+        .result
+        .filter(|result| arrow.call.reports.is_none() && !is_hidden(result))
+        .and_then(|result| kinds::label(Place::Request, result));
+    let result = result.or_else(|| routine_response(&arrow.call)).unwrap_or_default();
+    match leg.end {
+        End::Arrived if arrow.departure.is_some() => format!("late {name}{result}"),
+        End::Arrived => name + &result,
+        End::InTransit => name,
+        End::Held(_) => name + " · held",
+        End::Late => name + " sent",
+        End::Lost(Loss::Dropped) => name + " is lost",
+        End::Lost(Loss::Withdrawn) => name + " is withdrawn",
+        End::Lost(loss) => format!("{name} fails: {}", loss_name(loss)),
+    }
+}
+
+fn loss_name(loss: Loss) -> &'static str {
+    match loss {
+        Loss::Dropped => "lost",
+        Loss::Withdrawn => "withdrawn",
+        Loss::Down => "down",
+        Loss::Unreachable => "unreachable",
+        Loss::Crashed => "crashed",
+    }
+}
+
+/// How a message to a quorum fared, unless it simply arrived: `: 3 of 5 granted`.
+fn tally(legs: &[Leg<'_>]) -> String {
+    let is_grant = |result: &TraceEvent| matches!(result.kind, TraceKind::Locked { .. });
+    let n_granted = legs.iter().filter(|leg| leg.result.is_some_and(is_grant)).count();
+    let n_arrived = legs.iter().filter(|leg| !matches!(leg.end, End::Lost(_))).count();
+    match (n_granted, n_arrived, legs.len()) {
+        (0, 0, _) => " is lost".to_owned(),
+        (0, n_arrived, n) if n_arrived == n => String::new(),
+        (0, n_arrived, n) => format!(" · reaches {n_arrived} of {n}"),
+        (n_granted, _, n) => format!(": {n_granted} of {n} granted"),
+    }
+}
+
+/// What a response adds to its request's row.
+fn routine_response(call: &Call<'_>) -> Option<String> {
+    let response = &call.response?.kind;
+    if let TraceKind::ReplyReceived { outcome, .. } = response {
+        let is_news = matches!(outcome.as_str(), "queued" | "missing" | "out_of_range" | "full");
+        return is_news.then(|| format!(": {}", outcome.replace('_', " ")));
+    }
+    let params = response.message_params()?;
+    let text = match (call.operation, params.state) {
+        ("prepare", _) if params.vote == Some(Vote::Yes) => "YES",
+        ("abort", _) if params.answer == Some(Answer::Unknown) => "not stored",
+        ("commit", _) if params.answer == Some(Answer::Already) => "already applied",
+        ("inquire", _) => "undecided",
+        (_, state) => state?.into(),
+    };
+    Some(format!(": {text}"))
+}
+
+fn response(Arrow { call, legs, .. }: &Arrow<'_>) -> String {
+    let rejection = legs[0].result.filter(|result| needs_own_response(&result.kind));
+    let label = match (legs[0].end, rejection, call.response.map(|response| &response.kind)) {
+        (End::Lost(Loss::Dropped), ..) => "response is lost".to_owned(),
+        (End::Lost(_), ..) => "no response".to_owned(),
+        (_, Some(_), _) if legs.len() > 1 => return format!("{} rejected", legs.len()),
+        (_, Some(rejection), _) => {
+            kinds::label(Place::Response, rejection).unwrap_or("rejected".to_owned())
+        }
+        (.., Some(TraceKind::ReplyReceived { outcome, .. })) if call.operation == "run" => {
+            outcome.replace('_', " ")
+        }
+        _ => {
+            let took_ms = call
+                .response
+                .zip(legs[0].result)
+                .map_or(0, |(end, start)| end.at_ms.saturating_sub(start.at_ms));
+            format!("the response takes {}", round_span(took_ms))
+        }
+    };
+    if legs.len() > 1 { format!("{label} ×{}", legs.len()) } else { label }
+}
+
+fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snapshot) -> String {
+    use TraceKind::*;
+    let result = result.map(|result| &result.kind);
+    let (summary, params) = match &call.sent.kind {
+        sent @ RequestSent { summary, .. } => {
+            (summary.clone(), sent.request_params().unwrap_or_default())
+        }
+        first => {
+            let (_, summary, params) = infer_request(result.unwrap_or(first));
+            (summary, params)
+        }
+    };
+    let RequestParams { token, key, op, legs } = params;
+    // Token 0 means that the client has none.
+    let token = token.filter(|token| token.get() > 0 && !snapshot.emphasis.hides_tokens);
+    let with_token = |name: &str| match token {
+        Some(token) => format!("{name} · {}", token_label(token.get())),
+        None => name.to_owned(),
+    };
+    let value = match result {
+        Some(
+            WriteApplied { value, .. } | WriteAdmitted { value, .. } | WriteRefused { value, .. },
+        ) => Some(*value),
+        _ => call.sent.kind.written_value(),
+    };
+    match (call.operation, result) {
+        ("write", _) => match key.zip(value) {
+            Some((key, value)) => {
+                with_token(&format!("write {}", keyed_value(key.as_str(), value)))
+            }
+            None => with_token("write"),
+        },
+        // The token of a read or a release matters only if the request goes wrong.
+        ("read", Some(ReadRefused { .. }))
+        | ("release", Some(ReleaseRefused { .. }))
+        | ("claim" | "renew", _) => with_token(call.operation),
+        ("acquire" | "read" | "release" | "lock" | "unlock", _) => call.operation.to_owned(),
+        ("apply", _) if let Some(op) = op => shard_operation(&op),
+        ("run", _) if call.is_retry => "retry the transfer".to_owned(),
+        ("run", _) => match legs {
+            Some(legs) => {
+                let amount = legs.as_slice().iter().map(|leg| leg.delta.get().max(0)).sum();
+                format!("transfer {}", dollars(amount))
+            }
+            None => "transfer".to_owned(),
+        },
+        (_, Some(HoldResolved { decision, .. } | ResolveSent { decision, .. })) => {
+            forced(*decision)
+        }
+        ("get", _) => "read the Lease".to_owned(),
+        ("put", _) => "update the Lease".to_owned(),
+        ("delete", _) => "delete the Lease".to_owned(),
+        _ => summary,
+    }
+}
+
+fn forced(decision: Decision) -> String {
+    format!("force {}", decision_name(decision))
+}
+
+/// `views + 1`, `hall = 0`.
+fn shard_operation(op: &Op) -> String {
+    let (key, sign, number) = match op {
+        Op::Put { key, value } => (key, '=', value.get()),
+        Op::Add { key, amount } => {
+            (key, if amount.get() < 0 { '-' } else { '+' }, amount.get().abs())
+        }
+    };
+    format!("{key} {sign} {}", stored_value(key.as_str(), number))
+}
+
+fn object_message(call: &Call<'_>, params: &MessageParams, snapshot: &Snapshot) -> String {
+    if let Some(rejection) = call.reports.and_then(|event| kinds::label(Place::Response, event)) {
+        return rejection;
+    }
+    let name = message_name(call.operation);
+    let voters = |(is_yes, vote): (bool, &str)| {
+        let names = params.votes.iter().filter(|(_, own)| *own == is_yes);
+        let names: Vec<_> = names.map(|(name, _)| name.as_str()).collect();
+        (!names.is_empty()).then(|| format!("{} voted {vote}", names.join(", ")))
+    };
+    let votes = [(true, "yes"), (false, "no")].into_iter().filter_map(voters);
+    let votes = votes.collect::<Vec<_>>().join("; ");
+    let mut label = match (call.operation, params.decision) {
+        ("vote", _) => if params.vote == Some(Vote::Yes) { "YES" } else { "NO" }.to_owned(),
+        ("ack", _) if params.is_nack() => "NACK".to_owned(),
+        ("resolve", Some(decision)) => forced(decision),
+        ("status", Some(decision)) => format!("{name}: {}", decision_name(decision)),
+        ("status", None) => {
+            format!("{name}: {}", if params.is_log_lost { "log lost" } else { "undecided" })
+        }
+        ("promise", _) if votes.is_empty() => format!("{name}: no votes"),
+        _ if !votes.is_empty() => format!("{name}: {votes}"),
+        _ if let Some(state) = params.state => format!("{name}: {}", <&str>::from(state)),
+        _ if let Some(ballot) = params.ballot => format!("{name} {ballot}"),
+        _ if let Some(delta) = params.delta => format!("{name} {}", signed_dollars(delta)),
+        _ => name,
+    };
+    if let Some(token) = params.token {
+        label += &format!(" · {}", token_label(token.get()));
+    }
+    // The first epoch is worth a mention once there is a second.
+    let sender = snapshot.object(&call.sent.node).map(|object| &object.state);
+    let has_epochs =
+        matches!(sender, Some(State::Transaction(transaction)) if transaction.fence > 1);
+    if let Some(epoch) =
+        params.epoch.filter(|it| !snapshot.emphasis.hides_epochs && (has_epochs || *it > 1))
+    {
+        label += &format!(" · epoch {epoch}");
+    }
+    label
+}
+
+fn note_label(nodes: &[NodeId], note: &Note<'_>, snapshot: &Snapshot) -> String {
+    let is_whole_host = snapshot
+        .host_groups
+        .iter()
+        .any(|host| host.len() > 1 && host.iter().all(|node| nodes.contains(node)));
+    match note {
+        Note::Event(event) => match event.kind {
+            TraceKind::Crashed { .. } | TraceKind::Restarted { .. } if is_whole_host => {
+                format!("the node {}", event_label(event))
+            }
+            _ if nodes.len() > 1 => format!("{} ×{}", event_label(event), nodes.len()),
+            _ => event_label(event),
+        },
+        Note::FenceRises(mark) => format!("fence rises to {}", short_token(*mark)),
+        Note::Expiry(holder) => {
+            let what = match (nodes[0].object_kind(), nodes.len()) {
+                (Some(ObjectKind::Apiserver), _) => "Lease expires".to_owned(),
+                (_, 1) => "lock expires".to_owned(),
+                (_, n) => format!("{n} locks expire"),
+            };
+            format!("{holder}'s {what}")
+        }
+        Note::Partition(Some(sender)) => format!("partitioned from {sender}"),
+        Note::Partition(None) => "partitioned".to_owned(),
+        Note::Healed => "partition heals".to_owned(),
+        Note::Damage(shown) => shown.label.clone(),
+    }
+}
+
+fn event_label(event: &TraceEvent) -> String {
+    let label = match event.kind {
+        TraceKind::Crashed { storage: Some(Storage::Lost), .. } => "crashes and loses its storage",
+        TraceKind::Crashed { .. } => "crashes",
+        TraceKind::Restarted { .. } => "restarts",
+        TraceKind::ClockSet { offset_ms: 0 } => "clock is reset",
+        TraceKind::ClockSet { offset_ms } => {
+            let direction = if offset_ms > 0 { "ahead" } else { "behind" };
+            return format!("clock is set {} {direction}", round_span(offset_ms.unsigned_abs()));
+        }
+        _ => {
+            let own = kinds::label(Place::Note, event).or_else(|| kinds::client::note(&event.kind));
+            return own.unwrap_or_default();
+        }
+    };
+    label.to_owned()
+}

@@ -1,0 +1,105 @@
+//! What a session knows about its script before anything runs: its steps, pages and questions.
+
+use std::sync::Arc;
+
+use lessons::lesson::Lesson;
+use lessons::script::{Command, ObjectCommand, Predict, Script, Step};
+use lessons::short::is_short;
+
+use super::outline::{Outline, Page, Part};
+use super::record::Position;
+
+/// A script, and how it is presented. Steps count from 1 within a variant.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    pub script: Arc<Script>,
+    /// Set if the script is a lesson with two parts.
+    pub outline: Option<Outline>,
+    /// The lesson's slug, or `None` for a scenario.
+    pub lesson: Option<String>,
+}
+
+impl Plan {
+    pub fn of_scenario(script: Script) -> Self {
+        Self { script: Arc::new(script), outline: None, lesson: None }
+    }
+
+    pub fn of_lesson(script: Script, lesson: &Lesson) -> Self {
+        let (outline, lesson) = (Outline::of(lesson, &script), Some(lesson.entry.slug.clone()));
+        Self { script: Arc::new(script), outline, lesson }
+    }
+
+    /// `variant` if the script has it, or else the default one.
+    pub(crate) fn known_variant<'a>(&'a self, variant: &'a str) -> &'a str {
+        let is_known = self.script.variants.iter().any(|known| known.id == variant);
+        if is_known { variant } else { self.script.default_variant() }
+    }
+
+    pub fn step_ids(&self, variant: &str) -> Vec<String> {
+        self.script.steps_of(variant).map(|step| step.id.clone()).collect()
+    }
+
+    pub fn n_steps(&self, variant: &str) -> usize {
+        self.script.steps_of(variant).count()
+    }
+
+    fn step(&self, variant: &str, step: usize) -> Option<&Step> {
+        let mut steps = self.script.steps.iter().filter(|step| step.only.includes(variant));
+        steps.nth(step.checked_sub(1)?)
+    }
+
+    /// Whether the setup gives objects a state that an empty log lacks, such as a balance.
+    pub(crate) fn has_initial_state(&self, variant: &str) -> bool {
+        let mut setup = self.script.setup.iter().filter(|line| line.only.includes(variant));
+        setup.any(|line| matches!(line.command, Command::Act { .. }))
+    }
+
+    pub fn part(&self, variant: &str) -> Option<Part> {
+        self.outline.as_ref()?.part(variant)
+    }
+
+    pub fn page(&self, variant: &str, step: usize) -> Page {
+        Page::at(self.outline.as_ref(), variant, step, self.n_steps(variant))
+    }
+
+    /// The page that a position stands for. Part 2 follows the last step of Part 1 directly.
+    pub fn resolve(&self, position: &Position) -> Position {
+        let variant = self.known_variant(&position.variant);
+        match (&self.outline, self.part(variant)) {
+            (Some(outline), Some(Part::One)) if position.step > outline.n_first => {
+                Position::new(outline.variant(Part::Two), outline.n_shared + 1)
+            }
+            _ => Position::new(variant, position.step.min(self.last_page(variant))),
+        }
+    }
+
+    /// The step number of the variant's last page.
+    pub fn last_page(&self, variant: &str) -> usize {
+        let after_steps = self.n_steps(variant) + 1;
+        after_steps + usize::from(self.page(variant, after_steps) == Page::Compare)
+    }
+
+    /// The number that the learner sees for a step, and the lesson's number of steps.
+    pub fn numbering(&self, variant: &str, step: usize) -> (usize, usize) {
+        match self.outline.as_ref().zip(self.part(variant)) {
+            Some((outline, part)) => (outline.number(part, step), outline.n_total),
+            None => (step, self.n_steps(variant)),
+        }
+    }
+
+    /// The script's `predict` directive for a step.
+    pub fn prediction(&self, variant: &str, step: usize) -> Option<&Predict> {
+        self.step(variant, step)?.prediction(variant)
+    }
+
+    /// A step's first command, if it acts on a held message and the step has no question. A short
+    /// version never waits for a delivery.
+    pub fn initial_delivery(&self, variant: &str, step: usize) -> Option<&Command> {
+        let step = self.step(variant, step)?;
+        let first = step.lines.iter().find(|line| line.only.includes(variant))?;
+        let is_manual = matches!(first.command, Command::Object(_, ObjectCommand::Waiting { .. }))
+            && step.prediction(variant).is_none()
+            && !self.lesson.as_deref().is_some_and(is_short);
+        is_manual.then_some(&first.command)
+    }
+}

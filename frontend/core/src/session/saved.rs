@@ -1,0 +1,130 @@
+//! Converts between a [`Record`] and its stored form, which every release can have written.
+
+use lessons::former_names;
+use protocol::trace::TraceEvent;
+use serde::{Deserialize, Serialize};
+
+use super::outline::Part;
+use super::plan::Plan;
+use super::record::{Answers, Position, Record, Run};
+
+/// The stored form of a learner's record in a lesson.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    /// The ID of a live lab to continue in, or an empty string.
+    pub lab: String,
+    /// The script variant.
+    pub variant: String,
+    /// Which step is open; 0 is the introduction.
+    pub step: usize,
+    #[serde(default)]
+    pub answers: Answers,
+    /// Whether a step was running when this was saved. Only older releases set it.
+    #[serde(default)]
+    pub running: bool,
+    /// A hash of the script that ran in the lab. Releases up to 0.2 did not save one.
+    #[serde(default)]
+    pub digest: u32,
+    /// The variant's step IDs, which locate `step` after the script changes. Empty if not saved.
+    #[serde(default)]
+    pub step_ids: Vec<String>,
+    /// The number of steps that the learner has started. Older releases did not save it.
+    #[serde(default)]
+    pub n_reached: Option<usize>,
+    /// The other variants that the learner has opened. Their `step` is unused.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub others: Vec<Self>,
+}
+
+/// `digest` identifies the lesson's script.
+pub fn to_place(record: &Record, plan: &Plan, digest: u32) -> Place {
+    let place = |variant: &str| {
+        let Run { n_reached, answers, lab } = record.run_of(variant).clone();
+        Place {
+            lab: lab.unwrap_or_default(),
+            variant: variant.to_owned(),
+            answers,
+            digest,
+            step_ids: plan.step_ids(variant),
+            n_reached: Some(n_reached),
+            ..Place::default()
+        }
+    };
+    let Position { variant, step } = &record.position;
+    let others = record.runs.keys().filter(|other| *other != variant).map(|other| place(other));
+    Place { step: *step, others: others.collect(), ..place(variant) }
+}
+
+/// `results` holds the latest answer to each question. Releases that saved only the open variant
+/// have Part 1's answers nowhere else.
+pub fn to_record(place: &Place, plan: &Plan, digest: u32, results: &Answers) -> Record {
+    let is_known = |place: &&Place| {
+        place.variant.is_empty() || plan.known_variant(&place.variant) == place.variant
+    };
+    let mut record = Record::after(plan.script.default_variant(), 0);
+    for saved in place.others.iter().chain([place]).filter(is_known) {
+        let is_current = saved.digest == digest;
+        let renumber = |step| if is_current { step } else { renumber(saved, plan, step) };
+        let variant = plan.known_variant(&saved.variant);
+        let step = renumber(saved.step);
+        let n_reached = match saved.n_reached {
+            Some(n_reached) => renumber(n_reached + 1) - 1,
+            None => last_answered(plan, variant, &saved.answers).max(step.saturating_sub(1)),
+        };
+        let is_resumable = is_current && !saved.running && !saved.lab.is_empty();
+        let run = Run {
+            n_reached: n_reached.min(plan.n_steps(variant)),
+            answers: saved.answers.clone(),
+            lab: is_resumable.then(|| saved.lab.clone()),
+        };
+        if run != Run::default() {
+            record.runs.insert(variant.to_owned(), run);
+        }
+        if saved.variant == place.variant {
+            record.position = Position::new(variant, step);
+        }
+    }
+    if place.n_reached.is_none() && plan.part(&record.position.variant) == Some(Part::Two) {
+        let first = plan.script.default_variant();
+        let questions = plan.script.steps_of(first).filter_map(|step| step.prediction(first));
+        let answers =
+            questions.filter_map(|asked| Some((asked.id.clone(), *results.get(&asked.id)?)));
+        let mut run = Run::default();
+        run.answers.extend(answers);
+        run.n_reached = last_answered(plan, first, &run.answers);
+        record.runs.insert(first.to_owned(), run);
+    }
+    record
+}
+
+/// Converts a step of the script that `place` was saved with to a step of today's script.
+pub fn renumber(place: &Place, plan: &Plan, step: usize) -> usize {
+    let saved = Some(place.step_ids.clone()).filter(|ids| !ids.is_empty());
+    let listed = || former_names::former_steps(plan.lesson.as_deref()?, &place.variant);
+    let current = plan.step_ids(plan.known_variant(&place.variant));
+    saved
+        .or_else(listed)
+        .map_or(step, |former| former_names::current_position(step, &former, &current))
+}
+
+/// Whether a lesson's `log` has other steps than today's script.
+pub fn is_from_earlier_script(log: &[TraceEvent], plan: &Plan, variant: &str) -> bool {
+    let Some(slug) = &plan.lesson else { return false };
+    let is_scripted = |id: &&str| {
+        let is_removed = former_names::current_step(former_names::lesson_with(slug, id), id) != *id;
+        is_removed || plan.script.steps.iter().any(|step| step.id == *id)
+    };
+    let mut logged = log.iter().filter_map(|event| event.kind.step()).filter(is_scripted);
+    let mut expected = plan.script.steps_of(variant);
+    logged.any(|id| expected.next().is_none_or(|next| next.id != id))
+}
+
+fn last_answered(plan: &Plan, variant: &str, answers: &Answers) -> usize {
+    let is_answered = |step: &usize| {
+        plan.prediction(variant, *step).is_some_and(|question| answers.contains_key(&question.id))
+    };
+    (1..=plan.n_steps(variant)).rfind(is_answered).unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,203 @@
+//! Formats names, durations and numbers for display.
+
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::transaction::Decision;
+
+/// The role that a kind of object plays in its protocol.
+pub fn role(kind: ObjectKind) -> &'static str {
+    match kind {
+        ObjectKind::Transaction => "coordinator",
+        ObjectKind::Account => "participant",
+        _ => kind.as_str(),
+    }
+}
+
+/// The node in a sentence: its role, then its name. An object's name is in backticks.
+pub fn named(node: &NodeId) -> String {
+    match node {
+        NodeId::Lab => "the lab".to_owned(),
+        NodeId::Client(name) => format!("client {name}"),
+        NodeId::Object(ObjectKind::Apiserver, _) => "the API server".to_owned(),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => {
+            format!("`{name}`")
+        }
+        NodeId::Object(kind, name) => format!("{} `{name}`", role(*kind)),
+    }
+}
+
+/// [`named`] as plain text.
+pub fn plain_name(node: &NodeId) -> String {
+    plain(&named(node))
+}
+
+/// Stands for a backtick in user text. Unicode reserves this code point for such internal use.
+const LITERAL_BACKTICK: &str = "\u{fdd0}";
+
+/// Escapes user text, so that it can be part of a sentence in which backticks mark code.
+pub fn literal(text: &str) -> String {
+    text.replace('`', LITERAL_BACKTICK)
+}
+
+/// Splits a sentence into its parts: text, code, text and so on. An unpaired backtick is text.
+pub fn code_spans(sentence: &str) -> impl Iterator<Item = String> {
+    let n_paired = sentence.matches('`').count() / 2 * 2;
+    sentence.splitn(n_paired + 1, '`').map(|part| part.replace(LITERAL_BACKTICK, "`"))
+}
+
+/// Strips the markup, for places that cannot render code: SVG, ARIA attributes and exports.
+pub fn plain(sentence: &str) -> String {
+    code_spans(sentence).collect()
+}
+
+/// An amount of money: `$30`, `-$10`.
+pub fn dollars(amount: i64) -> String {
+    format!("{}${}", if amount < 0 { "-" } else { "" }, amount.unsigned_abs())
+}
+
+/// A credit or debit: `+$30`, `-$10`.
+pub fn signed_dollars(delta: i64) -> String {
+    format!("{}${}", if delta < 0 { "-" } else { "+" }, delta.unsigned_abs())
+}
+
+/// What happened to money by which a total is too low, if `surplus` is negative, or too high.
+pub fn lost_or_created(surplus: i64) -> &'static str {
+    if surplus < 0 { "lost" } else { "created" }
+}
+
+/// `$20 was lost earlier`.
+pub(crate) fn earlier_imbalance(surplus: i64) -> String {
+    format!("{} was {} earlier", dollars(surplus.abs()), lost_or_created(surplus))
+}
+
+/// Whether the values of a resource's key are dollars.
+pub(crate) fn is_money(key: &str) -> bool {
+    key.ends_with("balance") || matches!(key, "price" | "ticket")
+}
+
+/// The value of a resource's key: `$120` for a balance, otherwise `120`.
+pub(crate) fn stored_value(key: &str, value: i64) -> String {
+    if is_money(key) { dollars(value) } else { value.to_string() }
+}
+
+/// A key's value where the key is not named: `$95`, or `route = 0` if it does not hold money.
+pub(crate) fn keyed_value(key: &str, value: i64) -> String {
+    if is_money(key) { dollars(value) } else { format!("{key} = {value}") }
+}
+
+/// `token 3`. A token issued after storage loss shows only its first and last digits.
+pub(crate) fn token_label(token: u64) -> String {
+    format!("token {}", short_token(token))
+}
+
+/// The number in a [`token_label`].
+pub(crate) fn short_token(token: u64) -> String {
+    let digits = token.to_string();
+    if token < 1_000_000 { digits } else { format!("{}…{:03}", &digits[..1], token % 1_000) }
+}
+
+/// A decision as the protocol's messages spell it: `COMMIT`.
+pub(crate) fn decision_name(decision: Decision) -> String {
+    decision.as_str().to_ascii_uppercase()
+}
+
+/// The display name of a message between objects, given its `operation` field.
+pub(crate) fn message_name(operation: &str) -> String {
+    match operation {
+        "precommitted" => "ACK".to_owned(),
+        "outvoted" => "NACK".to_owned(),
+        "state_request" => "STATE?".to_owned(),
+        "state_report" => "STATE".to_owned(),
+        _ => operation.to_ascii_uppercase(),
+    }
+}
+
+/// The node as a heading: `A`, `lease · orders`.
+pub fn title(node: &NodeId) -> String {
+    match node {
+        NodeId::Lab => "lab".to_owned(),
+        NodeId::Client(name) => name.to_string(),
+        NodeId::Object(ObjectKind::Apiserver, _) => "API server".to_owned(),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => name.to_string(),
+        NodeId::Object(kind, name) => format!("{} · {name}", role(*kind)),
+    }
+}
+
+/// The node as the head of its column: `Client A`, `Lease orders`.
+pub fn heading(node: &NodeId) -> String {
+    match node {
+        NodeId::Object(ObjectKind::Apiserver, _) => title(node),
+        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => title(node),
+        _ => capitalize(&plain_name(node)),
+    }
+}
+
+/// Whether the name already includes its kind, as `shard-1` does.
+pub(crate) fn name_includes_kind(kind: ObjectKind, name: &str) -> bool {
+    name.starts_with(kind.as_str())
+}
+
+/// The sender at the start of a sentence: `Client A`, or `A client` if it is unknown.
+pub(crate) fn sender_name(sender: Option<&str>) -> String {
+    sender.map_or("A client".to_owned(), |name| format!("Client {name}"))
+}
+
+/// The possessive form of [`sender_name`].
+pub(crate) fn possessive(sender: Option<&str>) -> String {
+    sender_name(sender) + "'s"
+}
+
+/// A duration in a readable unit: `0.4 s`, `12 s`, `3 min`.
+pub fn span(ms: u64) -> String {
+    match ms {
+        0..10_000 => format!("{:.1} s", ms as f64 / 1000.0),
+        10_000..120_000 => format!("{} s", ms / 1000),
+        _ => format!("{} min", ms / 60_000),
+    }
+}
+
+/// Like [`span`], with a digit that changes every second: `0.4 s`, `12 s`, `59:58`.
+pub(crate) fn countdown(ms: u64) -> String {
+    if ms < 120_000 { span(ms) } else { format!("{}:{:02}", ms / 60_000, ms / 1_000 % 60) }
+}
+
+/// Like [`span`], without a fraction of zero, and with whole hours: `1 s`, `2 h`.
+pub(crate) fn round_span(ms: u64) -> String {
+    match ms {
+        ..10_000 if (ms + 50) % 1_000 < 100 => format!("{} s", (ms + 50) / 1_000),
+        3_600_000.. if ms % 3_600_000 < 60_000 => format!("{} h", ms / 3_600_000),
+        _ => span(ms),
+    }
+}
+
+/// A clock's offset: `clock +2 h`.
+pub(crate) fn clock_offset_label(offset_ms: i64) -> String {
+    let sign = if offset_ms > 0 { '+' } else { '−' };
+    format!("clock {sign}{}", round_span(offset_ms.unsigned_abs()))
+}
+
+/// Uppercases the first character, if it is ASCII. Unicode's case tables would add 13 kB.
+pub fn capitalize(text: &str) -> String {
+    let mut text = text.to_owned();
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
+
+/// A number with thousands separators: `279,020`.
+pub fn thousands(n: usize) -> String {
+    let digits = n.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// Formats a request's duration, in milliseconds unless it is long.
+pub fn latency(ms: u64) -> String {
+    if ms < 10_000 { format!("{ms} ms") } else { span(ms) }
+}
