@@ -7,14 +7,14 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
-use protocol::trace::{DecidedBy, TraceEvent};
+use protocol::trace::{DecidedBy, RequestParams, TraceEvent};
 
 use crate::kinds;
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
 use crate::narration;
 use crate::playback::rejection::rejection_outcome;
-use crate::playback::{Object, Playback, Snapshot};
+use crate::playback::{Code, Object, Playback};
 use crate::wording::named;
 
 pub mod caption;
@@ -63,10 +63,11 @@ pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
     let object = before.object(&event.node)?;
     let (presented, stored) = kinds::facts(object, &event.kind)?;
     let rule = event.decided_by.as_ref().map_or(String::new(), |by| by.rule.clone());
-    let title = title(&event.node, &outcome);
+    let title = title(&event.node, outcome);
     let kind = event.node.object_kind()?;
     let rule_info = kinds::rule_info(kind, &rule, object.host.rule(&rule));
-    let counterfactual = counterfactual(&event, &before, object, &rule);
+    let params = log.trip(index).and_then(|trip| log.at(trip.message.sent).kind.request_params());
+    let counterfactual = counterfactual(&event, params.unwrap_or_default(), object, &rule);
     Some(Rejection {
         index,
         title,
@@ -82,30 +83,30 @@ pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
 
 fn title(node: &NodeId, outcome: &str) -> String {
     let (name, object) = (node.name(), named(node));
-    match outcome {
+    match Code::decode(outcome) {
         _ if node.object_kind() == Some(ObjectKind::Apiserver) => {
             format!("Version conflict at `{name}`")
         }
-        "fenced" => format!("Fenced by {object}"),
-        "not_claimed" => format!("No claim on {object}"),
-        "gap" => format!("Out of sequence at {object}"),
-        "lost" => format!("Lease `{name}` was lost"),
-        "not_holder" => format!("Not the holder of {object}"),
-        "timeout" => format!("Request expired at {object}"),
-        "conflict" => format!("Conflicting retry at {object}"),
-        "sealed" => format!("Shard `{name}` is sealed"),
-        "wrong_epoch" => format!("Wrong map epoch at {object}"),
-        "no" => format!("Participant `{name}` votes no"),
-        "stale" => format!("Stale epoch at {object}"),
-        "unknown" => format!("Transaction unknown to {object}"),
-        "aborted" | "committed" => format!("Already {outcome} at {object}"),
+        Code::Fenced => format!("Fenced by {object}"),
+        Code::NotClaimed => format!("No claim on {object}"),
+        Code::Gap => format!("Out of sequence at {object}"),
+        Code::Lost => format!("Lease `{name}` was lost"),
+        Code::NotHolder => format!("Not the holder of {object}"),
+        Code::Timeout => format!("Request expired at {object}"),
+        Code::Conflict => format!("Conflicting retry at {object}"),
+        Code::Sealed => format!("Shard `{name}` is sealed"),
+        Code::WrongEpoch => format!("Wrong map epoch at {object}"),
+        Code::No => format!("Participant `{name}` votes no"),
+        Code::Stale => format!("Stale epoch at {object}"),
+        Code::Unknown => format!("Transaction unknown to {object}"),
+        Code::Aborted | Code::Committed => format!("Already {outcome} at {object}"),
         _ => format!("Rejected by {object}"),
     }
 }
 
 fn counterfactual(
     event: &TraceEvent,
-    before: &Snapshot,
+    params: RequestParams,
     object: &Object,
     rule: &str,
 ) -> Option<Counterfactual> {
@@ -116,7 +117,7 @@ fn counterfactual(
     };
     let setting = format!("{rule} = {off}");
     let clock_ms = event.at_ms.saturating_add_signed(object.host.clock_offset_ms);
-    let events = kinds::rerun(&Rerun { object, rule, off, clock_ms }, event, before)?;
+    let events = kinds::rerun(&Rerun { object, params, rule, off, clock_ms }, event)?;
     let last = events.last()?;
     let replayed = TraceEvent { kind: last.clone(), ..event.clone() };
     let still_rejected = rejection_outcome(last).is_some();

@@ -11,7 +11,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::playback::{Object, Snapshot};
+use crate::playback::Object;
 
 use card::{Card, Moment};
 use fact::Fact;
@@ -131,8 +131,8 @@ pub fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 
 /// Reruns a rejected request with a rule off and returns the resulting events. Returns `None` if
 /// the request cannot be rebuilt from the log.
-pub fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, before: &Snapshot) -> Option<Vec<TraceKind>> {
-    dispatch!(rerun.object.kind, rejection::rerun(rerun, event, before))
+pub fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
+    dispatch!(rerun.object.kind, rejection::rerun(rerun, event))
 }
 
 /// Describes the consequence of an event from a rerun, if its own sentence does not.

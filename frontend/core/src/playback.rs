@@ -23,9 +23,8 @@ mod host_state;
 mod entry;
 mod fold;
 pub(crate) mod intervals;
-mod rpc;
 mod lookup;
-pub mod message;
+mod code;
 pub mod money;
 mod object;
 pub mod rejection;
@@ -33,14 +32,16 @@ pub mod snapshot;
 mod staging;
 mod status;
 mod steps;
+mod tracker;
+pub(crate) mod trip;
 pub mod transfer;
 pub mod verdict;
 
 pub use client::{Activity, Client};
+pub use code::Code;
 pub use emphasis::{Consequence, Tone};
 pub use host_state::HostState;
 pub(crate) use host_state::is_partition;
-pub use message::{Message, Phase};
 pub use money::Money;
 pub use object::{Fence, Lease, Object, Resource, State, Transaction};
 pub use snapshot::Snapshot;
@@ -52,6 +53,8 @@ use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
 pub use steps::StepSpan;
+use tracker::Tracker;
+use trip::{Fate, Loss, Trip};
 use verdict::Findings;
 
 /// The number of events between checkpoints.
@@ -65,6 +68,7 @@ pub struct Playback {
     latest: Snapshot,
     /// Each event's time. It never decreases, although each node has its own clock.
     times_ms: Vec<u64>,
+    tracker: Tracker,
     steps: Vec<StepSpan>,
     intervals: Intervals,
     checkers: Checkers,
@@ -88,6 +92,7 @@ impl Playback {
             checkpoints: vec![empty.clone()],
             latest: empty,
             times_ms: Vec::new(),
+            tracker: Tracker::default(),
             steps: Vec::new(),
             intervals: Intervals::default(),
             checkers: Checkers::new(),
@@ -192,7 +197,9 @@ impl Playback {
 
     /// Appends the next event of the log.
     pub fn push(&mut self, event: impl Into<Arc<TraceEvent>>) {
-        let entry = Entry::from(event.into());
+        let event = event.into();
+        let trip = self.tracker.observe(&self.entries, &self.latest, &event);
+        let entry = Entry::new(event, trip);
         self.latest.apply(&entry);
         steps::observe(&mut self.steps, self.entries.len(), &entry.event);
         self.observe(&entry.event);
@@ -238,12 +245,12 @@ impl Playback {
 
     /// Whether the event at `index` drops a message because its sender has forgotten the transaction.
     pub(crate) fn is_withdrawal(&self, index: usize) -> bool {
-        let is_drop = |event: &&TraceEvent| matches!(event.kind, TraceKind::MessageDropped { .. });
-        let own = self.at(index);
-        let cause = self.slice(0..index).rev().find(|event| !is_drop(event));
-        is_drop(&own)
-            && cause
-                .is_some_and(|it| it.kind == TraceKind::TransactionForgotten && it.node == own.node)
+        self.trip(index).is_some_and(|trip| trip.fate == Fate::Lost(index, Loss::Withdrawn))
+    }
+
+    /// The copy of a message that the event at `index` belongs to, as it stands after that event.
+    pub(crate) fn trip(&self, index: usize) -> Option<&Trip> {
+        self.entries.get(index)?.trip.as_ref()
     }
 
     /// Like [`Self::event`], but returns a shared pointer.

@@ -8,6 +8,7 @@ pub mod body;
 pub mod calls;
 pub mod changes;
 pub mod exchange;
+pub mod latest;
 pub mod logged;
 pub mod rows;
 #[cfg(test)]

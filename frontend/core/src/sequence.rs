@@ -1,6 +1,6 @@
 //! Turns a part of the log into the rows of a sequence diagram, in plain Rust.
 //!
-//! [`trips`] follows each message from its sender to its end. [`arrows`] and [`notes`] make rows of
+//! [`trips`] collects the messages and how far each has come. [`arrows`] and [`notes`] make rows of
 //! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit,
 //! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and
 //! [`crate::layout::grid`] places it.
@@ -24,7 +24,7 @@ mod notes;
 mod relevance;
 mod trips;
 
-pub use trips::Loss;
+pub use crate::playback::trip::Loss;
 
 /// How many events a diagram has rows for, until the reader asks for more.
 const WINDOW: usize = 256;
@@ -206,7 +206,7 @@ pub(crate) fn is_quorum_member(node: &NodeId) -> bool {
 /// on its way at `start`.
 pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row<'a>> {
     let events: Range<usize> = start..snapshot.cursor.min(log.len());
-    let trips = trips::follow(log, events.clone());
+    let trips = trips::collect(log, events.clone());
     let mut rows = notes::rows(log, snapshot, events, &trips);
     rows.extend(arrows::rows(log, &trips, &rows));
     rows.sort_by_key(|row| (row.index, order_within_event(log, row)));

@@ -9,7 +9,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::transfer::{Progress, open_transfer};
 use crate::playback::verdict::{Promise, Verdict, transaction_of};
-use crate::playback::{Playback, is_partition};
+use crate::playback::{Code, Playback, is_partition};
 
 /// An experiment's verdict, with its fault and that fault's effect.
 pub(super) struct Outcome<'a> {
@@ -92,7 +92,7 @@ impl Search<'_> {
             // The partition is set up in advance, and begins with the message that it stops.
             Promise::NewPartition => self.first(|event| {
                 is_in_transfer(event)
-                    && matches!(&event.kind, MessageFailed { reason, .. } if reason == "unreachable")
+                    && matches!(&event.kind, MessageFailed { .. } if Code::of(&event.kind) == Code::Unreachable)
             }),
             Promise::Partition => self.first(|event| {
                 event.kind.faults_in_force().is_some_and(|all| all.iter().any(is_partition))

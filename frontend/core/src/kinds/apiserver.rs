@@ -5,7 +5,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::Object;
+use crate::playback::{Code, Object};
 use crate::wording::{literal, possessive, sender_name, span};
 
 pub(super) mod diagram;
@@ -30,13 +30,13 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
         TraceKind::ElectionStored { lease, holder: None, version, .. } => {
             format!("Lease `{lease}` no longer has a holder (version {version}).")
         }
-        TraceKind::ElectionRefused { lease, presented, current, leader, outcome, .. } => {
+        TraceKind::ElectionRefused { lease, presented, current, leader, .. } => {
             let leader = leader
                 .as_ref()
                 .map_or(String::new(), |leader| format!(", held by {}", literal(leader)));
-            let made_from = match &**outcome {
-                "exists" => "tries to create it".to_owned(),
-                "version_needed" => "has no version".to_owned(),
+            let made_from = match Code::of(event) {
+                Code::Exists => "tries to create it".to_owned(),
+                Code::VersionNeeded => "has no version".to_owned(),
                 _ => format!("is based on version {presented}"),
             };
             format!(

@@ -4,7 +4,7 @@ use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 
 use super::card::{Card, Moment};
-use crate::playback::{Activity, Client, Object, Snapshot, Tone};
+use crate::playback::{Activity, Client, Code, Object, Snapshot, Tone};
 use crate::wording::{clock_offset_label, countdown, token_label};
 
 /// The note for a client's own event.
@@ -23,7 +23,7 @@ pub fn note(event: &TraceKind) -> Option<String> {
             format!("{n_locked} of {n_servers}: no quorum")
         }
         TraceKind::ClientRefrained { .. } => "skips its request".to_owned(),
-        TraceKind::BeliefLost { reason, .. } if reason == "deadline" => {
+        TraceKind::BeliefLost { .. } if Code::of(event) == Code::Deadline => {
             "checks its lease: expired".to_owned()
         }
         TraceKind::Noted { .. } => match event.conclusion()? {

@@ -4,7 +4,7 @@
 use protocol::machine::{Effect, Effects};
 use protocol::object::Addressed;
 use protocol::rules::{RuleValue, Rules};
-use protocol::trace::{ObjectRecord, TraceKind};
+use protocol::trace::{ObjectRecord, RequestParams, TraceKind};
 
 use crate::playback::Object;
 
@@ -12,6 +12,8 @@ use crate::playback::Object;
 pub struct Rerun<'a> {
     /// The object as it was before the event.
     pub object: &'a Object,
+    /// What the client logged about its request.
+    pub params: RequestParams,
     /// The rule to turn off.
     pub rule: &'a str,
     /// The value that turns the rule off.

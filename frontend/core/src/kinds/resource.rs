@@ -5,10 +5,11 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Object, State};
+use crate::playback::{Code, Object, State};
 use crate::wording::{literal, possessive, sender_name};
 
 pub(super) mod diagram;
+pub(super) mod rejected_write;
 pub(super) mod rejection;
 
 /// Placeholder for a resource that has no values.
@@ -49,8 +50,9 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
                  different write."
             )
         }
-        TraceKind::WriteRefused { key, value, presented, high_water_mark, outcome, .. } => {
-            let reason = rejection_reason(subject, outcome, *presented, *high_water_mark);
+        TraceKind::WriteRefused { key, value, presented, high_water_mark, .. } => {
+            let reason =
+                rejected_write::reason(subject, Code::of(event), *presented, *high_water_mark);
             let with = with_token(*presented);
             format!("{whose} write of `{key} = {value}`{with} is rejected: {reason}.")
         }
@@ -68,20 +70,6 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
         _ => return None,
     };
     Some(text)
-}
-
-fn rejection_reason(
-    subject: &str,
-    outcome: &str,
-    presented: FencingToken,
-    mark: FencingToken,
-) -> String {
-    match outcome {
-        "not_claimed" => format!("token {presented} has not claimed {subject}"),
-        "gap" => "its sequence number is not the next one".to_owned(),
-        "changed" => "the key has changed since it was read".to_owned(),
-        _ => format!("{subject} has seen token {mark}"),
-    }
 }
 
 /// Token 0 means that the client has none.

@@ -4,7 +4,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Object, State};
+use crate::playback::{Code, Object, State};
 use crate::wording::{capitalize, possessive};
 
 pub(super) mod diagram;
@@ -44,9 +44,9 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             };
             format!("Client {client}'s `{summary}` is rejected: {reason}.")
         }
-        TraceKind::OperationRefused { outcome, presented_epoch, current_epoch } => {
-            match outcome.as_str() {
-                "sealed" => format!(
+        TraceKind::OperationRefused { presented_epoch, current_epoch, .. } => {
+            match Code::of(event) {
+                Code::Sealed => format!(
                     "{whose} operation is rejected: {subject} is sealed for map epoch \
                      {current_epoch}."
                 ),

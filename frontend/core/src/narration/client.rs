@@ -2,6 +2,7 @@
 
 use protocol::trace::TraceKind;
 
+use crate::playback::Code;
 use crate::wording::{literal, named, span};
 
 /// The sentence for an event of the client `name`.
@@ -46,11 +47,11 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             format!("Client {name} now believes it holds {} with token {token}.", named(lease))
         }
         TraceKind::BeliefLost { lease, token, reason } => {
-            let cause = match reason.as_str() {
-                "released" => "it released the lease",
-                "lost" => "it learned that the lease was lost",
-                "deadline" => "its own deadline has passed",
-                other => other,
+            let cause = match Code::of(kind) {
+                Code::Released => "it released the lease",
+                Code::Lost => "it learned that the lease was lost",
+                Code::Deadline => "its own deadline has passed",
+                _ => reason,
             };
             format!(
                 "Client {name} no longer believes it holds {} (token {token}): {cause}.",
@@ -89,9 +90,9 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
 
 /// Why an object did not respond, as a predicate: `is down`.
 pub(super) fn failure_phrase(reason: &str) -> String {
-    match reason {
-        "down" | "unreachable" => format!("is {reason}"),
-        "crashed" => "crashed while handling the request".to_owned(),
-        other => format!("could not be called ({other})"),
+    match Code::decode(reason) {
+        Code::Down | Code::Unreachable => format!("is {reason}"),
+        Code::Crashed => "crashed while handling the request".to_owned(),
+        _ => format!("could not be called ({reason})"),
     }
 }

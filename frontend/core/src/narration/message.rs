@@ -3,6 +3,7 @@
 use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::client::failure_phrase;
+use crate::playback::Code;
 use crate::wording::{capitalize, message_name, named, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
@@ -28,7 +29,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
             format!("The message to {} is released.", named(to))
         }
         // The receiver crashed during the call, so either the message or the response was lost.
-        TraceKind::MessageFailed { to, reason } if reason == "crashed" => {
+        TraceKind::MessageFailed { to, .. } if Code::of(kind) == Code::Crashed => {
             let to = named(to);
             format!(
                 "{subject} gets no response from {to}, which crashed. The message may have arrived."

@@ -9,48 +9,23 @@ use protocol::ids::{FencingToken, NodeId};
 use protocol::trace::{RequestParams, TraceEvent, TraceKind, sender_of};
 
 use super::client::Belief;
-use super::message::{Message, Phase};
 use super::snapshot::Snapshot;
 
 impl Snapshot {
-    /// Applies an object's event to the untraced call that caused it, adding the client if it is
-    /// new. Returns `true` if the event needs no further handling.
-    pub(super) fn apply_untraced_call(&mut self, index: usize, event: &Arc<TraceEvent>) -> bool {
-        let Some(id) = &event.request else { return false };
-        let Some(node) = sender_of(id).map(NodeId::Client) else { return false };
-        if self.client(&node).is_none() && self.messages.iter().all(|message| message.id != *id) {
-            self.add_client(node.clone());
-            if let Some(client) = self.clients.last_mut() {
-                client.is_untraced = true;
-            }
-        }
-        let Some(client) =
-            self.clients.iter_mut().find(|client| client.node == node && client.is_untraced)
-        else {
-            return false;
+    /// Applies an object's event to the untraced client that caused it, which may be new.
+    pub(super) fn apply_untraced_call(&mut self, event: &Arc<TraceEvent>) {
+        let Some(node) = event.request.as_ref().and_then(sender_of).map(NodeId::Client) else {
+            return;
         };
-        update_beliefs(&mut client.beliefs, event);
-        // An untraced client runs no script, so no step marker will set this.
-        self.has_begun = true;
-        self.spotlight.get_or_insert_with(|| event.clone());
-        if self.messages.iter().all(|message| message.id != *id) {
-            let (operation, _, asked) = infer_request(&event.kind);
-            let route = (node, event.node.clone());
-            let sent = Message::sent(id.clone(), route, operation, index);
-            self.add_message(Message { is_untraced: true, params: asked, ..sent });
+        let is_new = self.client(&node).is_none();
+        let client = self.client_mut(&node);
+        client.is_untraced |= is_new;
+        if client.is_untraced {
+            update_beliefs(&mut client.beliefs, event);
+            // An untraced client runs no script, so no step marker will set this.
+            self.has_begun = true;
+            self.spotlight.get_or_insert_with(|| event.clone());
         }
-        if let TraceKind::CallDisturbed { is_reply, how, .. } = &event.kind
-            && let Some(message) = self.messages.iter_mut().find(|message| message.id == *id)
-        {
-            message.phase = match (how.as_str(), is_reply) {
-                ("lost", true) => Phase::ReplyLost,
-                ("lost", false) => Phase::RequestLost,
-                ("down" | "unreachable", _) => Phase::Failed(how.clone()),
-                _ => return true,
-            };
-            return true;
-        }
-        false
     }
 }
 

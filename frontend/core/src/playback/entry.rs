@@ -5,18 +5,22 @@ use std::sync::Arc;
 
 use protocol::trace::{ObjectRecord, TraceEvent};
 
+use super::trip::Trip;
+
 /// An event and a shared pointer to its record.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
     pub event: Arc<TraceEvent>,
     /// Shared by every snapshot that contains this record.
     pub record: Option<SharedRecord>,
+    /// The copy of a message that the event belongs to.
+    pub(super) trip: Option<Trip>,
 }
 
-impl From<Arc<TraceEvent>> for Entry {
-    fn from(event: Arc<TraceEvent>) -> Self {
+impl Entry {
+    pub(super) fn new(event: Arc<TraceEvent>, trip: Option<Trip>) -> Self {
         let record = event.record.is_some().then(|| SharedRecord(Arc::clone(&event)));
-        Self { event, record }
+        Self { event, record, trip }
     }
 }
 

@@ -3,12 +3,12 @@
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
+use super::Code;
 use super::client::{Activity, Belief, Client, Majority, ReadValue};
 use super::entry::Entry;
-use super::message::{Message, Phase};
 use super::object::Object;
-use super::rejection::rejection_outcome;
 use super::snapshot::Snapshot;
+use super::trip::{Fate, Trip};
 
 /// A client's outcome for a rejected request. The transaction itself may well have committed.
 const RETRY_REJECTED: &str = "retry rejected";
@@ -26,7 +26,10 @@ impl Snapshot {
         if !begins_step {
             self.spotlight = self.has_begun.then(|| event.clone());
         }
-        self.messages.retain(|message| !is_stale(message, index));
+        if let Some(trip) = &entry.trip {
+            self.add_object(&event.node);
+            self.apply_trip(trip);
+        }
         if let TraceKind::AccountOpened { balance } = event.kind {
             self.opening_total += balance;
         }
@@ -35,9 +38,12 @@ impl Snapshot {
             NodeId::Client(_) => self.apply_client(index, event),
             NodeId::Object(..) => {
                 self.apply_object(index, entry);
-                let is_handled = self.apply_untraced_call(index, event);
-                if !is_handled && !self.apply_rpc(index, event) {
-                    self.apply_arrival(index, event);
+                let message = entry.trip.as_ref().map(|trip| &trip.message);
+                if message.is_none_or(|message| message.is_untraced) {
+                    self.apply_untraced_call(event);
+                }
+                if let Some(sender) = message.and_then(|message| message.client()) {
+                    self.apply_result(index, event, sender);
                 }
                 self.update_unsent();
             }
@@ -60,7 +66,7 @@ impl Snapshot {
         }
     }
 
-    fn client_mut(&mut self, node: &NodeId) -> &mut Client {
+    pub(super) fn client_mut(&mut self, node: &NodeId) -> &mut Client {
         let position = self.clients.iter().position(|client| client.node == *node);
         let position = position.unwrap_or_else(|| {
             self.add_client(node.clone());
@@ -88,10 +94,10 @@ impl Snapshot {
                 client.activity = Activity::Idle;
                 if from.object_kind() == Some(ObjectKind::Transaction) {
                     let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
-                    let outcome = match (has_reply, outcome.as_str()) {
+                    let outcome = match (has_reply, Code::of(&event.kind)) {
                         (false, _) => "unknown".to_owned(),
-                        (true, "refused") => RETRY_REJECTED.to_owned(),
-                        (true, outcome) => outcome.replace('_', " "),
+                        (true, Code::Refused) => RETRY_REJECTED.to_owned(),
+                        (true, _) => outcome.replace('_', " "),
                     };
                     client.record_outcome(from, outcome, index);
                 }
@@ -114,9 +120,9 @@ impl Snapshot {
                 client.majority = Some(Majority { value, n_locked, n_servers, index });
             }
             TraceKind::MajorityMissed { .. } => client.majority = None,
-            TraceKind::BeliefLost { lease, reason, .. } => {
+            TraceKind::BeliefLost { lease, .. } => {
                 // Under its next lease, the client would seem to have read these values again.
-                if reason == "released" {
+                if Code::of(&event.kind) == Code::Released {
                     client.reads.clear();
                 }
                 client.beliefs.retain(|belief| belief.lease != *lease);
@@ -124,25 +130,24 @@ impl Snapshot {
             _ => {}
         }
         self.apply_lock_response(index, event);
-        self.apply_message(index, event);
         self.update_activity(node);
     }
 
     /// With a single lock server, its response tells the client whether it has the lock. Only a Redlock
     /// client logs that conclusion.
     fn apply_lock_response(&mut self, index: usize, event: &TraceEvent) {
-        let TraceKind::ReplyReceived { from, outcome, .. } = &event.kind else { return };
+        let TraceKind::ReplyReceived { from, .. } = &event.kind else { return };
         let mut servers = self.objects.iter().filter(|object| object.kind == ObjectKind::Server);
         let (Some(server), None) = (servers.next(), servers.next()) else { return };
-        let majority = match outcome.as_str() {
+        let majority = match Code::of(&event.kind) {
             _ if server.node != *from => return,
-            "locked" => server.lock_of(event.node.name()).map(|value| Majority {
+            Code::Locked => server.lock_of(event.node.name()).map(|value| Majority {
                 value: value.clone(),
                 n_locked: 1,
                 n_servers: 1,
                 index,
             }),
-            "unlocked" | "not_yours" => None,
+            Code::Unlocked | Code::NotYours => None,
             _ => return,
         };
         self.client_mut(&event.node).majority = majority;
@@ -151,80 +156,54 @@ impl Snapshot {
     /// Marks an idle client as waiting if it has a request in flight, as it may after a pause or
     /// after another request has ended.
     fn update_activity(&mut self, node: &NodeId) {
-        let open = self.messages.iter().find(|message| message.from == *node && !message.is_over());
-        let on = open.map(|message| message.to.clone());
+        let on = self.open_trips_from(node).next().map(|trip| trip.message.to.clone());
         let client = self.client_mut(node);
         if let (Activity::Idle, Some(on)) = (&client.activity, on) {
             client.activity = Activity::Waiting { on };
         }
     }
 
-    fn apply_message(&mut self, index: usize, event: &TraceEvent) {
-        let Some(id) = &event.request else { return };
-        if let TraceKind::RequestSent { to, operation, .. } = &event.kind {
-            self.add_object(to);
-            let route = (event.node.clone(), to.clone());
-            let sent = Message::sent(id.clone(), route, operation, index);
-            self.add_message(Message {
-                params: event.kind.request_params().unwrap_or_default(),
-                ..sent
-            });
-            return;
+    fn open_trips_from(&self, node: &NodeId) -> impl Iterator<Item = &Trip> {
+        self.open_trips.iter().filter(move |trip| trip.message.from.as_ref() == Some(node))
+    }
+
+    fn apply_trip(&mut self, trip: &Trip) {
+        self.add_object(&trip.message.to);
+        // A message also replaces an earlier one with its ID, whose end the log cannot show.
+        let is_same = |open: &Trip| open.copy == trip.copy && open.message.id == trip.message.id;
+        match self.open_trips.iter_mut().find(|open| is_same(open)) {
+            Some(open) => *open = trip.clone(),
+            None => self.open_trips.push(trip.clone()),
         }
-        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else {
-            return;
-        };
-        message.changed_at = index;
-        match &event.kind {
-            TraceKind::RequestDropped { .. } => message.phase = Phase::RequestLost,
-            TraceKind::RequestDelayed { delay_ms, .. } => message.phase = Phase::Delayed(*delay_ms),
-            TraceKind::ReplyDropped { .. } => message.phase = Phase::ReplyLost,
-            TraceKind::ReplyFailed { reason, .. } => message.phase = Phase::Failed(reason.clone()),
-            TraceKind::ReplyReceived { outcome, .. } => {
-                message.phase = Phase::Answered(outcome.clone());
+        self.open_trips.retain(Trip::is_open);
+    }
+
+    /// Records the messages still in each crashed object's outbox. They are sent on restart.
+    fn update_unsent(&mut self) {
+        for node in self.crashed.clone() {
+            let is_due = |trip: &&Trip| trip.fate == Fate::InTransit && !trip.is_delayed;
+            let due = self.open_trips_from(&node).filter(is_due);
+            let unsent = due.map(|trip| trip.message.to.clone()).collect();
+            if let Some(object) = self.object_mut(&node) {
+                object.unsent = unsent;
             }
-            _ => {}
         }
     }
 
-    /// Adds a message, replacing finished ones with the same sender and recipient.
-    pub(super) fn add_message(&mut self, message: Message) {
-        self.messages.retain(|existing| {
-            let is_same_route = existing.from == message.from && existing.to == message.to;
-            existing.id != message.id && !(existing.is_over() && is_same_route)
-        });
-        self.messages.push(message);
-    }
-
-    /// Updates the request that caused an object's event.
-    fn apply_arrival(&mut self, index: usize, event: &TraceEvent) {
-        let Some(id) = &event.request else { return };
-        let Some(message) = self.messages.iter_mut().find(|message| message.id == *id) else {
-            return;
-        };
-        message.changed_at = index;
-        match rejection_outcome(&event.kind) {
-            Some(outcome) => {
-                message.rejected = true;
-                message.phase = Phase::Rejected(outcome);
-            }
-            // An object may keep working after it has replied. The request stays finished.
-            None if matches!(message.phase, Phase::Rejected(_) | Phase::Answered(_)) => {}
-            None => message.phase = Phase::Handled,
-        }
-        let sender = message.from.clone();
+    /// Updates the client whose request caused an object's event.
+    fn apply_result(&mut self, index: usize, event: &TraceEvent, sender: &NodeId) {
         match &event.kind {
             TraceKind::ValueRead { key, value, version, .. } => {
                 let resource = event.node.clone();
                 let (key, value, version) = (key.to_string(), *value, *version);
-                let reads = &mut self.client_mut(&sender).reads;
+                let reads = &mut self.client_mut(sender).reads;
                 reads.retain(|read| read.key != key || read.resource != resource);
                 reads.push(ReadValue { resource, key, value, version, index });
             }
             // Playback pauses here, with the rejection drawn as if it had reached the client.
             TraceKind::RunRefused { .. } => {
                 let label = RETRY_REJECTED.to_owned();
-                self.client_mut(&sender).record_outcome(&event.node, label, index);
+                self.client_mut(sender).record_outcome(&event.node, label, index);
             }
             _ => {}
         }
@@ -242,11 +221,4 @@ impl Snapshot {
             self.crashed.push(node.clone());
         }
     }
-}
-
-/// A finished message stays visible for this many events.
-const LINGER_EVENTS: usize = 8;
-
-fn is_stale(message: &Message, index: usize) -> bool {
-    message.is_over() && index.saturating_sub(message.changed_at) > LINGER_EVENTS
 }

@@ -9,7 +9,7 @@ use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, sender_of};
 use protocol::transaction::account::Account;
 
-use super::{Object, Snapshot, State, is_partition};
+use super::{Code, Object, Snapshot, State, is_partition};
 
 /// A state of one node that lasts from one event to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -190,13 +190,14 @@ impl Intervals {
 
 /// The object that a message could not reach.
 fn unreachable(event: &TraceEvent) -> Option<&NodeId> {
-    let (node, reason) = match &event.kind {
-        TraceKind::MessageFailed { to: node, reason }
-        | TraceKind::ReplyFailed { from: node, reason } => (node, reason),
-        TraceKind::CallDisturbed { how, .. } => (&event.node, how),
+    let node = match &event.kind {
+        TraceKind::MessageFailed { to: node, .. } | TraceKind::ReplyFailed { from: node, .. } => {
+            node
+        }
+        TraceKind::CallDisturbed { .. } => &event.node,
         _ => return None,
     };
-    (reason == "unreachable").then_some(node)
+    (Code::of(&event.kind) == Code::Unreachable).then_some(node)
 }
 
 /// The Lease, the token and the new expiry, if `event` may extend a tenure.

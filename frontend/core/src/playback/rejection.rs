@@ -5,30 +5,29 @@
 use protocol::trace::TraceKind;
 
 /// The outcome, if the event is a rejection.
-pub fn rejection_outcome(kind: &TraceKind) -> Option<String> {
-    let rejected = |outcome: &str| Some(outcome.to_owned());
+pub fn rejection_outcome(kind: &TraceKind) -> Option<&str> {
     match kind {
-        TraceKind::LeaseRefused { .. } => rejected("refused"),
-        TraceKind::ReleaseRefused { .. } => rejected("not_holder"),
-        TraceKind::RenewalRefused { .. } => rejected("lost"),
-        TraceKind::RequestExpired { .. } => rejected("timeout"),
+        TraceKind::LeaseRefused { .. } => Some("refused"),
+        TraceKind::ReleaseRefused { .. } => Some("not_holder"),
+        TraceKind::RenewalRefused { .. } => Some("lost"),
+        TraceKind::RequestExpired { .. } => Some("timeout"),
         TraceKind::RequestConflicted { .. }
         | TraceKind::WriteConflicted { .. }
-        | TraceKind::OperationConflicted { .. } => rejected("conflict"),
-        TraceKind::TokensExhausted => rejected("exhausted"),
-        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => rejected("fenced"),
+        | TraceKind::OperationConflicted { .. } => Some("conflict"),
+        TraceKind::TokensExhausted => Some("exhausted"),
+        TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => Some("fenced"),
         TraceKind::WriteRefused { outcome, .. }
         | TraceKind::OperationRefused { outcome, .. }
-        | TraceKind::RunRefused { outcome, .. } => rejected(outcome),
-        TraceKind::OperationMisplaced { .. } => rejected("gap"),
-        TraceKind::PrepareRefused { .. } => rejected("no"),
-        TraceKind::DecisionRefused { answer, .. } => rejected(answer.as_str()),
-        TraceKind::ForgetRefused { .. } => rejected("refused"),
-        TraceKind::LockRefused { .. } => rejected("taken"),
-        TraceKind::UnlockRefused { .. } => rejected("not_yours"),
-        TraceKind::BallotRefused { .. } => rejected("outvoted"),
-        TraceKind::ElectionRefused { outcome, .. } => rejected(outcome),
-        TraceKind::LossNoticed { .. } => rejected("storage_lost"),
+        | TraceKind::RunRefused { outcome, .. } => Some(outcome),
+        TraceKind::OperationMisplaced { .. } => Some("gap"),
+        TraceKind::PrepareRefused { .. } => Some("no"),
+        TraceKind::DecisionRefused { answer, .. } => Some(answer.as_str()),
+        TraceKind::ForgetRefused { .. } => Some("refused"),
+        TraceKind::LockRefused { .. } => Some("taken"),
+        TraceKind::UnlockRefused { .. } => Some("not_yours"),
+        TraceKind::BallotRefused { .. } => Some("outvoted"),
+        TraceKind::ElectionRefused { outcome, .. } => Some(outcome),
+        TraceKind::LossNoticed { .. } => Some("storage_lost"),
         TraceKind::RequestSent { .. }
         | TraceKind::RequestDropped { .. }
         | TraceKind::RequestDelayed { .. }

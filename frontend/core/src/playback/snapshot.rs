@@ -14,8 +14,8 @@ use protocol::trace::TraceEvent;
 use super::client::{Belief, Client, Majority};
 use super::emphasis::Emphasis;
 use super::lookup::position;
-use super::message::Message;
 use super::object::{Lease, Object, State};
+use super::trip::Trip;
 
 /// A lab's state at a cursor.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,8 +33,8 @@ pub struct Snapshot {
     pub objects: Vec<Arc<Object>>,
     /// Groups of objects that share a host, as declared by the script.
     pub host_groups: Vec<Vec<NodeId>>,
-    /// Messages in flight, and the last finished one between each pair of nodes.
-    pub messages: Vec<Message>,
+    /// Messages in flight, and requests whose clients are still waiting.
+    pub(crate) open_trips: Vec<Trip>,
     /// What the diagram stresses.
     pub emphasis: Emphasis,
     pub(super) preset: Preset,
@@ -56,7 +56,7 @@ impl Snapshot {
             clients: Vec::new(),
             objects: Vec::new(),
             host_groups: Vec::new(),
-            messages: Vec::new(),
+            open_trips: Vec::new(),
             emphasis: Emphasis::default(),
             preset,
             crashed: Vec::new(),

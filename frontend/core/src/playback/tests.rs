@@ -106,18 +106,15 @@ fn lease_expires_before_the_expiry_is_logged() {
 fn rejected_message_keeps_its_token_and_outcome() {
     let mut lab = paused_holder("strict");
     let sent = lab.send("A", "resource/ledger", write("balance", 96, 1));
-    let in_flight = playback(&lab);
-    let snapshot = in_flight.snapshot_at(in_flight.len());
-    let message = snapshot.messages.last().expect("a message");
-    assert_eq!(
-        (message.phase.clone(), message.params.token.map(|token| token.get())),
-        (Phase::Requesting, Some(1))
-    );
     lab.deliver(&sent);
     let log = playback(&lab);
-    let snapshot = log.snapshot_at(log.len());
-    let message = snapshot.messages.last().expect("a message");
-    assert_eq!(message.phase, Phase::Rejected("fenced".to_owned()));
+    let rejection = (0..log.len()).rfind(|index| log.is_decisive(*index)).expect("a rejection");
+    let trip = log.trip(rejection).expect("a trip");
+    assert_eq!((trip.fate, trip.result), (Fate::Arrived(rejection), Some(rejection)));
+    assert_eq!(Code::of(&log.at(rejection).kind), Code::Fenced);
+    assert_eq!(log.trip(trip.message.sent).expect("a trip").fate, Fate::InTransit);
+    let params = log.at(trip.message.sent).kind.request_params().expect("parameters");
+    assert_eq!(params.token.map(|token| token.get()), Some(1));
 }
 
 /// At every cursor, the diagram's open in-doubt bars match the participants' durable records.

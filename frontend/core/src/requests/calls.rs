@@ -8,6 +8,7 @@ use protocol::trace::{CrashPoint, MessageId, TraceEvent, TraceKind, sender_of};
 use super::logged;
 use crate::playback::Playback;
 use crate::playback::rejection::rejection_outcome;
+use crate::playback::trip::{Fate, Loss, Trip};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallKind {
@@ -16,17 +17,17 @@ pub enum CallKind {
     Alarm,
 }
 
-/// How far a call got, according to the log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// How far a call got: the last of these that any copy of its messages has reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Progress {
-    Pending,
-    RequestHeld,
     RequestLost,
+    Failed,
+    RequestHeld,
+    Pending,
     /// The receiver ran the call. The log does not show that a response arrived.
     Handled,
-    ResponseHeld,
     ResponseLost,
-    Failed,
+    ResponseHeld,
     Completed,
 }
 
@@ -49,6 +50,10 @@ pub struct Call {
     /// For an RPC, the time until its response arrived, on the sender's clock.
     pub round_trip_ms: Option<u64>,
     sent_ms: Option<u64>,
+    /// Each copy of the request and of the response.
+    trips: Vec<Trip>,
+    /// Whether the receiver crashed during the call.
+    has_crashed: bool,
     /// The log indexes of the call's events.
     pub events: Vec<usize>,
 }
@@ -69,11 +74,13 @@ impl Call {
             root: None,
             round_trip_ms: None,
             sent_ms: None,
+            trips: Vec::new(),
+            has_crashed: false,
             events: Vec::new(),
         }
     }
 
-    fn observe(&mut self, event: &TraceEvent) {
+    fn observe(&mut self, event: &TraceEvent, trip: Option<&Trip>) {
         let at_receiver = event.node == self.to;
         match &event.kind {
             TraceKind::MessageSent { summary, .. } if at_receiver => {
@@ -106,47 +113,32 @@ impl Call {
             }
             _ => {}
         }
-        self.progress = self.progress_after(&event.kind, at_receiver);
+        if let Some(trip) = trip {
+            self.trips.retain(|known| known.key() != trip.key());
+            self.trips.push(trip.clone());
+        }
+        self.has_crashed |= at_receiver && matches!(event.kind, TraceKind::Crashed { .. });
+        // An alarm has no trip.
+        let furthest = self.trips.iter().map(|trip| self.progress_of(trip)).max();
+        self.progress = match furthest.unwrap_or(Progress::Handled) {
+            Progress::Handled if self.has_crashed => Progress::Failed,
+            progress => progress,
+        };
     }
 
-    fn progress_after(&self, kind: &TraceKind, at_receiver: bool) -> Progress {
+    /// How far one copy of the request or of the response has taken the call.
+    fn progress_of(&self, trip: &Trip) -> Progress {
         use Progress::*;
-        // Once one copy of a duplicated request has arrived, the fate of the others is irrelevant.
-        let has_arrived = matches!(self.progress, Handled | ResponseHeld | ResponseLost);
-        match (kind, at_receiver) {
-            _ if self.progress == Completed => Completed,
-            (TraceKind::ReplyReceived { .. } | TraceKind::MessageDelivered { .. }, false) => {
-                Completed
-            }
-            (TraceKind::ReplyDropped { .. }, _)
-            | (TraceKind::MessageDropped { .. } | TraceKind::MessageFailed { .. }, true) => {
-                ResponseLost
-            }
-            (TraceKind::ReplyFailed { reason, .. }, _) if reason == "lost" => {
-                if has_arrived {
-                    ResponseLost
-                } else {
-                    RequestLost
-                }
-            }
-            (TraceKind::ReplyFailed { .. } | TraceKind::MessageFailed { .. }, _) => Failed,
-            (TraceKind::CallDisturbed { how, is_reply, .. }, _) => match how.as_str() {
-                "lost" if *is_reply => ResponseLost,
-                "lost" => RequestLost,
-                "down" | "unreachable" => Failed,
-                _ => self.progress,
-            },
-            (TraceKind::Crashed { .. }, true) => Failed,
-            (TraceKind::MessageHeld { .. }, true) => ResponseHeld,
-            (TraceKind::MessageReleased { .. } | TraceKind::MessageDelivered { .. }, true) => {
-                Handled
-            }
-            _ if has_arrived || self.progress == Failed => self.progress,
-            (TraceKind::RequestDropped { .. } | TraceKind::MessageDropped { .. }, _) => RequestLost,
-            (TraceKind::MessageHeld { .. }, _) => RequestHeld,
-            (TraceKind::MessageReleased { .. }, _) => Pending,
-            (_, true) => Handled,
-            (_, false) => self.progress,
+        let is_response = trip.message.to != self.to;
+        match (is_response, trip.fate, trip.response) {
+            (true, Fate::Arrived(_), _) | (.., Some((_, None))) => Completed,
+            (true, Fate::Lost(..), _) | (.., Some((_, Some(Loss::Dropped)))) => ResponseLost,
+            (true, Fate::Held, _) => ResponseHeld,
+            (true, Fate::InTransit, _) | (_, Fate::Arrived(_), None) => Handled,
+            (_, Fate::Lost(_, Loss::Dropped | Loss::Withdrawn), _) => RequestLost,
+            (_, Fate::Lost(..), _) | (.., Some(_)) => Failed,
+            (_, Fate::Held, None) => RequestHeld,
+            (_, Fate::InTransit, None) => Pending,
         }
     }
 }
@@ -166,7 +158,7 @@ impl Calls {
     /// Reads the events that were appended since the last update.
     pub fn update(&mut self, log: &Playback) {
         while let Some(event) = log.event(self.n_events) {
-            self.observe(event);
+            self.observe(event, log.trip(self.n_events));
             self.n_events += 1;
         }
     }
@@ -176,7 +168,7 @@ impl Calls {
         self.by_id.get(id).map(|index| &self.all[*index])
     }
 
-    fn observe(&mut self, event: &TraceEvent) {
+    fn observe(&mut self, event: &TraceEvent, trip: Option<&Trip>) {
         let index = match &event.request {
             Some(id) => Some(self.call_for(id, event)),
             None => self.alarm_for(event),
@@ -186,7 +178,7 @@ impl Calls {
             return;
         };
         self.all[index].events.push(self.n_events);
-        self.all[index].observe(event);
+        self.all[index].observe(event, trip);
         // A coordinator responds to its client while it handles the last RPC response.
         if let (TraceKind::OutcomeTold { outcome }, Some(root)) =
             (&event.kind, self.all[index].root)

@@ -102,7 +102,7 @@ pub fn outcome(kind: &TraceKind) -> Option<String> {
         ElectionStored { .. } => "stored",
         ElectionDeleted { .. } => "deleted",
         OutcomeTold { outcome } => outcome,
-        _ => return rejection_outcome(kind),
+        _ => rejection_outcome(kind)?,
     };
     Some(outcome.to_owned())
 }

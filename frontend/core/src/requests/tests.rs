@@ -8,6 +8,7 @@ use super::body;
 use super::calls::{CallKind, Calls, Progress};
 use super::changes::changed_rows;
 use super::exchange::{Exchange, Received};
+use super::latest::latest;
 use super::rows::{Row, rows};
 use crate::playback::Playback;
 use crate::test_logs::{all_lessons, label, lesson, node, play};
@@ -83,6 +84,44 @@ fn in_every_lesson_the_calls_agree_with_what_the_clients_saw() {
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_dot_in_a_transactions_name_does_not_invent_a_client() {
+    let script = "clients A\naccount alice\naccount bob\ntransaction order-1.1\nstep pay \"Pay\"\n\
+                  A open alice balance=100\nA open bob balance=100\nA run order-1.1 alice-30 bob+30";
+    let log = play(lessons::script::parse(script).expect("a script"), "");
+    assert_eq!(log.snapshot_at(log.len()).clients.len(), 1);
+}
+
+#[test]
+fn a_call_stays_held_when_only_its_duplicate_fails() {
+    let log = lesson("two-accounts-one-decision", "published");
+    let failure = log.events().position(|it| matches!(it.kind, TraceKind::MessageFailed { .. }));
+    let failure = failure.expect("a failed PREPARE");
+    let rows = rows_of(&log.prefix(failure + 1));
+    let row = rows.iter().find(|row| row.call.events.contains(&failure)).expect("its call");
+    assert_eq!(row.status(), "Held");
+}
+
+#[test]
+fn the_bar_and_the_list_agree_after_every_response() {
+    for (name, log) in all_lessons() {
+        let rows = rows_of(&log);
+        for (index, event) in log.events().enumerate() {
+            let (status, progress) = match &event.kind {
+                TraceKind::ReplyReceived { outcome, .. } => (outcome.as_str(), Progress::Completed),
+                TraceKind::ReplyDropped { .. } => ("response lost", Progress::ResponseLost),
+                TraceKind::RequestDropped { .. } => ("request lost", Progress::RequestLost),
+                TraceKind::ReplyFailed { reason, .. } => (reason.as_str(), Progress::Failed),
+                _ => continue,
+            };
+            let bar = latest(&log, index + 1).expect("a request");
+            assert!(bar.status.starts_with(status), "{name} at {index}: {bar:?}");
+            let row = rows.iter().find(|row| row.call.key == bar.id.as_str()).expect("its call");
+            assert_eq!(row.call.progress, progress, "{name} at {index}");
+        }
+    }
 }
 
 #[test]

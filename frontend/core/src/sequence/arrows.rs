@@ -5,9 +5,10 @@ use std::ops::Range;
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::trips::{Fate, Trip};
+use super::trips::ShownTrip;
 use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Rank, Row};
 use crate::playback::rejection::rejection_outcome;
+use crate::playback::trip::Fate;
 use crate::playback::{Playback, Tone};
 
 /// A client's response that takes this long has its own arrow.
@@ -15,18 +16,22 @@ const SLOW_RESPONSE_MS: u64 = 1_000;
 
 struct Context<'a, 'b> {
     log: &'a Playback,
-    trips: &'b [Trip<'a>],
+    trips: &'b [ShownTrip<'a>],
     notes: &'b [Row<'a>],
 }
 
 /// The arrows of `trips`. `notes` are the other rows, in log order.
-pub(super) fn rows<'a>(log: &'a Playback, trips: &[Trip<'a>], notes: &[Row<'a>]) -> Vec<Row<'a>> {
+pub(super) fn rows<'a>(
+    log: &'a Playback,
+    trips: &[ShownTrip<'a>],
+    notes: &[Row<'a>],
+) -> Vec<Row<'a>> {
     let context = Context { log, trips, notes };
     trips.iter().flat_map(|trip| context.rows_of(trip)).collect()
 }
 
 impl<'a> Context<'a, '_> {
-    fn rows_of(&self, trip: &Trip<'a>) -> Vec<Row<'a>> {
+    fn rows_of(&self, trip: &ShownTrip<'a>) -> Vec<Row<'a>> {
         let request = self.request_of(trip);
         if request.is_some_and(|request| self.is_drawn_by(trip, request)) {
             return Vec::new();
@@ -36,7 +41,7 @@ impl<'a> Context<'a, '_> {
             Fate::Lost(index, loss) => (index, End::Lost(loss)),
             // A message that has been released keeps its row until it arrives.
             Fate::Held | Fate::InTransit
-                if trip.number.is_some() || trip.is_delayed || trip.born != trip.sent =>
+                if trip.number.is_some() || trip.is_delayed || trip.copy > 0 =>
             {
                 let end = trip
                     .number
@@ -54,7 +59,7 @@ impl<'a> Context<'a, '_> {
         arrow.departure = is_late.then_some(trip.born);
         let response = self.responses_to(trip).find(|response| self.is_drawn_by(response, trip));
         if let Some(response) = response {
-            arrow.call.response = Some(self.log.at(response.sent));
+            arrow.call.response = Some(self.log.at(response.message.sent));
         }
         let events = trip.events.iter().chain(response.into_iter().flat_map(|it| &it.events));
         let row = Row {
@@ -66,20 +71,22 @@ impl<'a> Context<'a, '_> {
         departure.into_iter().chain([row]).chain(self.response(trip)).collect()
     }
 
-    fn arrow(&self, trip: &Trip<'a>, part: Part, end: End) -> Arrow<'a> {
-        let is_same_transfer = |other: &Trip<'_>| {
-            other.sent < trip.sent && other.to == trip.to && other.operation == trip.operation
+    fn arrow(&self, trip: &ShownTrip<'a>, part: Part, end: End) -> Arrow<'a> {
+        let is_same_transfer = |other: &ShownTrip<'_>| {
+            other.message.sent < trip.message.sent
+                && other.message.to == trip.message.to
+                && other.message.operation == trip.message.operation
         };
         let call = Call {
-            id: trip.id,
-            operation: trip.operation,
-            sent: self.log.at(trip.sent),
+            id: &trip.state.message.id,
+            operation: &trip.state.message.operation,
+            sent: self.log.at(trip.message.sent),
             response: trip.response.map(|(index, _)| self.log.at(index)),
             reports: self.request_of(trip).and_then(|request| self.rejection_of(request)),
-            is_duplicate: trip.born != trip.sent,
-            is_retry: trip.operation == "run" && self.trips.iter().any(is_same_transfer),
+            is_duplicate: trip.copy > 0,
+            is_retry: trip.message.operation == "run" && self.trips.iter().any(is_same_transfer),
         };
-        let (mut from, mut to) = (trip.from.clone(), trip.to.clone());
+        let (mut from, mut to) = (trip.from.clone(), trip.message.to.clone());
         if part == Part::Response {
             std::mem::swap(&mut from, &mut to);
         }
@@ -87,7 +94,7 @@ impl<'a> Context<'a, '_> {
         Arrow { part, call, legs: vec![Leg { from, to, end, result }], departure: None }
     }
 
-    fn departure(&self, trip: &Trip<'a>, end: End) -> Row<'a> {
+    fn departure(&self, trip: &ShownTrip<'a>, end: End) -> Row<'a> {
         let arrow = self.arrow(trip, Part::Departure, end);
         Row::new(trip.born, Rank::Routine, Tone::Fault, Content::Arrow(arrow))
     }
@@ -95,53 +102,57 @@ impl<'a> Context<'a, '_> {
     /// Whether the order of departure and arrival matters: the network delayed the message, its sender
     /// is down by then or, while it was held, either end decided something or a later message
     /// overtook it.
-    fn is_late(&self, trip: &Trip<'a>, arrival: usize) -> bool {
+    fn is_late(&self, trip: &ShownTrip<'a>, arrival: usize) -> bool {
         let is_decision = |(rank, event): (Rank, &TraceEvent)| {
             rank == Rank::Key
                 && !matches!(event.kind, TraceKind::Crashed { .. } | TraceKind::Restarted { .. })
         };
         let decides = |node: &NodeId| self.noted_at(node, trip.born..arrival).any(is_decision);
-        let overtakes = |other: &Trip<'_>| {
-            (&other.from, &other.to) == (&trip.from, &trip.to)
-                && other.sent > trip.sent
+        let overtakes = |other: &ShownTrip<'_>| {
+            (other.from, &other.message.to) == (trip.from, &trip.message.to)
+                && other.message.sent > trip.message.sent
                 && matches!(other.fate, Fate::Arrived(at) if at < arrival)
         };
         trip.is_delayed
             || matches!(trip.fate, Fate::Arrived(_))
-                && self.goes_down(&trip.from, trip.born..arrival)
+                && self.goes_down(trip.from, trip.born..arrival)
             || trip.number.is_some()
-                && trip.operation != "ack"
-                && (decides(&trip.from) || decides(&trip.to) || self.trips.iter().any(overtakes))
+                && trip.message.operation != "ack"
+                && (decides(trip.from)
+                    || decides(&trip.message.to)
+                    || self.trips.iter().any(overtakes))
     }
 
-    fn style(&self, trip: &Trip<'a>, end: End) -> (Rank, Tone) {
+    fn style(&self, trip: &ShownTrip<'a>, end: End) -> (Rank, Tone) {
         let reported = self.request_of(trip).and_then(|request| request.result);
         match (end, trip.result) {
-            (End::Lost(_), _) if trip.operation == "inquire" => (Rank::Routine, Tone::Fault),
+            (End::Lost(_), _) if trip.message.operation == "inquire" => {
+                (Rank::Routine, Tone::Fault)
+            }
             (End::Lost(Loss::Dropped), _) => (Rank::Key, Tone::Fault),
             // It only acknowledges an ACCEPT, which has a row too.
-            (End::Lost(_), _) if trip.operation == "accepted" => (Rank::Minor, Tone::Fault),
-            _ if trip.operation == "accepted" && trip.born == trip.sent => {
+            (End::Lost(_), _) if trip.message.operation == "accepted" => (Rank::Minor, Tone::Fault),
+            _ if trip.message.operation == "accepted" && trip.copy == 0 => {
                 (Rank::Minor, Tone::Plain)
             }
             // The crash or the partition is the fault.
             (End::Lost(_), _) => (Rank::Change, Tone::Fault),
-            _ if trip.born != trip.sent => (Rank::Key, Tone::Fault),
+            _ if trip.copy > 0 => (Rank::Key, Tone::Fault),
             _ if let Some(index) =
                 reported.filter(|index| needs_own_response(&self.log.at(*index).kind)) =>
             {
                 (Rank::Key, self.tone_of_response(index))
             }
             (_, Some(index)) => (self.rank_of_result(trip, index), Tone::Plain),
-            (_, None) if trip.operation == "forget" => (Rank::Minor, Tone::Plain),
-            (_, None) if matches!(trip.operation, "promise" | "status") => {
+            (_, None) if trip.message.operation == "forget" => (Rank::Minor, Tone::Plain),
+            (_, None) if matches!(trip.message.operation.as_str(), "promise" | "status") => {
                 (Rank::Change, Tone::Plain)
             }
             (_, None) => (Rank::Routine, Tone::Plain),
         }
     }
 
-    fn rank_of_result(&self, trip: &Trip<'a>, index: usize) -> Rank {
+    fn rank_of_result(&self, trip: &ShownTrip<'a>, index: usize) -> Rank {
         use TraceKind::*;
         match &self.log.at(index).kind {
             kind if needs_own_response(kind) => Rank::Key,
@@ -174,7 +185,7 @@ impl<'a> Context<'a, '_> {
     }
 
     /// The response's own arrow, if the response was lost, is a rejection or is worth waiting for.
-    fn response(&self, trip: &Trip<'a>) -> Option<Row<'a>> {
+    fn response(&self, trip: &ShownTrip<'a>) -> Option<Row<'a>> {
         let row = |index, rank, tone, end| {
             Row::new(index, rank, tone, Content::Arrow(self.arrow(trip, Part::Response, end)))
         };
@@ -186,7 +197,7 @@ impl<'a> Context<'a, '_> {
             }
             // Playback pauses at a rejection, so its arrow cannot wait for the response's own event.
             (_, Some(index)) => {
-                let is_own = |response: &Trip<'a>| self.is_drawn_by(response, trip);
+                let is_own = |response: &ShownTrip<'a>| self.is_drawn_by(response, trip);
                 let tone = self.tone_of_response(index);
                 self.responses_to(trip)
                     .all(is_own)
@@ -195,7 +206,7 @@ impl<'a> Context<'a, '_> {
             (Some((index, None)), None) => {
                 let handled_ms = self.log.at(trip.result.unwrap_or(index)).at_ms;
                 let is_slow = self.log.at(index).at_ms >= handled_ms + SLOW_RESPONSE_MS;
-                let is_worth_a_row = trip.operation == "run"
+                let is_worth_a_row = trip.message.operation == "run"
                     || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
                 is_worth_a_row.then(|| Row {
                     index: self.sent_before_crash(trip, index).unwrap_or(index),
@@ -208,12 +219,12 @@ impl<'a> Context<'a, '_> {
 
     /// The event that sent a transfer's outcome, if the coordinator crashed before its `arrival`. An
     /// arrow at the arrival would start from a node that is down.
-    fn sent_before_crash(&self, trip: &Trip<'a>, arrival: usize) -> Option<usize> {
+    fn sent_before_crash(&self, trip: &ShownTrip<'a>, arrival: usize) -> Option<usize> {
         let is_told = |event: &TraceEvent| {
-            event.node == trip.to && matches!(event.kind, TraceKind::OutcomeTold { .. })
+            event.node == trip.message.to && matches!(event.kind, TraceKind::OutcomeTold { .. })
         };
-        let told = (trip.sent..arrival).rfind(|index| is_told(self.log.at(*index)))?;
-        self.goes_down(&trip.to, told..arrival).then_some(told)
+        let told = (trip.message.sent..arrival).rfind(|index| is_told(self.log.at(*index)))?;
+        self.goes_down(&trip.message.to, told..arrival).then_some(told)
     }
 
     /// Whether `node` crashes during `events`, and has not restarted at their end.
@@ -236,15 +247,15 @@ impl<'a> Context<'a, '_> {
         self.log.protection_at(index).map_or(default, |shown| shown.tone)
     }
 
-    fn rejection_of(&self, trip: &Trip<'a>) -> Option<&'a TraceEvent> {
+    fn rejection_of(&self, trip: &ShownTrip<'a>) -> Option<&'a TraceEvent> {
         trip.result.map(|index| self.log.at(index)).filter(|it| needs_own_response(&it.kind))
     }
 
-    fn request_of(&self, response: &Trip<'a>) -> Option<&Trip<'a>> {
+    fn request_of(&self, response: &ShownTrip<'a>) -> Option<&ShownTrip<'a>> {
         response.request.map(|position| &self.trips[position])
     }
 
-    fn responses_to(&self, request: &Trip<'a>) -> impl Iterator<Item = &Trip<'a>> {
+    fn responses_to(&self, request: &ShownTrip<'a>) -> impl Iterator<Item = &ShownTrip<'a>> {
         request.responses.iter().map(|position| &self.trips[*position])
     }
 
@@ -267,9 +278,9 @@ impl<'a> Context<'a, '_> {
 
     /// Whether the rows of `request` show `response` too: it came back undisturbed, says nothing new,
     /// and nothing happened to its recipient meanwhile.
-    fn is_drawn_by(&self, response: &Trip<'a>, request: &Trip<'a>) -> bool {
+    fn is_drawn_by(&self, response: &ShownTrip<'a>, request: &ShownTrip<'a>) -> bool {
         let is_undisturbed =
-            response.number.is_none() && !response.is_delayed && response.born == response.sent;
+            response.number.is_none() && !response.is_delayed && response.copy == 0;
         if !is_undisturbed || matches!(response.fate, Fate::Lost(..)) {
             return false;
         }
@@ -277,14 +288,22 @@ impl<'a> Context<'a, '_> {
             return true;
         }
         let Fate::Arrived(arrival) = response.fate else { return false };
-        let params = self.log.at(response.sent).kind.message_params().unwrap_or_default();
-        let is_news = match response.operation {
+        let params = self.log.at(response.message.sent).kind.message_params().unwrap_or_default();
+        let is_news = match response.message.operation.as_str() {
             "status" => params.decision.is_some() || params.is_log_lost,
             operation => operation == "promise",
         };
         // An acknowledgment is no news, whenever it comes.
-        let is_ack = matches!(response.operation, "ack" | "accepted" | "precommitted" | "resolved");
-        !is_news && (is_ack || self.noted_at(&response.to, response.sent..arrival).next().is_none())
+        let is_ack = matches!(
+            response.message.operation.as_str(),
+            "ack" | "accepted" | "precommitted" | "resolved"
+        );
+        !is_news
+            && (is_ack
+                || self
+                    .noted_at(&response.message.to, response.message.sent..arrival)
+                    .next()
+                    .is_none())
     }
 }
 

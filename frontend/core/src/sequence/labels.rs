@@ -10,7 +10,7 @@ use super::arrows::needs_own_response;
 use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Row};
 use crate::kinds::{self, Place};
 use crate::playback::call::infer_request;
-use crate::playback::{Snapshot, State};
+use crate::playback::{Code, Snapshot, State};
 use crate::wording::{
     decision_name, dollars, keyed_value, message_name, round_span, short_token, signed_dollars,
     stored_value, token_label,
@@ -113,7 +113,10 @@ fn tally(legs: &[Leg<'_>]) -> String {
 fn routine_response(call: &Call<'_>) -> Option<String> {
     let response = &call.response?.kind;
     if let TraceKind::ReplyReceived { outcome, .. } = response {
-        let is_news = matches!(outcome.as_str(), "queued" | "missing" | "out_of_range" | "full");
+        let is_news = matches!(
+            Code::of(response),
+            Code::Queued | Code::Missing | Code::OutOfRange | Code::Full
+        );
         return is_news.then(|| format!(": {}", outcome.replace('_', " ")));
     }
     let params = response.message_params()?;

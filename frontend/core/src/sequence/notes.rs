@@ -7,7 +7,7 @@ use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{GrantedBy, TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
-use super::trips::Trip;
+use super::trips::ShownTrip;
 use super::{Content, Note, Rank, Row};
 use crate::kinds;
 use crate::playback::intervals::{Interval, IntervalKind};
@@ -17,7 +17,7 @@ struct Context<'a, 'b> {
     log: &'a Playback,
     snapshot: &'b Snapshot,
     /// The trip that each event belongs to.
-    trips: BTreeMap<usize, &'b Trip<'a>>,
+    trips: BTreeMap<usize, &'b ShownTrip<'a>>,
     /// The intervals that have no event of their own.
     intervals: Vec<&'a Interval>,
 }
@@ -27,7 +27,7 @@ pub(super) fn rows<'a>(
     log: &'a Playback,
     snapshot: &Snapshot,
     events: Range<usize>,
-    trips: &[Trip<'a>],
+    trips: &[ShownTrip<'a>],
 ) -> Vec<Row<'a>> {
     let intervals = log.intervals().before(events.end).iter();
     let has_note =

@@ -10,9 +10,9 @@ use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use super::{Advice, Outcome, commands, damage, simulate};
 use crate::kinds::rule_info;
-use crate::playback::Playback;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::transaction_of;
+use crate::playback::{Code, Playback};
 use crate::wording::capitalize;
 
 const OFFERS_MAX: usize = 4;
@@ -196,7 +196,8 @@ impl Baseline {
             });
         }
         // A client that never claims is rejected whatever it sends.
-        let lacks_claim = rejection_outcome(&event.kind).as_deref() == Some("not_claimed");
+        let lacks_claim =
+            rejection_outcome(&event.kind).map(Code::decode) == Some(Code::NotClaimed);
         let did_damage =
             violations.any(|finding| self.log.at(finding.violated_at).request == event.request);
         !is_from_former_holder(log, index) && (lacks_claim || !did_damage)

@@ -3,6 +3,7 @@
 //! A lost response does not say whether the request took effect. An object logs its events before
 //! it responds, so the log does.
 
+use frontend_core::playback::Code;
 use lessons::driver::Answer;
 use protocol::control::{AlarmAction, Control, ControlReply, OutboxAction};
 use protocol::fence::FenceReply;
@@ -60,7 +61,7 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
             Reply::Resource(FenceReply::Claimed { token })
         }
         (_, WriteApplied { version, .. }) => Reply::Resource(FenceReply::Applied { version }),
-        (_, WriteRefused { presented, high_water_mark, outcome, .. }) if outcome == "fenced" => {
+        (_, WriteRefused { presented, high_water_mark, .. }) if Code::of(kind) == Code::Fenced => {
             Reply::Resource(FenceReply::Fenced { presented, high_water_mark })
         }
         (_, ShardOpened { map_epoch }) => Reply::Shard(ShardReply::Opened { map_epoch }),

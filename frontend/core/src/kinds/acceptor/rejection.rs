@@ -8,7 +8,7 @@ use protocol::transaction::message::Message;
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::{Object, Snapshot};
+use crate::playback::Object;
 
 /// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -17,7 +17,7 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 }
 
 /// Reruns the rejected ballot. The event omits the votes, so this sends a request for a promise.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
     let TraceKind::BallotRefused { transaction, ballot, .. } = &event.kind else { return None };
     let (from, ballot) = (NodeId::Object(ObjectKind::Transaction, transaction.clone()), *ballot);
     let request = Message::Ballot { transaction: None, ballot };

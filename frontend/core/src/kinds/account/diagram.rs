@@ -8,8 +8,8 @@ use protocol::transaction::message::Answer;
 
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
-use crate::kinds::resource::diagram::fenced;
-use crate::playback::{Consequence, Object, Snapshot, Tone};
+use crate::kinds::resource::rejected_write::fenced;
+use crate::playback::{Code, Consequence, Object, Snapshot, Tone};
 use crate::wording::{decision_name, dollars, short_token, signed_dollars};
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
@@ -19,11 +19,11 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
         (Response, ClaimRefused { presented, high_water_mark, .. }) => {
             fenced(*presented, *high_water_mark)
         }
-        (Response, PrepareRefused { reason, available, .. }) => match reason.as_str() {
-            "insufficient_funds" => format!("NO: only {} available", dollars(*available)),
-            "fenced" => "NO: stale token".to_owned(),
-            "stale_coordinator" => "NO: stale epoch".to_owned(),
-            other => format!("NO: {}", other.replace('_', " ")),
+        (Response, PrepareRefused { reason, available, .. }) => match Code::of(event) {
+            Code::InsufficientFunds => format!("NO: only {} available", dollars(*available)),
+            Code::Fenced => "NO: stale token".to_owned(),
+            Code::StaleCoordinator => "NO: stale epoch".to_owned(),
+            _ => format!("NO: {}", reason.replace('_', " ")),
         },
         (Response, DecisionRefused { answer, .. }) => match answer {
             Answer::Stale => "rejected: stale epoch".to_owned(),

@@ -11,7 +11,7 @@ use protocol::transaction::message::{Answer, Message};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 pub(crate) use crate::kinds::two_phase::rule_info;
-use crate::playback::{Object, Snapshot};
+use crate::playback::{Code, Object};
 use crate::wording::{dollars, signed_dollars};
 
 /// The rejected input and the state that it conflicted with.
@@ -22,21 +22,23 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
         (fact("message epoch", "older"), fact("stored epoch", seen))
     };
     Some(match event {
-        TraceKind::PrepareRefused { transaction, reason, .. } if reason == "stale_coordinator" => {
+        TraceKind::PrepareRefused { transaction, .. }
+            if Code::of(event) == Code::StaleCoordinator =>
+        {
             stale_epoch(transaction)
         }
         TraceKind::DecisionRefused { transaction, answer: Answer::Stale, .. } => {
             stale_epoch(transaction)
         }
-        TraceKind::PrepareRefused { under: Some(grant), reason, .. } if reason == "fenced" => {
+        TraceKind::PrepareRefused { under: Some(grant), .. } if Code::of(event) == Code::Fenced => {
             let record = object.record_of::<Account>();
             let mark = record.and_then(|record| record.marks.get(&grant.lease).copied());
             (fact("token", grant.token), fact("high-water mark", mark.unwrap_or(0)))
         }
         TraceKind::PrepareRefused { transaction, delta, reason, available, .. } => {
-            let state = match reason.as_str() {
-                "insufficient_funds" => fact("available", dollars(*available)),
-                other => fact("state", other.replace('_', " ")),
+            let state = match Code::of(event) {
+                Code::InsufficientFunds => fact("available", dollars(*available)),
+                _ => fact("state", reason.replace('_', " ")),
             };
             (fact("PREPARE", format!("{} for {transaction}", signed_dollars(*delta))), state)
         }
@@ -48,18 +50,17 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
     rerun.events::<Account>(input(event)?)
 }
 
 /// Rebuilds the rejected PREPARE. The event omits the coordinator's epoch, so this uses epoch 1
 /// and returns `None` if the epoch caused the rejection.
 fn input(event: &TraceEvent) -> Option<AccountInput> {
-    let TraceKind::PrepareRefused { transaction, leg, delta, reason, under, .. } = &event.kind
-    else {
+    let TraceKind::PrepareRefused { transaction, leg, delta, under, .. } = &event.kind else {
         return None;
     };
-    if reason == "stale_coordinator" {
+    if Code::of(&event.kind) == Code::StaleCoordinator {
         return None;
     }
     let (leg, delta, under) = (*leg, *delta, under.clone());

@@ -7,7 +7,7 @@ use protocol::trace::{GrantedBy, TraceEvent, TraceKind, sender_of};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::{Object, Snapshot, State};
+use crate::playback::{Object, State};
 use crate::wording::span;
 
 /// The rejected input and the state that it conflicted with.
@@ -37,24 +37,20 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(
-    rerun: &Rerun<'_>,
-    event: &TraceEvent,
-    before: &Snapshot,
-) -> Option<Vec<TraceKind>> {
-    rerun.events::<LeaseAuthority>(input(event, before)?)
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
+    rerun.events::<LeaseAuthority>(input(event, rerun.object)?)
 }
 
 /// Rebuilds the rejected renewal or the expired acquire request.
-fn input(event: &TraceEvent, before: &Snapshot) -> Option<LeaseInput> {
+fn input(event: &TraceEvent, object: &Object) -> Option<LeaseInput> {
     Some(match &event.kind {
         TraceKind::RenewalRefused { presented, .. } => {
-            let ttl_ms = before.lease(&event.node)?.ttl_ms;
+            let State::Lease(lease) = &object.state else { return None };
             LeaseInput::Renew(Renew {
                 holder: sender_of(event.request.as_ref()?)?,
                 nonce: None,
                 token: *presented,
-                ttl_ms: TtlMs::try_from(ttl_ms.max(TtlMs::MIN)).ok()?,
+                ttl_ms: TtlMs::try_from(lease.ttl_ms.max(TtlMs::MIN)).ok()?,
                 request_id: None,
             })
         }

@@ -1,13 +1,13 @@
 //! A resource's labels and card in the diagram.
 
 use protocol::fence::{Guard, Store};
-use protocol::ids::FencingToken;
 use protocol::trace::TraceKind;
 
+use super::rejected_write::{self, fenced};
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Icon, Moment};
-use crate::playback::{Fence, Object, Resource, State, Tone};
-use crate::wording::{keyed_value, short_token, token_label};
+use crate::playback::{Code, Fence, Object, Resource, State, Tone};
+use crate::wording::{keyed_value, short_token};
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
     use TraceKind::*;
@@ -24,13 +24,8 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
         ) => format!(" · key {id}"),
         (Request, WriteAdmitted { .. }) => ": passes the check".to_owned(),
         (Request, StoreFailed { .. }) => ": the store fails".to_owned(),
-        (Response, WriteRefused { presented, high_water_mark, outcome, .. }) => {
-            match outcome.as_str() {
-                "not_claimed" => format!("rejected: {} has no claim", token_label(presented.get())),
-                "gap" => "rejected: out of sequence".to_owned(),
-                "changed" => "rejected: the version has changed".to_owned(),
-                _ => fenced(*presented, *high_water_mark),
-            }
+        (Response, WriteRefused { presented, high_water_mark, .. }) => {
+            rejected_write::label(Code::of(event), *presented, *high_water_mark)
         }
         (
             Response,
@@ -47,12 +42,6 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
         (Note, StoreFailed { .. }) => "the store fails".to_owned(),
         _ => return None,
     })
-}
-
-/// The comparison that a token failed. Only a strict fence rejects a token that equals its mark.
-pub(in crate::kinds) fn fenced(presented: FencingToken, mark: FencingToken) -> String {
-    let relation = if presented == mark { "is not above" } else { "<" };
-    format!("rejected: {} {relation} {}", token_label(presented.get()), short_token(mark.get()))
 }
 
 pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {

@@ -7,15 +7,15 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::{Object, Snapshot, State};
+use crate::playback::{Code, Object, State};
 
 /// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
     Some(match event {
-        TraceKind::WriteRefused { lease, presented, outcome, .. } if outcome == "not_claimed" => {
+        TraceKind::WriteRefused { lease, presented, .. } if Code::of(event) == Code::NotClaimed => {
             (fact("token", presented), fact("claimed by", claiming_token(object, lease)))
         }
-        TraceKind::WriteRefused { outcome, .. } if outcome == "changed" => {
+        TraceKind::WriteRefused { .. } if Code::of(event) == Code::Changed => {
             (fact("based on", "an older version"), fact("stored", "a newer version"))
         }
         TraceKind::WriteRefused { presented, high_water_mark, .. }
@@ -39,7 +39,7 @@ fn claiming_token(object: &Object, lease: &Label) -> String {
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
     rerun.events::<FencedResource>(input(event)?)
 }
 

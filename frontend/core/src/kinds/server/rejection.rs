@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::{Object, Snapshot};
+use crate::playback::Object;
 use crate::wording::span;
 
 /// The rejected input and the state that it conflicted with.
@@ -27,7 +27,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent, _: &Snapshot) -> Option<Vec<TraceKind>> {
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
     let TraceKind::UnlockRefused { presented } = &event.kind else { return None };
     rerun.events::<LockServer>(ServerInput::Unlock(Unlock { value: presented.clone() }))
 }

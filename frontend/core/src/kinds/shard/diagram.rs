@@ -4,7 +4,7 @@ use protocol::trace::TraceKind;
 
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
-use crate::playback::{Object, State, Tone};
+use crate::playback::{Code, Object, State, Tone};
 use crate::wording::{keyed_value, round_span, stored_value};
 
 /// An operation has an "ID", because "key" would also name what the shard stores.
@@ -25,7 +25,7 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
         (Response, OperationRepeated { .. }) => "duplicate: not applied again".to_owned(),
         (Response, OperationConflicted { op_id }) => format!("rejected: ID {op_id} is in use"),
         (Response, OperationMisplaced { expected, .. }) => format!("rejected: expects #{expected}"),
-        (Response, OperationRefused { outcome, .. }) if outcome == "sealed" => {
+        (Response, OperationRefused { .. }) if Code::of(event) == Code::Sealed => {
             "rejected: sealed".to_owned()
         }
         (Response, OperationRefused { current_epoch, .. }) => {

@@ -6,7 +6,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
-use crate::playback::{Object, Snapshot, State};
+use crate::playback::{Object, State};
 
 /// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -25,27 +25,21 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(
-    rerun: &Rerun<'_>,
-    event: &TraceEvent,
-    before: &Snapshot,
-) -> Option<Vec<TraceKind>> {
-    rerun.events::<ShardCoordinator>(input(event, before)?)
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
+    rerun.events::<ShardCoordinator>(input(event, rerun)?)
 }
 
 /// Rebuilds the rejected operation from the request message that caused the event.
-fn input(event: &TraceEvent, before: &Snapshot) -> Option<ShardInput> {
+fn input(event: &TraceEvent, rerun: &Rerun<'_>) -> Option<ShardInput> {
     let map_epoch = match &event.kind {
         TraceKind::OperationRefused { presented_epoch, .. } => *presented_epoch,
-        TraceKind::OperationMisplaced { .. } => match &before.object(&event.node)?.state {
+        TraceKind::OperationMisplaced { .. } => match &rerun.object.state {
             State::Shard(shard) => shard.map_epoch,
             _ => return None,
         },
         _ => return None,
     };
-    let request = event.request.as_ref()?;
-    let sent = before.messages.iter().find(|message| message.id == *request)?;
-    let op = sent.params.op.clone()?;
+    let op = rerun.params.op.clone()?;
     let map_epoch = Some(map_epoch.try_into().ok()?);
     Some(ShardInput::Apply(Apply { op, op_id: None, map_epoch, client: None, seq: None }))
 }

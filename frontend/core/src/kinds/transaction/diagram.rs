@@ -6,14 +6,14 @@ use protocol::transaction::coordinator::Phase;
 
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
-use crate::playback::{Object, State, Tone, Transaction};
+use crate::playback::{Code, Object, State, Tone, Transaction};
 use crate::wording::decision_name;
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
     use TraceKind::*;
     Some(match (place, event) {
         (Request, VoteIgnored { .. }) => ": ignored".to_owned(),
-        (Response, RunRefused { outcome, .. }) if outcome == "conflict" => {
+        (Response, RunRefused { .. }) if Code::of(event) == Code::Conflict => {
             "rejected: a different transfer".to_owned()
         }
         (Response, RunRefused { .. } | ForgetRefused { .. }) => "rejected".to_owned(),

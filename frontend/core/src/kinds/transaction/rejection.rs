@@ -9,7 +9,7 @@ use protocol::transaction::coordinator::{Phase, Run, TxnCoordinator, TxnInput};
 use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 pub(crate) use crate::kinds::two_phase::rule_info;
-use crate::playback::{Object, Snapshot, State};
+use crate::playback::{Object, State};
 
 /// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -25,25 +25,19 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 }
 
 /// Reruns the rejected request with a rule off. `None` if the request cannot be rebuilt.
-pub(crate) fn rerun(
-    rerun: &Rerun<'_>,
-    event: &TraceEvent,
-    before: &Snapshot,
-) -> Option<Vec<TraceKind>> {
-    rerun.events::<TxnCoordinator>(input(event, before, rerun.object)?)
+pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
+    rerun.events::<TxnCoordinator>(input(event, rerun)?)
 }
 
 /// Rebuilds the rejected run request.
-fn input(event: &TraceEvent, before: &Snapshot, object: &Object) -> Option<TxnInput> {
-    let State::Transaction(record) = &object.state else { return None };
+fn input(event: &TraceEvent, rerun: &Rerun<'_>) -> Option<TxnInput> {
+    let State::Transaction(record) = &rerun.object.state else { return None };
     if !matches!(event.kind, TraceKind::RunRefused { .. })
         || (record.phase != Phase::None && record.phase.decision().is_none())
     {
         return None;
     }
-    let request = event.request.as_ref()?;
-    let sent = before.messages.iter().find(|message| message.id == *request)?;
-    Some(TxnInput::Run(Run::new(sent.params.legs.clone()?)))
+    Some(TxnInput::Run(Run::new(rerun.params.legs.clone()?)))
 }
 
 /// What running the transaction would risk, if the coordinator has lost its log.

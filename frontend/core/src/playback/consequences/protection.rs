@@ -3,8 +3,8 @@
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::account::Account;
 
-use crate::playback::Snapshot;
 use crate::playback::emphasis::{Consequence, Tone};
+use crate::playback::{Code, Snapshot};
 use crate::wording::{dollars, is_money};
 
 /// The consequence of a safeguard's event. `is_repeated_outcome` is set when a coordinator reports
@@ -16,11 +16,11 @@ pub(super) fn of(
 ) -> Option<Consequence> {
     let mut tone = Tone::Protection;
     let (label, short_label) = match &event.kind {
-        TraceKind::WriteRefused { outcome, presented, high_water_mark, key, kept, .. } => {
-            match (outcome.as_str(), kept) {
-                ("not_claimed", _) => ("unclaimed write blocked", "write blocked"),
-                ("changed", _) => ("lost update prevented", "write blocked"),
-                ("gap", _) => ("reordering prevented", "order kept"),
+        TraceKind::WriteRefused { presented, high_water_mark, key, kept, .. } => {
+            match (Code::of(&event.kind), kept) {
+                (Code::NotClaimed, _) => ("unclaimed write blocked", "write blocked"),
+                (Code::Changed, _) => ("lost update prevented", "write blocked"),
+                (Code::Gap, _) => ("reordering prevented", "order kept"),
                 // A strict fence rejects the current holder too, which protects nothing.
                 _ if presented == high_water_mark => {
                     tone = Tone::Warning;
@@ -59,18 +59,18 @@ pub(super) fn of(
         TraceKind::ReleaseRefused { .. } => ("stale release blocked", "not released"),
         TraceKind::OperationRefused { .. } => ("second writer prevented", "one writer"),
         TraceKind::OperationMisplaced { .. } => ("reordering prevented", "order kept"),
-        TraceKind::PrepareRefused { reason, delta, available, .. } => match reason.as_str() {
-            "insufficient_funds" if available + delta + blocked(event, snapshot) >= 0 => {
+        TraceKind::PrepareRefused { delta, available, .. } => match Code::of(&event.kind) {
+            Code::InsufficientFunds if available + delta + blocked(event, snapshot) >= 0 => {
                 tone = Tone::Warning;
                 ("can't spend money in doubt", "payment blocked")
             }
-            "insufficient_funds" => ("overdraft prevented", "no overdraft"),
-            "fenced" => ("stale transfer blocked", "fenced off"),
-            "stale_coordinator" => ("stale PREPARE blocked", "fenced off"),
-            "already_aborted" => ("late PREPARE rejected", "not reserved"),
+            Code::InsufficientFunds => ("overdraft prevented", "no overdraft"),
+            Code::Fenced => ("stale transfer blocked", "fenced off"),
+            Code::StaleCoordinator => ("stale PREPARE blocked", "fenced off"),
+            Code::AlreadyAborted => ("late PREPARE rejected", "not reserved"),
             _ => return None,
         },
-        TraceKind::DecisionRefused { answer, .. } if answer.as_str() == "stale" => {
+        TraceKind::DecisionRefused { .. } if Code::of(&event.kind) == Code::Stale => {
             ("stale decision blocked", "fenced off")
         }
         TraceKind::OutcomeLearned { .. } => ("unblocked by a majority", "unblocked"),

@@ -9,8 +9,8 @@ use protocol::ids::{FencingToken, NodeId};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::finding::{Damage, Finding, transaction_of};
-use crate::playback::Playback;
 use crate::playback::rejection::rejection_outcome;
+use crate::playback::{Code, Playback};
 
 impl Playback {
     /// The violation, its damage, and the updates, payments or decisions that it is about.
@@ -103,8 +103,8 @@ fn is_outcome(kind: &TraceKind) -> bool {
 /// The token that a fence rejected, and that fence's high-water mark.
 pub(crate) fn fenced_by(event: &TraceEvent) -> Option<(FencingToken, FencingToken)> {
     match &event.kind {
-        TraceKind::WriteRefused { outcome, .. }
-            if matches!(outcome.as_str(), "changed" | "gap") =>
+        TraceKind::WriteRefused { .. }
+            if matches!(Code::of(&event.kind), Code::Changed | Code::Gap) =>
         {
             None
         }
