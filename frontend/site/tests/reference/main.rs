@@ -7,6 +7,7 @@ use std::path::Path;
 
 mod api;
 mod examples;
+mod layers;
 mod limits;
 mod markdown;
 mod rules;
