@@ -17,6 +17,8 @@ pub mod requests;
 pub mod sequence;
 pub mod session;
 pub mod simulation;
+#[cfg(test)]
+mod sweep;
 #[cfg(any(test, feature = "test-logs"))]
 pub mod test_logs;
 pub mod what_if;

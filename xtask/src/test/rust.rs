@@ -66,7 +66,8 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     }
     if context.includes(Tier::Extended) {
         let mut command = HEAVY.command(context, &[]);
-        report += run(context, "views and sweeps", command.arg("--lib"))?;
+        report +=
+            run(context, "views and sweeps", command.arg("--lib").env("FENCEPOST_SWEEPS", "full"))?;
         let mut command = LIGHT.command(context, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;

@@ -7,6 +7,7 @@ use protocol::trace::TraceKind;
 
 use crate::playback::Playback;
 use crate::session::end_of_step;
+use crate::sweep;
 use crate::test_logs::{COURSE, START_MS, random};
 
 mod books;
@@ -40,7 +41,7 @@ fn return_and_finish(
 #[test]
 fn every_lesson_survives_every_entry_at_every_step() {
     let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
-    for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+    for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
         let script = parse(&lesson.script).unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let steps: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
@@ -81,7 +82,7 @@ fn every_lesson_survives_every_entry_at_every_step() {
         }
     }
     assert!(problems.is_empty(), "{} of {n_tried}:\n{}", problems.len(), problems.join("\n"));
-    assert!(n_tried > 1_000, "{n_tried}");
+    assert!(n_tried > if sweep::is_full() { 1_000 } else { 50 }, "{n_tried}");
 }
 
 #[test]
@@ -91,7 +92,7 @@ fn random_experiments_in_each_example_record_a_script_that_replays() {
         ["lease_granted", "write_applied", "write_refused", "hold_committed", "crashed"].map(count)
     };
     for text in all_scenarios() {
-        for seed in 0..12 {
+        for seed in sweep::cases(0..12) {
             let (script, next) = (parse(text).unwrap(), random(seed));
             let mut run = Run::at(&script, "", script.steps.len(), seed);
             run.runner.start_recording();

@@ -17,6 +17,7 @@ use super::run::{Run, Screen};
 use crate::faults::Experiment;
 use crate::layout::grid::tests::all_rows;
 use crate::playback::Tone;
+use crate::sweep;
 use crate::test_logs::{COURSE, random};
 
 const CHAIN_LENGTH: usize = 6;
@@ -260,9 +261,9 @@ fn every_verdict_agrees_with_the_books() {
     for script in all_scenarios().map(|text| parse(text).unwrap()) {
         let (name, n_steps) = (format!("{:?}", script.title), script.steps.len());
         let start = Start { name, script: &script, variant: "", focus: &Focus::default(), n_steps };
-        (0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
+        sweep::cases(0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
     }
-    for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+    for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
         let script = parse(&lesson.script).unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let (slug, n_all) = (&lesson.entry.slug, script.steps_of(variant).count());
@@ -288,6 +289,8 @@ fn every_verdict_agrees_with_the_books() {
     });
     assert!(report.problems.is_empty(), "{:?}\n{}", report.cases, problems.collect::<String>());
     // The chains must reach every case, or the checks above prove nothing.
-    assert_eq!(report.cases.len(), 7, "{:?}", report.cases);
-    assert!(report.cases["a transfer loses or creates money"] >= DIRECTED.len());
+    if sweep::is_full() {
+        assert_eq!(report.cases.len(), 7, "{:?}", report.cases);
+        assert!(report.cases["a transfer loses or creates money"] >= DIRECTED.len());
+    }
 }

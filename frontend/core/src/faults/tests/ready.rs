@@ -7,6 +7,7 @@ use protocol::trace::{ObjectRecord, TraceKind};
 use super::books::Books;
 use super::run::Run;
 use crate::layout::grid::tests::check;
+use crate::sweep;
 use crate::what_if::{LIVE_WAIT_MAX_MS, Ready, simulate};
 
 const REDIS: Ready = Ready::ALL[0].1;
@@ -98,7 +99,8 @@ fn verify_live(ready: Ready) {
 #[test]
 fn a_redis_lock_loses_the_update_exactly_when_the_pause_reaches_the_ttl() {
     let edges = (1..=60).flat_map(|ttl| [ttl - 1, ttl, 120].map(|pause| (ttl, pause)));
-    for (ttl_s, pause_s) in edges.chain((1..=120).map(|pause| (30, pause))).filter(|it| it.1 > 0) {
+    let all = edges.chain((1..=120).map(|pause| (30, pause))).filter(|it| it.1 > 0);
+    for (ttl_s, pause_s) in sweep::cases(all) {
         let (is_damaged, offers) = verify(timed(ttl_s, pause_s));
         assert_eq!(is_damaged, pause_s >= ttl_s, "TTL {ttl_s}, pause {pause_s}");
         if !is_damaged {
@@ -120,6 +122,7 @@ fn every_offered_change_does_what_it_says() {
             pending.extend(with_each_set_of_faults(drag(ready, "Crash point", point)));
         }
     }
+    let mut pending: Vec<_> = sweep::cases(pending).collect();
     let (mut results, mut labels) = (Vec::<(Ready, _)>::new(), Vec::new());
     while let Some(ready) = pending.pop() {
         if results.iter().all(|(other, _)| *other != ready) {
@@ -148,7 +151,7 @@ fn every_offered_change_does_what_it_says() {
     let reverses = ["fencing tokens", "compare-and-swap", "stored keys", "reservations"];
     let reverses = reverses.map(|safeguard| format!("Replay without {safeguard}"));
     for label in reverses.iter().map(String::as_str).chain(SOUND_FIXES) {
-        assert!(labels.contains(&label), "{label} is never offered");
+        assert!(labels.contains(&label) || !sweep::is_full(), "{label} is never offered");
     }
 }
 
@@ -156,7 +159,7 @@ fn every_offered_change_does_what_it_says() {
 fn the_transfer_is_true_at_every_amount_and_downtime() {
     let spending = TRANSFER.faults()[0].toggled;
     for slider in spending.sliders() {
-        slider.stops.into_iter().for_each(|ready| assert!(!verify(ready).0));
+        sweep::cases(slider.stops).for_each(|ready| assert!(!verify(ready).0));
     }
 }
 

@@ -13,6 +13,7 @@ use crate::layout::{cards, measure};
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
 use crate::sequence::{End, Leg};
+use crate::sweep;
 use crate::test_logs::{all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers};
 
 /// The drawing in a 1366×680 window, beside a vote on a projector, and on a phone.
@@ -169,7 +170,7 @@ fn every_step_and_every_win_is_complete_and_fits() {
 
 #[test]
 fn every_golden_log_is_complete_and_fits_at_any_event() {
-    for (name, log) in all_lessons() {
+    for (name, log) in sweep::cases(all_lessons()) {
         for cursor in (0..=log.len()).rev().step_by(3) {
             check(&log, &log.snapshot_at(cursor), &format!("{name} at {cursor}"));
         }

@@ -4,6 +4,7 @@ use super::super::*;
 use super::lesson_plans;
 use super::world::{Ending, World};
 use crate::session::outline::Page;
+use crate::sweep;
 use crate::test_logs::random;
 
 const N_WALKS: u64 = 4_000;
@@ -160,7 +161,7 @@ fn walk(plan: &Plan, seed: u64) {
 #[test]
 fn no_walk_loses_a_position_or_an_answer_and_each_can_be_finished() {
     let plans = lesson_plans();
-    for seed in 0..N_WALKS {
+    for seed in sweep::cases(0..N_WALKS) {
         let plan = &plans[seed as usize % plans.len()];
         let result = std::panic::catch_unwind(|| walk(plan, seed));
         assert!(result.is_ok(), "seed {seed} in {:?}", plan.lesson);
