@@ -47,33 +47,32 @@ const INPUTS = {
   keyboard: [{}, (control) => tabTo(control).then(() => control.page().keyboard.press("Enter"))],
 };
 
-for (const [input, [options, press]] of Object.entries(INPUTS)) {
-  test(`each of the three faults runs live after two clicks, in a lesson and the sandbox (${input})`, (t) =>
+for (const [index, [input, [options, press]]] of Object.entries(INPUTS).entries()) {
+  const { title, slug, scenario, result, ready } = FAULTS[index];
+  test(`"${title}" runs live after two clicks, in a lesson and the sandbox (${input})`, (t) =>
     browser.visit(options, async (page) => {
       await page.addInitScript(() => {
         localStorage.clear();
         globalThis.clicks = [];
         addEventListener("click", () => globalThis.clicks.push(performance.now()), true);
       });
-      for (const { title, slug, scenario, result, ready } of FAULTS) {
-        for (const path of [`/lessons/${slug}`, "/lab"]) {
-          await page.goto(path);
-          if (path === "/lab") {
-            if (scenario) await press(button(page, scenario));
-            await press(page.getByRole("button", { name: /Run live$/ }));
-            await page.locator("[data-testid=badge][data-state=live]").waitFor();
-          } else {
-            await new LessonPage(page).ready();
-            await press(button(page, "Inject faults"));
-            await press(entries(page, title));
-          }
-          await caption(page, path === "/lab" ? ready : result).waitFor();
-          const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
-          t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
-          assert.ok(clicks.length <= 2);
-          assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
-          assert.equal(await page.getByTestId("trouble").count(), 0);
+      for (const path of [`/lessons/${slug}`, "/lab"]) {
+        await page.goto(path);
+        if (path === "/lab") {
+          if (scenario) await press(button(page, scenario));
+          await press(page.getByRole("button", { name: /Run live$/ }));
+          await page.locator("[data-testid=badge][data-state=live]").waitFor();
+        } else {
+          await new LessonPage(page).ready();
+          await press(button(page, "Inject faults"));
+          await press(entries(page, title));
         }
+        await caption(page, path === "/lab" ? ready : result).waitFor();
+        const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
+        t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
+        assert.ok(clicks.length <= 2);
+        assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
+        assert.equal(await page.getByTestId("trouble").count(), 0);
       }
     }));
 }

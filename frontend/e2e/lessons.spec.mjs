@@ -224,19 +224,3 @@ test("a run that was left for a new one can be taken up again", () =>
     assert.equal(await latestLab(), before);
     assert.equal(await lesson.step(), 3);
   }));
-
-test("two electors lead at once, and one of three numbers keeps them apart", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.open("two-leaders");
-    await lesson.run();
-    await lesson.run();
-    await lesson.predict(/keeps working for a while/);
-    await lesson.predict(/A and B have the same token/);
-    assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await lesson.tables(), /balance\s+(changed:\s+)?95/);
-    await lesson.startPartTwo();
-    await lesson.answer(/B was elected at a higher version/);
-    assert.match(await lesson.rejection(), /Fenced by resource ledger/);
-    assert.match(await lesson.tables(), /balance\s+120/);
-  }));

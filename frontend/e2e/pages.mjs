@@ -26,12 +26,12 @@ export function chunksLoaded(page) {
 }
 
 /** Fails with every violation that axe finds on the page as it is now. */
-export async function assertAccessible(page, what) {
+export async function assertAccessible(page, what, options = {}) {
   await chunksLoaded(page);
   // The page's policy forbids foreign scripts, so it is evaluated, not added.
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axeSource);
-  // Every rule still runs. `resultTypes` only skips building selectors for the elements that pass.
-  const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ["violations"] }));
+  // `resultTypes` only skips building selectors for the elements that pass.
+  const { violations } = await page.evaluate((all) => globalThis.axe.run(all), { resultTypes: ["violations"], ...options });
   const found = violations.map((one) => {
     const nodes = one.nodes.slice(0, 4).map((node) => `${node.target} ${node.failureSummary}`);
     return `${one.id}: ${one.help}\n  ${nodes.join("\n  ")}`;
@@ -39,11 +39,11 @@ export async function assertAccessible(page, what) {
   assert.deepEqual(found, [], what);
 }
 
-/** Checks the same state in the dark theme too. Only the stylesheets depend on the theme. */
+/** Checks the same state in the dark theme too. A theme changes only colors, so only those rules run twice. */
 export async function assertAccessibleInBothThemes(page, what) {
-  for (const colorScheme of ["dark", "light"]) {
+  for (const [colorScheme, options] of Object.entries({ dark: { runOnly: ["color-contrast", "link-in-text-block"] }, light: {} })) {
     await page.emulateMedia({ colorScheme });
-    await assertAccessible(page, `${what} (${colorScheme})`);
+    await assertAccessible(page, `${what} (${colorScheme})`, options);
   }
 }
 

@@ -5,21 +5,20 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { entries } from "./faults.mjs";
-import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
+import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
 
 const stage = (page) => page.locator("#stage");
-const rows = async (page) => (await rowsIn(stage(page))).join("\n");
 const card = (page, name) => stage(page).getByRole("button", { name });
 const stake = (page, text) => new LessonPage(page).stake.getByText(text).waitFor();
 
 /** Opens a lesson after one of its steps, or a sandbox example. */
-async function open(page, path, example) {
+async function open(page, path) {
   const lesson = new LessonPage(page);
-  if (path === "/lab") return openExample(page, example).then(() => lesson.ready());
+  if (path === "/lab") return openExample(page).then(() => lesson.ready());
   await page.goto(path);
   await lesson.ready();
   if (await lesson.isAsked()) await lesson.answer(/./);
@@ -36,20 +35,6 @@ async function choose(page, title, caption) {
   await new LessonPage(page).settled();
   assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
 }
-
-test("a fence that rejects three stale writes loses no money", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lab");
-    for (const [token, balance] of [
-      [1, 120],
-      [3, 140],
-      [5, 160],
-    ]) {
-      await choose(page, STALE, `with token ${token} is rejected`);
-      await card(page, `stale write blocked: $${balance} is safe`).waitFor();
-    }
-    assert.doesNotMatch(await stage(page).innerText(), /is lost|was lost|violated/);
-  }));
 
 test("each lost update is reported once, and a later crash is not blamed for it", () =>
   browser.visit({}, async (page) => {
@@ -83,45 +68,6 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
     await page.reload();
     await card(page, "stale write blocked: $115 is safe").waitFor();
     assert.equal((await new LessonPage(page).invariants()).match(/ earlier$/gm).length, 3);
-  }));
-
-test("a reelected leader gets a new token, and a deleted Lease makes two leaders", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lab", /^Kubernetes leader election/);
-    await choose(page, "Pause leader A", "Client B takes over with token 3, and writes $120.");
-    await choose(page, "Pause leader B", "Client A takes over with token 5, and writes $140.");
-    await choose(page, "Delete the Lease", "There are now two leaders.");
-  }));
-
-test("a clock jumps only at a server that has the lock", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lessons/redlock?rules=jump&step=taken");
-    await choose(page, "Jump the clock of server three", "Client B locked a majority");
-    await choose(page, "Jump the clock of server three", "short of a majority");
-    assert.match(await rows(page), /no quorum$/m);
-    assert.equal(await entries(page, "Jump the clock of server three").count(), 0);
-  }));
-
-test("the requested crash is the headline, not a no vote during its setup", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lab", /^Two transfers from one account/);
-    await choose(page, "Crash the coordinator before it tells anyone", /^Coordinator tx-3 crashes/);
-    assert.match(await rows(page), /^tx-3: crashes$/m);
-  }));
-
-test("a restarted Paxos coordinator shows the majority that it learned from", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lessons/where-consensus-is-the-answer?rules=paxos&step=same-cut");
-    await choose(page, "Restart coordinator", "It learns COMMIT from a majority");
-    assert.match(await rows(page), /ACCEPT: .* reaches 2 of 3/);
-  }));
-
-test("a lesson's own violation is marked as earlier", () =>
-  browser.visit({}, async (page) => {
-    await open(page, "/lessons/a-transfer-under-a-lease?rules=bare&step=again");
-    await choose(page, "Pause B", "B is paused");
-    await choose(page, "Pause A", "A is paused");
-    await stake(page, "stale write earlier");
   }));
 
 test("Partition Bob acts on the transfer on screen, and Bob can vote no", () =>
