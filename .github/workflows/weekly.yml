@@ -30,7 +30,6 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server
       - run: cargo xtask test
 
   differential:
@@ -72,5 +71,4 @@ jobs:
           workerd="$RUNNER_TEMP/newest/node_modules/@cloudflare/workerd-linux-64/bin/workerd"
           "$workerd" --version
           echo "MINIFLARE_WORKERD_PATH=$workerd" >> "$GITHUB_ENV"
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server
       - run: cargo xtask test --only live,worker
