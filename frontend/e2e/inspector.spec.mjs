@@ -165,16 +165,20 @@ test("the bar summarizes the latest request, and opens it", () =>
     assert.match(await inspector.latest.innerText(), /→ 200 changed \(rejected\) · \d+ ms$/);
   }));
 
-test("the dock's slider moves through the log, and keeps the focus at both ends", () =>
-  browser.visit({}, async (page) => {
+test("the dock's slider moves through the log, and stays in view on a phone", () =>
+  browser.visit({ viewport: { width: 390, height: 664 } }, async (page) => {
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
-    await lesson.openLiveAt(REPLIES.step("lost-write"));
+    await lesson.openAt(REPLIES.step("repair"));
     await inspector.tab("Transcript");
     const slider = inspector.panel.getByRole("slider", { name: "Position in the log" });
     await slider.press("Home");
-    await inspector.latest.getByText("No requests yet").waitFor();
+    await lesson.shows(REPLIES.first);
+    // A new step scrolls after its second frame.
+    for (let frame = 0; frame < 3; frame += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
+    const { y } = await slider.boundingBox();
+    assert.ok(y > 0 && y < 664, `the slider is at ${y}`);
     await page.keyboard.press("End");
-    await inspector.latest.getByText(/200 released/).waitFor();
+    await lesson.shows(REPLIES.step("twice"));
     assert.equal(await slider.inputValue(), await slider.getAttribute("max"));
   }));
 

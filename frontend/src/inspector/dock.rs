@@ -49,6 +49,13 @@ pub(crate) fn linked_pane(href: &str) -> Option<&'static str> {
     }
 }
 
+/// Scrolls back to the dock if its slider is in use, and returns whether it is. On a phone, the text
+/// of each step that a drag passes moves the dock.
+pub(crate) fn keep_slider_in_view() -> bool {
+    let dock = document().query_selector(".dock:has(.event-slider :is(:active, :focus))");
+    dock.ok().flatten().inspect(Element::scroll_into_view).is_some()
+}
+
 #[component]
 pub(crate) fn Dock(
     lab_view: LabView,

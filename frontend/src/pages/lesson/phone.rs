@@ -6,6 +6,7 @@ use web_sys::Element;
 use super::next::QUESTION;
 use crate::browser::scroll::{self, by_id, scroll_up};
 use crate::figure::is_outside_steps;
+use crate::inspector::dock;
 use crate::session::Session;
 
 /// A part of a step that a learner should see before leaving it.
@@ -59,6 +60,9 @@ impl Unseen {
                 let plays =
                     untrack(|| !is_outside_steps(session) && session.question(step).is_none());
                 scroll::after_paint(move || {
+                    if dock::keep_slider_in_view() {
+                        return;
+                    }
                     scroll_up();
                     // On a short screen, the whole page scrolls.
                     window().scroll_to_with_x_and_y(0.0, 0.0);
