@@ -13,8 +13,13 @@ use crate::project::{PROFILE_VARIABLE, Profile, Project};
 use crate::report::{Failure, Report, Timing};
 
 /// These files start first, so that a stage does not end with one of them running alone.
-const SLOWEST: &[&str] =
-    &["workshop.spec.mjs", "rest.test.mjs", "trial.test.mjs", "network.test.mjs"];
+const SLOWEST: &[&str] = &[
+    "workshop.spec.mjs",
+    "rest.test.mjs",
+    "trial.test.mjs",
+    "network.test.mjs",
+    "interleavings.test.mjs",
+];
 
 /// The tests in one folder.
 pub(crate) struct NodeTests<'a> {
