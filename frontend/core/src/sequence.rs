@@ -46,6 +46,8 @@ pub struct Row<'a> {
     pub n_times: usize,
     /// How long the bar that ends in this row has lasted, if that is worth saying.
     pub took_ms: Option<u64>,
+    /// Whether a participant's in-doubt bar begins in this row.
+    pub begins_doubt: bool,
     pub content: Content<'a>,
 }
 
@@ -154,6 +156,7 @@ impl<'a> Row<'a> {
             tone,
             n_times: 1,
             took_ms: None,
+            begins_doubt: false,
             content,
         }
     }
@@ -174,7 +177,7 @@ impl<'a> Row<'a> {
     }
 
     /// Whether this is the PREPARE to which a participant voted yes.
-    pub(crate) fn begins_doubt(&self) -> bool {
+    fn is_accepted_prepare(&self) -> bool {
         let request = self.arrow().filter(|arrow| arrow.part == Part::Request);
         let result = request.and_then(|arrow| arrow.legs[0].result);
         result.is_some_and(|result| matches!(result.kind, TraceKind::Prepared { .. }))
@@ -211,7 +214,11 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
     rows.extend(arrows::rows(log, &trips, &rows));
     rows.sort_by_key(|row| (row.index, order_within_event(log, row)));
     durations::add(log, snapshot, &mut rows);
-    merge::merged(log, snapshot, rows)
+    let mut rows = merge::merged(log, snapshot, rows);
+    for row in rows.iter_mut().filter(|row| row.is_accepted_prepare()) {
+        row.begins_doubt = row.events.iter().any(|index| log.intervals().doubt_begins_at(*index));
+    }
+    rows
 }
 
 /// An expiry or a partition has happened before the event that reveals it, unless that event moves the

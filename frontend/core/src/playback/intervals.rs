@@ -83,6 +83,12 @@ impl Intervals {
         &self.all[..self.all.partition_point(|interval| interval.start < cursor)]
     }
 
+    /// Whether the event at `index` put a participant in doubt.
+    pub(crate) fn doubt_begins_at(&self, index: usize) -> bool {
+        let mut begun = self.before(index + 1).iter().rev().take_while(|it| it.start == index);
+        begun.any(|interval| matches!(interval.kind, IntervalKind::Doubt(_)))
+    }
+
     /// The high-water mark that the event at `index` raised a fence to.
     pub(crate) fn fence_rise_at(&self, index: usize) -> Option<u64> {
         let position = self.fence_rises.binary_search_by_key(&index, |(at, _)| *at).ok()?;

@@ -223,3 +223,13 @@ fn a_client_that_logs_nothing_has_arrows() {
         &["A to orders: acquire: token 1", "A to ledger: write $5 · token 1"],
     );
 }
+
+#[test]
+fn a_participant_that_votes_again_after_committing_is_not_labeled_in_doubt() {
+    let log = lesson("the-decision-you-make-twice", "published");
+    let rows = super::rows(&log, &log.snapshot_at(log.len()), 0);
+    let alice = node("account/alice");
+    let votes =
+        rows.iter().filter(|row| row.is_accepted_prepare() && row.nodes().contains(&&alice));
+    assert_eq!(votes.map(|row| row.begins_doubt).collect::<Vec<_>>(), [true, false]);
+}

@@ -249,7 +249,7 @@ fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str, String)> 
     match (row.took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
         (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
         (Some(took), _) => Some(("duration", format!("held for {took}"))),
-        (None, _) => row.begins_doubt().then(|| ("duration doubt", "in doubt".to_owned())),
+        (None, _) => row.begins_doubt.then(|| ("duration doubt", "in doubt".to_owned())),
     }
 }
 
