@@ -39,6 +39,7 @@ const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
 /// The crates to search for documentation examples.
 const CRATES: &[&str] = &[
     "frontend",
+    "frontend/core",
     "frontend/site",
     "lessons",
     "worker",
