@@ -30,7 +30,7 @@ pub(crate) struct Trip {
     pub(crate) message: Arc<Message>,
     /// 0 for the original, then 1 and up for its duplicates.
     pub(crate) copy: usize,
-    /// The event that made this copy.
+    /// The event that sent the original, or created this duplicate.
     pub(crate) born: usize,
     pub(crate) fate: Fate,
     /// Its number in the sender's outbox, if it has been held.

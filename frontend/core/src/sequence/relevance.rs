@@ -28,7 +28,7 @@ pub(super) enum Class {
     EarlierChange,
     /// A request for a transfer, or its outcome. The coordinator's rows say the same.
     Transfer,
-    /// A PREPARE that began a doubt, whose bar is clear without it.
+    /// An earlier PREPARE with a yes vote. The in-doubt bar is clear without it.
     EarlierPrepare,
     Routine,
     Prepare,
