@@ -13,6 +13,7 @@ import {
   rowsIn,
 } from "./pages.mjs";
 import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
+import { isUncovered, visibleRows } from "./rows.mjs";
 
 const browser = browserForTests();
 const LAPTOP = { viewport: { width: 1366, height: 680 } };
@@ -30,8 +31,8 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     const lesson = new LessonPage(page);
     await lesson.open("a-transfer-under-a-lease?rules=bare&step=wakes");
     await lesson.answer(/./);
-    await lesson.diagram.getByLabel(/^participant anna: .*paid twice/).waitFor();
-    await lesson.diagram.getByRole("img", { name: "anna: paid twice" }).waitFor();
+    await lesson.diagram.getByLabel(/^Anna: .*paid twice/).waitFor();
+    await lesson.diagram.getByRole("img", { name: "Anna: paid twice" }).waitFor();
     // The total is unchanged, and would seem to deny the damage.
     assert.equal(await lesson.stake.innerText(), "✕ stale write");
     await assertAccessible(page, "damage");
@@ -43,19 +44,19 @@ test("a double payment is drawn on the payee, and the other invariants are one c
 test("on a laptop, the whole story of a lost update is on screen, and the answer needs no scrolling", () =>
   browser.visit(LAPTOP, async (page) => {
     const lesson = await afterStaleWrite(page);
-    const rows = (await rowsIn(lesson.diagram)).map((row) => row.replace(/ after .*/, ""));
-    assert.deepEqual(rows.slice(1), [
-      "A to job-lock: acquire",
-      "A to ledger: read: $100",
+    const rows = (await visibleRows(lesson.diagram)).map((row) => row.replace(/ after .*/, ""));
+    assert.deepEqual(rows.slice(-11), [
+      "A to Lock service: acquire",
+      "A to Ledger: read: $100",
       "A: pauses",
-      "job-lock: A's lease expires",
-      "B to job-lock: acquire",
-      "B to ledger: read: $100",
-      "B to ledger: write $120",
-      "B to job-lock: release",
+      "Lock service: A's lease expires",
+      "B to Lock service: acquire",
+      "B to Ledger: read: $100",
+      "B to Ledger: write $120",
+      "B to Lock service: release",
       "A: resumes",
-      "A to ledger: write $95",
-      "ledger: B's $20 is lost",
+      "A to Ledger: write $95",
+      "Ledger: B's $20 is lost",
     ]);
     const text = page.getByRole("region", { name: "Lesson" });
     assert.ok(await text.evaluate((column) => column.scrollHeight <= column.clientHeight));
@@ -71,35 +72,21 @@ test("on a laptop, the whole story of a lost update is on screen, and the answer
     assert.ok(await page.getByRole("heading", { level: 1 }).evaluate(isOnTop), "the heading is in view");
   }));
 
-test("the arrow keys reach a row, Enter opens its request, and the open dock neither moves nor shrinks it", () =>
+test("the arrow keys reach a row, Enter opens its request, and the row and the cards stay in view", () =>
   browser.visit(LAPTOP, async (page) => {
     const lesson = await afterStaleWrite(page);
     const drawing = lesson.diagram.locator(".stage-drawing");
-    const row = lesson.diagram.getByRole("button", { name: /^B to job-lock: release/ });
-    const before = [await drawing.boundingBox(), await row.boundingBox()];
-    assert.ok(before[0].height >= 0.6 * LAPTOP.viewport.height);
+    const row = lesson.diagram.getByRole("button", { name: /^B to Lock service: release/ });
+    assert.ok((await drawing.boundingBox()).height >= 0.75 * LAPTOP.viewport.height);
 
-    await lesson.diagram.getByRole("button", { name: /^A to ledger: write \$95/ }).press("ArrowUp");
+    await lesson.diagram.getByRole("button", { name: /^A to Ledger: write \$95/ }).press("ArrowUp");
     assert.ok(await row.evaluate((button) => button === document.activeElement));
     await page.keyboard.press("Enter");
     const requests = page.getByRole("tabpanel", { name: "Requests" });
     await requests.getByText(/"token": 3/).waitFor();
-    assert.deepEqual([await drawing.boundingBox(), await row.boundingBox()], before);
+    for (const shown of [row, lesson.diagram.getByLabel(/^Ledger: balance/), lesson.stake])
+      await page.waitForFunction(isUncovered, await shown.elementHandle());
     await assertAccessible(page, "an open row");
-  }));
-
-test("the fold opens the whole history, and Latest folds it again", () =>
-  browser.visit(LAPTOP, async (page) => {
-    const lesson = await afterStaleWrite(page);
-    const folded = await rowsIn(lesson.diagram);
-    await lesson.diagram.getByRole("button", { name: /^\d+ earlier events$/ }).click();
-    await lesson.diagram.locator(".event").getByText("write $100").waitFor();
-    const all = await rowsIn(lesson.diagram);
-    assert.equal(all.length, folded.length - 1 + parseInt(folded[0], 10));
-    assert.deepEqual(all.slice(1 - folded.length), folded.slice(1));
-
-    await lesson.diagram.getByRole("button", { name: "Latest" }).click();
-    assert.deepEqual(await rowsIn(lesson.diagram), folded);
   }));
 
 test("the verdict appears only after the write has been drawn", () =>
@@ -147,7 +134,7 @@ test("Compare shows the damage of Part 1, and reuses each part's lab", () =>
     while ((await lesson.stop()) !== "compare") await lesson.advance();
     const [partOne, partTwo] = [0, 1].map((side) => page.locator(".compare-side").nth(side));
     await partOne.getByText("Recorded").waitFor();
-    await partOne.getByRole("img", { name: /^A to ledger: write \$95/ }).waitFor();
+    await partOne.getByRole("img", { name: /^A to Ledger: write \$95/ }).waitFor();
     await partTwo
       .getByText(/^rejected: /)
       .first()
@@ -185,5 +172,5 @@ test("the home page's demo ends with the stale write and its damage", () =>
     await home.open();
     await home.play();
     const rows = await rowsIn(page.getByTestId("opening-stage"));
-    assert.deepEqual(rows.slice(-2), ["A to ledger: write $95 · token 1", "ledger: B's $20 is lost"]);
+    assert.deepEqual(rows.slice(-2), ["A to Ledger: write $95 · token 1", "Ledger: B's $20 is lost"]);
   }));

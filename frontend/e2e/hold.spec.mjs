@@ -32,8 +32,8 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
     assert.equal(await lesson.heading(), ALICE_IS_TOLD.title);
     assert.ok(await lesson.waitsForHand());
 
-    const deliver = inPicture(page, "Deliver: COMMIT from tx-1 to alice");
-    const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from tx-1 to alice" }) });
+    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Alice");
+    const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from Coordinator to Alice" }) });
     assert.deepEqual(await row.locator(".held-controls").getByRole("button").allInnerTexts(), ["Deliver", "Drop", "Duplicate"]);
     await assertAccessible(page, "a held message");
 
@@ -54,7 +54,7 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    const deliver = inPicture(page, "Deliver: COMMIT from tx-1 to alice");
+    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Alice");
     await page.waitForFunction(() => {
       const { top, bottom } = document.querySelector(".held-controls").getBoundingClientRect();
       return top >= 0 && bottom <= innerHeight;
@@ -69,7 +69,7 @@ test("on a phone, More actions shows Drop and Duplicate without moving Deliver",
   browser.visit({ viewport: { width: 390, height: 664 }, hasTouch: true }, async (page) => {
     const lesson = await untilAliceIsTold(page);
     await lesson.goOn();
-    const action = (name) => inPicture(page, `${name}: COMMIT from tx-1 to alice`);
+    const action = (name) => inPicture(page, `${name}: COMMIT from Coordinator to Alice`);
     const before = await action("Deliver").boundingBox();
     assert.equal(await action("Drop").count(), 0);
     await action("More actions").tap();

@@ -69,7 +69,7 @@ test("the inspector matches the browser's traffic, and its curl command and edit
 
     assert.equal(await inspector.panel.getByRole("tabpanel").count(), 0, "the dock starts closed");
     assert.match(await inspector.latest.innerText(), /^POST\s+…\/leases\/job-lock\/release\s+→ 200 released/);
-    await lesson.diagram.getByRole("button", { name: /^A to ledger: write \$120/ }).click();
+    await lesson.diagram.getByRole("button", { name: /^A to Ledger: write \$120/ }).click();
     await inspector.section("Response").getByText("Response lost.").waitFor();
     assert.match(await inspector.section("Rows changed").innerText(), /value: 100 → 120/);
     await inspector.details.getByRole("heading", { name: /^write: A/ }).waitFor();

@@ -19,7 +19,7 @@ test("in doubt after a yes, and out of it by the alarm", () =>
 
     // It dies with its decision on disk: both wait, and it is drawn so.
     await lesson.run();
-    assert.match((await rowsIn(stage)).join("\n"), /tx-1: logs COMMIT\ntx-1: crashes/);
+    assert.match((await rowsIn(stage)).join("\n"), /Coordinator: logs COMMIT\nCoordinator: crashes/);
     assert.match(await stage.innerText(), /Alice\s+\$100\s+\$30 stuck in doubt\s+\$70 available/);
     await assertAccessibleInBothThemes(page, "in doubt");
 
@@ -114,7 +114,7 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     await alice.getByText("faults active").waitFor();
     await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).first().click();
     await page.keyboard.press("Escape");
-    const deliver = lesson.diagram.getByRole("button", { name: "Deliver: YES from alice to tx-1" });
+    const deliver = lesson.diagram.getByRole("button", { name: "Deliver: YES from Alice to Coordinator" });
     await deliver.click();
     await deliver.waitFor({ state: "detached" });
     // The coordinator gives votes a second. Whoever needs longer has let it decide without hers.

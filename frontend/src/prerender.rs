@@ -10,21 +10,20 @@ use std::path::Path;
 
 use any_spawner::Executor;
 use frontend_core::playback::{Playback, Snapshot};
-use frontend_core::test_logs::{label, play, shortest_win};
+use frontend_core::test_logs::{COURSE, play, shortest_win};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use lessons::script;
 use protocol::trace::TraceEvent;
 use search::challenge::SLUGS;
 
-use crate::client::lab_view::PRESET;
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
 const SIZES: [(&str, StillSize); 2] =
-    [("wide", StillSize(860.0, 440.0)), ("narrow", StillSize(356.0, 340.0))];
+    [("wide", StillSize(860.0, Some(440.0))), ("narrow", StillSize(356.0, Some(340.0)))];
 
 #[test]
 fn stills_match_the_rendered_diagram() {
@@ -56,9 +55,9 @@ fn home_page() -> String {
     let mut events: Vec<TraceEvent> = events.expect("a recording");
     // Drop the last event, which enables the fence.
     events.pop();
-    let mut log = Playback::new(PRESET).with_clients(&["A", "B"].map(label));
+    let mut log = crate::pages::home::empty_log();
     events.into_iter().for_each(|event| log.push(event));
-    still(&log, log.len())
+    still(&log, &log.snapshot_at(log.len()))
 }
 
 /// The damage that a challenge asks for, without the rows that would show how to cause it.
@@ -71,7 +70,7 @@ fn challenge(slug: &str) -> String {
     if let Some((ledger, label)) = snapshot.first_resource().zip(view.ledger_harm) {
         snapshot.emphasis.show_damage(ledger, label);
     }
-    in_size(StillSize(400.0, 150.0), || diagram(&log, &snapshot)) + "\n"
+    in_size(StillSize(400.0, Some(150.0)), || diagram(&log, &snapshot)) + "\n"
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
@@ -80,6 +79,14 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     let script = script::parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
+    let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);
+    let focus = COURSE.focus[position.expect("a lesson")].steps_of(&variant);
+    let names: Vec<_> = focus.into_iter().flat_map(|step| step.names).collect();
+    let still = |log: &Playback, n_events: usize| {
+        let mut snapshot = log.snapshot_at(n_events);
+        snapshot.emphasis.names.set_story(&names);
+        still(log, &snapshot)
+    };
     let beginning = still(&Playback::for_script(&script, &variant), 0);
     let log = play(script, &variant);
     let first_question = steps.iter().position(|step| step.prediction(&variant).is_some());
@@ -90,9 +97,9 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     [beginning, still(&log, log.pause_position(end.unwrap_or(log.len())))]
 }
 
-/// Renders the diagram at cursor `n_events`, once for each size.
-fn still(log: &Playback, n_events: usize) -> String {
-    in_each_size(|| diagram(log, &log.snapshot_at(n_events)))
+/// Renders the diagram once for each size.
+fn still(log: &Playback, snapshot: &Snapshot) -> String {
+    in_each_size(|| diagram(log, snapshot))
 }
 
 fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
@@ -101,9 +108,9 @@ fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
 }
 
 /// Like [`still`], for the first lesson's diagram.
-fn anatomy_still(log: &Playback, n_events: usize) -> String {
+fn anatomy_still(log: &Playback, snapshot: &Snapshot) -> String {
     in_each_size(|| {
-        let anatomy = Signal::stored(Anatomy::of(log.events().take(n_events)));
+        let anatomy = Signal::stored(Anatomy::of(log.events().take(snapshot.cursor)));
         view! { <AnatomyDiagram anatomy /> }.to_html()
     })
 }

@@ -133,7 +133,7 @@ pub struct StepFocus {
     /// The IDs of the listings beside the diagram.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub listings: Vec<String>,
-    /// What objects are in the lesson's story, such as `Email service`.
+    /// What objects are in the lesson's story, in mid-sentence form, such as `the email service`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<(NodeId, String)>,
 }
@@ -170,7 +170,8 @@ impl StepFocus {
         self.damage.iter().chain(&self.more_damage)
     }
 
-    /// Keeps the rows of one sender's operation in the diagram when others fold.
+    /// Selects the rows of one sender's operation without rewording them. The diagram keeps every row
+    /// with or without this.
     pub fn keep_rows(&mut self, sender: &str, operation: &str) {
         let (sender, operation) = (sender.to_owned(), operation.to_owned());
         self.row_labels.push(RowLabel { sender, operation, labels: Vec::new() });

@@ -84,14 +84,15 @@ pub fn label(place: Place, event: &TraceEvent) -> Option<String> {
     dispatch!(event.node.object_kind()?, diagram::label(place, &event.kind))
 }
 
-/// The card that shows a node's present state.
-pub fn card(node: &NodeId, moment: Moment<'_>) -> Card {
+/// The card that shows a node's present state. `transfers` are the coordinators whose rows are
+/// drawn, latest first.
+pub fn card(node: &NodeId, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
     let snapshot = moment.snapshot;
     let card = match (snapshot.object(node), snapshot.client(node)) {
         (Some(object), _) => {
             dispatch!(object.kind, diagram::card(object, moment)).with_faults(&object.host)
         }
-        (_, Some(own)) => client::card(own, moment),
+        (_, Some(own)) => client::card(own, moment, transfers),
         _ => Card::default(),
     };
     card.with_consequence(snapshot.emphasis.consequence(node))

@@ -8,3 +8,4 @@ pub mod columns;
 pub mod grid;
 pub mod measure;
 pub mod shape;
+mod titles;

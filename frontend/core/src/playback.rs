@@ -9,8 +9,8 @@
 
 use std::sync::Arc;
 
-use lessons::script::Script;
-use protocol::ids::{Label, NodeId};
+use lessons::script::{ClientCommand, Command, Script};
+use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -26,6 +26,7 @@ pub(crate) mod intervals;
 mod lookup;
 mod code;
 pub mod money;
+mod names;
 mod object;
 pub mod rejection;
 pub mod snapshot;
@@ -43,6 +44,7 @@ pub use emphasis::{Consequence, Tone};
 pub use host_state::HostState;
 pub(crate) use host_state::is_partition;
 pub use money::Money;
+pub use names::{Badge, Names};
 pub use object::{Fence, Lease, Object, Resource, State, Transaction};
 pub use snapshot::Snapshot;
 pub use status::Status;
@@ -104,7 +106,16 @@ impl Playback {
 
     /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
     pub fn for_script(script: &Script, variant: &str) -> Self {
-        Self::new(script.preset(variant))
+        let mut log = Self::new(script.preset(variant));
+        let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
+        for line in lines.filter(|line| line.only.includes(variant)) {
+            if let Command::Act { act, .. } = &line.command
+                && let ClientCommand::Write { resource, is_conditional: true, .. } = act
+            {
+                log.latest.compared.push(NodeId::Object(ObjectKind::Resource, resource.clone()));
+            }
+        }
+        log.with_cast(&script.cast.objects)
             .with_clients(&script.cast.clients)
             .with_objects(script.initial_objects(variant))
             .with_rules(script.initial_rules(variant))
@@ -114,6 +125,18 @@ impl Playback {
     /// The initial rules of the lab's objects.
     pub fn preset(&self) -> Preset {
         self.latest.preset
+    }
+
+    /// Announces the objects that a scenario will use, which decides how they are named.
+    pub fn with_cast(mut self, objects: &[NodeId]) -> Self {
+        self.latest.emphasis.names.declare(objects);
+        self.checkpoints = vec![self.latest.clone()];
+        self
+    }
+
+    /// The names, without those that a lesson gives in its steps.
+    pub fn names(&self) -> &Names {
+        &self.latest.emphasis.names
     }
 
     /// Adds clients to the initial snapshot, in the given order.

@@ -1,8 +1,8 @@
 //! Turns a part of the log into the rows of a sequence diagram, in plain Rust.
 //!
 //! [`trips`] collects the messages and how far each has come. [`arrows`] and [`notes`] make rows of
-//! the trips and of the other events, [`merge`] joins repeats, and [`fold`] hides what does not fit,
-//! by its [`relevance`]. A row has only typed fields. [`labels`] words it, and
+//! the trips and of the other events, [`merge`] joins repeats, and [`summary`] finds the runs that
+//! can shrink. A row has only typed fields. [`labels`] words it, and
 //! [`crate::layout::grid`] places it.
 //!
 //! Invariant: rows are in log order, and fixed rules decide what each shows. Nothing here guesses
@@ -17,16 +17,15 @@ use crate::playback::{CHECKPOINT_EVERY, Consequence, Playback, Snapshot, Tone};
 
 mod arrows;
 mod durations;
-pub mod fold;
 pub mod labels;
 mod merge;
 mod notes;
-mod relevance;
+pub(crate) mod summary;
 mod trips;
 
 pub use crate::playback::trip::Loss;
 
-/// How many events a diagram has rows for, until the reader asks for more.
+/// How many events a diagram has rows for, until the reader scrolls to the first.
 const WINDOW: usize = 256;
 /// How far back it reaches for the start of a fault or a doubt that still lasts.
 const WINDOW_MAX: usize = 2_000;
@@ -40,7 +39,8 @@ pub struct Row<'a> {
     pub born: usize,
     /// Every event that the row stands for.
     pub events: Vec<usize>,
-    pub rank: Rank,
+    /// Whether it shows a change of state, a rejection or a fault, and not just routine traffic.
+    pub is_news: bool,
     pub tone: Tone,
     /// How many identical rows were merged into this one.
     pub n_times: usize,
@@ -49,19 +49,6 @@ pub struct Row<'a> {
     /// Whether a participant's in-doubt bar begins in this row.
     pub begins_doubt: bool,
     pub content: Content<'a>,
-}
-
-/// How long a row resists folding.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Rank {
-    /// An acknowledgment, a cleanup or a gap.
-    Minor,
-    /// A request that changes nothing.
-    Routine,
-    /// A change to an object's state.
-    Change,
-    /// A fault, a rejection, damage, or a change of holder or decision.
-    Key,
 }
 
 #[derive(Clone, Debug)]
@@ -110,6 +97,8 @@ pub struct Call<'a> {
     pub is_duplicate: bool,
     /// Whether a client asks for a transfer that it or another client has already asked for.
     pub is_retry: bool,
+    /// The version of the key afterward, where writes compare versions.
+    pub version: Option<u64>,
 }
 
 /// One sender and one recipient, in the direction of the arrow.
@@ -147,12 +136,12 @@ pub enum Note<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn new(index: usize, rank: Rank, tone: Tone, content: Content<'a>) -> Self {
+    fn new(index: usize, is_news: bool, tone: Tone, content: Content<'a>) -> Self {
         Self {
             index,
             born: index,
             events: vec![index],
-            rank,
+            is_news,
             tone,
             n_times: 1,
             took_ms: None,
@@ -174,6 +163,25 @@ impl<'a> Row<'a> {
             Content::Note(nodes, _) => nodes.iter().collect(),
             Content::Gap(_) => Vec::new(),
         }
+    }
+
+    /// The client that the row is about.
+    pub(crate) fn client(&self) -> Option<&NodeId> {
+        self.nodes().into_iter().find(|node| node.is_client())
+    }
+
+    /// The event that the row notes.
+    pub(crate) fn noted(&self) -> Option<&'a TraceEvent> {
+        if let Content::Note(_, Note::Event(event)) = self.content { Some(event) } else { None }
+    }
+
+    pub(crate) fn has_any(&self, events: &[usize]) -> bool {
+        events.iter().any(|index| self.events.contains(index))
+    }
+
+    /// Whether this is a participant's INQUIRE, or the response to one.
+    pub(crate) fn is_inquiry(&self) -> bool {
+        self.arrow().is_some_and(|arrow| matches!(arrow.call.operation, "inquire" | "status"))
     }
 
     /// Whether this is the PREPARE to which a participant voted yes.
@@ -211,7 +219,7 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
     let events: Range<usize> = start..snapshot.cursor.min(log.len());
     let trips = trips::collect(log, events.clone());
     let mut rows = notes::rows(log, snapshot, events, &trips);
-    rows.extend(arrows::rows(log, &trips, &rows));
+    rows.extend(arrows::rows(log, snapshot, &trips, &rows));
     rows.sort_by_key(|row| (row.index, order_within_event(log, row)));
     durations::add(log, snapshot, &mut rows);
     let mut rows = merge::merged(log, snapshot, rows);

@@ -122,15 +122,6 @@ pub fn title(node: &NodeId) -> String {
     }
 }
 
-/// The node as the head of its column: `Client A`, `Lease orders`.
-pub fn heading(node: &NodeId) -> String {
-    match node {
-        NodeId::Object(ObjectKind::Apiserver, _) => title(node),
-        NodeId::Object(kind, name) if name_includes_kind(*kind, name.as_str()) => title(node),
-        _ => capitalize(&plain_name(node)),
-    }
-}
-
 /// Whether the name already includes its kind, as `shard-1` does.
 pub(crate) fn name_includes_kind(kind: ObjectKind, name: &str) -> bool {
     name.starts_with(kind.as_str())

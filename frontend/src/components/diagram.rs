@@ -17,14 +17,37 @@ mod cards;
 mod drawing;
 mod events;
 pub(crate) mod held;
+mod history;
 mod inspection;
 mod menu;
 pub(crate) mod observe;
 pub(crate) mod selection;
+pub(crate) mod whole;
 
 use held::Deliveries;
 use inspection::Inspection;
+use observe::StillSize;
 use selection::Selection;
+
+/// Context that lets a diagram's children point at its rows.
+#[derive(Clone, Copy)]
+pub(crate) struct Rows {
+    grid: Memo<Grid>,
+    inspection: Inspection,
+}
+
+impl Rows {
+    /// Marks the rows of these events, and scrolls to the first.
+    pub(crate) fn mark(self, events: Vec<usize>) {
+        self.inspection.mark(events);
+    }
+
+    /// The text of each marked row.
+    pub(crate) fn marked(self) -> Vec<String> {
+        let grid = self.grid.read();
+        grid.entries.iter().filter(|it| it.is_marked).map(|it| it.text.clone()).collect()
+    }
+}
 
 /// Draws a log up to a snapshot, with a caption.
 #[component]
@@ -54,15 +77,19 @@ pub fn Diagram(
 ) -> impl IntoView {
     let figure = NodeRef::<Figure>::new();
     let size = observe::size_of(figure);
-    let is_still = use_context::<observe::StillSize>().is_some();
-    let inspection = Inspection::new(snapshot, size);
+    let still = use_context::<StillSize>();
+    let is_still = still.is_some();
+    let inspection = Inspection::new(snapshot);
     let shown = Memo::new(move |_| inspection.snapshot().unwrap_or_else(|| snapshot.get()));
     let grid = Memo::new(move |_| {
         let (width, height) = size.get();
-        let view =
-            View { width, height, has_controls: deliveries.is_some(), ..inspection.history() };
+        let (has_controls, reading) = (deliveries.is_some(), inspection.reading());
         // The rows depend only on the events before the snapshot, which never change.
-        Grid::new(&playback.read_untracked(), &shown.read(), view)
+        let (log, shown) = (playback.read_untracked(), shown.read());
+        match still {
+            Some(StillSize(_, None)) => Grid::whole(&log, &shown, width),
+            _ => Grid::new(&log, &shown, View { width, height, has_controls, reading }),
+        }
     });
     let time = Signal::derive(move || {
         let (cursor, at_ms) = shown.with(|shown| (shown.cursor, shown.at_ms));
@@ -79,12 +106,12 @@ pub fn Diagram(
         };
         caption.get().or_else(of_event).unwrap_or_default()
     });
-    observe::keep_present_in_view(figure, inspection);
+    provide_context(Rows { grid, inspection });
     let controls = move || {
         view! {
             {events::list(grid, inspection, deliveries, opens_requests)}
             {cards::buttons(grid, shown, selection)}
-            {inspection.follow_button(playback, snapshot)}
+            {inspection.follow_button(playback, grid)}
         }
     };
     let description = is_still.then(|| match plain(&caption.read_untracked()) {
@@ -92,7 +119,7 @@ pub fn Diagram(
         text => text,
     });
     view! {
-        <figure class="stage" node_ref=figure style=move || inspection.frame_style()>
+        <figure class="stage" node_ref=figure>
             <div class="stage-room">
                 <div class="stage-canvas">
                     {drawing::svg(grid, shown, time, description)}
@@ -100,6 +127,7 @@ pub fn Diagram(
                 </div>
                 {selection.map(menu::open_menu)}
             </div>
+            {(!is_still).then(|| whole::on_demand(playback, shown))}
             <figcaption>
                 <p class="stage-caption"><span>{move || with_code(&caption.read())}</span></p>
                 {children.map(|children| children())}

@@ -10,6 +10,7 @@ use protocol::trace::TraceKind;
 use wasm_bindgen_futures::spawn_local;
 
 use super::copy_button::CopyButton;
+use super::diagram::whole;
 use super::icon::Icon;
 use super::keys::Dialog;
 use crate::browser::storage;
@@ -96,7 +97,7 @@ pub(crate) fn SharePanel(
     let on_svg = Callback::new(move |()| {
         spawn_local(async move {
             let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
-            match image::svg(&title, fragment.as_deref()).await {
+            match whole::while_drawn(image::svg(&title, fragment.as_deref())).await {
                 Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
                 None => status.set(image_error),
             }
@@ -105,7 +106,7 @@ pub(crate) fn SharePanel(
     let on_png = Callback::new(move |()| {
         spawn_local(async move {
             let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
-            match image::png(&title, fragment.as_deref()).await {
+            match whole::while_drawn(image::png(&title, fragment.as_deref())).await {
                 Some(bytes) => save("png", "image/png", &bytes),
                 None => status.set(image_error),
             }
@@ -143,8 +144,8 @@ pub(crate) fn SharePanel(
     };
     let has_scenario = scenario.is_some();
     let png_description = match has_scenario {
-        true => "The diagram and its caption. Can be imported into the sandbox.",
-        false => "The diagram and its caption.",
+        true => "The diagram of the whole run, and its caption. Can be imported into the sandbox.",
+        false => "The diagram of the whole run, and its caption.",
     };
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">

@@ -11,6 +11,8 @@ use leptos::prelude::*;
 use crate::chunks::lazy_view;
 use demo::Demo;
 use scenario::DemoState;
+#[cfg(test)]
+pub(crate) use scenario::empty_log;
 use transfer::TransferDemo;
 
 /// `/`

@@ -124,7 +124,9 @@ pub(crate) async fn font_faces(fonts: &[Font]) -> String {
 /// Returns the SVG source and its width and height.
 fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), JsValue> {
     let find = |selector: &str| document().query_selector(selector).ok().flatten();
-    let diagram = find(".stage-drawing").ok_or("nothing is drawn")?;
+    // Lesson 0 has no rows, and so only one drawing.
+    let diagram = find(".stage-whole > svg").or_else(|| find(".stage-drawing"));
+    let diagram = diagram.ok_or("nothing is drawn")?;
     let root = element("svg", &[("xmlns", SVG_NAMESPACE)])?;
     let (width, mut height) = size(&diagram);
     height += GAP;
@@ -229,7 +231,7 @@ fn inline_styles(
             None => false,
         };
         if !is_same {
-            copy.set_attribute(name, &value)?;
+            copy.set_attribute(name, &portable(value))?;
         }
     }
     let has_pattern_transform = copy.has_attribute("patternTransform");
@@ -249,7 +251,22 @@ fn styles(element: &Element) -> Option<CssStyleDeclaration> {
 }
 
 fn property(element: &Element, name: &str) -> String {
-    styles(element).and_then(|styles| styles.get_property_value(name).ok()).unwrap_or_default()
+    let value = styles(element).and_then(|styles| styles.get_property_value(name).ok());
+    portable(value.unwrap_or_default())
+}
+
+/// Rewrites `color(srgb …)`, which a browser computes for a mixed color, and which librsvg paints
+/// black. Any other value is returned unchanged.
+fn portable(value: String) -> String {
+    let Some(channels) = value.strip_prefix("color(srgb ") else { return value };
+    let numbers = channels.split([' ', '/', ')']);
+    let numbers: Vec<f64> = numbers.filter_map(|it| it.parse().ok()).collect();
+    let Some((rgb, alpha)) = numbers.split_first_chunk::<3>() else { return value };
+    let [r, g, b] = rgb.map(|channel| (channel * 255.0).round() as u8);
+    match alpha {
+        [alpha] => format!("rgba({r}, {g}, {b}, {alpha})"),
+        _ => format!("rgb({r}, {g}, {b})"),
+    }
 }
 
 /// Builds a PNG `tEXt` chunk that contains `fragment`.
@@ -303,6 +320,13 @@ pub(super) fn embedded_fragment(file: &[u8]) -> Option<Result<String, String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn mixed_colors_are_written_as_rgb() {
+        let values = ["color(srgb 1 0.5 0)", "color(srgb 0 0 1 / 0.25)", "none"];
+        let expected = ["rgb(255, 128, 0)", "rgba(0, 0, 255, 0.25)", "none"];
+        assert_eq!(values.map(|it| portable(it.to_owned())), expected);
+    }
 
     #[test]
     fn scenario_is_extracted_from_png_and_svg() {

@@ -12,7 +12,7 @@ use crate::playback::rejection::rejection_outcome;
 use crate::playback::transfer::Progress;
 use crate::playback::verdict::{Damage, Finding, Promise, Verdict, WriteEffect};
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::sequence::{self, Part, Rank, Row};
+use crate::sequence::{self, Part, Row};
 use crate::wording::{
     capitalize, decision_name, dollars, earlier_imbalance, keyed_value, named, signed_dollars,
 };
@@ -48,13 +48,12 @@ fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
             .iter()
             .copied()
             .find(|index| rejection_outcome(&log.at(*index).kind).is_some())?;
-        let retries = |later: &Row<'_>| {
-            later.index > index && later.nodes() == row.nodes() && later.rank >= Rank::Change
-        };
+        let retries =
+            |later: &Row<'_>| later.index > index && later.nodes() == row.nodes() && later.is_news;
         let is_overcome = row.nodes()[0].is_client() && rows.iter().any(retries);
         (row.arrow()?.part == Part::Request && !is_overcome).then_some(index)
     });
-    let last = rows.iter().rfind(|row| row.rank >= Rank::Change).or(rows.last())?;
+    let last = rows.iter().rfind(|row| row.is_news).or(rows.last())?;
     // A message between objects does its work after it has arrived.
     let result = last
         .arrow()

@@ -2,7 +2,7 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::playback::{Consequence, HostState, Snapshot, Tone};
+use crate::playback::{Badge, Consequence, HostState, Snapshot, Tone};
 use crate::wording::{clock_offset_label, countdown, round_span};
 
 /// The present, as a card sees it.
@@ -25,6 +25,8 @@ pub struct Card {
     pub is_down: bool,
     /// An account's available, reserved and incoming funds, as fractions of its bar.
     pub funds: Option<[f64; 3]>,
+    /// The client that holds this lock.
+    pub holder: Option<Badge>,
     pub details: Vec<Detail>,
 }
 
@@ -105,6 +107,7 @@ impl Card {
     pub(super) fn held(holder: &str, left_ms: u64, ttl_ms: u64, moment: Moment<'_>) -> Self {
         let fraction = left_ms as f64 / ttl_ms.max(left_ms).max(1) as f64;
         let mut card = Self { icon: Some(Icon::Ring(fraction)), ..Self::new(holder, Tone::Held) };
+        card.holder = moment.snapshot.emphasis.names.badge(holder);
         match (moment.snapshot.emphasis.hides_timers, moment.is_running) {
             (true, _) => {}
             (false, true) => card.add(format!("{} left", countdown(left_ms)), Tone::Held),
@@ -136,7 +139,8 @@ pub fn shared(members: &[(&NodeId, Card)], moment: Moment<'_>) -> Card {
     // Two members have a line each.
     if members.len() == 2 && !is_one_host {
         for (node, own) in members {
-            card.add_either(format!("{}: {}", node.name(), own.value), &own.value, own.tone);
+            let name = moment.snapshot.emphasis.names.short(node);
+            card.add_either(format!("{name}: {}", own.value), &own.value, own.tone);
         }
         return card;
     }

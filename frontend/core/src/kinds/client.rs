@@ -1,6 +1,6 @@
 //! A client's card and notes in the diagram.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
 use super::card::{Card, Moment};
@@ -37,20 +37,37 @@ pub fn note(event: &TraceKind) -> Option<String> {
 }
 
 /// What the client believes that it holds, and whether that is true.
-pub fn card(client: &Client, moment: Moment<'_>) -> Card {
-    let mut card = belief(client, moment).unwrap_or_else(|| without_belief(client, moment));
-    if let Activity::Paused { since_ms } = client.activity {
-        card.is_down = true;
-        let paused_ms = moment.now_ms.saturating_sub(since_ms);
-        match moment.is_running && !moment.snapshot.emphasis.hides_timers && paused_ms >= 1_000 {
-            true => {
-                card.add_either(format!("paused {}", countdown(paused_ms)), "paused", Tone::Fault)
-            }
-            false => card.add("paused", Tone::Fault),
-        }
-    }
+pub fn card(client: &Client, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
+    let belief = belief(client, moment);
+    let mut card = match client.activity {
+        Activity::Paused { since_ms } => paused(client, belief, since_ms, moment),
+        _ => belief.unwrap_or_else(|| without_belief(client, moment, transfers)),
+    };
     if client.clock_offset_ms != 0 {
         card.add(clock_offset_label(client.clock_offset_ms), Tone::Fault);
+    }
+    card
+}
+
+/// What a paused client will act on when it resumes: its last read, and its `belief` in a lock.
+fn paused(client: &Client, belief: Option<Card>, since_ms: u64, moment: Moment<'_>) -> Card {
+    let mut card = Card { is_down: true, ..Card::new("paused", Tone::Fault) };
+    if let Some((read, value)) = client.last_read() {
+        let (text, short) = match moment.snapshot.shows_versions(&read.resource) {
+            true => {
+                let short = format!("{value}, version {}", read.version);
+                (format!("remembers {short}"), short)
+            }
+            false => (format!("remembers {value}"), format!("read {value}")),
+        };
+        card.add_either(text, short, Tone::Plain);
+    }
+    if let Some(Card { value, tone, .. }) = belief {
+        let state = if tone == Tone::Held { "valid" } else { "stale" };
+        card.add_either(format!("{value}: {state}"), state, tone);
+    }
+    if moment.is_running && !moment.snapshot.emphasis.hides_timers {
+        card.add(format!("for {}", countdown(moment.now_ms.saturating_sub(since_ms))), Tone::Fault);
     }
     card
 }
@@ -86,17 +103,20 @@ fn belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) -> Optio
     Some(card)
 }
 
-fn without_belief(client: &Client, Moment { snapshot, now_ms, .. }: Moment<'_>) -> Card {
+fn without_belief(
+    client: &Client,
+    Moment { snapshot, now_ms, .. }: Moment<'_>,
+    transfers: &[NodeId],
+) -> Card {
     let plain = |value: &str| Card::new(value, Tone::Plain);
     if is_awaiting_outcome(client, snapshot) {
         return plain("waiting");
     }
-    // A step can return to an earlier transaction, and the card is read beside that one's messages.
-    let involved = &snapshot.emphasis.involved;
-    let in_step = client.outcomes.iter().rfind(|outcome| involved.contains(&outcome.transaction));
-    if let Some(outcome) = in_step.or(client.outcomes.last()) {
-        let (mut card, transaction) = (plain(&outcome.label), outcome.transaction.name());
-        card.add_either(format!("outcome of {transaction}"), transaction, Tone::Plain);
+    let outcome_of = |node: &NodeId| client.outcomes.iter().find(|it| it.transaction == *node);
+    if let Some(outcome) = transfers.iter().find_map(outcome_of) {
+        let (mut card, name) =
+            (plain(&outcome.label), snapshot.emphasis.names.short(&outcome.transaction));
+        card.add_either(format!("asked {name}"), "outcome", Tone::Plain);
         return card;
     }
     let has = |kind| snapshot.objects.iter().any(|object| object.kind == kind);
@@ -121,24 +141,4 @@ fn is_awaiting_outcome(client: &Client, snapshot: &Snapshot) -> bool {
     on.object_kind() == Some(ObjectKind::Transaction)
         && !is_answered
         && !snapshot.object(on).is_some_and(Object::is_finished)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::test_logs::{lesson, node};
-
-    #[test]
-    fn the_card_shows_the_outcome_of_the_transaction_in_the_open_step() {
-        let log = lesson("the-coordinator-dies", "decided");
-        let shown = |step| {
-            let mut snapshot = log.snapshot_at(log.len());
-            log.stage(&mut snapshot, Some(step), &[]);
-            let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
-            let card = card(snapshot.client(&node("client/App")).unwrap(), moment);
-            format!("{}, {}", card.value, card.details[0].text)
-        };
-        assert_eq!(shown("second"), "aborted, outcome of tx-2");
-        assert_eq!(shown("back"), "unknown, outcome of tx-1");
-    }
 }

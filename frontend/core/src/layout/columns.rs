@@ -2,11 +2,10 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::measure;
-use super::shape::first_fit;
-use crate::playback::{Client, Object, Snapshot};
+use super::grid::Metrics;
+use super::titles;
+use crate::playback::{Badge, Client, Object, Snapshot};
 use crate::sequence::is_quorum_member;
-use crate::wording::{heading, role};
 
 /// With more columns than this, the nodes that are not involved start to share.
 const COMFORTABLE: usize = 5;
@@ -17,8 +16,10 @@ const MEMBER_SPACING: f64 = 30.0;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Column {
     pub nodes: Vec<NodeId>,
-    /// What its only node is in a lesson's story.
-    story_name: Option<String>,
+    /// It fits the column, and differs from every other title.
+    pub title: String,
+    /// Set if its only node is a client.
+    pub badge: Option<Badge>,
     /// The middle.
     pub x: f64,
     pub width: f64,
@@ -39,58 +40,6 @@ impl Column {
         let position = self.nodes.iter().position(|member| member == node)? as f64;
         Some(self.x + (position - (self.nodes.len() - 1) as f64 / 2.0) * self.spacing())
     }
-
-    /// The title of its card. The column's own title has the role.
-    pub fn name(&self, size: f64, width: f64) -> String {
-        let [long, short] = self.titles();
-        match self.is_shared() {
-            true => first_fit(&[&long, &short], size, width),
-            false => first_fit(&[&short, self.nodes[0].name()], size, width),
-        }
-    }
-
-    /// Its title, and a shorter one.
-    fn titles(&self) -> [String; 2] {
-        if let Some(name) = &self.story_name {
-            return [name.clone(), name.clone()];
-        }
-        let (first, n) = (&self.nodes[0], self.nodes.len());
-        let is_mixed = self.nodes.iter().any(|node| node.object_kind() != first.object_kind());
-        let (long, short) = match first.object_kind() {
-            _ if n == 1 => {
-                // An API server's name is that of its Lease, which is on its card.
-                let needs_role = matches!(first.object_kind(), None | Some(ObjectKind::Apiserver));
-                return [
-                    heading(first),
-                    if needs_role { heading(first) } else { first.name().to_owned() },
-                ];
-            }
-            _ if is_mixed => ("other node", "other"),
-            None => ("client", "client"),
-            Some(ObjectKind::Server) => ("lock server", "server"),
-            Some(ObjectKind::Transaction) => ("coordinator", "transfer"),
-            Some(kind) => (role(kind), kind.as_str()),
-        };
-        [format!("{n} {long}s"), format!("{n} {short}s")]
-    }
-}
-
-/// A title for each column that fits `width`. Either all of them name their role, or none.
-pub fn titles(columns: &[Column], size: f64, width: f64) -> Vec<String> {
-    let titles: Vec<_> = columns.iter().map(Column::titles).collect();
-    let has_room = titles.iter().all(|[long, _]| measure::sans(long, size) <= width);
-    let fitted =
-        |(column, [long, short]): (&Column, &[String; 2])| match has_room || column.is_shared() {
-            true => first_fit(&[long, short], size, width),
-            false => first_fit(&[short, column.nodes[0].name()], size, width),
-        };
-    columns.iter().zip(&titles).map(fitted).collect()
-}
-
-/// Whether the nodes need more than `n_max` columns, even if the idle ones share.
-pub(crate) fn is_crowded(snapshot: &Snapshot, n_max: usize) -> bool {
-    let involved: Vec<_> = snapshot.emphasis.involved.iter().collect();
-    groups(snapshot, &involved, n_max).len() > n_max
 }
 
 /// The nodes that share a column even if there is room: a quorum, a host's objects, and idle nodes.
@@ -113,13 +62,14 @@ fn is_uninvolved(snapshot: &Snapshot, node: &NodeId) -> bool {
         && !snapshot.host_groups.iter().any(|host| host.contains(node))
 }
 
-/// At most `n_max` columns that fill `width`. `drawn` are the nodes that a visible row touches.
+/// The columns that fill `width`. `drawn` are the nodes that a visible row touches.
 pub(crate) fn arrange(
     snapshot: &Snapshot,
     drawn: &[&NodeId],
-    n_max: usize,
+    metrics: Metrics,
     width: f64,
 ) -> Vec<Column> {
+    let n_max = (width / metrics.column_min) as usize;
     let mut groups = groups(snapshot, drawn, n_max);
     // A client that only asks for transfers gives up its column before the objects share one.
     if groups.len() > n_max && snapshot.money().is_some() {
@@ -140,15 +90,17 @@ pub(crate) fn arrange(
         let (last, n) = (groups.pop().unwrap_or_default(), groups.len());
         groups[n - 1].extend(last);
     }
-    let width = width / groups.len() as f64;
-    let column = |(position, nodes): (usize, Vec<NodeId>)| Column {
-        story_name: (snapshot.emphasis.names.iter())
-            .find_map(|(node, name)| (nodes == [node.clone()]).then(|| name.clone())),
-        nodes,
-        x: (position as f64 + 0.5) * width,
-        width,
+    let names = &snapshot.emphasis.names;
+    let (titles, mut right) = (titles::fit(&groups, names, metrics, width), 0.0);
+    let column = |(nodes, (title, width)): (Vec<NodeId>, (String, f64))| {
+        let badge = match nodes.as_slice() {
+            [NodeId::Client(name)] => names.badge(name.as_str()),
+            _ => None,
+        };
+        right += width;
+        Column { nodes, title, badge, x: right - width / 2.0, width }
     };
-    groups.into_iter().enumerate().map(column).collect()
+    groups.into_iter().zip(titles).map(column).collect()
 }
 
 fn is_same_kind(a: &NodeId, b: &NodeId) -> bool {
@@ -180,7 +132,7 @@ fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<
     let objects =
         snapshot.objects.iter().filter(|object| !emphasis.upcoming.contains(&object.node));
     let is_crowded = snapshot.clients.len() + objects.clone().count() > n_comfortable;
-    // A finished coordinator gives up its column once its rows have folded.
+    // A finished coordinator gives up its column once its rows are out of view.
     let has_successor = drawn.iter().any(|node| node.object_kind() == Some(Transaction));
     let has_left = |object: &Object| {
         (is_crowded || has_successor)

@@ -1,84 +1,63 @@
 //! Places the rows of a sequence diagram in a frame: names at the top, cards at the bottom, and one
 //! slot for each row between them.
 //!
-//! Invariant: a label has its own row, so nothing is routed and no position is searched for. Text never
-//! shrinks to fit: rows fold, and columns are shared.
+//! Invariant: the visible rows are consecutive. Text never shrinks to fit: calls shrink to a summary,
+//! older rows scroll off the top, and columns are shared. A label has its own slot, so nothing is
+//! routed and no position is searched for.
 
-use protocol::ids::NodeId;
+use std::ops::Range;
+
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::MessageId;
 
+use super::cards;
 use super::columns::{self, Column};
 use super::shape::{Group, Rect};
-use crate::playback::{Playback, Snapshot, Tone};
-use crate::sequence::{self, Content, Part, Rank, Row, fold, labels};
-use crate::wording::round_span;
+use crate::playback::{Badge, Names, Playback, Snapshot};
+use crate::sequence::{self, Part, Row, labels};
 
 mod bars;
+mod ground;
+mod metrics;
 mod rows;
+mod slots;
 
-/// A narrower diagram has smaller text.
-const COMPACT_WIDTH: f64 = 480.0;
+pub use metrics::Metrics;
+use slots::Slot;
+
 const CARD_WIDTH_MAX: f64 = 184.0;
+/// The space between a label and the frame.
+const MARGIN: f64 = 4.0;
 /// The distance between a lifeline and the wall that cuts it off.
 const WALL_DISTANCE: f64 = 16.0;
-/// The greatest height of a row, as a multiple of its text size.
-const PITCH_MAX_EM: f64 = 3.0;
+/// The most rows in a diagram of a whole run.
+pub const WHOLE_ROWS_MAX: usize = 200;
+/// How many times a diagram of a whole run reaches further back for them.
+const WHOLE_EXTENSIONS: usize = 15;
 
-/// The sizes that a frame's rows and cards have, in pixels.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Metrics {
-    pub is_compact: bool,
-    pub text: f64,
-    /// The height of a row.
-    pub pitch: f64,
-    /// The height of the names above the rows.
-    pub head: f64,
-    pub card: f64,
-    column_min: f64,
-}
-
-impl Metrics {
-    fn of(width: f64, height: f64) -> Self {
-        match width < COMPACT_WIDTH {
-            true => Self {
-                is_compact: true,
-                text: 12.0,
-                pitch: 24.0,
-                head: 20.0,
-                card: 76.0,
-                column_min: 68.0,
-            },
-            false => {
-                let pitch = (height / 17.0).floor().clamp(26.0, 34.0);
-                Self {
-                    is_compact: false,
-                    text: 14.0,
-                    pitch,
-                    head: 24.0,
-                    card: 86.0,
-                    column_min: 96.0,
-                }
-            }
-        }
-    }
-
-    /// Lets each row use up to `height`, if there are few.
-    fn spread(&mut self, height: f64) {
-        self.pitch = height.min(self.text * PITCH_MAX_EM).floor().max(self.pitch);
-    }
-}
-
-/// A diagram's frame, and which part of its history the reader has asked for.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+/// A diagram's frame, and what the reader has asked to see in it.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct View {
     pub width: f64,
     pub height: f64,
     /// Whether held messages have buttons.
     pub has_controls: bool,
-    /// How often the reader has opened the fold. At 0, rows fold until the rest fit.
-    pub n_opened: usize,
-    /// The first visible slot, if the reader has scrolled. Otherwise the last slots are visible.
-    pub first_slot: Option<usize>,
+    pub reading: Reading,
+}
+
+/// The reader's place in the history. By default, the latest rows are visible. Rows are identified by
+/// the indexes of their events.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Reading {
+    /// How many slots the reader has scrolled back.
+    pub n_back: usize,
+    /// How often the reader has reached the first row that a long log had so far.
+    pub n_extensions: usize,
+    /// The diagram scrolls further back if that is needed to show the first of these.
+    pub revealed: Vec<usize>,
+    /// These never shrink.
+    pub opened: Vec<usize>,
+    pub marked: Vec<usize>,
 }
 
 /// Everything but the cards, which change with the clock.
@@ -86,15 +65,22 @@ pub struct View {
 pub struct Grid {
     pub view: View,
     pub metrics: Metrics,
+    pub names: Names,
     pub columns: Vec<Column>,
     /// The number of visible slots, and the first of them.
     pub n_slots: usize,
     pub first_slot: usize,
-    /// The names, the lifelines and the open step's band.
-    pub ground: Group,
+    /// The first visible slot until the reader scrolls back.
+    pub resting_slot: usize,
+    /// Whether the log has events before the first row.
+    pub is_cut: bool,
+    /// The coordinators that the visible rows are about, latest first.
+    pub transfers: Vec<NodeId>,
+    pub ground: Vec<Group>,
     pub bars: Vec<Bar>,
     /// The lines that join rows: brackets, and late messages on their way.
     pub links: Group,
+    /// One for each slot that has rows.
     pub entries: Vec<Entry>,
 }
 
@@ -110,19 +96,20 @@ pub struct Bar {
 /// Identifies a row for as long as it exists: the event at which it appeared, and its place there.
 pub type Key = (usize, usize);
 
-/// The key of the row that opens the folded rows.
-pub const FOLD: Key = (usize::MAX, 0);
-
-/// A row as it is drawn and as it is listed.
-#[derive(Clone, Debug, PartialEq)]
+/// A slot as it is drawn and as it is listed.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Entry {
     pub key: Key,
     pub slot: usize,
+    /// The events of its rows.
+    pub events: Vec<usize>,
     /// The label with the names of its nodes.
     pub text: String,
     pub request: Option<MessageId>,
     pub held: Option<Held>,
     pub is_in_step: bool,
+    pub is_summary: bool,
+    pub is_marked: bool,
     /// The shapes, relative to the top of the row. `None` while the row is scrolled out of view.
     pub group: Option<Group>,
     /// Where its arrow starts and ends.
@@ -149,79 +136,149 @@ struct Placed<'a, 'b> {
 impl Grid {
     /// The diagram of `log` at `snapshot`.
     pub fn new(log: &Playback, snapshot: &Snapshot, view: View) -> Self {
-        let mut metrics = Metrics::of(view.width, view.height);
-        let rows_height = view.height - metrics.head - metrics.card - 6.0;
-        let n_slots = |pitch: f64| (rows_height / pitch).max(2.0) as usize;
-        let start = sequence::window_start(log, snapshot, view.n_opened.max(1));
+        let (mut grid, all, mut slots) = Self::begin(log, snapshot, view);
+        let height = grid.view.height;
+        grid.n_slots = grid.metrics.n_slots(height);
+        slots::shrink(&grid, log, snapshot, &all, &mut slots);
+        let n_setup = slots::n_before(&slots, &all, slots::story_start(log, snapshot));
+        // A button must stay under the pointer when a row is added.
+        if !grid.view.has_controls || all.iter().all(|row| row.held().is_none()) {
+            grid.metrics.spread(height, grid.n_slots.min(slots.len() - n_setup));
+            grid.n_slots = grid.metrics.n_slots(height);
+        }
+        grid.resting_slot = slots.len().saturating_sub(grid.n_slots).max(n_setup);
+        let Reading { n_back, revealed, .. } = &grid.view.reading;
+        let scrolled = grid.resting_slot.saturating_sub(*n_back);
+        let is_revealed =
+            |slot: &Slot| all[slot.rows.clone()].iter().any(|it| it.has_any(revealed));
+        grid.first_slot = slots[..scrolled].iter().position(is_revealed).unwrap_or(scrolled);
+        grid.finish(log, snapshot, &all, &slots)
+    }
+
+    /// A diagram that is as high as its rows need, for paper and images. Nothing in it shrinks.
+    pub fn whole(log: &Playback, snapshot: &Snapshot, width: f64) -> Self {
+        let reading = Reading { n_extensions: WHOLE_EXTENSIONS, ..Reading::default() };
+        let (mut grid, all, mut slots) =
+            Self::begin(log, snapshot, View { width, reading, ..View::default() });
+        grid.is_cut |= slots.len() > WHOLE_ROWS_MAX;
+        slots.drain(..slots.len().saturating_sub(WHOLE_ROWS_MAX));
+        if grid.is_cut {
+            let text = format!("Only the last {} rows are shown", slots.len());
+            let group = Some(rows::across(&grid, &text));
+            grid.entries.push(Entry { key: (0, usize::MAX), text, group, ..Entry::default() });
+        }
+        grid.n_slots = (grid.entries.len() + slots.len()).max(2);
+        grid.view.height = grid.metrics.overhead() + grid.n_slots as f64 * grid.metrics.pitch;
+        grid.finish(log, snapshot, &all, &slots)
+    }
+
+    /// An empty grid, its rows and their slots. It has the columns of all rows, so that neither the
+    /// slots nor the cards' height depend on where the reader has scrolled to.
+    fn begin<'a>(
+        log: &'a Playback,
+        snapshot: &Snapshot,
+        view: View,
+    ) -> (Self, Vec<Row<'a>>, Vec<Slot>) {
+        let start = sequence::window_start(log, snapshot, view.reading.n_extensions + 1);
         let mut all = sequence::rows(log, snapshot, start);
         // A lesson's setup can involve nodes that its scenario leaves out.
         all.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
-        let is_cut = start > snapshot.emphasis.scenario_start;
-        let n_columns_max = (view.width / metrics.column_min) as usize;
-        let is_crowded = columns::is_crowded(snapshot, n_columns_max);
-        let space = fold::Space { n_slots: n_slots(metrics.pitch), has_fold: is_cut, is_crowded };
-        let kept = match view.n_opened {
-            0 => fold::kept(log, snapshot, &all, space),
-            _ => vec![true; all.len()],
-        };
-        let n_folded: usize =
-            all.iter().zip(&kept).filter(|(_, kept)| !**kept).map(|(row, _)| row.n_times).sum();
-        let has_fold = is_cut || n_folded > 0;
-
-        let positions: Vec<_> = (0..all.len()).filter(|position| kept[*position]).collect();
-        let slots = positions.iter().zip(usize::from(has_fold)..);
-        let placed: Vec<_> =
-            slots.map(|(position, slot)| Placed { row: &all[*position], slot }).collect();
-        let n_used = placed.len() + usize::from(has_fold);
-        // A button must stay under the pointer when a row is added.
-        if !view.has_controls || !all.iter().any(|row| fold::is_deliverable(row, snapshot)) {
-            metrics.spread(rows_height / n_used.max(1) as f64);
-        }
-        let n_slots = n_slots(metrics.pitch);
-        let drawn: Vec<_> = placed.iter().flat_map(|placed| placed.row.nodes()).collect();
-        let last_start = n_used.saturating_sub(n_slots);
         let mut grid = Self {
+            metrics: Metrics::of(view.width),
             view,
-            metrics,
-            columns: columns::arrange(snapshot, &drawn, n_columns_max, view.width),
-            n_slots,
-            first_slot: view.first_slot.unwrap_or(last_start).min(last_start),
-            ground: Group::new("ground", Tone::Plain),
+            names: snapshot.emphasis.names.clone(),
+            columns: Vec::new(),
+            n_slots: 0,
+            first_slot: 0,
+            resting_slot: 0,
+            is_cut: start > snapshot.emphasis.scenario_start,
+            transfers: Vec::new(),
+            ground: Vec::new(),
             bars: Vec::new(),
-            links: Group::new("links", Tone::Plain),
+            links: Group::default(),
             entries: Vec::new(),
         };
-        grid.entries.extend(has_fold.then(|| grid.fold_entry((!is_cut).then_some(n_folded))));
-        for (Placed { row, slot }, position) in placed.iter().zip(&positions) {
-            let label = labels::label(&all, *position, snapshot);
-            let n_alike = all[..*position]
-                .iter()
-                .rev()
-                .take(KEY_LOOKBACK)
-                .filter(|it| it.born == row.born)
-                .count();
-            let mut entry = Entry {
-                key: (row.born, n_alike),
-                slot: *slot,
-                text: with_names(row, &label),
-                request: row.arrow().map(|arrow| arrow.call.id.clone()),
-                held: None,
-                is_in_step: snapshot.emphasis.step_start.is_some_and(|start| row.index >= start),
-                group: None,
-                travel: None,
-            };
-            rows::draw(&grid, row, &label, &mut entry);
-            grid.entries.push(entry);
+        grid.arrange(snapshot, &all.iter().collect::<Vec<_>>(), Vec::new());
+        grid.metrics.card = cards::height(&grid, snapshot);
+        let slots = slots::assign(&grid, &all, snapshot);
+        (grid, all, slots)
+    }
+
+    /// Gives the nodes of `rows` their columns, and the `others` too.
+    fn arrange<'a>(&mut self, snapshot: &Snapshot, rows: &[&'a Row<'_>], others: Vec<&'a NodeId>) {
+        let mut drawn: Vec<_> = rows.iter().flat_map(|row| row.nodes()).chain(others).collect();
+        drawn.sort_unstable();
+        drawn.dedup();
+        self.columns = columns::arrange(snapshot, &drawn, self.metrics, self.view.width);
+        let told = rows.iter().rev().filter(|row| !row.is_inquiry()).flat_map(|row| row.nodes());
+        let coordinators = told.filter(|node| node.object_kind() == Some(ObjectKind::Transaction));
+        self.transfers = coordinators.cloned().collect();
+        self.transfers.dedup();
+    }
+
+    /// Draws the visible slots.
+    fn finish(
+        mut self,
+        log: &Playback,
+        snapshot: &Snapshot,
+        all: &[Row<'_>],
+        slots: &[Slot],
+    ) -> Self {
+        let (mut placed, mut drawn, mut clients) = (Vec::new(), Vec::new(), Vec::new());
+        for (own, slot) in slots.iter().zip(self.entries.len()..) {
+            let rows = &all[own.rows.clone()];
+            placed.extend(rows.iter().map(|row| Placed { row, slot }));
+            match own.summary {
+                _ if !self.is_visible(slot) => {}
+                Some(_) => clients.extend(rows[0].client()),
+                None => drawn.extend(rows),
+            }
         }
-        // The fold is at the top, so a change that has folded further down needs a mark.
-        let skips = positions.windows(2).zip(&placed[placed.len().min(1)..]);
-        let skips = skips.filter(|(pair, _)| {
-            all[pair[0] + 1..pair[1]].iter().any(|row| row.rank > Rank::Routine)
-        });
-        grid.ground = grid.draw_ground(&skips.map(|(_, placed)| placed.slot).collect::<Vec<_>>());
-        grid.bars = bars::draw(&grid, log, snapshot, &placed);
-        grid.links = rows::links(&grid, &placed);
-        grid
+        self.arrange(snapshot, &drawn, clients);
+        for slot in slots {
+            self.entries.push(self.entry(snapshot, all, slot));
+        }
+        self.ground = ground::draw(&self);
+        self.bars = bars::draw(&self, log, snapshot, &placed);
+        self.links = rows::links(&self, &placed);
+        self
+    }
+
+    /// The entry of the next slot.
+    fn entry(&self, snapshot: &Snapshot, all: &[Row<'_>], slot: &Slot) -> Entry {
+        let Range { start, end } = slot.rows;
+        let (own, row, is_summary) = (&all[start..end], &all[start], slot.summary.is_some());
+        let label = slot.summary.clone().unwrap_or_else(|| labels::label(all, start, snapshot));
+        let change = (!is_summary && own.len() > 1).then(|| labels::label(all, end - 1, snapshot));
+        let text = match is_summary {
+            true => label.clone(),
+            false => labels::with_names(row, &label, &self.names),
+        };
+        let earlier = all[..start].iter().rev().take(KEY_LOOKBACK);
+        let mut entry = Entry {
+            key: (row.born, earlier.filter(|it| it.born == row.born).count()),
+            slot: self.entries.len(),
+            events: own.iter().flat_map(|row| &row.events).copied().collect(),
+            text: change.iter().fold(text, |text, change| format!("{text}; {change}")),
+            request: row.arrow().filter(|_| !is_summary).map(|arrow| arrow.call.id.clone()),
+            is_in_step: snapshot.emphasis.step_start.is_some_and(|start| row.index >= start),
+            is_summary,
+            is_marked: own.iter().any(|row| row.has_any(&self.view.reading.marked)),
+            ..Entry::default()
+        };
+        if self.is_visible(entry.slot) || row.held().is_some() {
+            rows::draw(self, row, &label, change.as_deref(), &mut entry);
+        }
+        // A client's letter marks where its turn begins.
+        let previous =
+            all[..start].iter().rfind(|it| it.arrow().is_some() && it.client().is_some());
+        let begins_turn = snapshot.clients.len() > 1
+            && row.arrow().is_some_and(|it| it.part != Part::Response && it.departure.is_none())
+            && (entry.slot == self.first_slot || previous.and_then(Row::client) != row.client());
+        if let Some(group) = entry.group.as_mut().filter(|_| begins_turn && !is_summary) {
+            rows::sign(self, row, group);
+        }
+        entry
     }
 
     /// The top of a slot, which may be outside the visible ones.
@@ -245,20 +302,18 @@ impl Grid {
         )
     }
 
-    /// The title of each column.
-    fn titles(&self) -> Vec<String> {
-        let width = self.columns.first().map_or(0.0, |first| self.card_area(first).width - 2.0);
-        columns::titles(&self.columns, self.metrics.text, width)
+    pub fn visible(&self) -> &[Entry] {
+        &self.entries[self.first_slot..self.entries.len().min(self.first_slot + self.n_slots)]
     }
 
-    /// The number of slots that the rows fill.
-    pub fn n_used(&self) -> usize {
-        self.entries.len()
+    /// How many slots the diagram is scrolled back.
+    pub fn n_back(&self) -> usize {
+        self.resting_slot - self.first_slot
     }
 
     /// Whether a band separates the open step's rows from earlier ones.
     pub fn has_band(&self) -> bool {
-        let mut rows = self.entries.iter().filter(|entry| entry.key != FOLD);
+        let mut rows = self.visible().iter();
         rows.next().is_some_and(|first| !first.is_in_step) && rows.any(|entry| entry.is_in_step)
     }
 
@@ -266,9 +321,17 @@ impl Grid {
         (self.first_slot..self.first_slot + self.n_slots).contains(&slot)
     }
 
-    /// Limits `y` to the area of the rows.
-    fn clip(&self, y: f64) -> f64 {
-        y.clamp(self.metrics.head, self.floor().max(self.metrics.head))
+    /// The height `offset` below the top of a slot, or the edge beyond which that slot is.
+    fn y_in(&self, slot: usize, offset: f64) -> f64 {
+        match self.is_visible(slot) {
+            true => self.y_of(slot) + offset,
+            false if slot < self.first_slot => self.metrics.head,
+            false => self.floor(),
+        }
+    }
+
+    fn badge_of(&self, row: &Row<'_>) -> Option<Badge> {
+        self.names.badge(row.client()?.name())
     }
 
     fn column_of(&self, node: &NodeId) -> Option<&Column> {
@@ -279,88 +342,10 @@ impl Grid {
     fn x_of(&self, node: &NodeId) -> f64 {
         self.columns.iter().find_map(|column| column.x_of(node)).unwrap_or(self.view.width / 2.0)
     }
-
-    /// `n_events` is unknown if the rows do not reach back to the start of the log.
-    fn fold_entry(&self, n_events: Option<usize>) -> Entry {
-        let text = match n_events {
-            Some(1) => "1 earlier event".to_owned(),
-            Some(n) => format!("{n} earlier events"),
-            None => "Earlier events".to_owned(),
-        };
-        let group = self.is_visible(0).then(|| rows::fold(self, &text));
-        Entry {
-            key: FOLD,
-            slot: 0,
-            text,
-            request: None,
-            held: None,
-            is_in_step: false,
-            group,
-            travel: None,
-        }
-    }
-
-    /// `skips` are the slots that follow folded rows.
-    fn draw_ground(&self, skips: &[usize]) -> Group {
-        let (Metrics { head, text, .. }, width) = (self.metrics, self.view.width);
-        let mut ground = Group::new("ground", Tone::Plain);
-        if let Some(first) = self.entries.iter().find(|entry| entry.is_in_step)
-            && self.has_band()
-        {
-            let top = self.clip(self.y_of(first.slot));
-            ground.path(
-                "step-band",
-                Rect { left: 0.0, top, width, height: self.floor() - top }.path(0.0),
-            );
-            rows::name_band(self, first, &mut ground);
-        }
-        // A stripe joins a held message to its buttons.
-        let held = self.entries.iter().filter(|it| it.held.is_some() && it.group.is_some());
-        for entry in held.filter(|_| self.view.has_controls) {
-            let height = self.metrics.pitch - 1.0;
-            let stripe = Rect { left: 0.0, top: self.y_of(entry.slot) + 1.0, width, height };
-            ground.path("stripe", stripe.path(0.0));
-        }
-        for slot in skips.iter().filter(|slot| self.is_visible(**slot)) {
-            ground.path("ellipsis", rows::ellipsis(self.y_of(*slot)));
-        }
-        for (column, name) in self.columns.iter().zip(self.titles()) {
-            ground.text("name", (column.x, head - 7.0), text, name);
-            let lifelines = column.nodes.iter().filter_map(|node| column.x_of(node));
-            ground.path(
-                "lifeline",
-                lifelines.map(|x| format!("M{x:.1} {head}V{:.1}", self.floor())).collect(),
-            );
-        }
-        if self.entries.is_empty() {
-            rows::hint(self, &mut ground);
-        }
-        ground
-    }
 }
 
 /// Rows that appear with one event are near each other.
 const KEY_LOOKBACK: usize = 16;
-
-/// A label for a reader who does not see its lifelines: `A to ledger: write $95`.
-fn with_names(row: &Row<'_>, label: &str) -> String {
-    let list = |nodes: Vec<&NodeId>| {
-        let mut names: Vec<_> = nodes.into_iter().map(NodeId::name).collect();
-        names.dedup();
-        names.join(", ")
-    };
-    match &row.content {
-        Content::Arrow(arrow) => {
-            let from = list(arrow.legs.iter().map(|leg| &leg.from).collect());
-            let to = list(arrow.legs.iter().map(|leg| &leg.to).collect());
-            let took = row.took_ms.filter(|_| arrow.part == Part::Request);
-            let took = took.map(|ms| format!(", after {}", round_span(ms)));
-            format!("{from} to {to}: {label}{}", took.unwrap_or_default())
-        }
-        Content::Note(nodes, _) => format!("{}: {label}", list(nodes.iter().collect())),
-        Content::Gap(_) => label.to_owned(),
-    }
-}
 
 #[cfg(test)]
 pub mod tests;

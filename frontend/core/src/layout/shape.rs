@@ -1,7 +1,9 @@
 //! The two things that a diagram is drawn with: paths and text.
 
+use std::ops::Range;
+
 use super::measure;
-use crate::playback::Tone;
+use crate::playback::{Badge, Tone};
 
 /// One SVG element. The style sheet gives each class its colors.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +27,8 @@ pub enum Shape {
 pub struct Group {
     pub class: &'static str,
     pub tone: Tone,
+    /// The color of the client that it belongs to.
+    pub client: Option<usize>,
     pub shapes: Vec<Shape>,
 }
 
@@ -56,7 +60,21 @@ impl Rect {
 
 impl Group {
     pub fn new(class: &'static str, tone: Tone) -> Self {
-        Self { class, tone, shapes: Vec::new() }
+        Self { class, tone, ..Self::default() }
+    }
+
+    /// Gives it a client's color.
+    pub(crate) fn of(self, client: Option<Badge>) -> Self {
+        Self { client: client.map(|badge| badge.color), ..self }
+    }
+
+    /// Whether any text reaches into this horizontal range.
+    pub(crate) fn has_text_in(&self, range: Range<f64>) -> bool {
+        self.shapes.iter().any(|shape| {
+            let Shape::Text { x, size, text, .. } = shape else { return false };
+            let half = measure::sans(text, *size) / 2.0;
+            range.start < x + half && x - half < range.end
+        })
     }
 
     pub fn path(&mut self, class: &'static str, d: String) {
@@ -78,10 +96,4 @@ pub fn fence((x, y): (f64, f64)) -> String {
     let picket = |left: f64| format!("M{:.1} {:.1}v-14l2.5 -4 2.5 4v14z", x + left, y + 9.0);
     format!("M{:.1} {:.1}h24M{:.1} {:.1}h24", x - 12.0, y - 1.0, x - 12.0, y + 5.0)
         + &[-9.5, -2.5, 4.5].map(picket).concat()
-}
-
-/// The first of `texts` that fits `width`, or else the last one, truncated.
-pub(crate) fn first_fit(texts: &[&str], size: f64, width: f64) -> String {
-    let found = texts.iter().find(|text| measure::sans(text, size) <= width).or(texts.last());
-    found.map_or(String::new(), |text| measure::fit(text, size, width))
 }

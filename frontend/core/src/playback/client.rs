@@ -2,6 +2,8 @@
 
 use protocol::ids::{FencingToken, Label, NodeId, ObjectKind};
 
+use crate::wording::keyed_value;
+
 /// What a client is doing.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub enum Activity {
@@ -91,6 +93,12 @@ pub struct Client {
 impl Client {
     pub fn is_paused(&self) -> bool {
         matches!(self.activity, Activity::Paused { .. })
+    }
+
+    /// The latest read with its value in words, unless it found none.
+    pub fn last_read(&self) -> Option<(&ReadValue, String)> {
+        let read = self.reads.last()?;
+        Some((read, keyed_value(&read.key, read.value?)))
     }
 
     /// The token that the client uses for `belief`. An API server issues no tokens, so an elected

@@ -5,6 +5,8 @@ use std::ops::Range;
 use lessons::focus::{RowLabel, StepFocus};
 use protocol::ids::{Name, NodeId};
 
+use super::Names;
+
 /// The presentation of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Emphasis {
@@ -24,8 +26,7 @@ pub struct Emphasis {
     pub hides_epochs: bool,
     /// Whether fencing tokens and fences are hidden, because the lesson has yet to introduce them.
     pub hides_tokens: bool,
-    /// What objects are in the lesson's story.
-    pub names: Vec<(NodeId, String)>,
+    pub names: Names,
     /// The index of the first event of the current scenario. Earlier damage is not shown.
     pub scenario_start: usize,
     /// The index of the first event that the verdict covers. Damage before it is marked as earlier.

@@ -62,6 +62,7 @@ impl Snapshot {
         if let NodeId::Object(kind, _) = node
             && self.object(node).is_none()
         {
+            self.emphasis.names.add(node);
             self.objects.push(Object::new(node.clone(), *kind, self.preset).into());
         }
     }
@@ -76,6 +77,7 @@ impl Snapshot {
     }
 
     pub(super) fn add_client(&mut self, node: NodeId) {
+        self.emphasis.names.add(&node);
         self.clients.push(Client::new(node));
     }
 
@@ -199,6 +201,22 @@ impl Snapshot {
                 let reads = &mut self.client_mut(sender).reads;
                 reads.retain(|read| read.key != key || read.resource != resource);
                 reads.push(ReadValue { resource, key, value, version, index });
+            }
+            TraceKind::WriteRefused { .. }
+                if Code::of(&event.kind) == Code::Changed
+                    && !self.compared.contains(&event.node) =>
+            {
+                self.compared.push(event.node.clone());
+            }
+            // A client that has given up its lock is no stale holder while it waits for the response.
+            TraceKind::LeaseReleased { token, .. } => {
+                let beliefs = &mut self.client_mut(sender).beliefs;
+                beliefs.retain(|belief| (&belief.lease, belief.token) != (&event.node, *token));
+            }
+            TraceKind::Unlocked { .. } => {
+                let majority = self.client_mut(sender).majority.take();
+                self.client_mut(sender).majority =
+                    majority.filter(|own| self.has_majority(own, self.at_ms));
             }
             // Playback pauses here, with the rejection drawn as if it had reached the client.
             TraceKind::RunRefused { .. } => {

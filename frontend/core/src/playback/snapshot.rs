@@ -38,6 +38,8 @@ pub struct Snapshot {
     /// What the diagram stresses.
     pub emphasis: Emphasis,
     pub(super) preset: Preset,
+    /// The resources that get a compare-and-swap from the script, or that have rejected one.
+    pub(super) compared: Vec<NodeId>,
     /// The objects that have crashed and not restarted.
     pub(super) crashed: Vec<NodeId>,
     /// Whether a step or request has started. Earlier events are setup, and are not highlighted.
@@ -59,6 +61,7 @@ impl Snapshot {
             open_trips: Vec::new(),
             emphasis: Emphasis::default(),
             preset,
+            compared: Vec::new(),
             crashed: Vec::new(),
             has_begun: false,
             opening_total: 0,
@@ -79,6 +82,21 @@ impl Snapshot {
     pub(super) fn object_mut(&mut self, node: &NodeId) -> Option<&mut Object> {
         let index = position(&self.objects, |object| object.node == *node)?;
         Some(Arc::make_mut(&mut self.objects[index]))
+    }
+
+    /// What a row calls the node with this ID, for events that do not give its kind.
+    pub(crate) fn name_of(&self, id: &str) -> String {
+        let object = self.objects.iter().find(|object| object.node.name() == id);
+        object.map_or(id.to_owned(), |object| self.emphasis.names.short(&object.node))
+    }
+
+    /// Whether the diagram shows the versions of this resource's values.
+    pub(crate) fn shows_versions(&self, node: &NodeId) -> bool {
+        self.compared.contains(node)
+            && self.object(node).is_some_and(|object| {
+                // A bucket compares ETags.
+                object.is_on("check_version") && !object.host.is_set_to("store", "bucket")
+            })
     }
 
     /// Whether the diagram has a lifeline for `node`.

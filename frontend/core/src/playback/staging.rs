@@ -42,7 +42,7 @@ impl Playback {
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             // A fault can be about tokens.
             emphasis.hides_tokens = open.hides_tokens && experiment.is_none();
-            emphasis.names.clone_from(&open.names);
+            emphasis.names.set_story(&open.names);
         }
         emphasis.step_start = span.map(|span| span.start).filter(|start| *start < snapshot.cursor);
         emphasis.involved = involved;

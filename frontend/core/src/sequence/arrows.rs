@@ -6,16 +6,17 @@ use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::trips::ShownTrip;
-use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Rank, Row};
+use super::{Arrow, Call, Content, End, Leg, Loss, Part, Row};
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::trip::Fate;
-use crate::playback::{Playback, Tone};
+use crate::playback::{Code, Playback, Snapshot, State, Tone};
 
 /// A client's response that takes this long has its own arrow.
 const SLOW_RESPONSE_MS: u64 = 1_000;
 
 struct Context<'a, 'b> {
     log: &'a Playback,
+    snapshot: &'b Snapshot,
     trips: &'b [ShownTrip<'a>],
     notes: &'b [Row<'a>],
 }
@@ -23,10 +24,11 @@ struct Context<'a, 'b> {
 /// The arrows of `trips`. `notes` are the other rows, in log order.
 pub(super) fn rows<'a>(
     log: &'a Playback,
+    snapshot: &Snapshot,
     trips: &[ShownTrip<'a>],
     notes: &[Row<'a>],
 ) -> Vec<Row<'a>> {
-    let context = Context { log, trips, notes };
+    let context = Context { log, snapshot, trips, notes };
     trips.iter().flat_map(|trip| context.rows_of(trip)).collect()
 }
 
@@ -54,7 +56,7 @@ impl<'a> Context<'a, '_> {
             _ => return Vec::new(),
         };
         let is_late = index > trip.born && self.is_late(trip, index);
-        let (rank, tone) = self.style(trip, end);
+        let (is_news, tone) = self.style(trip, end);
         let mut arrow = self.arrow(trip, Part::Request, end);
         arrow.departure = is_late.then_some(trip.born);
         let response = self.responses_to(trip).find(|response| self.is_drawn_by(response, trip));
@@ -65,7 +67,7 @@ impl<'a> Context<'a, '_> {
         let row = Row {
             born: if trip.from.is_client() && !is_late { trip.born } else { index },
             events: events.copied().collect(),
-            ..Row::new(index, if is_late { Rank::Key } else { rank }, tone, Content::Arrow(arrow))
+            ..Row::new(index, is_late || is_news, tone, Content::Arrow(arrow))
         };
         let departure = is_late.then(|| self.departure(trip, End::Late));
         departure.into_iter().chain([row]).chain(self.response(trip)).collect()
@@ -85,6 +87,7 @@ impl<'a> Context<'a, '_> {
             reports: self.request_of(trip).and_then(|request| self.rejection_of(request)),
             is_duplicate: trip.copy > 0,
             is_retry: trip.message.operation == "run" && self.trips.iter().any(is_same_transfer),
+            version: trip.result.and_then(|index| self.version_at(index)),
         };
         let (mut from, mut to) = (trip.from.clone(), trip.message.to.clone());
         if part == Part::Response {
@@ -96,16 +99,23 @@ impl<'a> Context<'a, '_> {
 
     fn departure(&self, trip: &ShownTrip<'a>, end: End) -> Row<'a> {
         let arrow = self.arrow(trip, Part::Departure, end);
-        Row::new(trip.born, Rank::Routine, Tone::Fault, Content::Arrow(arrow))
+        Row::new(trip.born, false, Tone::Fault, Content::Arrow(arrow))
     }
 
     /// Whether the order of departure and arrival matters: the network delayed the message, its sender
     /// is down by then or, while it was held, either end decided something or a later message
     /// overtook it.
     fn is_late(&self, trip: &ShownTrip<'a>, arrival: usize) -> bool {
-        let is_decision = |(rank, event): (Rank, &TraceEvent)| {
-            rank == Rank::Key
-                && !matches!(event.kind, TraceKind::Crashed { .. } | TraceKind::Restarted { .. })
+        let is_decision = |event: &TraceEvent| {
+            use TraceKind::*;
+            matches!(
+                event.kind,
+                DecisionRecorded { .. }
+                    | OutcomeLearned { .. }
+                    | PrecommitRecorded { .. }
+                    | DecidedAlone { .. }
+                    | MixedFound { .. }
+            )
         };
         let decides = |node: &NodeId| self.noted_at(node, trip.born..arrival).any(is_decision);
         let overtakes = |other: &ShownTrip<'_>| {
@@ -123,85 +133,56 @@ impl<'a> Context<'a, '_> {
                     || self.trips.iter().any(overtakes))
     }
 
-    fn style(&self, trip: &ShownTrip<'a>, end: End) -> (Rank, Tone) {
+    /// Whether the request's row is news, and its tone.
+    fn style(&self, trip: &ShownTrip<'a>, end: End) -> (bool, Tone) {
+        let operation = trip.message.operation.as_str();
         let reported = self.request_of(trip).and_then(|request| request.result);
+        let rejection = reported.filter(|index| needs_own_response(&self.log.at(*index).kind));
         match (end, trip.result) {
-            (End::Lost(_), _) if trip.message.operation == "inquire" => {
-                (Rank::Routine, Tone::Fault)
-            }
-            (End::Lost(Loss::Dropped), _) => (Rank::Key, Tone::Fault),
+            (End::Lost(Loss::Dropped), _) => (operation != "inquire", Tone::Fault),
+            (End::Lost(_), _) => (!matches!(operation, "inquire" | "accepted"), Tone::Fault),
+            _ if trip.copy > 0 => (true, Tone::Fault),
             // It only acknowledges an ACCEPT, which has a row too.
-            (End::Lost(_), _) if trip.message.operation == "accepted" => (Rank::Minor, Tone::Fault),
-            _ if trip.message.operation == "accepted" && trip.copy == 0 => {
-                (Rank::Minor, Tone::Plain)
-            }
-            // The crash or the partition is the fault.
-            (End::Lost(_), _) => (Rank::Change, Tone::Fault),
-            _ if trip.copy > 0 => (Rank::Key, Tone::Fault),
-            _ if let Some(index) =
-                reported.filter(|index| needs_own_response(&self.log.at(*index).kind)) =>
-            {
-                (Rank::Key, self.tone_of_response(index))
-            }
-            (_, Some(index)) => (self.rank_of_result(trip, index), Tone::Plain),
-            (_, None) if trip.message.operation == "forget" => (Rank::Minor, Tone::Plain),
-            (_, None) if matches!(trip.message.operation.as_str(), "promise" | "status") => {
-                (Rank::Change, Tone::Plain)
-            }
-            (_, None) => (Rank::Routine, Tone::Plain),
+            _ if operation == "accepted" => (false, Tone::Plain),
+            _ if let Some(index) = rejection => (true, self.tone_of_response(index)),
+            (_, Some(index)) => (is_news(&self.log.at(index).kind, trip), Tone::Plain),
+            (_, None) => (matches!(operation, "promise" | "status"), Tone::Plain),
         }
     }
 
-    fn rank_of_result(&self, trip: &ShownTrip<'a>, index: usize) -> Rank {
-        use TraceKind::*;
-        match &self.log.at(index).kind {
-            kind if needs_own_response(kind) => Rank::Key,
-            LeaseGranted { .. } | ElectionStored { .. } if self.changes_holder(index) => Rank::Key,
-            LeaseReleased { holder, .. } if holder.as_str() != trip.from.name() => Rank::Key,
-            ElectionDeleted { .. }
-            | HoldResolved { .. }
-            | ResolveSent { .. }
-            | WrittenOff { .. } => Rank::Key,
-            ElectionStored { version, since, .. } if version != since => Rank::Routine,
-            // A lesson holds a vote where voting is its subject.
-            VoteReceived { .. } if trip.number.is_some() => Rank::Change,
-            ValueRead { .. }
-            | LeaseRenewed { .. }
-            | InquiryAnswered { .. }
-            | VoteReceived { .. } => Rank::Routine,
-            AckReceived { .. } | Unlocked { .. } | AccountOpened { .. } => Rank::Minor,
-            _ => Rank::Change,
+    /// The version of the key that the event at `index` reads, writes or compares.
+    fn version_at(&self, index: usize) -> Option<u64> {
+        let event = Some(self.log.at(index)).filter(|it| self.snapshot.shows_versions(&it.node))?;
+        match &event.kind {
+            TraceKind::ValueRead { version, .. } | TraceKind::WriteApplied { version, .. } => {
+                Some(*version)
+            }
+            kind @ TraceKind::WriteRefused { key, .. } if Code::of(kind) == Code::Changed => {
+                let then = self.log.snapshot_at(index + 1);
+                let State::Resource(resource) = &then.object(&event.node)?.state else {
+                    return None;
+                };
+                Some(resource.values.iter().find(|it| it.key == key.as_str())?.version)
+            }
+            _ => None,
         }
-    }
-
-    /// Whether the event at `index` began a tenure that follows another client's.
-    fn changes_holder(&self, index: usize) -> bool {
-        let begun = self.log.intervals().before(index + 1).iter().rev();
-        let own = begun.filter(|interval| interval.node == self.log.at(index).node);
-        let mut tenures =
-            own.filter_map(|interval| Some((interval.start, &interval.tenure()?.holder)));
-        let (latest, previous) = (tenures.next(), tenures.next());
-        latest.zip(previous).is_some_and(|((start, new), (_, old))| start == index && new != old)
     }
 
     /// The response's own arrow, if the response was lost, is a rejection or is worth waiting for.
     fn response(&self, trip: &ShownTrip<'a>) -> Option<Row<'a>> {
-        let row = |index, rank, tone, end| {
-            Row::new(index, rank, tone, Content::Arrow(self.arrow(trip, Part::Response, end)))
+        let row = |index, is_news, tone, end| {
+            Row::new(index, is_news, tone, Content::Arrow(self.arrow(trip, Part::Response, end)))
         };
         let rejection = trip.result.filter(|index| needs_own_response(&self.log.at(*index).kind));
         match (trip.response, rejection) {
             (Some((index, Some(loss))), _) => {
-                let rank = if loss == Loss::Dropped { Rank::Key } else { Rank::Routine };
-                Some(row(index, rank, Tone::Fault, End::Lost(loss)))
+                Some(row(index, loss == Loss::Dropped, Tone::Fault, End::Lost(loss)))
             }
             // Playback pauses at a rejection, so its arrow cannot wait for the response's own event.
             (_, Some(index)) => {
                 let is_own = |response: &ShownTrip<'a>| self.is_drawn_by(response, trip);
                 let tone = self.tone_of_response(index);
-                self.responses_to(trip)
-                    .all(is_own)
-                    .then(|| row(index, Rank::Key, tone, End::Arrived))
+                self.responses_to(trip).all(is_own).then(|| row(index, true, tone, End::Arrived))
             }
             (Some((index, None)), None) => {
                 let handled_ms = self.log.at(trip.result.unwrap_or(index)).at_ms;
@@ -210,7 +191,7 @@ impl<'a> Context<'a, '_> {
                     || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
                 is_worth_a_row.then(|| Row {
                     index: self.sent_before_crash(trip, index).unwrap_or(index),
-                    ..row(index, Rank::Routine, Tone::Plain, End::Arrived)
+                    ..row(index, false, Tone::Plain, End::Arrived)
                 })
             }
             (None, None) => None,
@@ -229,7 +210,7 @@ impl<'a> Context<'a, '_> {
 
     /// Whether `node` crashes during `events`, and has not restarted at their end.
     fn goes_down(&self, node: &NodeId, events: Range<usize>) -> bool {
-        self.noted_at(node, events).fold(false, |is_down, (_, event)| match event.kind {
+        self.noted_at(node, events).fold(false, |is_down, event| match event.kind {
             TraceKind::Crashed { .. } => true,
             TraceKind::Restarted { .. } => false,
             _ => is_down,
@@ -264,16 +245,10 @@ impl<'a> Context<'a, '_> {
         &self,
         node: &NodeId,
         events: Range<usize>,
-    ) -> impl Iterator<Item = (Rank, &'a TraceEvent)> {
+    ) -> impl Iterator<Item = &'a TraceEvent> {
         let later = &self.notes[self.notes.partition_point(|note| note.index < events.start)..];
-        later.iter().take_while(move |note| note.index < events.end).filter_map(move |note| {
-            match note.content {
-                Content::Note(_, Note::Event(event)) if event.node == *node => {
-                    Some((note.rank, event))
-                }
-                _ => None,
-            }
-        })
+        let within = later.iter().take_while(move |note| note.index < events.end);
+        within.filter_map(Row::noted).filter(move |event| event.node == *node)
     }
 
     /// Whether the rows of `request` show `response` too: it came back undisturbed, says nothing new,
@@ -291,7 +266,7 @@ impl<'a> Context<'a, '_> {
         let params = self.log.at(response.message.sent).kind.message_params().unwrap_or_default();
         let is_news = match response.message.operation.as_str() {
             "status" => params.decision.is_some() || params.is_log_lost,
-            operation => operation == "promise",
+            operation => matches!(operation, "vote" | "promise"),
         };
         // An acknowledgment is no news, whenever it comes.
         let is_ack = matches!(
@@ -304,6 +279,24 @@ impl<'a> Context<'a, '_> {
                     .noted_at(&response.message.to, response.message.sent..arrival)
                     .next()
                     .is_none())
+    }
+}
+
+/// Whether the `result` of a message is more than routine.
+fn is_news(result: &TraceKind, trip: &ShownTrip<'_>) -> bool {
+    use TraceKind::*;
+    match result {
+        // Any other update is a renewal.
+        ElectionStored { version, since, .. } => version == since,
+        // A lesson holds a vote where voting is its subject.
+        VoteReceived { .. } | VoteIgnored { .. } => trip.number.is_some(),
+        ValueRead { .. }
+        | LeaseRenewed { .. }
+        | InquiryAnswered { .. }
+        | AckReceived { .. }
+        | Unlocked { .. }
+        | AccountOpened { .. } => false,
+        _ => true,
     }
 }
 

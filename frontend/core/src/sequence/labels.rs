@@ -10,7 +10,7 @@ use super::arrows::needs_own_response;
 use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Row};
 use crate::kinds::{self, Place};
 use crate::playback::call::infer_request;
-use crate::playback::{Code, Snapshot, State};
+use crate::playback::{Code, Names, Snapshot, State};
 use crate::wording::{
     decision_name, dollars, keyed_value, message_name, round_span, short_token, signed_dollars,
     stored_value, token_label,
@@ -29,9 +29,29 @@ pub fn label(rows: &[Row<'_>], position: usize, snapshot: &Snapshot) -> String {
     authored.cloned().unwrap_or_else(|| derived(row, snapshot))
 }
 
+/// A label for a reader who does not see its lifelines: `A to ledger: write $95`.
+pub(crate) fn with_names(row: &Row<'_>, label: &str, names: &Names) -> String {
+    let list = |nodes: Vec<&NodeId>| {
+        let mut names: Vec<_> = nodes.into_iter().map(|node| names.short(node)).collect();
+        names.dedup();
+        names.join(", ")
+    };
+    match &row.content {
+        Content::Arrow(arrow) => {
+            let from = list(arrow.legs.iter().map(|leg| &leg.from).collect());
+            let to = list(arrow.legs.iter().map(|leg| &leg.to).collect());
+            let took = row.took_ms.filter(|_| arrow.part == Part::Request);
+            let took = took.map(|ms| format!(", after {}", round_span(ms)));
+            format!("{from} to {to}: {label}{}", took.unwrap_or_default())
+        }
+        Content::Note(nodes, _) => format!("{}: {label}", list(nodes.iter().collect())),
+        Content::Gap(_) => label.to_owned(),
+    }
+}
+
 /// The sender and the operation by which an author selects a row. A request that is still on its way
 /// has none, because the author's wording may give its result.
-pub(super) fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {
+fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {
     match &row.content {
         Content::Arrow(Arrow { part: Part::Request | Part::Response, call, legs, .. }) => {
             (legs[0].end != End::InTransit).then(|| (legs[0].from.name(), call.operation))
@@ -73,7 +93,8 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         .result
         .filter(|result| arrow.call.reports.is_none() && !is_hidden(result))
         .and_then(|result| kinds::label(Place::Request, result));
-    let result = result.or_else(|| routine_response(&arrow.call)).unwrap_or_default();
+    let result =
+        result.or_else(|| routine_response(&arrow.call)).unwrap_or_default() + &version(arrow);
     match leg.end {
         End::Arrived if arrow.departure.is_some() => format!("late {name}{result}"),
         End::Arrived => name + &result,
@@ -83,6 +104,15 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         End::Lost(Loss::Dropped) => name + " is lost",
         End::Lost(Loss::Withdrawn) => name + " is withdrawn",
         End::Lost(loss) => format!("{name} fails: {}", loss_name(loss)),
+    }
+}
+
+/// The version that a read saw or a write made, where writes compare versions.
+fn version(Arrow { call, legs, .. }: &Arrow<'_>) -> String {
+    match (call.version, legs[0].result.map(|result| &result.kind)) {
+        (Some(version), Some(TraceKind::ValueRead { .. })) => format!(" · version {version}"),
+        (Some(version), Some(TraceKind::WriteApplied { .. })) => format!(": now version {version}"),
+        _ => String::new(),
     }
 }
 
@@ -121,7 +151,6 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
     }
     let params = response.message_params()?;
     let text = match (call.operation, params.state) {
-        ("prepare", _) if params.vote == Some(Vote::Yes) => "YES",
         ("abort", _) if params.answer == Some(Answer::Unknown) => "not stored",
         ("commit", _) if params.answer == Some(Answer::Already) => "already applied",
         ("inquire", _) => "undecided",
@@ -136,6 +165,9 @@ fn response(Arrow { call, legs, .. }: &Arrow<'_>) -> String {
         (End::Lost(Loss::Dropped), ..) => "response is lost".to_owned(),
         (End::Lost(_), ..) => "no response".to_owned(),
         (_, Some(_), _) if legs.len() > 1 => return format!("{} rejected", legs.len()),
+        (_, Some(_), _) if let Some(version) = call.version => {
+            format!("rejected: the version is now {version}")
+        }
         (_, Some(rejection), _) => {
             kinds::label(Place::Response, rejection).unwrap_or("rejected".to_owned())
         }
@@ -231,7 +263,7 @@ fn object_message(call: &Call<'_>, params: &MessageParams, snapshot: &Snapshot) 
     let name = message_name(call.operation);
     let voters = |(is_yes, vote): (bool, &str)| {
         let names = params.votes.iter().filter(|(_, own)| *own == is_yes);
-        let names: Vec<_> = names.map(|(name, _)| name.as_str()).collect();
+        let names: Vec<_> = names.map(|(name, _)| snapshot.name_of(name.as_str())).collect();
         (!names.is_empty()).then(|| format!("{} voted {vote}", names.join(", ")))
     };
     let votes = [(true, "yes"), (false, "no")].into_iter().filter_map(voters);
@@ -288,7 +320,7 @@ fn note_label(nodes: &[NodeId], note: &Note<'_>, snapshot: &Snapshot) -> String 
             };
             format!("{holder}'s {what}")
         }
-        Note::Partition(Some(sender)) => format!("partitioned from {sender}"),
+        Note::Partition(Some(sender)) => format!("partitioned from {}", snapshot.name_of(sender)),
         Note::Partition(None) => "partitioned".to_owned(),
         Note::Healed => "partition heals".to_owned(),
         Note::Damage(shown) => shown.label.clone(),

@@ -2,10 +2,10 @@
 
 use std::mem::discriminant;
 
-use protocol::ids::NodeId;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::{Arrow, Content, End, Leg, Note, Part, Rank, Row, is_quorum_member};
+use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member};
 use crate::playback::{Playback, Snapshot, Tone};
 
 /// A shorter wait gets no row.
@@ -29,6 +29,7 @@ pub(super) fn merged<'a>(
     );
     put_restarts_first(&mut rows);
     let rows = join(rows, |earlier, row| step_of(earlier) == step_of(row), join_repeat, is_polling);
+    let rows = join_inquiries(rows, step_of);
     if snapshot.emphasis.hides_timers { rows } else { with_gaps(log, rows, step_of) }
 }
 
@@ -47,7 +48,7 @@ fn join<'a>(
             }
             if absorb(earlier, &row) {
                 earlier.events.extend(row.events);
-                earlier.rank = earlier.rank.max(row.rank);
+                earlier.is_news |= row.is_news;
                 continue 'rows;
             }
             if !is_transparent(earlier) || !is_transparent(&row) {
@@ -57,6 +58,37 @@ fn join<'a>(
         joined.push(row);
     }
     joined
+}
+
+/// Gives a participant's inquiries one row for as long as nothing else happens at their coordinator.
+/// That row is in the latest step in which it has asked.
+fn join_inquiries<'a>(rows: Vec<Row<'a>>, step_of: impl Fn(&Row<'a>) -> usize) -> Vec<Row<'a>> {
+    let mut joined: Vec<Row<'a>> = Vec::new();
+    for mut row in rows {
+        if let Some(position) = same_inquiry(&joined, &row) {
+            let earlier = &mut joined[position];
+            if step_of(earlier) == step_of(&row) {
+                earlier.n_times += row.n_times;
+                earlier.events.extend(row.events);
+                continue;
+            }
+            row.n_times += earlier.n_times;
+            row.events.extend(joined.remove(position).events);
+        }
+        joined.push(row);
+    }
+    joined
+}
+
+/// The position of the inquiry that `row` repeats.
+fn same_inquiry(earlier: &[Row<'_>], row: &Row<'_>) -> Option<usize> {
+    let mut nodes = row.is_inquiry().then(|| row.nodes())?.into_iter();
+    let coordinator = nodes.find(|node| node.object_kind() == Some(ObjectKind::Transaction))?;
+    let ends_search = |other: &Row<'_>| match other.is_inquiry() {
+        true => other.nodes() == row.nodes(),
+        false => other.nodes().contains(&coordinator) && !is_polling(other),
+    };
+    earlier.iter().rposition(ends_search).filter(|position| is_repeat(&earlier[*position], row))
 }
 
 /// A member that restarts on its next call does so while a message goes round its quorum. That message
@@ -98,8 +130,8 @@ fn mark_damage(rows: &mut [Row<'_>]) {
                 })
         };
         if let Some(row) = rows.iter_mut().find(did_it) {
-            (row.rank, row.tone) =
-                (Rank::Key, if tone == Tone::Earlier { Tone::Plain } else { tone });
+            (row.is_news, row.tone) =
+                (true, if tone == Tone::Earlier { Tone::Plain } else { tone });
         }
     }
 }
@@ -198,9 +230,10 @@ fn is_polling(row: &Row<'_>) -> bool {
             let is_refused = |kind: &TraceKind| {
                 matches!(kind, TraceKind::LeaseRefused { .. } | TraceKind::ElectionRefused { .. })
             };
-            matches!(call.operation, "inquire" | "get" | "renew")
+            matches!(call.operation, "get" | "renew")
+                || row.is_inquiry()
                 || legs.iter().all(|leg| matches!(leg.end, End::Lost(_)))
-                || call.operation == "put" && row.rank == Rank::Routine
+                || call.operation == "put" && !row.is_news
                 || legs[0].result.is_some_and(|result| is_refused(&result.kind))
         }
         Content::Note(_, Note::Event(event)) => {
@@ -211,7 +244,13 @@ fn is_polling(row: &Row<'_>) -> bool {
 }
 
 fn join_repeat<'a>(earlier: &mut Row<'a>, row: &Row<'a>) -> bool {
-    let is_repeat = (earlier.rank, earlier.tone) == (row.rank, row.tone)
+    let is_repeat = is_repeat(earlier, row);
+    earlier.n_times += usize::from(is_repeat);
+    is_repeat
+}
+
+fn is_repeat(earlier: &Row<'_>, row: &Row<'_>) -> bool {
+    (earlier.is_news, earlier.tone) == (row.is_news, row.tone)
         && earlier.nodes() == row.nodes()
         && match (&earlier.content, &row.content) {
             (Content::Arrow(a), Content::Arrow(b)) => {
@@ -230,9 +269,7 @@ fn join_repeat<'a>(earlier: &mut Row<'a>, row: &Row<'a>) -> bool {
             }
             (Content::Note(_, a), Content::Note(_, b)) => is_polling(row) && is_same_note(a, b),
             _ => false,
-        };
-    earlier.n_times += usize::from(is_repeat);
-    is_repeat
+        }
 }
 
 /// Rows are evenly spaced, so a long wait needs a row, unless the next row states a duration. The wait
@@ -248,7 +285,7 @@ fn with_gaps<'a>(
         let waited_ms = log.at(row.index).at_ms.saturating_sub(last_ms);
         let is_same_step = all.last().is_some_and(|last| step_of(last) == step_of(&row));
         if waited_ms >= GAP_MIN_MS && is_same_step && row.took_ms.is_none() {
-            let gap = Row::new(row.index, Rank::Minor, Tone::Plain, Content::Gap(waited_ms));
+            let gap = Row::new(row.index, false, Tone::Plain, Content::Gap(waited_ms));
             all.push(Row { events: Vec::new(), n_times: 0, ..gap });
         }
         // A row that repeats fills the time up to its last repetition.

@@ -8,7 +8,7 @@ use protocol::trace::{GrantedBy, TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
 use super::trips::ShownTrip;
-use super::{Content, Note, Rank, Row};
+use super::{Content, Note, Row};
 use crate::kinds;
 use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::{Consequence, Playback, Snapshot, Tone};
@@ -49,25 +49,12 @@ pub(super) fn rows<'a>(
         }
         rows.extend(context.of_intervals(index));
         let rise = log.intervals().fence_rise_at(index).map(Note::FenceRises);
-        rows.extend(rise.map(|rise| note(index, node, rise, (Rank::Change, Tone::Held))));
+        rows.extend(rise.map(|rise| note(index, node, rise, Tone::Held)));
         for (finding, mut shown) in log.damage_at(index) {
             if verdict.is_earlier(finding) {
                 shown.tone = Tone::Earlier;
             }
-            // Each card names the worst damage of an action. The rest folds first.
-            let is_outdone = snapshot
-                .emphasis
-                .consequence(&shown.node)
-                .and_then(|worst| worst.since)
-                .is_some_and(|worst| {
-                    worst != index
-                        && log.step_position(worst) == log.step_position(index)
-                        && !log.steps().is_empty()
-                });
-            rows.push(Row {
-                rank: if is_outdone { Rank::Minor } else { Rank::Key },
-                ..damage(index, shown)
-            });
+            rows.push(damage(index, shown));
         }
     }
     // A lesson can name damage that no invariant detects.
@@ -85,52 +72,49 @@ pub(super) fn rows<'a>(
 
 /// Whether `event` only carries out the decision to abort that `last` notes.
 fn carries_out(event: &TraceEvent, last: &Row<'_>) -> bool {
-    let Content::Note(_, Note::Event(noted)) = last.content else { return false };
+    let Some(noted) = last.noted() else { return false };
     matches!(event.kind, TraceKind::HoldAborted { .. })
         && matches!(noted.kind, TraceKind::DecidedAlone { .. } | TraceKind::OutcomeLearned { .. })
         && (&noted.node, noted.at_ms) == (&event.node, event.at_ms)
 }
 
-fn note<'a>(index: usize, node: &NodeId, note: Note<'a>, (rank, tone): (Rank, Tone)) -> Row<'a> {
-    Row::new(index, rank, tone, Content::Note(vec![node.clone()], note))
+fn note<'a>(index: usize, node: &NodeId, note: Note<'a>, tone: Tone) -> Row<'a> {
+    Row::new(index, true, tone, Content::Note(vec![node.clone()], note))
 }
 
 fn damage<'a>(index: usize, shown: Consequence) -> Row<'a> {
-    note(index, &shown.node.clone(), Note::Damage(shown.clone()), (Rank::Key, shown.tone))
+    note(index, &shown.node.clone(), Note::Damage(shown.clone()), shown.tone)
 }
 
 impl<'a> Context<'a, '_> {
     fn of_event(&self, index: usize) -> Option<Row<'a>> {
-        use Rank::*;
         use TraceKind::*;
         let event = self.log.at(index);
         let trip = self.trips.get(&index);
         let is_result = trip.is_some_and(|trip| trip.result == Some(index));
-        let style = match &event.kind {
+        let noted = |tone| note(index, &event.node, Note::Event(event), tone);
+        let routine = || Row { is_news: false, ..noted(Tone::Plain) };
+        let tone = match &event.kind {
             ClockSet { .. } if self.snapshot.emphasis.hides_timers => return None,
             ClientPaused
             | ClientResumed { .. }
             | ClockSet { .. }
             | Crashed { .. }
-            | Restarted { .. } => (Key, Tone::Fault),
-            MajorityGained { .. } | LeaseGranted { by: GrantedBy::Queue, .. } => (Key, Tone::Held),
+            | Restarted { .. } => Tone::Fault,
+            MajorityGained { .. } | LeaseGranted { by: GrantedBy::Queue, .. } => Tone::Held,
             DecisionRecorded { decision, .. } | OutcomeLearned { decision, .. } => {
-                (Key, if *decision == Decision::Commit { Tone::Held } else { Tone::Plain })
+                if *decision == Decision::Commit { Tone::Held } else { Tone::Plain }
             }
-            PrecommitRecorded { .. } | DecidedAlone { .. } | MixedFound { .. } => {
-                (Key, Tone::Warning)
-            }
-            LeaseExpired { .. } | MajorityMissed { .. } => (Key, Tone::Plain),
+            PrecommitRecorded { .. } | DecidedAlone { .. } | MixedFound { .. } => Tone::Warning,
+            LeaseExpired { .. } | MajorityMissed { .. } => Tone::Plain,
             LeaseReleased { holder, .. }
                 if trip.is_none_or(|it| it.from.name() != holder.as_str()) =>
             {
-                (Key, Tone::Fault)
+                Tone::Fault
             }
-            HoldCommitted { .. } if !is_result => (Change, Tone::Held),
-            HoldAborted { .. } if trip.is_none() => (Routine, Tone::Plain),
-            LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => {
-                (Change, Tone::Plain)
-            }
+            HoldCommitted { .. } if !is_result => Tone::Held,
+            HoldAborted { .. } if trip.is_none() => return Some(routine()),
+            LockDelayBegun { .. } | WaiterTimedOut { .. } | WorkDone { .. } => Tone::Plain,
             WriteApplied { .. }
             | OperationApplied { .. }
             | WorkBegun { .. }
@@ -139,20 +123,20 @@ impl<'a> Context<'a, '_> {
             | TransactionForgotten
                 if !is_result =>
             {
-                (Change, Tone::Plain)
+                Tone::Plain
             }
-            TransactionDone { .. } if trip.is_none() => (Minor, Tone::Plain),
+            TransactionDone { .. } if trip.is_none() => return Some(routine()),
             AlarmFired { .. } if event.node.object_kind() == Some(ObjectKind::Transaction) => {
-                (Routine, Tone::Plain)
+                return Some(routine());
             }
             // The check that follows says why the client skipped its request.
             ClientRefrained { .. } if self.is_followed_by_check(index) => return None,
             kind if event.node.is_client() && kinds::client::note(kind).is_some() => {
-                (Minor, Tone::Plain)
+                return Some(routine());
             }
             _ => return None,
         };
-        Some(note(index, &event.node, Note::Event(event), style))
+        Some(noted(tone))
     }
 
     fn is_followed_by_check(&self, index: usize) -> bool {
@@ -175,7 +159,7 @@ impl<'a> Context<'a, '_> {
                 }
                 _ => return None,
             };
-            Some(note(index, &interval.node, content, (Rank::Key, tone)))
+            Some(note(index, &interval.node, content, tone))
         };
         self.intervals.iter().filter_map(of_interval).collect()
     }

@@ -77,7 +77,7 @@ fn a_read_that_raises_the_fence_is_one_request() {
     let setup = "clients A\nlease orders\nresource ledger\nrules ledger repaired fence_reads=on\n";
     let rows = rows(&run(setup, "A acquire orders ttl=1h\nA read ledger balance"));
     let reads: Vec<_> = rows.iter().filter(|row| row.contains("read")).collect();
-    assert_eq!(reads, ["A to ledger: read: no balance"]);
+    assert_eq!(reads, ["A to Ledger: read: no balance; fence rises to 1"]);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn each_copy_of_a_held_message_has_its_own_row() {
 #[test]
 fn forgetting_withdraws_a_held_message() {
     let log = run(BANK, "hold t prepare to=alice\nA run t alice-5 bob+5\nwait 1s\nA forget t");
-    assert_in_order(&rows(&log), &["t to alice: PREPARE -$5 · epoch 1 is withdrawn"]);
+    assert_in_order(&rows(&log), &["Coordinator to Alice: PREPARE -$5 · epoch 1 is withdrawn"]);
     let dropped = log.events().position(|event| event.kind.tag() == "message_dropped").unwrap();
     assert!(sentence_in_log(&log, dropped).starts_with("Forgetting the transaction withdraws"));
 }
@@ -115,7 +115,10 @@ fn forgetting_withdraws_a_held_message() {
 fn inquiries_merge_and_never_push_out_the_crash() {
     let log = run(BANK, "crash t at after_decision and stay down\nA run t alice-5 bob+5\nwait 60s");
     let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    assert_in_order(&visible, &["t to alice: PREPARE", "t: logs COMMIT", "t: crashes"]);
+    assert_in_order(
+        &visible,
+        &["Coordinator to Alice: PREPARE", "Coordinator: logs COMMIT", "Coordinator: crashes"],
+    );
     let inquiries: Vec<_> = visible.iter().filter(|row| row.contains("INQUIRE")).collect();
     assert!(inquiries.len() == 2 && inquiries.iter().all(|row| row.contains('×')), "{visible:#?}");
 }
@@ -126,7 +129,10 @@ fn an_outcome_leaves_a_coordinator_before_its_crash() {
         BANK,
         "crash t at after_nth_ack n=1 and stay down\nstart A run t alice-5 bob+5\nwait 1s\nfinish A",
     );
-    assert_in_order(&rows(&log), &["t: logs COMMIT", "t to A: committed", "t: crashes"]);
+    assert_in_order(
+        &rows(&log),
+        &["Coordinator: logs COMMIT", "Coordinator to A: committed", "Coordinator: crashes"],
+    );
 }
 
 #[test]
@@ -136,69 +142,56 @@ fn a_server_restarts_before_it_grants_a_lock() {
 }
 
 #[test]
-fn faults_fold_after_routine_traffic() {
-    let reads = "A read ledger balance\nA read ledger stock\n".repeat(12);
-    let log = run(LEASE, &format!("crash other\nA acquire orders ttl=1h\npause C\n{reads}"));
-    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    assert!(visible[0].ends_with("earlier events"), "{visible:#?}");
-    assert_in_order(
-        &visible,
-        &["other: crashes", "A to orders: acquire", "C: pauses", "A to ledger: read"],
+fn inquiries_take_one_row_per_participant_across_steps_and_other_traffic() {
+    let log = run(
+        BANK,
+        "crash t at after_decision and stay down\nA run t alice-5 bob+5\nwait 9s\n\
+         step two \"Two\"\nwait 9s\nA run u alice-5 bob+5\nwait 60s",
     );
+    let rows = rows(&log);
+    assert_eq!(rows.iter().filter(|row| row.contains("INQUIRE")).count(), 2, "{rows:#?}");
 }
 
 #[test]
-fn a_lost_response_never_stays_without_its_request() {
-    let retry = |n| format!("drop reply to A\nA write ledger stock={n} id=w{n}\n");
-    let writes: String = (1..=9).map(retry).collect();
-    let log = run(LEASE, &format!("A acquire orders ttl=1h\n{writes}"));
-    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    let count = |part: &str| visible.iter().filter(|row| row.contains(part)).count();
-    assert!((1..9).contains(&count("response is lost")), "{visible:#?}");
-    assert_eq!(count("A to ledger: write"), count("response is lost"), "{visible:#?}");
+fn a_vote_travels_from_its_participant() {
+    let rows = rows(&run(BANK, "A run t alice-5 bob+5"));
+    let votes: Vec<_> = rows.iter().filter(|row| row.contains("YES")).collect();
+    assert_eq!(votes, ["Alice to Coordinator: YES", "Bob to Coordinator: YES"]);
 }
 
 #[test]
-fn a_retry_is_shown_with_the_lost_response_that_caused_it() {
-    let job = |last: &str| {
-        format!(
-            "A acquire orders ttl=1h\nA read ledger balance\nA read ledger stock\n\
-             A write ledger stock=1\n{last}\nA release orders\n"
-        )
-    };
-    let first = job("drop reply to A\nA write ledger balance=120");
-    let second = job("A write ledger balance=140");
-    let log = run(LEASE, &format!("{first}step two \"Two\"\n{second}"));
-    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    assert!(visible[0].ends_with("earlier events"), "{visible:#?}");
-    assert_in_order(
-        &visible,
-        &["A to ledger: write $120", "ledger to A: response is lost", "A to ledger: write $140"],
+fn compare_and_swap_shows_versions() {
+    let log = run(
+        "clients A B\nresource row\nrules row published guard=none check_version=on\n",
+        "B write row balance=100\nA read row balance\nB write row balance=120\n\
+         A write row balance=95 if=read",
     );
-}
-
-#[test]
-fn a_fenced_write_is_shown_with_its_stale_read() {
-    let log = lesson("the-paused-holder", "strict");
-    let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    assert_in_order(&visible, &["A to ledger: read", "A: pauses", "ledger to A: rejected"]);
+    let expected = [
+        "A to row: read: $100 · version 1",
+        "B to row: write $120: now version 2",
+        "row to A: rejected: the version is now 2",
+    ];
+    assert_in_order(&rows(&log), &expected);
 }
 
 #[test]
 fn a_step_without_events_keeps_the_rows_of_the_step_before() {
     let log = lesson("the-coordinator-dies", "decided");
     let visible = visible_rows(&log, &log.snapshot_at(log.len()));
-    assert_in_order(&visible, &["tx-1: crashes", "tx-1: restarts", "tx-1 to bob: COMMIT"]);
+    assert_in_order(
+        &visible,
+        &["Coordinator: crashes", "Coordinator: restarts", "Coordinator to Bob: COMMIT"],
+    );
 }
 
 #[test]
 fn a_partition_of_one_message_begins_when_it_stops_one() {
     let log = lesson("where-consensus-is-the-answer", "told");
     let expected = [
-        "tx-1 to bob: PREPARE",
-        "tx-1: logs PRECOMMIT",
-        "bob: partitioned",
-        "tx-1 to bob: PRECOMMIT fails",
+        "Coordinator to Bob: PREPARE",
+        "Coordinator: logs PRECOMMIT",
+        "Bob: partitioned",
+        "Coordinator to Bob: PRECOMMIT fails",
     ];
     assert_in_order(&rows(&log), &expected);
 }

@@ -175,16 +175,7 @@ impl LockScenario {
 
     pub(super) fn adjust_focus(self, step: &mut StepFocus) {
         step.hides_tokens = self.design != Design::Fencing;
-        // A's write makes sense only after B's turn.
-        ["lock", "write"].into_iter().for_each(|operation| step.keep_rows("B", operation));
-        let names = step.nodes.iter().filter_map(|node| {
-            let name = match node.object_kind()? {
-                ObjectKind::Resource => "Database",
-                ObjectKind::Shard => "Durable Object",
-                _ => "Lock server",
-            };
-            Some((node.clone(), name.to_owned()))
-        });
-        step.names = names.collect();
+        let wallet = step.nodes.iter().filter(|it| it.object_kind() == Some(ObjectKind::Shard));
+        step.names = wallet.map(|node| (node.clone(), "the Durable Object".to_owned())).collect();
     }
 }

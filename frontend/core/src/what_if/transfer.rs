@@ -140,15 +140,6 @@ impl TransferScenario {
 
     pub(super) fn adjust_focus(self, step: &mut StepFocus) {
         (step.waits, step.hides_epochs) = (true, true);
-        let names = step.nodes.iter().filter_map(|node| {
-            let name = match (node.object_kind()?, node.name()) {
-                (ObjectKind::Account, owner) => capitalize(owner),
-                (_, "tx-1") => "Coordinator".to_owned(),
-                _ => "Coordinator 2".to_owned(),
-            };
-            Some((node.clone(), name))
-        });
-        step.names = names.collect();
     }
 
     pub(super) fn outcome(self, log: &Playback) -> Outcome {

@@ -6,6 +6,7 @@ use std::fs;
 use std::path::Path;
 
 mod api;
+mod colors;
 mod examples;
 mod layers;
 mod limits;

@@ -70,6 +70,7 @@ fn button(
 
 /// Describes a node for screen readers.
 fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
+    let names = &snapshot.emphasis.names;
     if let Some(client) = snapshot.client(node) {
         let mut parts = vec![format!("client {}", node.name())];
         for belief in &client.beliefs {
@@ -94,14 +95,20 @@ fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
         }
         match &client.activity {
             Activity::Idle => {}
-            Activity::Paused { .. } => parts.push("paused".to_owned()),
+            Activity::Paused { .. } => {
+                parts.push("paused".to_owned());
+                parts.extend(client.last_read().map(|(_, value)| format!("remembers {value}")));
+            }
             Activity::Waiting { on } => {
-                parts.push(format!("waiting for a response from {}", on.name()))
+                parts.push(format!("waiting for a response from {}", names.short(on)))
             }
         }
         return parts.join(", ");
     }
-    let title = format!("{} {}", node.object_kind().map_or("", role), node.name());
+    let title = match names.role(node) {
+        Some(_) => names.title(node),
+        None => format!("{} {}", node.object_kind().map_or("", role), node.name()),
+    };
     let Some(object) = snapshot.object(node) else { return title };
     let state = match object.host.is_down() {
         true => "down".to_owned(),

@@ -1,9 +1,9 @@
 //! Renders a [`Grid`] as SVG. A row or a bar keeps its element for as long as it is drawn, so the style
-//! sheet can animate it: it slides when older rows fold, and a new message travels.
+//! sheet can animate it: it slides when the rows scroll, and a new message travels.
 
 use frontend_core::kinds::card::Moment;
 use frontend_core::layout::cards;
-use frontend_core::layout::grid::{Entry, FOLD, Grid, Key};
+use frontend_core::layout::grid::{Entry, Grid, Key};
 use frontend_core::layout::shape::{Group, Shape};
 use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
@@ -31,18 +31,14 @@ pub(super) fn svg(
             _ => (cursor, usize::MAX),
         }
     });
-    let is_new = move |key: Key| key != FOLD && key.0 >= tick.get_untracked().1;
+    let is_new = move |key: Key| key.0 >= tick.get_untracked().1;
     let bar_keys = move || {
         tick.track();
         grid.read().bars.iter().map(|bar| bar.key).collect::<Vec<_>>()
     };
     let row_keys = move || {
         let grid = grid.read();
-        grid.entries
-            .iter()
-            .filter(|entry| entry.group.is_some())
-            .map(|entry| entry.key)
-            .collect::<Vec<_>>()
+        grid.visible().iter().map(|entry| entry.key).collect::<Vec<_>>()
     };
     let cards = Memo::new(move |_| {
         let (grid, snapshot, time) = (grid.read(), snapshot.read(), time.get());
@@ -62,7 +58,7 @@ pub(super) fn svg(
             aria-hidden=description.is_none().then_some("true")
             aria-label=description
         >
-            {move || group(&grid.read().ground, "", None)}
+            {move || grid.read().ground.iter().map(|it| group(it, "", None)).collect_view()}
             <For each=bar_keys key=|key| *key children=move |key| bar(grid, key, is_new(key)) />
             {move || group(&grid.read().links, "", None)}
             <For each=row_keys key=|key| *key children=move |key| row(grid, key, is_new(key)) />
@@ -81,7 +77,7 @@ fn bar(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
 fn row(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
     let own = Memo::new(move |_| {
         let grid = grid.read();
-        let entry = grid.entries.iter().find(|entry| entry.key == key)?;
+        let entry = grid.visible().iter().find(|entry| entry.key == key)?;
         Some((entry.group.clone()?, age(&grid, entry), style(&grid, entry)))
     });
     let content = move || {
@@ -94,6 +90,7 @@ fn row(grid: Memo<Grid>, key: Key, is_new: bool) -> AnyView {
 /// The open step's rows stand out, if there is such a step. They lie on a band if others are drawn too.
 fn age(grid: &Grid, entry: &Entry) -> &'static str {
     match (entry.is_in_step, grid.entries.iter().any(|other| other.is_in_step)) {
+        _ if entry.is_marked => "current marked",
         (true, _) if grid.has_band() => "current banded",
         (true, _) => "current",
         (false, true) => "past",
@@ -110,7 +107,7 @@ fn style(grid: &Grid, entry: &Entry) -> String {
 fn group(group: &Group, more_classes: &str, style: Option<String>) -> AnyView {
     let class = format!("{} {more_classes}", group.class).trim_end().to_owned();
     view! {
-        <g class=class data-tone=group.tone.class() style=style>
+        <g class=class data-tone=group.tone.class() data-client=group.client style=style>
             {group.shapes.iter().map(shape).collect_view()}
         </g>
     }

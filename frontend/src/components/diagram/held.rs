@@ -3,7 +3,7 @@
 //! Invariant: a message has buttons only while it is held in the lab's latest state, wherever the cursor
 //! is, because the buttons act on that state.
 
-use frontend_core::layout::grid::Held;
+use frontend_core::layout::grid::{Grid, Held};
 use leptos::prelude::*;
 use lessons::runner::delivery::HeldMessage;
 use wasm_bindgen::JsCast as _;
@@ -23,6 +23,7 @@ pub struct Deliveries {
 
 pub(super) fn controls(
     row: Memo<Option<Held>>,
+    grid: Memo<Grid>,
     deliveries: Deliveries,
     inspection: Inspection,
 ) -> AnyView {
@@ -45,7 +46,8 @@ pub(super) fn controls(
         });
         let name = |label: &str| {
             let HeldMessage { summary, from, to, .. } = &message;
-            format!("{label}: {summary} from {} to {}", from.name(), to.name())
+            let [from, to] = [from, to].map(|node| grid.read_untracked().names.short(node));
+            format!("{label}: {summary} from {from} to {to}")
         };
         let is_open = RwSignal::new(false);
         let is_collapsed = move || row.read().as_ref().is_some_and(|held| held.is_collapsed);

@@ -1,6 +1,6 @@
-//! Keeps the rows still while the reader looks at one, or at the history behind the fold.
+//! Keeps the rows still while the reader looks at one, or scrolls through the history.
 
-use frontend_core::layout::grid::{Key, View};
+use frontend_core::layout::grid::{Grid, Key, Reading};
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::sequence;
 use leptos::prelude::*;
@@ -14,37 +14,30 @@ use crate::components::playback_bar::NEXT_BUTTON;
 pub(super) struct Inspection {
     state: RwSignal<Option<State>>,
     latest: Signal<Snapshot>,
-    size: RwSignal<(f64, f64)>,
 }
 
 #[derive(Clone)]
 struct State {
     snapshot: Snapshot,
-    /// The drawing's height, which it keeps when the dock opens.
-    height: f64,
+    /// The row whose request is open.
     row: Option<Key>,
-    n_opened: usize,
-    first_slot: Option<usize>,
+    reading: Reading,
 }
 
 impl Inspection {
-    /// An inspection ends when the reader goes back, opens another step, or acts outside the diagram
-    /// and the dock.
-    pub(super) fn new(latest: Signal<Snapshot>, size: RwSignal<(f64, f64)>) -> Self {
-        let own = Self { state: RwSignal::new(None), latest, size };
+    /// An inspection ends when the reader goes back, opens another step, or uses a control outside the
+    /// diagram and the dock.
+    pub(super) fn new(latest: Signal<Snapshot>) -> Self {
+        let own = Self { state: RwSignal::new(None), latest };
         Effect::new(move |_| {
-            let listener = window_event_listener(leptos::ev::pointerdown, move |event| {
-                let target =
-                    event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-                let is_control = |target: &web_sys::Element| {
-                    let is_in = |selector: &str| matches!(target.closest(selector), Ok(Some(_)));
-                    is_in("button, input") && !is_in(".stage-events, .stage-follow, .dock")
-                };
-                if target.as_ref().is_some_and(is_control) {
-                    own.follow();
-                }
+            let listeners = ["pointerdown", "click", "input"].map(|name| {
+                window_event_listener_untyped(name, move |event| {
+                    if is_on_other_control(&event) {
+                        own.follow();
+                    }
+                })
             });
-            on_cleanup(move || listener.remove());
+            on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
         });
         Effect::new(move |_| {
             latest.track();
@@ -63,18 +56,8 @@ impl Inspection {
         (is_same_step && kept.cursor <= latest.cursor).then(|| kept.clone())
     }
 
-    /// The part of the history that the reader has asked for.
-    pub(super) fn history(self) -> View {
-        let asked = |state: &State| View {
-            n_opened: state.n_opened,
-            first_slot: state.first_slot,
-            ..View::default()
-        };
-        self.state.read().as_ref().map(asked).unwrap_or_default()
-    }
-
-    pub(super) fn frame_style(self) -> Option<String> {
-        Some(format!("--drawing-min:{}px", self.state.read().as_ref()?.height))
+    pub(super) fn reading(self) -> Reading {
+        self.state.read().as_ref().map(|state| state.reading.clone()).unwrap_or_default()
     }
 
     pub(super) fn is_active(self) -> bool {
@@ -86,23 +69,51 @@ impl Inspection {
     }
 
     fn change(self, change: impl FnOnce(&mut State)) {
-        let (snapshot, (_, height)) = (self.latest.get_untracked(), self.size.get_untracked());
-        let begun = State { snapshot, height, row: None, n_opened: 0, first_slot: None };
+        let snapshot = self.latest.get_untracked();
+        let begun = State { snapshot, row: None, reading: Reading::default() };
         self.state.update(|state| change(state.get_or_insert(begun)));
     }
 
-    /// Stops following, and marks `row` if there is one.
-    pub(super) fn inspect(self, row: Option<Key>) {
-        self.change(|state| state.row = row.or(state.row));
+    /// Stops following the log.
+    pub(super) fn hold(self) {
+        self.change(|_| {});
     }
 
-    pub(super) fn scroll_to(self, slot: usize) {
-        self.change(|state| state.first_slot = Some(slot));
+    /// Keeps the first row of these events in view.
+    pub(super) fn reveal(self, events: Vec<usize>) {
+        self.change(|state| state.reading.revealed = events);
     }
 
-    /// Shows the folded rows from their start.
-    pub(super) fn open_fold(self) {
-        self.change(|state| (state.n_opened, state.first_slot) = (state.n_opened + 1, Some(0)));
+    /// Shows the rows of these events in full, also if the dock takes some of the height.
+    pub(super) fn open(self, events: Vec<usize>, row: Option<Key>) {
+        self.change(|state| {
+            state.row = row;
+            state.reading.opened.extend(&events);
+            state.reading.revealed = events;
+        });
+    }
+
+    pub(super) fn mark(self, events: Vec<usize>) {
+        self.follow();
+        if !events.is_empty() {
+            self.reveal(events.clone());
+            self.change(|state| state.reading.marked = events);
+        }
+    }
+
+    /// At the top, a long log gets more rows. At the bottom, a reader who has only scrolled follows
+    /// the log again.
+    pub(super) fn scroll_to(self, n_back: usize, grid: Memo<Grid>) {
+        let needs_more = grid.with_untracked(|grid| grid.is_cut && n_back >= grid.resting_slot);
+        let Reading { opened, marked, .. } = untrack(|| self.reading());
+        if n_back == 0 && opened.is_empty() && marked.is_empty() {
+            return self.follow();
+        }
+        self.change(|State { reading, .. }| {
+            reading.n_back = n_back;
+            reading.n_extensions += usize::from(needs_more);
+            reading.revealed.clear();
+        });
     }
 
     pub(super) fn follow(self) {
@@ -112,24 +123,20 @@ impl Inspection {
     }
 
     /// Offers the way back to the present, if the reader has left it.
-    pub(super) fn follow_button(
-        self,
-        playback: Signal<Playback>,
-        latest: Signal<Snapshot>,
-    ) -> AnyView {
+    pub(super) fn follow_button(self, playback: Signal<Playback>, grid: Memo<Grid>) -> AnyView {
         let label = Memo::new(move |_| {
             let (cursor, has_left) = self.state.with(|state| {
-                state
-                    .as_ref()
-                    .map(|it| (it.snapshot.cursor, it.n_opened > 0 || it.first_slot.is_some()))
+                state.as_ref().map(|it| {
+                    (it.snapshot.cursor, it.row.is_none() && it.reading != Reading::default())
+                })
             })?;
-            let (log, latest) = (playback.read_untracked(), latest.read());
+            let (log, latest) = (playback.read_untracked(), self.latest.read());
             let start = cursor.max(sequence::window_start(&log, &latest, 1)).min(latest.cursor);
             let rows = sequence::rows(&log, &latest, start);
             let new = rows.iter().filter(|row| row.born >= cursor);
             match new.map(|row| row.n_times).sum() {
                 _ if start > cursor => Some("Many new events".to_owned()),
-                0 => has_left.then(|| "Latest".to_owned()),
+                0 => (has_left || grid.read().n_back() > 0).then(|| "Latest".to_owned()),
                 1 => Some("1 new event".to_owned()),
                 n @ 2_usize.. => Some(format!("{n} new events")),
             }
@@ -138,11 +145,22 @@ impl Inspection {
             self.follow();
             focus_in_place(NEXT_BUTTON);
         };
+        let style = move || format!("top:{}px", grid.read().floor());
         view! {
-            <button class="stage-follow" type="button" hidden=move || label.read().is_none() on:click=on_click>
+            <button class="stage-follow" type="button" style=style hidden=move || label.read().is_none() on:click=on_click>
                 {move || label.get()}
             </button>
         }
         .into_any()
     }
+}
+
+/// The path of an event still has the ancestors of a button that its own handler has removed.
+fn is_on_other_control(event: &web_sys::Event) -> bool {
+    let path = event.composed_path();
+    let is_in = |selector: &str| {
+        let mut elements = path.iter().filter_map(|it| it.dyn_into::<web_sys::Element>().ok());
+        elements.any(|element| element.matches(selector).unwrap_or_default())
+    };
+    is_in(".stage-card") || is_in("button, input") && !is_in(".stage-canvas, .stakes, .dock")
 }

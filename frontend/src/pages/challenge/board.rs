@@ -1,6 +1,8 @@
 //! Each actor's code with its current line, and the tray of moves.
 
+use frontend_core::playback::{Badge, Playback};
 use leptos::prelude::*;
+use lessons::script;
 use search::challenge::{Actor, Choice, CodeLine, Tone, View};
 
 use super::game::{Game, Hint};
@@ -26,17 +28,21 @@ pub(super) fn board(game: Game, footer: AnyView) -> AnyView {
 }
 
 pub(in crate::pages) fn cards(view: &View) -> AnyView {
-    view.actors.iter().chain(&view.services).cloned().map(card).collect_view().into_any()
+    // The same colors as in the diagram of the attempt's script.
+    let log = script::parse(&view.replay.script).map(|it| Playback::for_script(&it, ""));
+    let log = log.unwrap_or_default();
+    let actors = view.actors.iter().chain(&view.services);
+    actors.map(|it| card(it.clone(), log.names().badge(&it.id))).collect_view().into_any()
 }
 
-fn card(Actor { name, status, tone, code, .. }: Actor) -> AnyView {
+fn card(Actor { name, status, tone, code, .. }: Actor, client: Option<Badge>) -> AnyView {
     let tone = match tone {
         Tone::Active => "active",
         Tone::Warning => "warning",
         _ => "neutral",
     };
     let status = view! { <span data-tone=tone>{status}</span> }.into_any();
-    code_card(name, status, code.into_iter().map(line).collect_view().into_any())
+    code_card(name, client, status, code.into_iter().map(line).collect_view().into_any())
 }
 
 fn line(line: CodeLine) -> AnyView {

@@ -1,7 +1,6 @@
 //! Decides what a challenge's diagram shows.
 
-use frontend_core::playback::{Object, Playback, Snapshot};
-use protocol::ids::ObjectKind;
+use frontend_core::playback::{Playback, Snapshot};
 use search::challenge::View;
 
 /// Stages a snapshot of an attempt's `log` in its zero-based `step`.
@@ -15,13 +14,6 @@ pub(crate) fn stage(
     log.stage(&mut staged, step.map(|step| step.id.as_str()), &[]);
     staged.hide_timers();
     staged.emphasis.hides_epochs = !view.has_epochs;
-    // The same names as on the code cards.
-    let name = |object: &Object| match object.kind {
-        ObjectKind::Lease => Some((object.node.clone(), "Lease authority".to_owned())),
-        ObjectKind::Resource => Some((object.node.clone(), "Ledger".to_owned())),
-        _ => None,
-    };
-    staged.emphasis.names = staged.objects.iter().filter_map(|it| name(it)).collect();
     // The model found this damage, but the event log's invariants cannot detect it.
     let harm = view.ledger_harm.clone().filter(|_| step == view.replay.steps.last());
     if let Some((node, label)) = staged.first_resource().zip(harm) {

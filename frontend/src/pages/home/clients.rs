@@ -185,11 +185,11 @@ impl<D: Driver> Clients<D> {
     }
 }
 
-fn orders() -> NodeId {
+pub(super) fn orders() -> NodeId {
     NodeId::Object(ObjectKind::Lease, name("orders"))
 }
 
-fn ledger() -> NodeId {
+pub(super) fn ledger() -> NodeId {
     NodeId::Object(ObjectKind::Resource, name("ledger"))
 }
 

@@ -240,8 +240,10 @@ impl DemoState {
 }
 
 /// An empty log whose diagram already shows both clients.
-fn empty_log() -> Playback {
-    Playback::new(PRESET).with_clients(&clients::names())
+pub(crate) fn empty_log() -> Playback {
+    Playback::new(PRESET)
+        .with_cast(&[clients::orders(), clients::ledger()])
+        .with_clients(&clients::names())
 }
 
 /// The recorded opening events. The last one turns fencing on, so it is dropped unless `fenced`.

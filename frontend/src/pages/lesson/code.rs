@@ -1,5 +1,6 @@
 //! The code beside the diagram, with each client's current line marked from the log.
 
+use frontend_core::playback::Badge;
 use frontend_core::session::outline::Part;
 use leptos::prelude::*;
 use lessons::focus::Focus;
@@ -54,18 +55,22 @@ fn card(session: Session, Listing { title, lines, .. }: Listing, start: Memo<usi
         let clients = Memo::new(move |_| {
             let current = current.read();
             let here = current.iter().filter(|(_, own)| *own == index);
-            here.map(|(client, _)| client.name().to_owned()).collect::<Vec<_>>().join(" ")
+            let log = session.playback.read_untracked();
+            here.filter_map(|(client, _)| log.names().badge(client.name())).collect::<Vec<_>>()
         });
+        let color = move || clients.read().first().map(|badge| badge.color);
+        let marker = |it: Badge| view! { <b data-client=it.color>{it.letter.to_string()}</b> };
         let is_current = move || !clients.read().is_empty();
         view! {
-            <li class:fix=line.is_fix aria-current=move || is_current().then_some("step")>
+            <li class:fix=line.is_fix aria-current=move || is_current().then_some("step") data-client=color>
                 <span class="code" inner_html=line.html></span>
-                {move || is_current().then(|| view! { <b class="code-client">{clients.get()}</b> })}
+                {move || is_current().then(|| view! { <span class="code-client">{clients.get().into_iter().map(marker).collect_view()}</span> })}
             </li>
         }
     };
     code_card(
         title,
+        None,
         ().into_any(),
         lines.into_iter().enumerate().map(line).collect_view().into_any(),
     )

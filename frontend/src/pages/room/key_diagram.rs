@@ -46,7 +46,7 @@ pub(super) fn drawing_placeholder() -> AnyView {
 }
 
 pub(super) fn still(log: Playback, snapshot: Snapshot, caption: Option<String>) -> AnyView {
-    provide_context(StillSize(680.0, 400.0));
+    provide_context(StillSize(680.0, None));
     let (playback, snapshot) = (Signal::stored(log), Signal::stored(snapshot));
     view! { <div class="key-diagram"><Diagram playback snapshot caption=Signal::stored(caption) /></div> }
         .into_any()

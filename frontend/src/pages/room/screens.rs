@@ -71,7 +71,7 @@ impl Screen {
             let lines = lines.iter().map(|line| {
                 view! { <li class:fix=line.is_fix><span class="code" inner_html=line.html.clone()></span></li> }
             });
-            code_card(title.clone(), ().into_any(), lines.collect_view().into_any())
+            code_card(title.clone(), None, ().into_any(), lines.collect_view().into_any())
         };
         view! {
             <h3>{self.heading.clone()}</h3>

@@ -1,4 +1,4 @@
-//! The code of the lease authority and the ledger, derived from their rules.
+//! The code of the lock service and the ledger, derived from their rules.
 
 use protocol::fence::Guard;
 
@@ -6,8 +6,7 @@ use super::{LEASE, LeaseGame};
 use crate::challenge::{Actor, CodeLine, Tone};
 
 pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
-    let services =
-        [(LEASE, "Lease authority", authority(game)), ("ledger", "Ledger", ledger(game))];
+    let services = [(LEASE, "Lock service", authority(game)), ("ledger", "Ledger", ledger(game))];
     let shown = services.into_iter().filter(|(.., code)| !code.is_empty());
     let actor = |(id, name, code): (&str, &str, Vec<&str>)| Actor {
         id: id.to_owned(),
@@ -19,7 +18,7 @@ pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
     shown.map(actor).collect()
 }
 
-/// The handler of the lease authority that a challenge is about.
+/// The handler of the lock service that a challenge is about.
 #[derive(Clone, Copy)]
 pub(super) enum AuthorityCode {
     Renewal,

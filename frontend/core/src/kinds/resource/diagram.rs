@@ -53,6 +53,9 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
         Some(first) => Card::new(keyed_value(&first.key, first.value), Tone::Plain),
         None => Card::new("empty", Tone::Plain),
     };
+    if let Some(first) = stored.first().filter(|_| moment.snapshot.shows_versions(&object.node)) {
+        card.add(format!("version {}", first.version), Tone::Plain);
+    }
     let shows_fence = !moment.snapshot.emphasis.hides_tokens;
     card.icon = shows_fence.then_some(Icon::Fence { is_open: resource.guard == Guard::None });
     match resource.guard {

@@ -46,7 +46,7 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     } else if is_open && transaction.next_attempt_at_ms.is_none() && !emphasis.hides_timers {
         card.add_either("no alarm set", "no alarm", Tone::Warning);
     }
-    add_progress(&mut card, object, transaction);
+    add_progress(&mut card, object, transaction, moment);
     if transaction.fence > 1 && !emphasis.hides_epochs {
         card.add(format!("epoch {}", transaction.fence), Tone::Plain);
     }
@@ -55,11 +55,12 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
 
 /// Votes are in the coordinator's memory, and ACKs in its storage. Without `typed_acks`, any response
 /// counts as an ACK. A coordinator that decides again keeps the ACKs of its old decision.
-fn add_progress(card: &mut Card, object: &Object, transaction: &Transaction) {
+fn add_progress(card: &mut Card, object: &Object, transaction: &Transaction, moment: Moment<'_>) {
     let (n_legs, decision) = (transaction.legs.len(), transaction.phase.decision());
     let is_typed = object.is_on("typed_acks");
     let mut acks = transaction.acks.iter().filter(|(name, _)| transaction.acked.contains(name));
     if let Some((name, _)) = acks.find(|(_, acked)| is_typed && Some(**acked) != decision) {
+        let name = moment.snapshot.name_of(name.as_str());
         return card.add_either(format!("old ACK from {name}"), "old ACK", Tone::Warning);
     }
     let count =

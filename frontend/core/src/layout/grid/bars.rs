@@ -8,7 +8,7 @@ use crate::playback::intervals::{Interval, IntervalKind};
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::sequence::Part;
 
-const BAR_WIDTH: f64 = 12.0;
+const BAR_WIDTH: f64 = 15.0;
 
 pub(super) fn draw(
     grid: &Grid,
@@ -22,14 +22,10 @@ pub(super) fn draw(
     for interval in intervals.filter(|interval| interval.end.is_none_or(|end| end >= first)) {
         let Some(column) = grid.column_of(&interval.node) else { continue };
         let is_open = interval.is_open_at(snapshot.cursor);
-        let y_of = |index: usize| grid.clip(y_of_event(grid, placed, interval, index));
+        let y_of = |index: usize| y_of_event(grid, placed, interval, index);
         let top = y_of(interval.start);
         let bottom = interval.end.filter(|_| !is_open).map_or(grid.floor(), y_of);
-        let is_drawn =
-            |index: usize| placed.iter().any(|placed| placed.row.events.contains(&index));
-        let has_folded =
-            !is_open && !is_drawn(interval.start) && !interval.end.is_some_and(is_drawn);
-        if bottom - top < 1.0 || has_folded {
+        if bottom - top < 1.0 {
             continue;
         }
         let overlaps = |other: &&Interval| {
@@ -62,17 +58,32 @@ pub(super) fn draw(
             IntervalKind::Partition(_) if column.is_shared() => ("interval wall thin", Tone::Fault),
             IntervalKind::Partition(_) => ("interval wall", Tone::Fault),
         };
-        let mut group = Group::new(class, tone);
+        let holder = interval.tenure().and_then(|tenure| grid.names.badge(&tenure.holder));
+        let mut group = Group::new(class, tone).of(holder);
         group.path(
             "span",
             if is_wall(interval) { walls(grid, interval, top, bottom) } else { area.path(4.0) },
         );
+        if let Some((holder, y)) = holder.zip(place_for_letter(grid, area)) {
+            group.text("holder", (x, y), grid.metrics.text, holder.letter.into());
+        }
         let n_alike = bars.iter().filter(|(other, _)| other.start == interval.start).count();
         let is_open_lock = is_open && interval.tenure().is_some() && !column.is_shared();
         let open_lock = is_open_lock.then(|| (interval.node.clone(), area));
         bars.push((interval, Bar { key: (interval.start, n_alike), group, open_lock }));
     }
     bars.into_iter().map(|(_, bar)| bar).collect()
+}
+
+/// The first baseline in a bar at which no row covers it.
+fn place_for_letter(grid: &Grid, Rect { left, top, width, height }: Rect) -> Option<f64> {
+    let size = grid.metrics.text;
+    let is_clear = |group: &Group| !group.has_text_in(left - size..left + width + size);
+    let slots = (grid.first_slot..grid.first_slot + grid.n_slots).filter(|slot| {
+        grid.entries.get(*slot).and_then(|entry| entry.group.as_ref()).is_none_or(is_clear)
+    });
+    let mut baselines = slots.map(|slot| grid.y_of(slot) + line_y(grid) - 6.0);
+    baselines.find(|y| width >= size && (top + size..top + height).contains(y))
 }
 
 fn is_doubt(interval: &Interval) -> bool {
@@ -83,8 +94,8 @@ fn is_wall(interval: &Interval) -> bool {
     matches!(interval.kind, IntervalKind::Partition(_))
 }
 
-/// The height at which the event at `index` begins or ends `interval`: at its row or, if that has
-/// folded, between the rows around it.
+/// The height at which the event at `index` begins or ends `interval`: at its row or, if it has
+/// none, between the rows around it.
 fn y_of_event(grid: &Grid, placed: &[Placed<'_, '_>], interval: &Interval, index: usize) -> f64 {
     let is_own = |placed: &&Placed<'_, '_>| {
         let row = placed.row;
@@ -97,13 +108,13 @@ fn y_of_event(grid: &Grid, placed: &[Placed<'_, '_>], interval: &Interval, index
     let is_grant = interval.start == index && !matches!(interval.kind, IntervalKind::Down);
     let note = own.clone().find(|placed| placed.row.arrow().is_none()).filter(|_| !is_grant);
     match note.or_else(|| own.next()) {
-        Some(Placed { row, slot }) if row.arrow().is_some() => {
-            grid.y_of(*slot) + line_y(grid) + if interval.start == index { -6.0 } else { 5.0 }
+        Some(Placed { row, slot }) if row.arrow().is_some() && !grid.entries[*slot].is_summary => {
+            grid.y_in(*slot, line_y(grid) + if interval.start == index { -6.0 } else { 5.0 })
         }
-        Some(Placed { slot, .. }) => grid.y_of(*slot) + grid.metrics.pitch / 2.0,
+        Some(Placed { slot, .. }) => grid.y_in(*slot, grid.metrics.pitch / 2.0),
         None => {
             let next = placed.iter().find(|placed| placed.row.index > index);
-            grid.y_of(next.map_or(grid.n_used(), |next| next.slot))
+            grid.y_in(next.map_or(grid.entries.len(), |next| next.slot), 0.0)
         }
     }
 }

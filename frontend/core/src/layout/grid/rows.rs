@@ -2,33 +2,51 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::{Entry, Grid, Held, Placed, WALL_DISTANCE};
+use super::{Entry, Grid, Held, MARGIN, Placed, WALL_DISTANCE};
 use crate::layout::measure;
-use crate::layout::shape::{Group, Rect, Shape, circle, fence};
+use crate::layout::shape::{Group, Rect, circle, fence};
 use crate::playback::Tone;
 use crate::playback::verdict::fenced_by;
 use crate::sequence::{Arrow, Content, End, Loss, Note, Part, Row};
 use crate::wording::round_span;
 
-/// The space between a label and the frame.
-const MARGIN: f64 = 4.0;
-/// Where a line across the diagram starts, after the marks of folded rows.
-const TEXT_LEFT: f64 = 18.0;
+/// The room in a summary for the sign that it opens.
+const OPENER_WIDTH: f64 = 14.0;
 /// An arrow starts and ends this far from a lifeline, which leaves room for a bar.
-const CLEARANCE: f64 = 7.0;
+const CLEARANCE: f64 = 8.0;
 /// The room for a held message's three buttons.
 const CONTROLS_WIDTH: f64 = 190.0;
 /// The room for Deliver and the button that shows the other two.
 const COLLAPSED_WIDTH: f64 = 84.0;
 
-/// Gives `entry` its shapes and the place of its buttons.
-pub(super) fn draw(grid: &Grid, row: &Row<'_>, label: &str, entry: &mut Entry) {
+/// Gives `entry` its shapes and the place of its buttons. `change` shares the row of an arrow.
+pub(super) fn draw(
+    grid: &Grid,
+    row: &Row<'_>,
+    label: &str,
+    change: Option<&str>,
+    entry: &mut Entry,
+) {
     let group = match &row.content {
-        Content::Arrow(arrow) => draw_arrow(grid, row, arrow, label, entry),
+        _ if entry.is_summary => draw_summary(grid, row.nodes()[0], label),
+        Content::Arrow(arrow) => draw_arrow(grid, row, arrow, (label, change), entry),
         Content::Note(nodes, note) => draw_note(grid, row.tone, nodes, note, label),
-        Content::Gap(_) => across(grid, "event gap", grid.view.width / 2.0, label),
+        Content::Gap(_) => across(grid, label),
     };
-    entry.group = grid.is_visible(entry.slot).then_some(group);
+    entry.group = grid.is_visible(entry.slot).then(|| group.of(grid.badge_of(row)));
+}
+
+/// Puts a client's letter at the start of its request, unless the label is there.
+pub(super) fn sign(grid: &Grid, row: &Row<'_>, group: &mut Group) {
+    let (sender, size) = (row.nodes()[0], grid.metrics.text);
+    let (x, r) = (grid.x_of(sender), size / 2.0 + 1.5);
+    let y = line_y(grid).min(grid.metrics.pitch - r + 1.0);
+    if let Some(badge) = grid.column_of(sender).and_then(|column| column.badge)
+        && !group.has_text_in(x - r..x + r)
+    {
+        group.path("disc", circle((x, y), r));
+        group.text("initial", (x, y + size * 0.33), size, badge.letter.into());
+    }
 }
 
 /// The height of a row's arrow, below its label.
@@ -48,43 +66,49 @@ fn inside(grid: &Grid, x: f64, width: f64) -> f64 {
     x.min(grid.view.width - MARGIN - width / 2.0).max(MARGIN + width / 2.0)
 }
 
-/// A label in the middle of its row, in a rounded box around `x`.
-fn pill(grid: &Grid, group: &mut Group, x: f64, label: &str) {
-    let (size, height) = (grid.metrics.text, grid.metrics.text + 7.0);
-    let (text, width) = fitted(grid, label, size * 0.6);
-    let (x, top) = (inside(grid, x, width), (grid.metrics.pitch - height) / 2.0 + 1.0);
-    group.path("capsule", Rect::centered(x, top, width, height).path(height));
-    group.text("label", (x, top + height / 2.0 + size * 0.35), size, text);
+fn pill_width(grid: &Grid, label: &str) -> f64 {
+    measure::sans(label, grid.metrics.text) + 1.2 * grid.metrics.text
 }
 
-/// The row that opens the folded rows. It starts with the mark that shows where they were.
-pub(super) fn fold(grid: &Grid, label: &str) -> Group {
-    let (_, width) = fitted(grid, label, grid.metrics.text * 0.6);
-    let mut group = across(grid, "event fold", TEXT_LEFT + width / 2.0, label);
-    group.path("ellipsis", ellipsis(grid.metrics.pitch / 2.0 + 1.0));
+/// A label in the middle of its row, in a rounded box around `x`. The box has `indent` more room
+/// before the label. Returns the box.
+fn pill(grid: &Grid, group: &mut Group, x: f64, label: &str, indent: f64) -> Rect {
+    let (size, height) = (grid.metrics.text, grid.metrics.text + 7.0);
+    let (text, width) = fitted(grid, label, size * 0.6 + indent / 2.0);
+    let (x, top) = (inside(grid, x, width), (grid.metrics.pitch - height) / 2.0 + 1.0);
+    let area = Rect::centered(x, top, width, height);
+    group.path("capsule", area.path(height));
+    group.text("label", (x + indent / 2.0, top + height / 2.0 + size * 0.35), size, text);
+    area
+}
+
+pub(super) fn has_room_for_summary(grid: &Grid, label: &str) -> bool {
+    pill_width(grid, label) + OPENER_WIDTH + 2.0 * MARGIN < grid.view.width
+}
+
+/// A summary reaches from its client toward the objects.
+fn draw_summary(grid: &Grid, client: &NodeId, label: &str) -> Group {
+    let (mut group, start) = (Group::new("event summary", Tone::Plain), grid.x_of(client));
+    let reach = (pill_width(grid, label) - OPENER_WIDTH) / 2.0;
+    let x = start + reach.copysign(grid.view.width / 2.0 - start);
+    let area = pill(grid, &mut group, x, label, OPENER_WIDTH);
+    let (x, y) = (area.left + 9.0, area.top + area.height / 2.0);
+    group.path("opener", format!("M{x:.1} {y:.1}h8m-4 -4v8"));
     group
 }
 
-/// Three dots in the left margin, around `y`.
-pub(super) fn ellipsis(y: f64) -> String {
-    [-5.0, 0.0, 5.0].map(|offset| circle((TEXT_LEFT / 2.0, y + offset), 1.25)).concat()
-}
-
-fn across(grid: &Grid, class: &'static str, x: f64, label: &str) -> Group {
-    let mut group = Group::new(class, Tone::Plain);
-    let y = grid.metrics.pitch / 2.0 + 1.0;
-    group.path("elision", format!("M{TEXT_LEFT} {y:.1}H{:.1}", grid.view.width - 8.0));
-    pill(grid, &mut group, x, label);
+/// A line of text across the diagram.
+pub(super) fn across(grid: &Grid, label: &str) -> Group {
+    let mut group = Group::new("event gap", Tone::Plain);
+    let (y, width) = (grid.metrics.pitch / 2.0 + 1.0, grid.view.width);
+    group.path("elision", format!("M{MARGIN} {y:.1}H{:.1}", width - MARGIN));
+    pill(grid, &mut group, width / 2.0, label, 0.0);
     group
 }
 
 /// The name of a node whose lifeline is one of several in its column.
 fn member_name(grid: &Grid, node: &NodeId) -> Option<String> {
-    grid.column_of(node)?.is_shared().then(|| match node.object_kind() {
-        // A name such as `three` would read as a number.
-        Some(ObjectKind::Server) => format!("server {}", node.name()),
-        _ => node.name().to_owned(),
-    })
+    grid.column_of(node)?.is_shared().then(|| grid.names.short(node))
 }
 
 fn draw_note(grid: &Grid, tone: Tone, nodes: &[NodeId], note: &Note<'_>, label: &str) -> Group {
@@ -92,9 +116,9 @@ fn draw_note(grid: &Grid, tone: Tone, nodes: &[NodeId], note: &Note<'_>, label: 
     let mut group = Group::new(class, tone);
     let x = nodes.iter().map(|node| grid.x_of(node)).sum::<f64>() / nodes.len() as f64;
     match member_name(grid, &nodes[0]).filter(|_| nodes.len() == 1) {
-        Some(name) => pill(grid, &mut group, x, &format!("{name}: {label}")),
-        None => pill(grid, &mut group, x, label),
-    }
+        Some(name) => pill(grid, &mut group, x, &format!("{name}: {label}"), 0.0),
+        None => pill(grid, &mut group, x, label, 0.0),
+    };
     group
 }
 
@@ -138,7 +162,7 @@ fn draw_arrow(
     grid: &Grid,
     row: &Row<'_>,
     arrow: &Arrow<'_>,
-    label: &str,
+    (label, change): (&str, Option<&str>),
     entry: &mut Entry,
 ) -> Group {
     let (route, y) = (Route::of(grid, arrow), line_y(grid));
@@ -188,8 +212,10 @@ fn draw_arrow(
     entry.travel = Some((from, to));
 
     let label_end = x + direction * width / 2.0;
-    if let Some(name) = bar_name(row, arrow) {
-        draw_beyond(grid, route, label_end, name, &mut group);
+    match (change, bar_name(row, arrow)) {
+        (Some(change), _) => draw_change(grid, route, change, &mut group),
+        (None, Some(name)) => draw_beyond(grid, route, label_end, name, &mut group),
+        (None, None) => {}
     }
     let label = (x - width / 2.0, x + width / 2.0);
     let whole = (from.min(to).min(label.0), from.max(to).max(label.1));
@@ -265,11 +291,38 @@ fn draw_beyond(
     let width = measure::sans(&text, size);
     let near = ((label_end - target) * direction + 4.0).max(CLEARANCE + 6.0);
     let x = target + direction * (near + width / 2.0);
-    let mut nodes = grid.columns.iter().flat_map(|column| &column.nodes);
-    let is_crossed = nodes.any(|node| (grid.x_of(node) - x).abs() < width / 2.0 + CLEARANCE);
-    if !is_crossed && near <= 2.0 * CLEARANCE && inside(grid, x, width) == x {
+    if near <= 2.0 * CLEARANCE && is_between_lifelines(grid, x, width) {
         group.text(class, (x, y + 2.0), size, text);
     }
+}
+
+fn is_between_lifelines(grid: &Grid, x: f64, width: f64) -> bool {
+    let mut nodes = grid.columns.iter().flat_map(|column| &column.nodes);
+    inside(grid, x, width) == x
+        && nodes.all(|node| (grid.x_of(node) - x).abs() >= width / 2.0 + CLEARANCE)
+}
+
+/// The middle of a change this wide, beside the lifeline that its request reaches.
+fn change_x(Route { target, direction, .. }: Route, width: f64) -> f64 {
+    target + direction * (CLEARANCE + 1.0 + width / 2.0)
+}
+
+/// Whether `change` fits between the target of the labeled arrow and the next lifeline.
+pub(super) fn has_room_beyond(grid: &Grid, arrow: &Arrow<'_>, label: &str, change: &str) -> bool {
+    let (route, width) = (Route::of(grid, arrow), pill_width(grid, change));
+    let (x, mut labeled) = (change_x(route, width), Group::default());
+    draw_label(grid, arrow, route, label, &mut labeled);
+    is_between_lifelines(grid, x, width) && !labeled.has_text_in(x - width / 2.0..x + width / 2.0)
+}
+
+/// A tag that hangs on the target's lifeline, level with the arrow.
+fn draw_change(grid: &Grid, route: Route, change: &str, group: &mut Group) {
+    let (size, width) = (grid.metrics.text, pill_width(grid, change));
+    let (x, height) = (inside(grid, change_x(route, width), width), size + 7.0);
+    let y = line_y(grid).min(grid.metrics.pitch - height / 2.0);
+    group.path("tag", format!("M{:.1} {y:.1}H{x:.1}", route.target));
+    group.path("tag", Rect::centered(x, y - height / 2.0, width, height).path(height));
+    group.text("change", (x, y + size * 0.35), size, change.to_owned());
 }
 
 fn cross(x: f64, y: f64, r: f64) -> String {
@@ -319,47 +372,10 @@ pub(super) fn controls_width(is_collapsed: bool) -> f64 {
     if is_collapsed { COLLAPSED_WIDTH } else { CONTROLS_WIDTH }
 }
 
-/// Says how to read a diagram that has no rows yet, around an arrow that points down. A thumbnail has
-/// no room for it.
-pub(super) fn hint(grid: &Grid, ground: &mut Group) {
-    let (size, x) = (grid.metrics.text, grid.view.width / 2.0);
-    let height = grid.floor() - grid.metrics.head;
-    if height < 5.0 * grid.metrics.pitch {
-        return;
-    }
-    let top = grid.metrics.head + height * 0.3;
-    let first =
-        if grid.columns.is_empty() { "No events yet." } else { "Requests will appear as arrows." };
-    let width = measure::sans(first, size).max(110.0) + 24.0;
-    ground.path("backing", Rect::centered(x, top - size - 6.0, width, 2.0 * size + 76.0).path(8.0));
-    ground.text("name", (x, top), size, first.to_owned());
-    ground.text("name", (x, top + size + 6.0), size, "Time runs down.".to_owned());
-    ground.path("time", format!("M{x:.1} {:.1}v40m-6 -7l6 7 6 -7", top + size + 18.0));
-}
-
-/// Names the band of the open step, if its first row leaves room at the right edge.
-pub(super) fn name_band(grid: &Grid, first: &Entry, ground: &mut Group) {
-    const NAME: &str = "This step";
-    let (size, right) = (grid.metrics.text, grid.view.width - 2.0 * MARGIN);
-    let left = right - measure::sans(NAME, size);
-    let reaches = |shape: &Shape| matches!(shape, Shape::Text { x, text, .. } if x + measure::sans(text, size) / 2.0 + 12.0 > left);
-    let is_clear = first.held.is_none()
-        && first.group.as_ref().is_some_and(|it| !it.shapes.iter().any(reaches));
-    if is_clear && grid.columns.last().is_some_and(|last| last.x + 12.0 < left && !last.is_shared())
-    {
-        ground.text(
-            "name",
-            ((left + right) / 2.0, grid.y_of(first.slot) + size + 2.0),
-            size,
-            NAME.to_owned(),
-        );
-    }
-}
-
 /// Brackets the messages that were sent together, and joins each late message to its departure.
 pub(super) fn links(grid: &Grid, placed: &[Placed<'_, '_>]) -> Group {
     let mut links = Group::new("links", Tone::Plain);
-    let y_of = |placed: &Placed<'_, '_>| grid.clip(grid.y_of(placed.slot) + line_y(grid));
+    let y_of = |placed: &Placed<'_, '_>| grid.y_in(placed.slot, line_y(grid));
     for (position, own) in placed.iter().enumerate() {
         let Some(arrow) = own.row.arrow() else { continue };
         let mut earlier = placed[..position].iter().rev();
@@ -377,8 +393,9 @@ pub(super) fn links(grid: &Grid, placed: &[Placed<'_, '_>]) -> Group {
                     links.path("waiting", format!("M{x:.1} {from:.1}V{to:.1}"));
                 }
             }
-            (None, Some(broadcast)) => {
+            (None, Some(broadcast)) if grid.is_visible(own.slot) => {
                 // A note between them shows that they did not arrive together.
+                let earlier = earlier.take_while(|it| grid.is_visible(it.slot));
                 let mut arrows = earlier.map_while(|it| Some((y_of(it), it.row.arrow()?)));
                 let sibling = arrows.find(|(_, other)| other.broadcast() == Some(broadcast));
                 if let Some((from, sibling)) = sibling.filter(|(from, _)| *from < to) {
@@ -391,7 +408,7 @@ pub(super) fn links(grid: &Grid, placed: &[Placed<'_, '_>]) -> Group {
                     links.path("member", [from, to].map(|y| circle((x, y), 3.5)).concat());
                 }
             }
-            (None, None) => {}
+            (None, _) => {}
         }
     }
     links

@@ -10,14 +10,18 @@ use super::*;
 use crate::kinds::{self, card::Moment};
 use crate::layout::shape::Shape;
 use crate::layout::{cards, measure};
+use crate::playback::Tone;
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
 use crate::sequence::{End, Leg};
 use crate::sweep;
 use crate::test_logs::{all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers};
 
-/// The drawing in a 1366×680 window, beside a vote on a projector, and on a phone.
-const FRAMES: [(f64, f64); 3] = [(878.0, 424.0), (642.0, 408.0), (390.0, 312.0)];
+mod counterexamples;
+mod stories;
+
+/// The drawing in a 1366×680 window, beside code on a 1280×720 projector, and on a 390×664 phone.
+const FRAMES: [(f64, f64); 3] = [(878.0, 480.0), (602.0, 408.0), (390.0, 320.0)];
 
 /// The events that change an object's state, and the faults. Every rejection must be drawn too.
 const DRAWN: &str = "lease_granted lease_renewed lease_expired lease_released waiter_queued \
@@ -35,14 +39,18 @@ fn view((width, height): (f64, f64)) -> View {
     View { width, height, has_controls: true, ..View::default() }
 }
 
-/// The label of each row, with all of them unfolded.
+/// Every row of the run.
 pub(crate) fn all_rows(log: &Playback, snapshot: &Snapshot) -> Vec<Entry> {
-    Grid::new(log, snapshot, View { n_opened: 100, ..view(FRAMES[0]) }).entries
+    Grid::whole(log, snapshot, FRAMES[0].0).entries
 }
 
 /// The labels that a laptop shows.
 pub(crate) fn visible_rows(log: &Playback, snapshot: &Snapshot) -> Vec<String> {
-    Grid::new(log, snapshot, view(FRAMES[0])).entries.into_iter().map(|entry| entry.text).collect()
+    texts(Grid::new(log, snapshot, view(FRAMES[0])).visible())
+}
+
+fn texts(entries: &[Entry]) -> Vec<String> {
+    entries.iter().map(|entry| entry.text.clone()).collect()
 }
 
 /// Checks that some rows start with `expected`, in this order.
@@ -69,11 +77,17 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
         assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
     }
     check_senders(log, &rows, place);
-    rows.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
+    // The timers of a lesson's earlier scenario keep running, but are no part of this story.
+    rows.retain(|row| {
+        let is_timer = row.is_inquiry() || row.arrow().is_none();
+        let is_elsewhere = row.nodes().into_iter().any(|node| !snapshot.shows(node));
+        let is_setup = row.index < slots::story_start(log, snapshot);
+        !(is_elsewhere && (is_timer || is_setup))
+    });
     for frame in FRAMES {
         let (grid, place) =
             (Grid::new(log, snapshot, view(frame)), format!("{place} at {frame:?}"));
-        check_fold(&grid, &rows, snapshot, &place);
+        check_consecutive(&grid, &rows, &place);
         check_text(&grid, snapshot, &place);
         check_buttons(&grid, &place);
     }
@@ -96,17 +110,27 @@ fn check_senders(log: &Playback, rows: &[Row<'_>], place: &str) {
     }
 }
 
-fn check_fold(grid: &Grid, rows: &[Row<'_>], snapshot: &Snapshot, place: &str) {
+/// The visible slots must have every row from their first to the latest.
+fn check_consecutive(grid: &Grid, rows: &[Row<'_>], place: &str) {
     let keys: BTreeSet<_> = grid.entries.iter().map(|entry| entry.key).collect();
     assert_eq!(keys.len(), grid.entries.len(), "{place}: two rows have one key");
-    let n_shown = keys.iter().filter(|key| **key != FOLD).count();
-    let n_events = rows.iter().filter(|row| row.n_times > 0).count();
-    assert!(n_shown >= n_events || keys.contains(&FOLD), "{place}: rows are gone without a fold");
-    let n_held = rows.iter().filter(|row| fold::is_deliverable(row, snapshot)).count();
-    let held = grid.entries.iter().filter(|entry| entry.held.is_some());
-    assert!(held.clone().count() >= n_held, "{place}: a held message has folded");
-    assert!(grid.n_used() <= grid.n_slots || n_held > 2, "{place}: the rows do not fit");
-    assert!(grid.y_of(grid.first_slot + grid.n_slots) <= grid.floor(), "{place}");
+    let drawn = || grid.entries.iter().filter(|entry| entry.group.is_some());
+    let shown: Vec<_> = drawn().flat_map(|entry| &entry.events).collect();
+    let all: Vec<_> = rows.iter().flat_map(|row| &row.events).collect();
+    assert!(all.ends_with(&shown), "{place}: a gap in {:#?}", texts(grid.visible()));
+    for entry in drawn() {
+        assert!(grid.y_of(entry.slot + 1) <= grid.floor(), "{place}: a card covers a row");
+        let mut own = rows.iter().filter(|row| row.has_any(&entry.events));
+        let is_trouble =
+            |row: &Row<'_>| matches!(row.tone, Tone::Fault | Tone::Harm | Tone::Earlier);
+        assert!(
+            !entry.is_summary || !own.any(is_trouble),
+            "{place}: “{}” hides trouble",
+            entry.text
+        );
+    }
+    let n_held = grid.entries.iter().filter(|entry| entry.held.is_some()).count();
+    assert_eq!(n_held, rows.iter().filter_map(Row::held).count(), "{place}: held messages");
 }
 
 fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
@@ -131,9 +155,17 @@ fn check_text(grid: &Grid, snapshot: &Snapshot, place: &str) {
         }
     };
     let (width, height) = (grid.view.width, grid.view.height);
-    check(&grid.ground, Rect { left: 0.0, top: 0.0, width, height });
+    grid.ground.iter().for_each(|group| check(group, Rect { left: 0.0, top: 0.0, width, height }));
+    let titles: BTreeSet<_> = grid.columns.iter().map(|column| &column.title).collect();
+    assert_eq!(titles.len(), grid.columns.len(), "{place}: two columns look alike");
     for group in grid.entries.iter().filter_map(|entry| entry.group.as_ref()) {
         check(group, Rect { left: 0.0, top: 0.0, width, height: grid.metrics.pitch });
+        let mut others = group.clone();
+        while let Some(shape) = others.shapes.pop() {
+            let Shape::Text { x, size, text, .. } = shape else { continue };
+            let half = measure::sans(&text, size) / 2.0;
+            assert!(!others.has_text_in(x - half..x + half), "{place}: “{text}” is covered");
+        }
     }
     let moment = Moment { snapshot, now_ms: snapshot.at_ms, is_running: true };
     for column in &grid.columns {
@@ -161,6 +193,16 @@ fn every_step_and_every_win_is_complete_and_fits() {
     for lesson in scripted_lessons() {
         for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
             check(&lesson.log, &snapshot, &format!("{} {}", lesson.name, step.step));
+            for frame in FRAMES {
+                for Column { title, .. } in Grid::new(&lesson.log, &snapshot, view(frame)).columns {
+                    assert!(
+                        !title.contains(['…', '(', '#']),
+                        "{} {}: {title}",
+                        lesson.name,
+                        step.step
+                    );
+                }
+            }
         }
     }
     for (name, log, snapshot) in shortest_wins() {
@@ -196,20 +238,30 @@ fn a_long_log_has_rows_and_columns_only_for_its_end() {
     let log = transfers(200);
     let snapshot = log.snapshot_at(log.len());
     let grid = Grid::new(&log, &snapshot, view(FRAMES[0]));
-    assert_eq!(grid.entries[0].text, "Earlier events");
+    assert!(grid.is_cut);
     assert!(grid.columns.iter().map(|column| column.nodes.len()).sum::<usize>() < 12);
 
-    let opened = |n_opened| Grid::new(&log, &snapshot, View { n_opened, ..view(FRAMES[0]) });
-    assert!(opened(2).entries.len() > opened(1).entries.len());
-    let n_drawn = opened(2).entries.iter().filter(|entry| entry.group.is_some()).count();
-    assert_eq!(n_drawn, opened(2).n_slots);
+    let reading = Reading { n_extensions: 1, ..Reading::default() };
+    let extended = Grid::new(&log, &snapshot, View { reading, ..view(FRAMES[0]) });
+    assert!(extended.entries.len() > grid.entries.len());
+    assert_eq!(texts(extended.visible()).last(), texts(grid.visible()).last());
+
+    let whole = Grid::whole(&log, &snapshot, FRAMES[0].0);
+    assert_eq!(whole.entries[0].text, "Only the last 200 rows are shown");
+    assert_eq!(whole.visible().len(), WHOLE_ROWS_MAX + 1);
 }
 
 /// The diagram at the end of a lesson's step.
 fn grid_of(lesson: &str, step: &str, frame: (f64, f64)) -> Grid {
+    let (log, snapshot) = end_of(lesson, step);
+    Grid::new(&log, &snapshot, view(frame))
+}
+
+fn end_of(lesson: &str, step: &str) -> (Playback, Snapshot) {
     let lesson = scripted_lessons().into_iter().find(|it| it.name == lesson).unwrap();
     let position = lesson.steps.iter().position(|it| it.step == step).unwrap();
-    Grid::new(&lesson.log, &lesson.snapshots()[position], view(frame))
+    let snapshot = lesson.snapshots().remove(position);
+    (lesson.log, snapshot)
 }
 
 fn column_names(grid: &Grid) -> String {
@@ -222,23 +274,9 @@ fn column_names(grid: &Grid) -> String {
 fn a_coordinator_stands_between_its_participants() {
     let blocked = |frame| column_names(&grid_of("the-coordinator-dies decided", "second", frame));
     assert_eq!(blocked(FRAMES[0]), "App alice tx-1 bob tx-2 carol");
-    assert_eq!(blocked(FRAMES[2]), "alice tx-1 bob tx-2 carol");
+    assert_eq!(blocked(FRAMES[2]), "App alice tx-1+tx-2 bob carol");
     let three = grid_of("blast-radius own", "dies", FRAMES[0]);
     assert_eq!(column_names(&three), "alice tx-1 bob carol tx-2 dave erin tx-3 frank");
-}
-
-#[test]
-fn a_finished_transfer_folds_whole_and_leaves() {
-    let grid = grid_of("blast-radius own", "back", FRAMES[0]);
-    assert_eq!(column_names(&grid), "App alice tx-1 bob carol+dave+erin+frank");
-    assert!(grid.entries[1..].iter().all(|entry| entry.text.contains("tx-1")));
-}
-
-#[test]
-fn a_rejection_keeps_the_decision_that_it_refers_to() {
-    let grid = grid_of("two-accounts-one-decision no-tombstone", "tombstone", FRAMES[2]);
-    let rows: Vec<_> = grid.entries.into_iter().map(|entry| entry.text).collect();
-    assert_in_order(&rows, &["tx-2: logs ABORT", "tx-2 to bob: ABORT", "bob to tx-2: NO"]);
 }
 
 #[test]
@@ -246,20 +284,11 @@ fn held_messages_keep_their_height_and_line_up_their_buttons() {
     let steps = ["first", "second"];
     let [few, more] =
         steps.map(|it| grid_of("overdraft-by-two-honest-votes repaired", it, FRAMES[0]));
-    assert!(few.n_used() < more.n_used());
+    assert!(few.entries.len() < more.entries.len());
     assert_eq!(few.metrics.pitch, more.metrics.pitch);
     let held = more.entries.iter().filter_map(|it| it.held.as_ref());
     let places: Vec<_> = held.map(|it| (it.is_at_right, it.is_collapsed)).collect();
     assert_eq!(places, [(false, false); 4]);
-}
-
-#[test]
-fn four_held_messages_leave_room_for_their_cause_on_a_phone() {
-    let grid = grid_of("overdraft-by-two-honest-votes repaired", "second", FRAMES[2]);
-    let (held, others): (Vec<_>, Vec<_>) = grid.entries.iter().partition(|it| it.held.is_some());
-    assert_eq!(held.len(), 4);
-    assert!(others.iter().filter(|it| it.key != FOLD).count() >= 2, "{others:?}");
-    assert!(grid.n_used() <= grid.n_slots);
 }
 
 #[test]
@@ -274,10 +303,13 @@ fn a_rejected_client_is_not_shown_as_waiting() {
     let index = log.events().position(|event| event.kind.tag() == "run_refused").unwrap();
     let snapshot = log.snapshot_at(index + 1);
     let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
-    assert_eq!(kinds::card(&node("client/App"), moment).value, "retry rejected");
+    assert_eq!(
+        kinds::card(&node("client/App"), moment, &[node("transaction/tx-3")]).value,
+        "retry rejected"
+    );
 }
 
-/// Lets a reviewer read what every step adds to its diagram.
+/// Lets a reviewer read what every step adds to its diagram, and where that does not fit.
 #[test]
 fn diagrams_match_the_golden_file() {
     let mut text = String::new();
@@ -289,6 +321,13 @@ fn diagrams_match_the_golden_file() {
             let mut rows = all_rows(&lesson.log, &snapshot);
             rows.retain(|row| row.is_in_step);
             rows.iter().for_each(|row| writeln!(text, "  {}", row.text).unwrap());
+            for (frame, name) in FRAMES.into_iter().zip(["laptop", "projector", "phone"]) {
+                let grid = Grid::new(&lesson.log, &snapshot, view(frame));
+                let n = grid.entries[..grid.first_slot].iter().filter(|it| it.is_in_step).count();
+                if n > 0 {
+                    writeln!(text, "  ! too long for a {name} by {n}").unwrap();
+                }
+            }
             for label in step.row_labels.iter().flat_map(|own| &own.labels) {
                 let is_used = rows.iter().any(|row| row.text.contains(label));
                 assert!(is_used, "{} {}: “{label}” matches no row", lesson.name, step.step);

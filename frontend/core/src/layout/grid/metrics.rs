@@ -1,0 +1,45 @@
+//! The sizes of a diagram's text, rows and cards.
+
+/// A narrower diagram has smaller text.
+const COMPACT_WIDTH: f64 = 480.0;
+/// The greatest height of a row, as a multiple of its text size.
+const PITCH_MAX_EM: f64 = 3.0;
+
+/// The sizes in one frame, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Metrics {
+    pub is_compact: bool,
+    pub text: f64,
+    /// The height of a row.
+    pub pitch: f64,
+    /// The height of the names above the rows.
+    pub head: f64,
+    /// The height of the cards, which depends on what they say.
+    pub card: f64,
+    pub column_min: f64,
+}
+
+impl Metrics {
+    pub(super) fn of(width: f64) -> Self {
+        let is_compact = width < COMPACT_WIDTH;
+        let (text, pitch, column_min) =
+            if is_compact { (12.0, 24.0, 68.0) } else { (14.0, 26.0, 96.0) };
+        Self { is_compact, text, pitch, head: 24.0, card: 0.0, column_min }
+    }
+
+    /// The height of everything but the rows.
+    pub(super) fn overhead(self) -> f64 {
+        self.head + self.card + 6.0
+    }
+
+    /// How many rows a frame of this height has room for.
+    pub(super) fn n_slots(self, height: f64) -> usize {
+        ((height - self.overhead()) / self.pitch).max(2.0) as usize
+    }
+
+    /// Lets `n_rows` fill a frame of this height.
+    pub(super) fn spread(&mut self, height: f64, n_rows: usize) {
+        let even = (height - self.overhead()) / n_rows.max(1) as f64;
+        self.pitch = even.min(self.text * PITCH_MAX_EM).floor().max(self.pitch);
+    }
+}

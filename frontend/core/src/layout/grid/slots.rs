@@ -1,0 +1,102 @@
+//! Assigns the rows to slots. A slot has one row, a request with the change that it caused, or a
+//! summary.
+//!
+//! Invariant: the slots have every row once, in order.
+
+use std::ops::Range;
+
+use protocol::trace::TraceKind;
+
+use super::{Grid, rows};
+use crate::playback::{Playback, Snapshot, Tone};
+use crate::sequence::{Content, End, Note, Part, Row, labels, summary};
+
+#[derive(Clone, Debug)]
+pub(super) struct Slot {
+    /// The positions of its rows.
+    pub rows: Range<usize>,
+    pub summary: Option<String>,
+}
+
+/// A slot for each row, unless it is a change that fits beside its request in `grid`'s columns.
+pub(super) fn assign(grid: &Grid, all: &[Row<'_>], snapshot: &Snapshot) -> Vec<Slot> {
+    let mut slots: Vec<Slot> = Vec::new();
+    for (position, row) in all.iter().enumerate() {
+        let fits = |request: usize| {
+            let [label, change] = [request, position].map(|it| labels::label(all, it, snapshot));
+            all[request].arrow().is_some_and(|it| rows::has_room_beyond(grid, it, &label, &change))
+        };
+        match slots.last_mut() {
+            Some(last) if causes(&all[position - 1], row) && fits(position - 1) => {
+                last.rows.end += 1
+            }
+            _ => slots.push(Slot { rows: position..position + 1, summary: None }),
+        }
+    }
+    slots
+}
+
+/// Faults, damage and decisions are turning points, and keep their own slots. So does the end of a batch,
+/// which has a bar.
+fn causes(request: &Row<'_>, change: &Row<'_>) -> bool {
+    let (Some(arrow), Content::Note(nodes, note)) = (request.arrow(), &change.content) else {
+        return false;
+    };
+    let is_change = match note {
+        Note::FenceRises(_) => true,
+        Note::Event(event) => {
+            !matches!(event.kind, TraceKind::DecisionRecorded { .. } | TraceKind::WorkDone { .. })
+        }
+        _ => false,
+    };
+    is_change
+        && matches!(change.tone, Tone::Plain | Tone::Held)
+        && arrow.part == Part::Request
+        && matches!(arrow.legs.as_slice(), [leg] if leg.end == End::Arrived && leg.to == nodes[0])
+        && request.events.contains(&change.index)
+}
+
+/// The number of slots whose rows all come before the event at `index`.
+pub(super) fn n_before(slots: &[Slot], all: &[Row<'_>], index: usize) -> usize {
+    slots.partition_point(|slot| all[slot.rows.end - 1].index < index)
+}
+
+/// Where the story starts. A script's setup is above it, and out of view at first.
+pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
+    log.steps_before(snapshot.cursor).first().map_or(0, |first| first.start)
+}
+
+/// Replaces runs of slots with their summaries, oldest first, until the story fits. The latest step
+/// shrinks only if it does not fit by itself, and the latest row never does.
+pub(super) fn shrink(
+    grid: &Grid,
+    log: &Playback,
+    snapshot: &Snapshot,
+    all: &[Row<'_>],
+    slots: &mut Vec<Slot>,
+) {
+    let story = story_start(log, snapshot);
+    let latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1));
+    let [mut n_story, mut n_latest] =
+        [story, latest].map(|start| slots.len() - n_before(slots, all, start));
+    for run in summary::all(all, snapshot) {
+        let own = &all[run.rows.clone()];
+        let is_latest = own[own.len() - 1].index >= latest;
+        if run.rows.end == all.len() || if is_latest { n_latest } else { n_story } <= grid.n_slots {
+            return;
+        }
+        let label = run.labels.into_iter().find(|label| rows::has_room_for_summary(grid, label));
+        let first = slots.binary_search_by_key(&run.rows.start, |slot| slot.rows.start);
+        let last = slots.binary_search_by_key(&run.rows.end, |slot| slot.rows.end);
+        let is_in_one_part = own[0].index >= if is_latest { latest } else { story };
+        let (Some(label), Ok(first), Ok(last), true) = (label, first, last, is_in_one_part) else {
+            continue;
+        };
+        n_story -= last - first;
+        n_latest -= if is_latest { last - first } else { 0 };
+        // A run that the reader has opened still counts, so that no other one closes in its place.
+        if !own.iter().any(|row| row.has_any(&grid.view.reading.opened)) {
+            slots.splice(first..=last, [Slot { rows: run.rows, summary: Some(label) }]);
+        }
+    }
+}

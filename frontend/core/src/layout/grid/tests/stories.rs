@@ -1,0 +1,133 @@
+//! What a reader sees in particular steps: what fits, what shrinks, and what the cards say.
+
+use lessons::script::parse;
+
+use super::*;
+use crate::test_logs::play;
+
+fn read(log: &Playback, snapshot: &Snapshot, frame: (f64, f64), reading: Reading) -> Grid {
+    Grid::new(log, snapshot, View { reading, ..view(frame) })
+}
+
+fn card(lesson: &str, step: &str, title: &str) -> String {
+    let (log, snapshot) = end_of(lesson, step);
+    let grid = Grid::new(&log, &snapshot, view(FRAMES[0]));
+    let column = grid.columns.iter().find(|column| column.title == title).unwrap();
+    let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
+    let shapes = cards::draw(&grid, column, moment).into_iter().flat_map(|group| group.shapes);
+    let lines =
+        shapes.filter_map(|it| if let Shape::Text { text, .. } = it { Some(text) } else { None });
+    lines.skip(1).collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn the_lost_update_and_its_fenced_replay_fit_whole() {
+    for (variant, result) in [("unguarded", "Ledger: B's $20"), ("strict", "Ledger to A: rejected")]
+    {
+        let (log, snapshot) = end_of(&format!("the-paused-holder {variant}"), "wakes");
+        for frame in FRAMES {
+            let rows = texts(Grid::new(&log, &snapshot, view(frame)).visible());
+            assert_in_order(&rows, &["A to Ledger: read: $100", "A: pauses", "A: resumes", result]);
+        }
+    }
+}
+
+#[test]
+fn the_oldest_call_shrinks_first_and_only_when_rows_do_not_fit() {
+    let (log, snapshot) = end_of("the-paused-holder unguarded", "wakes");
+    let summaries = |height, reading| {
+        let mut entries = read(&log, &snapshot, (878.0, height), reading).entries;
+        entries.retain(|entry| entry.is_summary);
+        entries
+    };
+    let calls =
+        ["B: acquire, read, write $100, release", "B: acquire, read $100, write $120, release"];
+    for (height, n) in [(600.0, 0), (450.0, 1), (350.0, 2)] {
+        assert_eq!(texts(&summaries(height, Reading::default())), calls[..n]);
+    }
+    let opened = summaries(450.0, Reading::default()).remove(0).events;
+    assert_eq!(summaries(450.0, Reading { opened, ..Reading::default() }), []);
+}
+
+#[test]
+fn a_finished_transfer_shrinks_and_its_coordinator_leaves() {
+    let grid = grid_of("the-coordinator-dies decided", "back", FRAMES[0]);
+    let summary = "App: transfer $120 from Bob to Carol, NO from Bob, ABORT";
+    assert_in_order(&texts(grid.visible()), &["Coordinator: crashes", summary]);
+    assert_eq!(column_names(&grid), "App alice tx-1 bob carol");
+}
+
+#[test]
+fn a_change_shares_its_requests_row_where_it_fits() {
+    let (log, snapshot) = end_of("the-paused-holder strict", "others");
+    let rows = |width| texts(&Grid::whole(&log, &snapshot, width).entries);
+    let write = "B to Ledger: write $120 · token 3";
+    assert_in_order(&rows(878.0), &[&format!("{write}; fence rises to 3")]);
+    assert_in_order(&rows(390.0), &[write, "Ledger: fence rises to 3"]);
+}
+
+#[test]
+fn scrolling_reaches_every_row_and_changes_none() {
+    for lesson in sweep::cases(scripted_lessons()) {
+        let snapshot = lesson.snapshots().pop().unwrap();
+        for frame in FRAMES {
+            let at = |n_back| {
+                read(&lesson.log, &snapshot, frame, Reading { n_back, ..Reading::default() })
+            };
+            let rest = at(0);
+            for n_back in 1..=rest.resting_slot {
+                let (grid, place) = (at(n_back), format!("{} back by {n_back}", lesson.name));
+                let expected =
+                    rest.entries.iter().skip(rest.resting_slot - n_back).take(rest.n_slots);
+                assert!(
+                    grid.visible().iter().map(|it| &it.text).eq(expected.map(|it| &it.text)),
+                    "{place}"
+                );
+                check_text(&grid, &snapshot, &place);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_paused_client_says_what_it_remembers() {
+    let card = |step| card("the-paused-holder strict", step, "Client A");
+    assert_eq!(card("pause"), "paused, remembers $100, token 2: valid");
+    assert_eq!(card("others"), "paused, remembers $100, token 2: stale");
+}
+
+#[test]
+fn a_card_reports_only_on_the_latest_transfer_that_is_drawn() {
+    let card = |step| card("the-coordinator-dies decided", step, "App");
+    assert!(card("second").starts_with("aborted"));
+    assert!(card("back").starts_with("unknown"));
+    assert_eq!(card("repair"), card("back"));
+}
+
+#[test]
+fn a_client_is_never_stale_while_it_releases() {
+    for lines in
+        ["lease l\nA acquire l ttl=1h\nA release l", "server s\nA lock s ttl=1h\nA unlock s"]
+    {
+        let log = play(parse(&format!("clients A\n{lines}")).unwrap(), "");
+        assert!((0..=log.len()).all(|it| !log.snapshot_at(it).has_stale_holder()), "{lines}");
+    }
+}
+
+#[test]
+fn long_and_equal_names_never_look_alike() {
+    let titles = |ids: [&str; 4]| {
+        let mut log = Playback::default();
+        ids.iter().for_each(|id| log.declare(&node(id)));
+        let columns = Grid::new(&log, &log.snapshot_at(0), view(FRAMES[2])).columns;
+        columns.into_iter().map(|column| column.title).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        titles(["lease/a", "resource/a", "shard/b", "shard/c"]),
+        ["a (lease)", "a (resource)", "b", "c"]
+    );
+    let ids = ["eu1", "us1", "x-main", "y-main"].map(|end| format!("shard/customer-orders-{end}"));
+    let long = titles(ids.each_ref().map(String::as_str));
+    let ends: Vec<_> = long.iter().map(|title| title.split_once('…').unwrap().1).collect();
+    assert_eq!(ends, ["eu1", "us1", " #1", " #2"]);
+}

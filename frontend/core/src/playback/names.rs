@@ -1,0 +1,168 @@
+//! What each actor is called, and each client's letter and color.
+//!
+//! In our own scenarios an object is named by its role, such as "Lock service". An ID that a user
+//! chose is shown as it was typed.
+
+use std::sync::Arc;
+
+use protocol::ids::{NodeId, ObjectKind};
+
+use crate::wording::{capitalize, named};
+
+/// The IDs in the examples, challenges and counterexamples, without any number at their end.
+const STOCK_IDS: &str = "orders lock job-lock ledger-lock jobs redis ledger database wallet \
+    alice bob carol dave tx t u north south west";
+
+/// The style sheet has this many colors for clients.
+const N_COLORS: usize = 3;
+
+/// Identifies a client wherever its name does not fit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Badge {
+    pub letter: char,
+    /// The number of its color, from 0.
+    pub color: usize,
+}
+
+/// The names in one lab. By default, every object is called by its ID.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Names {
+    /// The objects that can be named by role, in the order in which they are numbered.
+    cast: Arc<Vec<NodeId>>,
+    uses_roles: bool,
+    /// What an author calls some objects, in mid-sentence form.
+    story: Vec<(NodeId, String)>,
+    badges: Arc<Vec<(NodeId, Badge)>>,
+}
+
+impl Names {
+    /// A script that declares any ID of its own keeps all of its IDs.
+    pub(super) fn declare(&mut self, objects: &[NodeId]) {
+        self.uses_roles = objects.iter().all(is_stock);
+        self.cast = objects.to_vec().into();
+    }
+
+    pub(super) fn add(&mut self, node: &NodeId) {
+        if node.is_client() && self.badge(node.name()).is_none() {
+            let badge = Badge { letter: self.letter(node), color: self.badges.len() % N_COLORS };
+            Arc::make_mut(&mut self.badges).push((node.clone(), badge));
+        } else if !self.cast.is_empty() && is_stock(node) && !self.cast.contains(node) {
+            Arc::make_mut(&mut self.cast).push(node.clone());
+        }
+    }
+
+    /// Names every declared object by its role, apart from those that `story` names.
+    pub fn set_story(&mut self, story: &[(NodeId, String)]) {
+        (self.uses_roles, self.story) = (true, story.to_vec());
+    }
+
+    /// The last digit of `worker-2`, or else the first letter that no other client has.
+    fn letter(&self, client: &NodeId) -> char {
+        let number = client.name().chars().next_back().filter(char::is_ascii_digit);
+        let letters = client.name().chars().filter(char::is_ascii_alphabetic).chain('A'..='Z');
+        let mut all = number.into_iter().chain(letters.map(|it| it.to_ascii_uppercase()));
+        all.find(|it| self.badges.iter().all(|(_, taken)| taken.letter != *it)).unwrap_or('*')
+    }
+
+    pub fn badge(&self, client: &str) -> Option<Badge> {
+        self.badges.iter().find(|(node, _)| node.name() == client).map(|(_, badge)| *badge)
+    }
+
+    /// The node on its column and its card: `Client A`, `Lock service`.
+    pub fn title(&self, node: &NodeId) -> String {
+        match node {
+            NodeId::Client(name) if name.as_str().len() == 1 => format!("Client {name}"),
+            _ => self.short(node),
+        }
+    }
+
+    /// The node in a row: `A`, `Lock service`.
+    pub fn short(&self, node: &NodeId) -> String {
+        match self.role(node) {
+            Some(role) => capitalize(role.strip_prefix("the ").unwrap_or(&role)),
+            None => node.name().to_owned(),
+        }
+    }
+
+    /// The node in a sentence: `client A`, `the lock service`. An ID is in backticks.
+    pub fn phrase(&self, node: &NodeId) -> String {
+        self.role(node).unwrap_or_else(|| named(node))
+    }
+
+    /// `None` if the node is called by its ID.
+    pub fn role(&self, node: &NodeId) -> Option<String> {
+        if let Some((_, name)) = self.story.iter().find(|(own, _)| own == node) {
+            return Some(name.clone());
+        }
+        let (kind, id) = (node.object_kind().filter(|_| self.uses_roles)?, node.name());
+        let peers = || self.cast.iter().filter(|other| other.object_kind() == Some(kind));
+        let position = peers().position(|other| other == node)?;
+        let numbered = |role: &str| match position {
+            0 => format!("the {role}"),
+            _ => format!("{role} {}", position + 1),
+        };
+        Some(match kind {
+            ObjectKind::Server if peers().count() > 1 => format!("server {id}"),
+            ObjectKind::Lease => numbered("lock service"),
+            ObjectKind::Server => numbered("lock server"),
+            ObjectKind::Apiserver => numbered("API server"),
+            ObjectKind::Transaction => numbered("coordinator"),
+            ObjectKind::Account | ObjectKind::Acceptor => capitalize(id),
+            ObjectKind::Resource | ObjectKind::Shard if id.contains('-') => id.to_owned(),
+            ObjectKind::Resource | ObjectKind::Shard => format!("the {id}"),
+        })
+    }
+}
+
+fn is_stock(node: &NodeId) -> bool {
+    let stem = node.name().trim_end_matches(|it: char| it.is_ascii_digit() || it == '-');
+    !node.is_client() && STOCK_IDS.split(' ').any(|id| id == stem)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::path::Path;
+
+    use lessons::script::parse;
+
+    use crate::playback::Playback;
+    use crate::test_logs::{node, shortest_wins};
+
+    fn titles(text: &str) -> String {
+        let script = parse(text).unwrap();
+        let log = Playback::for_script(&script, "");
+        let titles = script.cast.objects.iter().map(|node| log.names().title(node));
+        titles.collect::<Vec<_>>().join(", ")
+    }
+
+    #[test]
+    fn our_objects_have_roles_and_a_users_keep_their_ids() {
+        assert_eq!(
+            titles("lease orders\nresource ledger\ntransaction t u"),
+            "Lock service, Ledger, Coordinator, Coordinator 2"
+        );
+        assert_eq!(titles("lease orders\nresource invoices"), "orders, invoices");
+        assert_eq!(Playback::default().names().title(&node("lease/orders")), "orders");
+    }
+
+    #[test]
+    fn every_example_and_challenge_is_named_by_role() {
+        let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons/scenes");
+        for file in fs::read_dir(examples).unwrap() {
+            let script = parse(&fs::read_to_string(file.unwrap().path()).unwrap()).unwrap();
+            assert!(Playback::for_script(&script, "").names().uses_roles, "{}", script.title);
+        }
+        for (name, log, _) in shortest_wins() {
+            assert!(log.names().uses_roles, "{name}");
+        }
+    }
+
+    #[test]
+    fn clients_have_different_letters() {
+        let clients = "App Admin web-1 web-2 db-1";
+        let log = Playback::for_script(&parse(&format!("clients {clients}")).unwrap(), "");
+        let letters = clients.split(' ').map(|it| log.names().badge(it).unwrap().letter);
+        assert_eq!(letters.collect::<String>(), "AD12B");
+    }
+}

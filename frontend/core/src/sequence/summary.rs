@@ -1,0 +1,162 @@
+//! Finds the runs of rows that one row can stand for: an uninterrupted call, or a finished transfer.
+//!
+//! Invariant: a run is consecutive, and has no fault and no damage.
+
+use std::ops::Range;
+
+use protocol::ids::NodeId;
+use protocol::trace::TraceKind;
+
+use super::{Arrow, Content, End, Note, Part, Row};
+use crate::playback::{Object, Snapshot, Tone};
+use crate::wording::{decision_name, dollars, keyed_value, short_token, token_label};
+
+/// Fewer requests are not worth a click.
+const REQUESTS_MIN: usize = 3;
+
+/// A run of rows, which starts with a client's request.
+#[derive(Clone, Debug)]
+pub(crate) struct Summary {
+    pub rows: Range<usize>,
+    /// Names the parts, with details and without.
+    pub labels: [String; 2],
+}
+
+/// The runs in `rows`, oldest first.
+pub(crate) fn all(rows: &[Row<'_>], snapshot: &Snapshot) -> Vec<Summary> {
+    let (mut summaries, mut start) = (Vec::new(), 0);
+    while start < rows.len() {
+        let rest = &rows[start..];
+        let found = call(rest, snapshot).or_else(|| transfer(rest, snapshot));
+        let end = start + found.as_ref().map_or(1, |(n_rows, _)| *n_rows);
+        summaries.extend(found.map(|(_, parts)| {
+            let client = rest[0].nodes()[0].name();
+            Summary { rows: start..end, labels: parts.map(|parts| format!("{client}: {parts}")) }
+        }));
+        start = end;
+    }
+    summaries
+}
+
+/// The row's message, if it arrived once and on time.
+fn undisturbed<'a, 'b>(row: &'b Row<'a>) -> Option<&'b Arrow<'a>> {
+    row.arrow().filter(|arrow| {
+        matches!(arrow.legs.as_slice(), [leg] if leg.end == End::Arrived)
+            && !matches!(row.tone, Tone::Fault | Tone::Harm)
+            && arrow.departure.is_none()
+            && row.n_times == 1
+    })
+}
+
+/// The number of rows of the call at the start of `rows`, and its parts.
+fn call(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
+    let client = rows[0].client()?;
+    let (mut long, mut short, mut n_rows, mut has_ended) = (Vec::new(), Vec::new(), 0, false);
+    for (position, row) in rows.iter().enumerate() {
+        if let Content::Note(_, Note::FenceRises(mark)) = row.content {
+            *long.last_mut()? += format!(" (fence {})", short_token(mark)).as_str();
+            n_rows += 1;
+            continue;
+        }
+        let is_own = row.client() == Some(client) && !has_sequel(&rows[position..]);
+        let Some(arrow) = undisturbed(row).filter(|it| is_own && it.part == Part::Request) else {
+            break;
+        };
+        let operation = arrow.call.operation;
+        let starts_another = position > 0 && matches!(operation, "acquire" | "lock");
+        let Some((part, detail)) = part(arrow, snapshot).filter(|_| !starts_another) else { break };
+        long.push(format!("{part}{detail}"));
+        short.push(part);
+        n_rows += 1;
+        let releases = matches!(operation, "release" | "unlock");
+        has_ended |= releases || operation == "write";
+        if releases {
+            break;
+        }
+    }
+    (has_ended && short.len() >= REQUESTS_MIN)
+        .then(|| (n_rows, [long, short].map(|it| it.join(", "))))
+}
+
+/// Whether a later row shows the response to the first row, or the damage that it did.
+fn has_sequel(rows: &[Row<'_>]) -> bool {
+    let mut later = rows[1..].iter();
+    later.any(|row| {
+        matches!(row.content, Content::Arrow(_) | Content::Note(_, Note::Damage(_)))
+            && rows[0].events.contains(&row.index)
+    })
+}
+
+/// What a successful request did, and a detail.
+fn part(arrow: &Arrow<'_>, snapshot: &Snapshot) -> Option<(String, String)> {
+    use TraceKind::*;
+    let (operation, leg) = (arrow.call.operation, &arrow.legs[0]);
+    let version = arrow.call.version.map(|it| format!(" (version {it})")).unwrap_or_default();
+    Some(match &leg.result?.kind {
+        LeaseGranted { token, .. } if !snapshot.emphasis.hides_tokens => {
+            (operation.to_owned(), format!(" {}", token_label(token.get())))
+        }
+        ValueRead { key, value: Some(value), .. } | WriteApplied { key, value, .. } => {
+            (format!("{operation} {}", keyed_value(key.as_str(), *value)), version)
+        }
+        LeaseReleased { holder, .. } if holder.as_str() != leg.from.name() => return None,
+        LeaseGranted { .. }
+        | LeaseRenewed { .. }
+        | LeaseReleased { .. }
+        | Claimed { .. }
+        | ValueRead { .. }
+        | Locked { .. }
+        | Unlocked { .. } => (operation.to_owned(), String::new()),
+        _ => return None,
+    })
+}
+
+/// The number of rows of the finished transfer at the start of `rows`, and its parts.
+fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
+    let request = undisturbed(&rows[0]).filter(|it| it.call.operation == "run")?;
+    let coordinator = &request.legs[0].to;
+    let n_rows = 1 + rows[1..].iter().take_while(|row| is_routine(row, coordinator)).count();
+    let (own, later) = rows.split_at(n_rows);
+    let continues = |row: &Row<'_>| row.nodes().contains(&coordinator) && row.client().is_none();
+    if !snapshot.object(coordinator).is_some_and(Object::is_finished) || later.iter().any(continues)
+    {
+        return None;
+    }
+    let decision = own.iter().find_map(|row| match row.noted()?.kind {
+        TraceKind::DecisionRecorded { decision, .. } => Some(decision_name(decision)),
+        _ => None,
+    })?;
+    let (mut payers, mut payees, mut refusers, mut amount) = (vec![], vec![], vec![], 0);
+    let arrows = own.iter().filter_map(Row::arrow);
+    for prepare in arrows.filter(|it| (it.part, it.call.operation) == (Part::Request, "prepare")) {
+        let (leg, delta) = (&prepare.legs[0], prepare.call.sent.kind.message_params()?.delta?);
+        let name = snapshot.emphasis.names.short(&leg.to);
+        if !matches!(leg.result?.kind, TraceKind::Prepared { .. }) {
+            refusers.push(name.clone());
+        }
+        amount += delta.max(0);
+        if delta < 0 { &mut payers } else { &mut payees }.push(name);
+    }
+    let votes = match refusers.is_empty() {
+        true => "all vote YES".to_owned(),
+        false => format!("NO from {}", refusers.join(" and ")),
+    };
+    let route = format!(" from {} to {}", payers.join(" and "), payees.join(" and "));
+    let label = |route: &str| format!("transfer {}{route}, {votes}, {decision}", dollars(amount));
+    Some((n_rows, [label(&route), label("")]))
+}
+
+/// Whether the row belongs to an undisturbed two-phase commit by `coordinator`.
+fn is_routine(row: &Row<'_>, coordinator: &NodeId) -> bool {
+    let is_decision =
+        row.noted().is_some_and(|it| matches!(it.kind, TraceKind::DecisionRecorded { .. }));
+    let is_message = undisturbed(row).is_some_and(|arrow| {
+        matches!(
+            (arrow.part, arrow.call.operation),
+            (Part::Request, "prepare" | "vote" | "commit" | "abort" | "ack")
+                | (Part::Response, "prepare" | "run")
+        )
+    });
+    matches!(row.content, Content::Note(_, Note::FenceRises(_)))
+        || (is_decision || is_message) && row.nodes().contains(&coordinator)
+}
