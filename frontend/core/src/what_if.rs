@@ -7,6 +7,8 @@
 //! ordinary script.
 
 mod lock;
+#[cfg(test)]
+mod released_links;
 pub mod rules;
 mod simulation;
 #[cfg(test)]

@@ -9,5 +9,6 @@ mod injected;
 mod name_errors;
 mod path_terms;
 mod published;
+mod released;
 mod script_properties;
 mod shortcuts;

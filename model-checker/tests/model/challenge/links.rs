@@ -48,3 +48,13 @@ fn released_links_still_win() {
         assert!(WINS.iter().any(|(pinned, ..)| *pinned == slug), "pin a link to {slug}");
     }
 }
+
+#[test]
+fn every_released_move_can_still_be_played() {
+    for line in include_str!("released_moves.txt").lines().filter(|line| !line.starts_with('#')) {
+        let words: Vec<_> = line.split(' ').collect();
+        let [slug, fix, result, moves] = words[..] else { panic!("{line}") };
+        let view = attempt(slug, Some(fix).filter(|fix| *fix != "-"), &ids(moves)).view();
+        assert_eq!(view.is_won, result == "won", "{line}");
+    }
+}

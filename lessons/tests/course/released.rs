@@ -1,0 +1,62 @@
+//! Checks the IDs that links, saved answers and stored rooms contain, from release `ac394cdc` on.
+#![cfg(feature = "publish")]
+
+use std::sync::LazyLock;
+
+use lessons::former_names::{current_step, lesson_with};
+use lessons::lesson::Lesson;
+use lessons::publish::Course;
+use lessons::script::parse;
+use lessons::short::full_slug;
+
+static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().unwrap());
+
+/// The words of each line that is not a comment.
+fn records(fixture: &str) -> impl Iterator<Item = Vec<&str>> {
+    fixture.lines().filter(|line| !line.starts_with('#')).map(|line| line.split(' ').collect())
+}
+
+fn lesson(slug: &str) -> &'static Lesson {
+    let short_versions = COURSE.short_versions.iter().map(|(lesson, _)| lesson);
+    COURSE.lessons.iter().chain(short_versions).find(|it| it.entry.slug == slug).expect(slug)
+}
+
+#[test]
+fn every_released_variant_and_step_opens() {
+    for record in records(include_str!("released/steps.txt")) {
+        let [slug, variant, ref steps @ ..] = record[..] else { panic!("{record:?}") };
+        assert!(lesson(slug).variants.iter().any(|known| known.id == variant), "{slug} {variant}");
+        for step in steps {
+            // A short version may select other steps, but its lesson keeps them.
+            let slug = lesson_with(full_slug(slug), step);
+            let script = parse(&lesson(slug).script).unwrap();
+            let found = script.find_step(variant, current_step(slug, step));
+            assert!(found.is_some(), "add {slug} {step} to former_names.rs");
+        }
+    }
+}
+
+#[test]
+fn every_released_question_grades_a_stored_answer_as_before() {
+    let has_changed = |record: &Vec<&str>| {
+        let [slug, id, n_options, right] = record[..] else { panic!("{record:?}") };
+        lesson(slug).steps.iter().find_map(|step| step.prediction(id)).is_none_or(|question| {
+            Ok(question.options.len()) != n_options.parse()
+                || question.options.iter().position(|option| option.right) != right.parse().ok()
+        })
+    };
+    let changed: Vec<_> =
+        records(include_str!("released/questions.txt")).filter(has_changed).collect();
+    assert!(changed.is_empty(), "keep each as `### retired ID`: {changed:?}");
+}
+
+#[test]
+fn every_released_fix_keeps_its_position_in_a_vote() {
+    for record in records(include_str!("released/fixes.txt")) {
+        let [slug, ref fixes @ ..] = record[..] else { panic!("{record:?}") };
+        let challenge = COURSE.challenges.iter().find(|it| it.summary.slug == slug).expect(slug);
+        for (index, fix) in fixes.iter().enumerate() {
+            assert_eq!(challenge.fix_index(fix), Some(index), "{slug} {fix}");
+        }
+    }
+}
