@@ -15,6 +15,10 @@ use crate::playback::verdict::transaction_of;
 use crate::playback::{Code, Playback};
 use crate::wording::capitalize;
 
+mod adapt;
+#[cfg(test)]
+mod tests;
+
 const OFFERS_MAX: usize = 4;
 const GUARD: &str = "guard";
 
@@ -109,9 +113,7 @@ impl Change {
             if !script.setup.iter_mut().any(|line| rules_of(object, line).is_some()) {
                 let command =
                     Command::Object(object.clone(), ObjectCommand::Rules(RulesUpdate::default()));
-                let line =
-                    Line { number: 0, only: Default::default(), command, replies: Vec::new() };
-                script.setup.insert(0, line);
+                script.setup.insert(0, line(command));
             }
             let last = script.setup.iter_mut().rev().find_map(|line| rules_of(object, line));
             let later = script.steps.iter_mut().flat_map(|step| &mut step.lines);
@@ -120,6 +122,10 @@ impl Change {
             }
         }
     }
+}
+
+fn line(command: Command) -> Line {
+    Line { number: 0, only: Default::default(), command, replies: Vec::new() }
 }
 
 fn family(kind: ObjectKind) -> ObjectKind {
@@ -164,10 +170,15 @@ impl Baseline {
         changes
     }
 
+    /// The changed script, and the log to judge it by.
     fn replay(&self, changes: &[Change]) -> Option<(Replay, Playback)> {
         let mut script = self.script.clone();
         changes.iter().for_each(|change| change.apply(&mut script));
-        let log = simulate(&script)?;
+        let log = simulate(&script).or_else(|| {
+            adapt::skip_impossible_commands(&mut script)?;
+            // Skipping a delivery may only have put the damage off.
+            simulate(&adapt::with_everything_delivered(&script))
+        })?;
         Some((Replay { script, before: outcome(&self.log) }, log))
     }
 

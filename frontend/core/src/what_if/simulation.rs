@@ -9,7 +9,7 @@ use crate::playback::Playback;
 use crate::simulation::Simulation;
 
 /// Runs are compared by their request IDs, which contain the start time.
-const START_MS: u64 = 1_000_000;
+pub(super) const START_MS: u64 = 1_000_000;
 
 /// The log of the script's default variant. `None` if a command or an assertion fails.
 pub fn simulate(script: &Script) -> Option<Playback> {

@@ -1,0 +1,54 @@
+use lessons::script::parse;
+use lessons::sim_driver::block_on;
+
+use super::*;
+
+/// Recovery aborts Alice without logging it, and then Bob's late vote commits.
+const LATE_VOTE: &str = "clients A\naccount alice bob\ntransaction tx-1\n\
+    rules tx-1 alarm_records_abort_first=off\nA open alice balance=100\nA open bob balance=100\n\
+    step race \"Race\"\ndelivery manual\nstart A run tx-1 alice-30 bob+30 within=10min\n\
+    deliver tx-1 prepare to=alice\ndeliver tx-1 prepare to=bob\ndeliver alice vote\n\
+    alarm tx-1 fire\ndeliver tx-1 abort to=alice\ndrop waiting tx-1 abort to=bob\ndeliver bob vote\n";
+
+/// Each offer's label, with the log of its script as the page would load it.
+fn offers(text: &str) -> Vec<(String, Playback)> {
+    let advice = block_on(advice(&parse(text).unwrap(), "", async || {})).expect(text);
+    let run = |replay: Replay| simulate(&parse(&replay.script.to_string()).unwrap()).unwrap();
+    advice.offers.into_iter().map(|(label, replay)| (label, run(replay))).collect()
+}
+
+#[test]
+fn a_fix_that_prevents_an_awaited_message_is_offered() {
+    for ending in [
+        "delivery auto\nwait 2s",
+        "deliver tx-1 commit to=bob",
+        "step hand-1 \"Deliver\"\ndeliver tx-1 commit to=bob",
+        "deliver tx-1 commit to=bob\ndeliver bob ack\nfinish A",
+        "drop waiting tx-1 commit to=alice\ndeliver tx-1 commit to=bob",
+        "delivery auto\nwait until bob.tx-1=committed",
+    ] {
+        let [(label, log)] = &offers(&format!("{LATE_VOTE}{ending}"))[..] else {
+            panic!("{ending}")
+        };
+        assert_eq!(label, "Log ABORT first");
+        assert!(log.violations().is_empty(), "{ending}");
+        assert_eq!(log.snapshot_at(log.len()).money().unwrap().total(), 200, "{ending}");
+    }
+}
+
+#[test]
+fn a_safeguard_can_be_turned_off_although_the_script_awaits_its_effect() {
+    let offers = offers(
+        "clients A\nlease job\nresource ledger\nstep s \"S\"\nA acquire job ttl=1h\nA claim ledger\n\
+         A write ledger balance=1\nA write ledger balance=2 token=0\nwait until ledger.balance=1",
+    );
+    assert!(!offers[0].1.violations().is_empty());
+}
+
+#[test]
+fn an_adapted_replay_is_judged_after_its_held_messages_arrive() {
+    let script = parse(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
+    let (replay, judged) = Baseline { script, log: Playback::default() }.replay(&[]).unwrap();
+    assert!(simulate(&replay.script).unwrap().violations().is_empty());
+    assert!(!judged.violations().is_empty());
+}
