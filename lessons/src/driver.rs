@@ -68,6 +68,12 @@ pub trait Driver {
         false
     }
 
+    /// Whether requests cross a network that may be slow. Only then does the runner lengthen short
+    /// TTLs and timeouts.
+    fn has_network(&self) -> bool {
+        true
+    }
+
     /// Called when all of the runner's futures are pending. Returns `true` if they should be polled
     /// again. The simulator advances its clock here, and a blocking driver sleeps briefly. A driver
     /// whose futures wake the task keeps the default.

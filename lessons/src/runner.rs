@@ -116,7 +116,7 @@ impl<D: Driver + 'static> Runner<D> {
             in_flight: Vec::new(),
             n_sent: 0,
             expiries_ms: BTreeMap::new(),
-            scaler: TtlScaler::default(),
+            scaler: TtlScaler::new(driver.has_network()),
             delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
@@ -177,7 +177,7 @@ impl<D: Driver + 'static> Runner<D> {
         let is_act = |line: &Line| matches!(line.command, Command::Act { .. });
         let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_act);
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
-        runner.scaler = TtlScaler::restore(log, injected::shortest_delay_ms(&runner.script, log));
+        runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.log = log.to_vec();
         runner
     }

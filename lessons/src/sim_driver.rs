@@ -30,6 +30,8 @@ pub struct SimDriver {
     world: RefCell<World>,
     wakeups_ms: RefCell<BTreeSet<u64>>,
     latency_ms: Rc<dyn Fn() -> u64>,
+    /// Whether a latency was set, to stand in for a real connection.
+    has_network: bool,
     /// How many more times the clock may advance.
     n_ticks_left: Cell<u64>,
 }
@@ -41,13 +43,16 @@ impl SimDriver {
             world: RefCell::new(World::new(start_ms, preset)),
             wakeups_ms: RefCell::default(),
             latency_ms: Rc::new(|| LATENCY_MS),
+            has_network: false,
             n_ticks_left: Cell::new(u64::MAX),
         }
     }
 
-    /// Sets the one-way latency between clients and objects.
+    /// Sets the one-way latency between clients and objects. The runner then lengthens short TTLs, as
+    /// it does on a real connection.
     pub fn with_latency_ms(mut self, latency_ms: u64) -> Self {
         self.latency_ms = Rc::new(move || latency_ms);
+        self.has_network = true;
         self
     }
 
@@ -58,9 +63,11 @@ impl SimDriver {
         self
     }
 
-    /// Calls `latency_ms` for every request, response and message between objects.
+    /// Calls `latency_ms` for every request, response and message between objects. The runner then
+    /// lengthens short TTLs, as it does on a real connection.
     pub fn with_jitter(mut self, latency_ms: impl Fn() -> u64 + 'static) -> Self {
         self.latency_ms = Rc::new(latency_ms);
+        self.has_network = true;
         let shared = Rc::clone(&self.latency_ms);
         self.world.get_mut().set_latency(move || shared());
         self
@@ -124,6 +131,10 @@ impl Driver for SimDriver {
     async fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>, DriverError> {
         let world = self.world.borrow();
         Ok(world.log().iter().filter(|event| event.seq > seq).cloned().collect())
+    }
+
+    fn has_network(&self) -> bool {
+        self.has_network
     }
 
     /// Advances the clock to the next wakeup or scheduled event.

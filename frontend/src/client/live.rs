@@ -201,6 +201,10 @@ impl Driver for LabDriver {
         }
     }
 
+    fn has_network(&self) -> bool {
+        matches!(self, Self::Live(_))
+    }
+
     fn idle(&self) -> bool {
         matches!(self, Self::Simulated(lab) if lab.idle())
     }

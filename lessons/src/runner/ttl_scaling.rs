@@ -21,6 +21,8 @@ const WINDOW: usize = 9;
 
 #[derive(Debug, Default)]
 pub(super) struct TtlScaler {
+    /// Without a network there is no latency to allow for, so nothing is scaled.
+    has_network: bool,
     /// Whether durations are used as scripted.
     pub(super) is_suspended: bool,
     rtts_ms: VecDeque<u64>,
@@ -31,13 +33,16 @@ pub(super) struct TtlScaler {
 }
 
 impl TtlScaler {
+    pub(super) fn new(has_network: bool) -> Self {
+        Self { has_network, ..Self::default() }
+    }
+
     /// Recovers the measured round trips after a reload.
     ///
     /// A request counts only if no client or step did anything before its response. Otherwise its
     /// duration can include a pause, or the time that the user spent reading. A duration of
     /// `injected_ms` or more may include an injected delay, so it does not count either.
-    pub(super) fn restore(log: &[TraceEvent], injected_ms: u64) -> Self {
-        let mut scaler = Self::default();
+    pub(super) fn restore(&mut self, log: &[TraceEvent], injected_ms: u64) {
         let events = log.iter().filter(|event| !matches!(event.node, NodeId::Object(..)));
         for (sent, received) in events.clone().zip(events.skip(1)) {
             if let TraceKind::RequestSent { operation, .. } = &sent.kind
@@ -47,10 +52,9 @@ impl TtlScaler {
                 && operation.as_str() != "run"
                 && received.at_ms.saturating_sub(sent.at_ms) < injected_ms
             {
-                scaler.record_rtt(received.at_ms.saturating_sub(sent.at_ms));
+                self.record_rtt(received.at_ms.saturating_sub(sent.at_ms));
             }
         }
-        scaler
     }
 
     pub(super) fn record_rtt(&mut self, rtt_ms: u64) {
@@ -96,7 +100,7 @@ impl TtlScaler {
 
     /// The slow round trip is the second slowest, because the slowest may be a cold start.
     pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
-        if self.is_suspended {
+        if self.is_suspended || !self.has_network {
             return script_ms;
         }
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
@@ -115,7 +119,7 @@ mod tests {
 
     #[test]
     fn ttl_grows_with_round_trip_time() {
-        let mut scaler = TtlScaler::default();
+        let mut scaler = TtlScaler::new(true);
         assert_eq!(scaler.scale_ms(1_000), 1_000);
         [20, 20, 20, 5_000, 20].into_iter().for_each(|rtt_ms| scaler.record_rtt(rtt_ms));
         assert_eq!(scaler.scale_ms(1_000), 1_000, "a single outlier is ignored");
