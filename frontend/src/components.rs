@@ -35,5 +35,6 @@ pub(crate) mod prediction;
 pub(crate) mod tabs;
 pub(crate) mod share_dialog;
 pub(crate) mod toolbar;
+pub(crate) mod ttl_notice;
 pub(crate) mod playback_bar;
 pub(crate) mod inline_code;

@@ -20,6 +20,7 @@ use crate::wording::named;
 pub mod caption;
 pub mod excerpt;
 mod outcome;
+pub mod scaling;
 
 /// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]

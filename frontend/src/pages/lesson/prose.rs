@@ -10,6 +10,7 @@ use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
 use crate::components::prediction::{Grading, PredictionCard};
+use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
 use crate::pages::lesson::compare::compare_page;
 use crate::pages::lesson::{attempt, next, paper, phone};
@@ -20,12 +21,10 @@ mod grading;
 mod debrief;
 mod introduction;
 mod next_lesson;
-mod ttl_notice;
 
 use debrief::debrief;
 use grading::{grading, has_run};
 use introduction::introduction;
-use ttl_notice::TtlNotice;
 
 /// The lesson's text column.
 #[component]

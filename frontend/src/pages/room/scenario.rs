@@ -14,6 +14,7 @@ use crate::components::off_script_notice::off_script_notice;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
+use crate::components::ttl_notice::TtlNotice;
 use crate::figure::{Details, Figure, initial_pane};
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
@@ -98,6 +99,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <p class="eyebrow">"Scenario"</p>
                         <h1 class="serif">{title}</h1>
                         <p class="text">{step_title}</p>
+                        <TtlNotice session step=session.step />
                     </div>
                 </section>
                 <Figure session chapters newest pane />

@@ -13,6 +13,7 @@ use protocol::object::Request;
 
 use super::SandboxState;
 use crate::components::badge::Badge;
+use crate::components::ttl_notice::scaling_notice;
 use crate::session::{LabError, Mode, Session};
 
 /// A ready scenario's live run plays this fast, so that the diagram keeps up with its requests.
@@ -29,6 +30,8 @@ pub(super) struct RuntimeChoice {
     reason: RwSignal<Option<String>>,
     /// How the running script differs from its sliders.
     scaling: RwSignal<Option<String>>,
+    /// The durations that the runner has lengthened.
+    lengthened: Memo<Option<String>>,
 }
 
 /// The badge, as a button that switches the runtime.
@@ -63,6 +66,7 @@ impl RuntimeChoice {
             preferred: StoredValue::new(Runtime::Live),
             reason,
             scaling: RwSignal::new(None),
+            lengthened: scaling_notice(session, move || 0..session.playback.read().len()),
         }
     }
 
@@ -136,10 +140,13 @@ impl RuntimeChoice {
             }
         };
         let reason = self.reason.get().filter(|_| self.session.lab_error.read().is_none());
-        let scaling = self.scaling.get().map(|scaling| {
-            let text = format!("Durable Objects can't skip time, so in this run {scaling}, or longer on a slow connection.");
-            notice("scaled", "Scaled for a live run.", text)
-        });
+        let scaling = self
+            .scaling
+            .get()
+            .map(|scaling| format!("Durable Objects can't skip time, so in this run {scaling}."));
+        let sentences: Vec<_> = scaling.into_iter().chain(self.lengthened.get()).collect();
+        let scaling = (!sentences.is_empty())
+            .then(|| notice("scaled", "Scaled for a live run.", sentences.join(" ")));
         let reason = reason.map(|text| notice("why-simulated", "Simulated in your browser.", text));
         (reason, scaling).into_any()
     }
