@@ -21,6 +21,7 @@ pub mod caption;
 pub mod excerpt;
 mod outcome;
 pub mod scaling;
+pub mod stake;
 
 /// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -18,6 +18,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 pub mod call;
 mod client;
 mod consequences;
+pub(crate) mod coverage;
 mod emphasis;
 mod host_state;
 mod entry;
@@ -51,6 +52,7 @@ pub use status::Status;
 pub use steps::EDITED_ID_PREFIX;
 
 use consequences::Consequences;
+use coverage::Checks;
 use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
@@ -74,6 +76,7 @@ pub struct Playback {
     steps: Vec<StepSpan>,
     intervals: Intervals,
     checkers: Checkers,
+    checks: Checks,
     findings: Findings,
     consequences: Consequences,
     relevant_invariants: Vec<(Invariant, usize)>,
@@ -98,6 +101,7 @@ impl Playback {
             steps: Vec::new(),
             intervals: Intervals::default(),
             checkers: Checkers::new(),
+            checks: Checks::default(),
             findings: Findings::default(),
             consequences: Consequences::default(),
             relevant_invariants: Vec::new(),
@@ -239,6 +243,7 @@ impl Playback {
         self.intervals.observe(position, event, &self.latest);
         let n_earlier = self.checkers.violations().len();
         self.checkers.observe(event);
+        self.checks.observe(position, event);
         let violations = &self.checkers.violations()[n_earlier..];
         self.findings.observe(position, event, violations, &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);

@@ -31,6 +31,8 @@ pub struct Emphasis {
     pub scenario_start: usize,
     /// The index of the first event that the verdict covers. Damage before it is marked as earlier.
     pub verdict_start: usize,
+    /// Whether the scenario has begun a step whose damage only the lesson names.
+    pub has_scripted_damage: bool,
     /// The transactions that lost or created money before the user's latest action.
     pub unbalanced_earlier: Vec<Name>,
 }

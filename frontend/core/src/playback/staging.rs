@@ -38,6 +38,10 @@ impl Playback {
             keep_scenario(snapshot, &self.checkpoints[0], scenario, &introduced);
         }
         let emphasis = &mut snapshot.emphasis;
+        emphasis.has_scripted_damage = scenario.iter().any(|step| {
+            step.damage.is_some()
+                && self.step(&step.step).is_some_and(|span| span.start < snapshot.cursor)
+        });
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             // A fault can be about tokens.

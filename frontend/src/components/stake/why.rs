@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use frontend_core::explain;
+use frontend_core::explain::stake::Standing;
 use frontend_core::playback::rejection::rejection_outcome;
 use frontend_core::playback::{Playback, Snapshot, Status};
 use leptos::prelude::*;
-use protocol::invariant::Invariant;
 
-use super::{Standing, Why};
+use super::Why;
 use crate::components::inline_code::with_code;
 use crate::components::rejection_card::RejectionCard;
 
@@ -67,10 +67,7 @@ fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usiz
 
 /// An invariant's status, which opens to what it means. A violation starts open.
 fn invariant(standing: Standing, go_to: impl Fn(usize) + Send + 'static) -> AnyView {
-    let (tone, mut line) = standing.line();
-    if (standing.invariant, standing.status) == (Invariant::OneHolder, Status::Holds) {
-        line += ", but only at the authority";
-    }
+    let (tone, line) = standing.list_line();
     let violation = standing.violation.filter(|_| standing.status == Status::Violated);
     let is_open = violation.is_some() && standing.is_current;
     let violation = violation.map(|(index, sentence)| {

@@ -10,7 +10,7 @@ use lessons::sim_driver::{SimDriver, block_on};
 use protocol::invariant::Invariant;
 
 use super::promises;
-use crate::explain::caption;
+use crate::explain::{self, caption};
 use crate::faults::{Experiment, FaultList, Lab, WAIT_MAX_MS, list};
 use crate::layout::grid::tests::{assert_in_order, check, visible_rows};
 use crate::playback::{Playback, Snapshot};
@@ -100,6 +100,7 @@ impl Run {
         let caption = caption::of_events(&self.log, events.clone())?;
         let mut snapshot = self.log.snapshot_at(events.end);
         self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
+        explain::stake::tests::check(&self.log, &snapshot, &caption);
         let verdict = self.log.verdict_on(snapshot.emphasis.verdict_start..events.end);
         let violated = verdict.findings().map(|finding| finding.invariant);
         Some(Screen {

@@ -1,0 +1,210 @@
+//! What is at stake beside a diagram's caption, and the status of each invariant behind "Why?".
+//!
+//! Invariant: a tick means that an event in this scenario could have violated the invariant, and
+//! that the run has no damage of any kind.
+
+use std::cmp::Reverse;
+
+use protocol::ids::ObjectKind;
+use protocol::invariant::Invariant;
+
+use crate::playback::coverage::Coverage;
+use crate::playback::{Money, Playback, Snapshot, Status, Tone};
+use crate::wording::{dollars, lost_or_created, signed_dollars};
+
+/// The invariants to feature when no lesson names any, most important first.
+const DEFAULTS: [Invariant; 8] = [
+    Invariant::Agreement,
+    Invariant::NoLostUpdate,
+    Invariant::NoOlderEffect,
+    Invariant::NobodyStuck,
+    Invariant::MoneyConserved,
+    Invariant::OneHolder,
+    Invariant::OneOperationPerNumber,
+    Invariant::TokensRise,
+];
+
+/// One invariant at the cursor.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Standing {
+    pub invariant: Invariant,
+    pub status: Status,
+    /// The event index and description of the verdict's violation, or else of the first one.
+    pub violation: Option<(usize, String)>,
+    /// Whether the verdict has a violation of it. Otherwise any violation is an earlier one.
+    pub is_current: bool,
+    coverage: Coverage,
+    /// Whether the run has damage, which a tick would seem to deny.
+    is_beside_damage: bool,
+}
+
+impl Standing {
+    /// Its color and its text in the list of invariants, which has room for a condition.
+    pub fn list_line(&self) -> (Tone, String) {
+        let (tone, line) = self.line();
+        match (self.invariant, self.status) {
+            (Invariant::OneHolder, Status::Holds) => (tone, line + ", but only at the authority"),
+            _ => (tone, line),
+        }
+    }
+
+    /// Its color, and its name with its status.
+    fn line(&self) -> (Tone, String) {
+        let (tone, icon, status) = match self.status {
+            Status::NotChecked => (
+                Tone::Plain,
+                "",
+                match self.coverage {
+                    Coverage::MissesUnkeyed => "not checked without an idempotency key",
+                    Coverage::MissesBlindWrite => "not checked for a write without a read",
+                    Coverage::Untested | Coverage::Tested => "not checked yet",
+                },
+            ),
+            Status::Holds if self.is_beside_damage => (Tone::Plain, "", "no violation found"),
+            Status::Resolved if self.is_beside_damage => (Tone::Plain, "", "resolved"),
+            Status::Holds => return (Tone::Protection, format!("✓ {}", self.invariant.label())),
+            Status::Blocked => (Tone::Warning, "", "blocked"),
+            Status::Resolved => (Tone::Protection, "✓ ", "resolved"),
+            Status::Violated if let Some(damage) = damage_name(self.invariant) => {
+                return match self.is_current {
+                    true => (Tone::Harm, format!("✕ {damage}")),
+                    false => (Tone::Earlier, format!("{damage} earlier")),
+                };
+            }
+            Status::Violated if !self.is_current => (Tone::Earlier, "", "violated earlier"),
+            Status::Violated if self.invariant == Invariant::NobodyStuck => {
+                (Tone::Harm, "✕ ", "blocked")
+            }
+            Status::Violated => (Tone::Harm, "✕ ", "violated"),
+        };
+        (tone, format!("{icon}{}: {status}", self.invariant.label()))
+    }
+}
+
+/// What an invariant forbids, if its label is a negative: "no lost updates: violated" is hard to read.
+fn damage_name(invariant: Invariant) -> Option<&'static str> {
+    match invariant {
+        Invariant::NoLostUpdate => Some("lost update"),
+        Invariant::NoOlderEffect => Some("stale write"),
+        Invariant::OneEffectPerWriteId => Some("duplicate write"),
+        Invariant::OneEffectPerOpId => Some("duplicate operation"),
+        Invariant::NothingLeftPrepared => Some("orphaned reservation"),
+        Invariant::NoOverdraft => Some("overdraft"),
+        _ => None,
+    }
+}
+
+/// The invariants that a lesson names with these keywords, or else the defaults.
+pub fn featured(keywords: &[String]) -> Vec<Invariant> {
+    match keywords {
+        [] => DEFAULTS.to_vec(),
+        _ => keywords.iter().filter_map(|keyword| keyword.parse().ok()).collect(),
+    }
+}
+
+/// Whether the run has done damage, in this step or an earlier one.
+fn has_damage(log: &Playback, snapshot: &Snapshot) -> bool {
+    let emphasis = &snapshot.emphasis;
+    emphasis.has_scripted_damage
+        || emphasis.shown().any(|shown| matches!(shown.tone, Tone::Harm | Tone::Earlier))
+        || snapshot.money().is_some_and(|money| money.surplus() != 0)
+        || Invariant::ALL.iter().any(|it| log.status(*it, snapshot.cursor) == Status::Violated)
+}
+
+/// The invariants that apply to the log: those that are violated, latest first, then the featured ones.
+pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) -> Vec<Standing> {
+    let verdict = log.verdict_on(snapshot.emphasis.verdict_start..snapshot.cursor);
+    let is_beside_damage = has_damage(log, snapshot);
+    let standing = |(invariant, _): (Invariant, usize)| {
+        let current = verdict.findings().find(|one| one.invariant == invariant);
+        let earlier = verdict.earlier().find(|one| one.invariant == invariant);
+        let coverage = log.coverage(invariant, snapshot.emphasis.scenario_start..snapshot.cursor);
+        let status = match log.status(invariant, snapshot.cursor) {
+            Status::Holds | Status::Resolved if coverage != Coverage::Tested => Status::NotChecked,
+            status => status,
+        };
+        Standing {
+            invariant,
+            status,
+            violation: current.or(earlier).map(|one| (one.violated_at, one.sentence.clone())),
+            is_current: current.is_some(),
+            coverage,
+            is_beside_damage,
+        }
+    };
+    let mut all: Vec<_> = log.relevant_invariants().into_iter().map(standing).collect();
+    if snapshot.emphasis.hides_tokens {
+        all.retain(|it| {
+            !matches!(it.invariant, Invariant::TokensRise | Invariant::EffectsInTokenOrder)
+        });
+    }
+    // These invariants compare tokens, so without any they hold even after a stale holder's write.
+    let has_tokens = snapshot
+        .objects
+        .iter()
+        .any(|object| matches!(object.kind, ObjectKind::Lease | ObjectKind::Apiserver));
+    all.retain(|it| {
+        has_tokens
+            || it.status == Status::Violated
+            || !matches!(it.invariant, Invariant::NoOlderEffect | Invariant::EffectsInTokenOrder)
+    });
+    all.sort_by_key(|it| {
+        let is_violated = it.status == Status::Violated;
+        let place = featured.iter().position(|other| *other == it.invariant);
+        let current = it.violation.as_ref().filter(|_| is_violated && it.is_current);
+        (Reverse(current.map(|(index, _)| *index)), !is_violated, place.unwrap_or(usize::MAX))
+    });
+    all
+}
+
+/// The worst news, or else what the lesson is about. Beside damage or a warning it names no invariant
+/// that holds, which would seem to deny them.
+pub fn stake(
+    standings: &[Standing],
+    snapshot: &Snapshot,
+    featured: &[Invariant],
+) -> Option<(Tone, String)> {
+    let money = snapshot.money().map(|money| money_line(&money));
+    let is_featured = |standing: &&Standing| featured.contains(&standing.invariant);
+    let worst = |tone: Tone| {
+        let own = money.clone().filter(|(other, _)| *other == tone);
+        let shown = standings.iter().filter(|it| it.status == Status::Violated || is_featured(it));
+        own.or_else(|| shown.map(Standing::line).find(|(other, _)| *other == tone))
+    };
+    let total = || money.clone().filter(|_| featured.contains(&Invariant::MoneyConserved));
+    let holding = || {
+        let has_trouble = snapshot.emphasis.shown().any(|shown| shown.tone != Tone::Protection)
+            || standings.iter().any(|standing| standing.status == Status::Blocked);
+        // Mutual exclusion holds at the authority, but seems to deny that two clients believe they hold.
+        let is_denial =
+            |it: &&Standing| it.invariant == Invariant::OneHolder && snapshot.has_stale_holder();
+        let shown =
+            standings.iter().filter(is_featured).filter(|it| !has_trouble && !is_denial(it));
+        shown.map(Standing::line).find(|(tone, _)| *tone == Tone::Protection)
+    };
+    [Tone::Harm, Tone::Warning, Tone::Earlier]
+        .into_iter()
+        .find_map(worst)
+        .or_else(total)
+        .or_else(holding)
+}
+
+/// An unchanged total gets no praise, because a double payment conserves money too.
+fn money_line(money: &Money) -> (Tone, String) {
+    let (total, surplus) = (format!("Total {}", dollars(money.total())), money.surplus());
+    let (amount, verb) = (dollars(surplus.abs()), lost_or_created(surplus));
+    match (surplus, money.pending) {
+        (0, 0) => (Tone::Plain, total),
+        (0, pending) => {
+            (Tone::Warning, format!("{total}, and {} not yet applied", signed_dollars(pending)))
+        }
+        _ if money.total() == money.opening_total => {
+            (Tone::Harm, format!("✕ {total}: {amount} will be {verb}"))
+        }
+        _ if money.is_earlier => (Tone::Earlier, format!("{total}: {amount} was {verb} earlier")),
+        _ => (Tone::Harm, format!("✕ {total}: {amount} {verb}")),
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

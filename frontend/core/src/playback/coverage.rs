@@ -1,0 +1,152 @@
+//! Tracks which events put an invariant to the test, and which ones its checker cannot judge.
+//!
+//! A key's first write has no update to lose, and a write without an idempotency key is never known
+//! as a duplicate. In both cases, the absence of a violation shows nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use protocol::ids::{FencingToken, Label, NodeId};
+use protocol::invariant::Invariant::{self, *};
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
+
+use super::Playback;
+
+/// How far a checker covers a range of events. A later variant overrides an earlier one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Coverage {
+    /// No event could have violated the invariant.
+    Untested,
+    Tested,
+    /// A value was changed without an idempotency key.
+    MissesUnkeyed,
+    /// A client replaced a value without ever reading it.
+    MissesBlindWrite,
+}
+
+/// The coverage of a log so far.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Checks {
+    /// The indexes of the events that give each invariant each coverage.
+    events: BTreeMap<(Invariant, Coverage), Vec<usize>>,
+    /// The objects that have granted a lock or reported an outcome. The lab stands for a Redlock.
+    used: BTreeSet<NodeId>,
+    written_keys: BTreeSet<(NodeId, Label)>,
+    /// The clients that have read or written each key.
+    informed: BTreeSet<(NodeId, Label, Label)>,
+    /// The lowest and the highest fencing token that each object has seen.
+    tokens: BTreeMap<NodeId, (u64, u64)>,
+}
+
+impl Playback {
+    pub(crate) fn coverage(&self, invariant: Invariant, events: Range<usize>) -> Coverage {
+        let found = self.checks.events.iter().rfind(|((own, _), indexes)| {
+            let first = indexes.get(indexes.partition_point(|index| *index < events.start));
+            *own == invariant && first.is_some_and(|index| *index < events.end)
+        });
+        found.map_or(Coverage::Untested, |((_, coverage), _)| *coverage)
+    }
+}
+
+impl Checks {
+    pub(super) fn observe(&mut self, index: usize, event: &TraceEvent) {
+        let tested = self.tested_by(event).iter().map(|invariant| (*invariant, Coverage::Tested));
+        let (update, duplicate) = (self.lost_update(event), self.duplicate(event));
+        for key in tested.chain(update.map(|it| (NoLostUpdate, it))).chain(duplicate) {
+            self.events.entry(key).or_default().push(index);
+        }
+        if let TraceKind::WriteApplied { key, .. } | TraceKind::OperationApplied { key, .. } =
+            &event.kind
+        {
+            self.written_keys.insert((event.node.clone(), key.clone()));
+        }
+    }
+
+    /// What `event` tests, of the invariants whose checkers can judge every event.
+    fn tested_by(&mut self, event: &TraceEvent) -> &'static [Invariant] {
+        use TraceKind::*;
+        let has_rival = token(&event.kind).is_some_and(|it| self.observe_token(&event.node, it));
+        let mut is_repeat = |node: &NodeId| !self.used.insert(node.clone());
+        match event.kind {
+            LeaseGranted { .. } if is_repeat(&event.node) => &[TokensRise, OneHolder],
+            ElectionStored { .. } if is_repeat(&event.node) => &[OneHolder],
+            MajorityGained { .. } | MajorityMissed { .. } if is_repeat(&NodeId::Lab) => {
+                &[OneHolder]
+            }
+            LeaseRefused { .. } | WaiterQueued { .. } | ElectionRefused { .. } => &[OneHolder],
+            WriteApplied { .. } | WriteRefused { .. } if has_rival => {
+                &[NoOlderEffect, EffectsInTokenOrder]
+            }
+            OperationApplied { .. } => &[OneOperationPerNumber, OneShardPerKey],
+            WorkDone { .. } => &[OneShardPerKey],
+            Prepared { .. } if has_rival => &[NobodyStuck, NoOlderEffect],
+            Prepared { .. } => &[NobodyStuck],
+            PrepareRefused { .. } if has_rival => &[NoOverdraft, NoOlderEffect],
+            PrepareRefused { .. } => &[NoOverdraft],
+            DecisionRecorded { .. } => &[Validity, Stability],
+            HoldCommitted { .. } => &[Agreement, Validity, NoOverdraft],
+            HoldAborted { .. } | TombstoneLeft { .. } => &[Agreement],
+            TransactionDone { .. } => &[NothingLeftPrepared, MoneyConserved],
+            OutcomeTold { .. } if is_repeat(&event.node) => &[SameOutcomeTold],
+            _ => &[],
+        }
+    }
+
+    /// Returns whether `object` has seen another token too.
+    fn observe_token(&mut self, object: &NodeId, token: FencingToken) -> bool {
+        let token = token.get();
+        let (lowest, highest) = self.tokens.entry(object.clone()).or_insert((token, token));
+        (*lowest, *highest) = (token.min(*lowest), token.max(*highest));
+        lowest < highest
+    }
+
+    fn lost_update(&mut self, event: &TraceEvent) -> Option<Coverage> {
+        use TraceKind::*;
+        let (ValueRead { key, .. } | WriteApplied { key, .. } | WriteRefused { key, .. }) =
+            &event.kind
+        else {
+            return None;
+        };
+        let client = event.request.as_ref().and_then(sender_of);
+        let client = client.map(|client| (event.node.clone(), key.clone(), client));
+        let is_informed = client.as_ref().is_some_and(|client| self.informed.contains(client));
+        if !matches!(event.kind, WriteRefused { .. }) {
+            self.informed.extend(client);
+        }
+        match event.kind {
+            _ if !self.is_written(event, key) => None,
+            WriteApplied { .. } | WriteRefused { .. } if is_informed => Some(Coverage::Tested),
+            WriteApplied { .. } => Some(Coverage::MissesBlindWrite),
+            _ => None,
+        }
+    }
+
+    fn duplicate(&self, event: &TraceEvent) -> Option<(Invariant, Coverage)> {
+        let (invariant, key, id) = match &event.kind {
+            TraceKind::WriteApplied { key, write_id, .. } => (OneEffectPerWriteId, key, write_id),
+            TraceKind::OperationApplied { key, op_id, .. } => (OneEffectPerOpId, key, op_id),
+            _ => return None,
+        };
+        match id {
+            Some(_) => Some((invariant, Coverage::Tested)),
+            None => self.is_written(event, key).then_some((invariant, Coverage::MissesUnkeyed)),
+        }
+    }
+
+    fn is_written(&self, event: &TraceEvent, key: &Label) -> bool {
+        self.written_keys.contains(&(event.node.clone(), key.clone()))
+    }
+}
+
+/// The fencing token that a request brought to a resource or a participant. Token 0 stands for none.
+pub(crate) fn token(event: &TraceKind) -> Option<FencingToken> {
+    use TraceKind::*;
+    let token = match event {
+        Claimed { token, .. } | WriteAdmitted { token, .. } | WriteApplied { token, .. } => *token,
+        WriteRefused { presented, .. } => *presented,
+        ValueRead { token, .. } => (*token)?,
+        Prepared { under, .. } | PrepareRefused { under, .. } => under.as_ref()?.token,
+        _ => return None,
+    };
+    (token.get() > 0).then_some(token)
+}
