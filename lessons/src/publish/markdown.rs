@@ -41,6 +41,7 @@ const FILES: &[(&str, &str)] = &[
     source!("host/network.rs"),
     source!("ids.rs"),
     source!("invariant.rs"),
+    source!("invariant/register.rs"),
     source!("invariant/transactions.rs"),
     source!("lease.rs"),
     source!("lease/request.rs"),

@@ -11,12 +11,16 @@ use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
 use crate::ids::{Label, NodeId, ObjectKind};
-use crate::trace::{MessageId, ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
+use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Grant;
 
 mod coverage;
 mod holders;
+mod register;
 mod transactions;
+mod updates;
+
+pub use register::Lineage;
 
 /// A property checked against the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -207,13 +211,6 @@ pub struct Checkers {
     write_tokens: BTreeMap<(NodeId, Label), u64>,
     /// The highest token that has accessed each object, per lease.
     access_tokens: BTreeMap<(NodeId, Label), u64>,
-    senders: BTreeMap<MessageId, NodeId>,
-    /// Writes per key. Versions cannot serve as counters, because a bucket's version is a hash.
-    n_writes: BTreeMap<(NodeId, Label), u64>,
-    /// How many of these writes each client has seen.
-    n_seen: BTreeMap<(NodeId, Label, NodeId), u64>,
-    /// The version of each key that each client last read.
-    read_versions: BTreeMap<(NodeId, Label, NodeId), u64>,
     /// The idempotency keys that each object has applied.
     applied_ids: BTreeSet<(NodeId, Label)>,
     /// Each shard's highest sequence number.
@@ -222,6 +219,7 @@ pub struct Checkers {
     sealed: BTreeSet<NodeId>,
     holders: holders::Holders,
     transactions: transactions::Transactions,
+    updates: updates::Updates,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -247,6 +245,11 @@ impl Checkers {
         Invariant::ALL.iter().copied().filter(|invariant| self.relevant.contains(invariant))
     }
 
+    /// The lineage of the write that the latest event applied, if it applied one.
+    pub fn lineage(&self) -> Option<&Lineage> {
+        self.updates.lineage.as_ref()
+    }
+
     /// Checks the next event.
     pub fn observe(&mut self, event: &TraceEvent) {
         let all = Invariant::ALL.iter().copied();
@@ -258,11 +261,6 @@ impl Checkers {
             self.report(Invariant::OneHolder, event, sentence);
         }
         match &event.kind {
-            TraceKind::RequestSent { .. } => {
-                if let Some(request) = &event.request {
-                    self.senders.insert(request.clone(), event.node.clone());
-                }
-            }
             TraceKind::LeaseExpired { .. } | TraceKind::LeaseReleased { .. } => {
                 self.leases.entry(event.node.clone()).or_default().holder = None;
             }
@@ -287,7 +285,9 @@ impl Checkers {
                 self.record_access(event, lease, token.get())
             }
             TraceKind::Prepared { under: Some(grant), .. } => self.observe_prepare(event, grant),
-            TraceKind::ValueRead { .. } => self.observe_read(event),
+            TraceKind::ValueRead { lease: Some(lease), token: Some(token), .. } => {
+                self.record_access(event, lease, token.get())
+            }
             TraceKind::WriteApplied { .. } => self.observe_write(event),
             TraceKind::ShardSealed { .. } => {
                 self.sealed.insert(event.node.clone());
@@ -303,6 +303,9 @@ impl Checkers {
             }
             _ => {}
         }
+        if let Some(sentence) = self.updates.observe(event) {
+            self.report(Invariant::NoLostUpdate, event, sentence);
+        }
     }
 
     fn report(&mut self, invariant: Invariant, event: &TraceEvent, sentence: String) {
@@ -314,8 +317,6 @@ impl Checkers {
     /// accept a stale token.
     fn observe_storage_loss(&mut self, event: &TraceEvent) {
         let node = &event.node;
-        self.n_writes.retain(|(at, _), _| at != node);
-        self.n_seen.retain(|(at, ..), _| at != node);
         self.applied_ids.retain(|(at, _)| at != node);
         if let Some(lease) = self.leases.get_mut(node) {
             lease.holder = None;
@@ -374,25 +375,6 @@ impl Checkers {
         *highest = token.max(*highest);
     }
 
-    fn sender(&self, event: &TraceEvent) -> Option<NodeId> {
-        let request = event.request.as_ref()?;
-        let named = || sender_of(request).map(NodeId::Client);
-        self.senders.get(request).cloned().or_else(named)
-    }
-
-    fn observe_read(&mut self, event: &TraceEvent) {
-        let TraceKind::ValueRead { lease, token, key, version, .. } = &event.kind else { return };
-        if let (Some(lease), Some(token)) = (lease, token) {
-            self.record_access(event, lease, token.get());
-        }
-        if let Some(sender) = self.sender(event) {
-            let n_writes = self.n_writes.get(&(event.node.clone(), key.clone())).copied();
-            let reader = (event.node.clone(), key.clone(), sender);
-            self.read_versions.insert(reader.clone(), *version);
-            self.n_seen.insert(reader, n_writes.unwrap_or(0));
-        }
-    }
-
     /// Preparing a transfer under a lease counts as a write by the holder.
     fn observe_prepare(&mut self, event: &TraceEvent, grant: &Grant) {
         let lease = Label::from(&grant.lease);
@@ -410,8 +392,7 @@ impl Checkers {
     }
 
     fn observe_write(&mut self, event: &TraceEvent) {
-        let TraceKind::WriteApplied { lease, token, key, version, write_id, .. } = &event.kind
-        else {
+        let TraceKind::WriteApplied { lease, token, key, write_id, .. } = &event.kind else {
             return;
         };
         let last = self.write_tokens.entry((event.node.clone(), key.clone())).or_default();
@@ -438,38 +419,6 @@ impl Checkers {
         {
             let sentence = format!("Write `{write_id}` was applied twice.");
             self.report(Invariant::OneEffectPerWriteId, event, sentence);
-        }
-        self.check_lost_update(event, key);
-        if event.is_recovered_write() {
-            self.credit_earlier_readers(event, key, *version);
-        }
-    }
-
-    /// Counts a recovered write as seen by the clients that read it before it was logged.
-    fn credit_earlier_readers(&mut self, event: &TraceEvent, key: &Label, version: u64) {
-        let n_writes = self.n_writes.get(&(event.node.clone(), key.clone())).copied().unwrap_or(0);
-        for (reader, read) in &self.read_versions {
-            if (&reader.0, &reader.1, *read) == (&event.node, key, version) {
-                self.n_seen.insert(reader.clone(), n_writes);
-            }
-        }
-    }
-
-    fn check_lost_update(&mut self, event: &TraceEvent, key: &Label) {
-        let n_writes = self.n_writes.entry((event.node.clone(), key.clone())).or_default();
-        *n_writes += 1;
-        let n_writes = *n_writes;
-        let Some(sender) = self.sender(event) else { return };
-        let seen = self.n_seen.insert((event.node.clone(), key.clone(), sender.clone()), n_writes);
-        let Some(seen) = seen else { return };
-        let n_unseen = n_writes - 1 - seen;
-        if n_unseen > 0 {
-            let who = sender.name();
-            let sentence = match n_unseen {
-                1 => format!("Client {who} overwrote an update to `{key}` that it never read."),
-                n => format!("Client {who} overwrote {n} updates to `{key}` that it never read."),
-            };
-            self.report(Invariant::NoLostUpdate, event, sentence);
         }
     }
 
