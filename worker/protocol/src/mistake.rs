@@ -88,12 +88,14 @@ pub struct Mistakes {
     /// The first sender that wrote under each grant, or `None` once a second one has been reported.
     writers: BTreeMap<GrantScope, Option<Label>>,
     claims: BTreeMap<GrantScope, u64>,
-    /// The request that last read each key under each grant.
-    reads: BTreeMap<(GrantScope, Label), MessageId>,
+    /// The event that first read each key under each grant, and the request that last read it.
+    reads: BTreeMap<(GrantScope, Label), (u64, MessageId)>,
+    /// The first event of each write in flight, if the log shows it before its arrival.
+    sent_writes: BTreeMap<MessageId, u64>,
     /// The event at which the response to a read was lost.
     lost_reads: BTreeMap<GrantScope, u64>,
-    /// Each client's latest read of a key without a token.
-    plain_reads: BTreeMap<(Label, NodeId, Label), u64>,
+    /// Each client's reads of a key without a token.
+    plain_reads: BTreeMap<(Label, NodeId, Label), BTreeSet<u64>>,
     /// Each client's write whose response was lost and that has not been retried.
     unconfirmed_writes: BTreeMap<Label, u64>,
     /// Every applied write, by resource and key.
@@ -142,16 +144,22 @@ impl Mistakes {
             TraceKind::ValueRead { lease: Some(lease), token: Some(token), key, .. } => {
                 let scope = (node.clone(), lease.clone(), *token);
                 if let Some(request) = &event.request {
-                    self.reads.insert((scope, key.clone()), request.clone());
+                    let slot = (scope, key.clone());
+                    let first = self.reads.get(&slot).map_or(event.seq, |(first, _)| *first);
+                    self.reads.insert(slot, (first, request.clone()));
                 }
             }
             TraceKind::ValueRead { key, .. } => {
                 if let Some(caller) = event.request.as_ref().and_then(sender_of) {
-                    self.plain_reads.insert((caller, node.clone(), key.clone()), event.seq);
+                    let reader = (caller, node.clone(), key.clone());
+                    self.plain_reads.entry(reader).or_default().insert(event.seq);
                 }
             }
             TraceKind::DecisionRecorded { decision: Decision::Commit, .. } => {
                 self.tally.n_transfers += 1;
+            }
+            TraceKind::RequestSent { operation, .. } if operation == "write" => {
+                self.observe_send(event)
             }
             TraceKind::ReplyDropped { .. } => self.observe_lost_response(event),
             TraceKind::WriteApplied { .. } => self.observe_write(event),
@@ -218,11 +226,20 @@ impl Mistakes {
         }
     }
 
-    /// Whether the caller has read this key without a token since it claimed the resource.
-    fn has_read(&self, event: &TraceEvent, scope: &GrantScope, key: &Label) -> bool {
+    fn observe_send(&mut self, event: &TraceEvent) {
+        self.sent_writes.extend(event.request.clone().map(|request| (request, event.seq)));
+    }
+
+    /// Whether the caller had read this key by the event `sent`: under its grant, or without a token
+    /// since it claimed the resource.
+    fn had_read(&self, event: &TraceEvent, scope: &GrantScope, key: &Label, sent: u64) -> bool {
+        if self.reads.get(&(scope.clone(), key.clone())).is_some_and(|(first, _)| *first < sent) {
+            return true;
+        }
         let Some(caller) = event.request.as_ref().and_then(sender_of) else { return false };
-        let read = self.plain_reads.get(&(caller, event.node.clone(), key.clone()));
-        read > self.claims.get(scope).or(Some(&0))
+        let reads = self.plain_reads.get(&(caller, event.node.clone(), key.clone()));
+        reads.and_then(|reads| reads.range(..sent).next_back())
+            > self.claims.get(scope).or(Some(&0))
     }
 
     /// Describes a write by a former leader, and returns whether it is the first since a takeover.
@@ -261,7 +278,7 @@ impl Mistakes {
         if operation == "read" && is_reply && how == "lost" {
             // The client never saw the value, so the read does not count.
             let is_this_call = |request: &MessageId| event.request.as_ref() == Some(request);
-            let lost = self.reads.iter().find(|(_, request)| is_this_call(request));
+            let lost = self.reads.iter().find(|(_, (_, request))| is_this_call(request));
             if let Some((slot, _)) = lost.map(|(slot, request)| (slot.clone(), request)) {
                 self.reads.remove(&slot);
                 self.lost_reads.insert(slot.0, event.seq);
@@ -269,6 +286,9 @@ impl Mistakes {
         }
         if operation == "write" && is_reply && how == "lost" {
             self.observe_lost_response(event);
+        }
+        if operation == "write" && !is_reply && how == "delayed" {
+            self.observe_send(event);
         }
         let has_arrived = is_reply || matches!(how, "delayed" | "doubled");
         let is_free = Label::try_from(event.node.name())
@@ -301,6 +321,7 @@ impl Mistakes {
         let scope = (event.node.clone(), lease.clone(), *token);
         self.check_shared_grant(event, &scope);
         let slot = (event.node.clone(), key.clone());
+        let sent = event.request.as_ref().and_then(|request| self.sent_writes.remove(request));
         let last = self.writes.get(&slot).and_then(|writes| writes.last()).cloned();
         if let Some(last) = last {
             if last.scope == scope && last.value == *value && write_id.is_none() {
@@ -312,8 +333,7 @@ impl Mistakes {
                     last.seq
                 ));
             } else if last.scope != scope
-                && !self.reads.contains_key(&(scope.clone(), key.clone()))
-                && !self.has_read(event, &scope, key)
+                && !self.had_read(event, &scope, key, sent.unwrap_or(event.seq))
             {
                 let why = match self.lost_reads.get(&scope) {
                     Some(seq) => format!("The response to a read was lost at event {seq}"),

@@ -99,6 +99,18 @@ fn each_mistake_produces_its_warning() {
 }
 
 #[test]
+fn a_read_counts_only_for_the_writes_that_are_sent_after_it() {
+    let delayed = r#""kind":"call_disturbed","operation":"write","is_reply":false,"how":"delayed""#;
+    let (first, second) = (write(1, 5, 1), write(2, 7, 2));
+    let (first, second) = ((LEDGER, "A.1.1", &*first), (LEDGER, "B.1.2", &*second));
+    for read in [&*read(2), r#""kind":"value_read","key":"n","version":1"#] {
+        let (sent, read) = ((LEDGER, "B.1.2", delayed), (LEDGER, "B.1.3", read));
+        assert!(check(&[first, sent, read, second]).concat().contains("was not read"));
+        assert_eq!(check(&[first, read, sent, read, second]), [""; 0]);
+    }
+}
+
+#[test]
 fn a_former_leader_is_reported_once() {
     let (a, b) = (elected("job", "py-a", 1), elected("job", "py-b", 2));
     let (late, newer) = (rejected(1, 5, "fenced"), write(2, 7, 1));
