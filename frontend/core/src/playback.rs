@@ -245,7 +245,7 @@ impl Playback {
         self.checkers.observe(event);
         self.checks.observe(position, event);
         let violations = &self.checkers.violations()[n_earlier..];
-        self.findings.observe(position, event, violations, &self.latest);
+        self.findings.observe(position, event, violations, self.checkers.lineage(), &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         for invariant in self.checkers.relevant() {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {

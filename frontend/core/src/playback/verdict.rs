@@ -47,7 +47,8 @@ impl<'a> Verdict<'a> {
 
     /// The most concrete damage, and the latest of several.
     pub fn headline(&self) -> Option<&'a Finding> {
-        self.findings().max_by_key(|finding| finding.severity())
+        let is_harmless = |finding: &Finding| finding.write().is_some_and(WriteEffect::is_harmless);
+        self.findings().max_by_key(|finding| (!is_harmless(finding), finding.severity()))
     }
 }
 

@@ -80,13 +80,19 @@ fn write_labels(write: &WriteEffect) -> (Option<String>, &'static str) {
         (Some(_), ..) if write.is_harmless() => (None, "update overwritten"),
         (Some(lost), ..) => (Some(lost), "update lost"),
         (None, Some(_), _) if write.is_harmless() => {
-            (Some("same value written twice".to_owned()), "written twice")
+            (write.keeps_value().then(|| "same value written twice".to_owned()), "written twice")
         }
         (None, Some(_), surplus) => {
-            (surplus.map(|surplus| signed_dollars(surplus) + " applied twice"), "applied twice")
+            let repeated = write.repeated.map(|amount| signed_dollars(amount) + " applied twice");
+            (repeated.or(surplus.map(net_damage)), "applied twice")
         }
         (None, None, _) => (Some("stale write accepted".to_owned()), "stale write"),
     }
+}
+
+/// `$50 is lost`, for damage that no single update accounts for.
+fn net_damage(surplus: i64) -> String {
+    format!("{} is {}", dollars(surplus.saturating_abs()), lost_or_created(surplus))
 }
 
 /// `should be $115`, or `overwrote $120` if the log does not say what the value should be.
@@ -102,11 +108,13 @@ impl WriteEffect {
         let (first, others) = self.lost.split_first()?;
         let whose = first.writer.as_ref().map_or("a client".to_owned(), ToString::to_string);
         Some(match (others.len(), first.amount, self.books.map_or(0, |books| books.surplus)) {
+            // The write has also repeated an update.
+            (0, Some(amount), surplus) if surplus != 0 && surplus != -amount => net_damage(surplus),
             (0, Some(deposit @ 1..), _) => format!("{whose}'s {} is lost", dollars(deposit)),
             (0, Some(debit @ ..=-1), _) => format!("{whose}'s {} debit is lost", dollars(-debit)),
             (0, ..) => format!("{whose}'s write is lost"),
             (n, _, 0) => format!("{} writes are lost", n + 1),
-            (.., surplus) => format!("{} is {}", dollars(surplus.abs()), lost_or_created(surplus)),
+            (.., surplus) => net_damage(surplus),
         })
     }
 }

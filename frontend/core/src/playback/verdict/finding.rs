@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::{Invariant, Lineage, Violation};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
@@ -56,12 +56,20 @@ pub enum Damage {
 }
 
 impl Finding {
+    /// The effect of the write that did the damage, if a write did it.
+    pub(crate) fn write(&self) -> Option<&WriteEffect> {
+        match &self.damage {
+            Damage::Write(write) => Some(write),
+            _ => None,
+        }
+    }
+
     /// One event can violate several invariants. The most concrete damage is the most severe.
     pub(crate) fn severity(&self) -> u8 {
         use Invariant::*;
         match self.invariant {
             NoOlderEffect | Agreement | OneShardPerKey => 1,
-            MoneyConserved | Stability | OneEffectPerWriteId => 3,
+            MoneyConserved | Stability => 3,
             _ => 2,
         }
     }
@@ -92,9 +100,10 @@ impl Findings {
         index: usize,
         event: &TraceEvent,
         violations: &[Violation],
+        lineage: Option<&Lineage>,
         snapshot: &Snapshot,
     ) {
-        let write = self.ledgers.observe(index, event, violations);
+        let write = self.ledgers.observe(index, event, lineage);
         for Violation { invariant, sentence, .. } in violations {
             let mut damaged = match &write {
                 Some(write) => vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))],

@@ -1,13 +1,13 @@
 //! Works out which updates a write erased or repeated, and what a balance should be.
 //!
 //! A write stores a value, not a change. Its deposit or debit is the difference from the value that
-//! its client last saw. So each write has a parent, and a value contains exactly the updates of its
-//! ancestors. The invariant checkers decide whether a write did harm. This module says how much.
+//! it was computed from. The invariant checkers find that value, and the updates that the write
+//! erased. This module says what they were worth.
 
 use std::collections::BTreeMap;
 
 use protocol::ids::{Label, NodeId};
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::Lineage;
 use protocol::trace::{Storage, TraceEvent, TraceKind, sender_of};
 
 /// Only a change to this key is a deposit or a debit.
@@ -22,8 +22,6 @@ pub struct Update {
     pub value: i64,
     /// The deposit, or the debit if negative. `None` unless it changed an existing balance.
     pub amount: Option<i64>,
-    /// The position of the write that it was computed from.
-    parent: Option<usize>,
 }
 
 /// What an applied write did to its key.
@@ -35,10 +33,14 @@ pub struct WriteEffect {
     pub replaced: Option<Update>,
     /// The index of the read, or of the client's own write, that it was computed from.
     pub basis: Option<usize>,
-    /// The updates that it erased, oldest first.
+    /// Whether it was already in flight when the value that it replaced was written.
+    pub is_late: bool,
+    /// The updates that it erased, oldest first. An update that was applied twice is listed once.
     pub lost: Vec<Update>,
     /// The index of the earlier write with the same idempotency key.
     pub original: Option<usize>,
+    /// The deposit or debit that it added for the second time.
+    pub repeated: Option<i64>,
     /// `None` if the key is no balance, or if the log does not say what the client meant to add.
     pub books: Option<Books>,
 }
@@ -50,16 +52,21 @@ pub struct Books {
     pub expected: i64,
     /// The money that this write created, or lost if negative.
     pub surplus: i64,
+    /// The rest of the difference from `expected`: earlier damage that the balance still has.
+    pub earlier_surplus: i64,
 }
 
 impl WriteEffect {
     /// Whether the write is known to have left the value no worse than it was.
     pub(crate) fn is_harmless(&self) -> bool {
-        let is_same = self.replaced.as_ref().is_some_and(|old| old.value == self.write.value);
         match self.books {
             Some(books) => books.surplus == 0 || books.expected == self.write.value,
-            None => is_same && self.original.is_some() && self.lost.is_empty(),
+            None => self.keeps_value() && self.original.is_some() && self.lost.is_empty(),
         }
+    }
+
+    pub(crate) fn keeps_value(&self) -> bool {
+        self.replaced.as_ref().is_some_and(|old| old.value == self.write.value)
     }
 
     pub(crate) fn is_balance(&self) -> bool {
@@ -67,12 +74,25 @@ impl WriteEffect {
     }
 }
 
+/// A change that a client meant to make once. Updates with one idempotency key are one operation.
+#[derive(Clone, Debug)]
+struct Operation {
+    first: Update,
+    /// How often the stored value contains it.
+    n_stored: usize,
+}
+
 /// The history of one key.
 #[derive(Clone, Debug, Default)]
 struct Register {
-    writes: Vec<Update>,
-    /// For each client: the position of the last write that it saw, and the event at which it did.
-    seen: BTreeMap<Label, (Option<usize>, usize)>,
+    latest: Option<Update>,
+    /// The position of each update's operation, by the index of the update's event.
+    positions: BTreeMap<usize, usize>,
+    /// The position of the operation with each idempotency key.
+    keyed: BTreeMap<Label, usize>,
+    operations: Vec<Operation>,
+    /// Each update's value, by the index of its event.
+    values: BTreeMap<usize, i64>,
     /// The stored value minus what it should be.
     surplus: i64,
 }
@@ -105,26 +125,23 @@ impl Ledgers {
         &mut self,
         index: usize,
         event: &TraceEvent,
-        violations: &[Violation],
+        lineage: Option<&Lineage>,
     ) -> Option<WriteEffect> {
-        let (node, client) = (&event.node, || event.request.as_ref().and_then(sender_of));
+        let node = &event.node;
         match &event.kind {
-            TraceKind::ValueRead { key, .. } => {
-                let register = self.registers.entry((node.clone(), key.clone())).or_default();
-                register.seen.insert(client()?, (register.writes.len().checked_sub(1), index));
-                None
-            }
             TraceKind::WriteApplied { key, value, write_id, .. } => {
-                let violates = |invariant| violations.iter().any(|one| one.invariant == invariant);
                 let first = write_id.clone().map(|id| self.originals.entry((node.clone(), id)));
-                let original = first.map(|first| *first.or_insert(index));
-                let original = original.filter(|_| violates(Invariant::OneEffectPerWriteId));
+                let original = first.map(|first| *first.or_insert(index)).filter(|at| *at != index);
                 let register = self.registers.entry((node.clone(), key.clone())).or_default();
-                let write =
-                    Update { index, writer: client(), value: *value, amount: None, parent: None };
+                let parent = lineage?.parent.filter(|_| key.as_str() == BALANCE);
+                let amount = parent.map(|parent| value - register.values[&parent]);
+                let writer = event.request.as_ref().and_then(sender_of);
+                let write = Update { index, writer, value: *value, amount };
+                if lineage?.update == index {
+                    register.add_update(&write, write_id.as_ref());
+                }
                 let before = register.surplus;
-                let effect =
-                    register.apply(key, write, violates(Invariant::NoLostUpdate), original);
+                let effect = register.apply(key, write, lineage?, original);
                 if register.surplus != before {
                     self.imbalances.push((index, node.clone(), register.surplus));
                 }
@@ -142,47 +159,64 @@ impl Ledgers {
 }
 
 impl Register {
+    fn add_update(&mut self, update: &Update, write_id: Option<&Label>) {
+        let next = self.operations.len();
+        let position = write_id.map_or(next, |id| *self.keyed.entry(id.clone()).or_insert(next));
+        if position == next {
+            self.operations.push(Operation { first: update.clone(), n_stored: 0 });
+        }
+        self.positions.insert(update.index, position);
+        self.values.insert(update.index, update.value);
+    }
+
     fn apply(
         &mut self,
         key: &Label,
-        mut write: Update,
-        is_lost_update: bool,
+        write: Update,
+        lineage: &Lineage,
         original: Option<usize>,
     ) -> WriteEffect {
-        let (latest, replaced) = (self.writes.len().checked_sub(1), self.writes.last().cloned());
-        let seen = write.writer.as_ref().and_then(|writer| self.seen.get(writer)).copied();
-        write.parent = seen.filter(|_| is_lost_update).map_or(latest, |(position, _)| position);
-        let parent = write.parent.filter(|_| key.as_str() == BALANCE);
-        write.amount = parent.map(|parent| write.value - self.writes[parent].value);
+        let own = self.positions[&lineage.update];
+        let n_before = self.operations[own].n_stored;
+        let lost = self.recount(lineage);
+        let Operation { first, n_stored } = &self.operations[own];
+        let extra = write.amount.filter(|_| *n_stored > n_before.max(1));
+        let counted = if first.index == write.index { write.amount } else { Some(0) };
+        let replaced = self.latest.replace(write.clone());
         // A client that has seen no value sets the balance, and the books start again from there.
-        let books = seen.and(write.amount).zip(replaced.as_ref()).map(|(amount, replaced)| {
-            let counted = if original.is_some() { 0 } else { amount };
-            let expected = (replaced.value - self.surplus).saturating_add(counted);
-            Books { expected, surplus: write.value - replaced.value - counted }
+        let counted = counted.filter(|_| key.as_str() == BALANCE && lineage.basis.is_some());
+        let books = counted.zip(replaced.as_ref()).map(|(counted, replaced)| {
+            let expected = replaced.value.saturating_sub(self.surplus).saturating_add(counted);
+            let amounts = lost.iter().filter_map(|update| update.amount);
+            let surplus = amounts.fold(extra.unwrap_or(0), i64::saturating_sub);
+            let earlier_surplus = write.value.saturating_sub(expected).saturating_sub(surplus);
+            Books { expected, surplus, earlier_surplus }
         });
         self.surplus = books.map_or(0, |books| write.value.saturating_sub(books.expected));
-        let lost = self.missing_from(write.parent, latest);
-        if let Some(writer) = &write.writer {
-            self.seen.insert(writer.clone(), (Some(self.writes.len()), write.index));
+        WriteEffect {
+            key: key.clone(),
+            is_late: replaced.as_ref().is_some_and(|replaced| replaced.index > lineage.sent),
+            repeated: extra.filter(|_| extra == first.amount),
+            basis: lineage.basis,
+            write,
+            replaced,
+            lost,
+            original,
+            books,
         }
-        self.writes.push(write.clone());
-        let basis = seen.map(|(_, index)| index);
-        WriteEffect { key: key.clone(), write, replaced, basis, lost, original, books }
     }
 
-    /// The updates that the value at position `new` contains, and the one at `old` does not.
-    fn missing_from(&self, mut old: Option<usize>, mut new: Option<usize>) -> Vec<Update> {
-        let mut missing = Vec::new();
-        while let Some(later) = old.max(new).filter(|_| old != new) {
-            let update = &self.writes[later];
-            if new > old {
-                missing.push(update.clone());
-                new = update.parent;
-            } else {
-                old = update.parent;
-            }
+    /// Counts the operations in the new value, and returns those that it no longer contains.
+    fn recount(&mut self, lineage: &Lineage) -> Vec<Update> {
+        for update in &lineage.added {
+            self.operations[self.positions[update]].n_stored += 1;
         }
-        missing.reverse();
-        missing
+        let mut lost = Vec::new();
+        for update in &lineage.erased {
+            let operation = &mut self.operations[self.positions[update]];
+            operation.n_stored -= 1;
+            lost.extend((operation.n_stored == 0).then(|| operation.first.clone()));
+        }
+        lost
     }
 }
