@@ -1,7 +1,9 @@
 //! The ready scenario in which two clients update one balance, and one of them pauses.
 
 mod advice;
+mod caption;
 mod clients;
+mod facts;
 
 use lessons::focus::StepFocus;
 use lessons::script::{ClientCommand, Command, MessageFault, ObjectCommand, Script};

@@ -1,5 +1,7 @@
 //! The ready scenario in which a transfer's coordinator crashes.
 
+mod caption;
+
 use lessons::focus::StepFocus;
 use lessons::script::{ClientCommand, Command, ObjectCommand, Script};
 use protocol::ids::ObjectKind;
@@ -11,7 +13,6 @@ use super::{
     Advice, LIVE_WAIT_MAX_MS, Outcome, Ready, Slider, Toggle, commands, damage, first_wait_s,
 };
 use crate::playback::Playback;
-use crate::playback::intervals::IntervalKind;
 use crate::wording::{capitalize, dollars};
 
 const OPENING_BALANCE: i64 = 100;
@@ -152,20 +153,7 @@ impl TransferScenario {
     }
 
     pub(super) fn caption(self, log: &Playback) -> String {
-        let waiting = match &in_doubt_until_restart(log)[..] {
-            [] => "No participant has voted, so none waits for the coordinator.".to_owned(),
-            names => format!("{} can't commit or abort until it restarts.", names.join(" and ")),
-        };
-        let recovery = match has_committed(log) {
-            true => "It then sends the COMMIT from its log.",
-            false => "It then finds no decision in its log, and aborts.",
-        };
-        let second = match (self.spends_again, has_no_vote(log)) {
-            (false, _) => "",
-            (true, true) => " Alice's second transfer is rejected.",
-            (true, false) => " Alice's second transfer has committed meanwhile.",
-        };
-        format!("The coordinator crashes. {waiting} {recovery}{second}")
+        caption::of(log)
     }
 
     pub(super) fn advice(self, log: &Playback) -> Advice<Ready> {
@@ -182,9 +170,7 @@ impl TransferScenario {
                 ..Advice::new(text)
             };
         }
-        // Once Alice has paid, it is her balance that rejects the second transfer.
-        let is_blocked =
-            has_no_vote(log) && in_doubt_until_restart(log).contains(&"Alice".to_owned());
+        let is_blocked = caption::blocking_reservation(log).is_some();
         let reverse = is_blocked.then(|| ("Replay without reservations".to_owned(), with(false)));
         let text = "One run is no proof, but no crash can split a transfer, provided that every log \
                     survives. The price is waiting: a yes vote holds its money until the decision \
@@ -199,22 +185,6 @@ fn is_commit(event: &TraceEvent) -> bool {
         && matches!(event.kind, TraceKind::DecisionRecorded { decision: Decision::Commit, .. })
 }
 
-fn has_no_vote(log: &Playback) -> bool {
-    log.events().any(|event| matches!(event.kind, TraceKind::PrepareRefused { .. }))
-}
-
 fn has_committed(log: &Playback) -> bool {
     log.events().any(is_commit)
-}
-
-/// The participants that were still in doubt when the coordinator restarted.
-fn in_doubt_until_restart(log: &Playback) -> Vec<String> {
-    let restart = log.events().position(|event| matches!(event.kind, TraceKind::Restarted { .. }));
-    let restart = restart.unwrap_or(log.len());
-    let doubts = log.intervals().before(restart).iter().filter(|interval| {
-        matches!(interval.kind, IntervalKind::Doubt(_)) && interval.is_open_at(restart)
-    });
-    let mut names: Vec<_> = doubts.map(|interval| capitalize(interval.node.name())).collect();
-    names.sort();
-    names
 }

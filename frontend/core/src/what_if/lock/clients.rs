@@ -6,8 +6,10 @@ use super::{Design, LockScenario};
 use crate::what_if::simulation::ScriptWriter;
 
 const OPENING_BALANCE: i64 = 100;
+/// What B adds. Only this update is ever retried after it has landed.
+pub(super) const DEPOSIT: i64 = 20;
 const A: Client = Client { name: "A", amount: -5 };
-const B: Client = Client { name: "B", amount: 20 };
+const B: Client = Client { name: "B", amount: DEPOSIT };
 /// The balance once both updates have landed.
 pub(super) const CORRECT_BALANCE: i64 = OPENING_BALANCE + A.amount + B.amount;
 
