@@ -76,5 +76,5 @@ test("Partition Bob acts on the transfer on screen, and Bob can vote no", () =>
     await choose(page, "Partition Bob", "Bob voted yes, and can't commit or abort alone.");
     await new LessonPage(page).showsBalances({ alice: 70, bob: 100 });
     await choose(page, "Heal", "Transfer tx-1 is complete.");
-    await choose(page, "Bob votes no", /bob votes no.*moves no money/);
+    await choose(page, "Bob votes no", /Bob votes no.*moves no money/);
   }));

@@ -17,8 +17,10 @@ mod client;
 mod host_state;
 mod late_write;
 mod message;
+mod missed_lock;
 
 pub use host_state::describe_rule_changes;
+pub(crate) use host_state::{crash_phrase, restart_phrase};
 pub(crate) use late_write::explain_late_write;
 
 /// The sentence for one event, as plain text.
@@ -79,11 +81,17 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
 
 /// Like [`sentence_with_code`], with what only the events before `index` show.
 pub fn sentence_in_log(log: &Playback, index: usize) -> String {
-    match &log.at(index).kind {
+    let event = log.at(index);
+    match &event.kind {
+        TraceKind::Restarted { incarnation } => {
+            let (subject, restarts) =
+                (capitalize(&named(&event.node)), restart_phrase(log, &event.node, index));
+            format!("{subject} {restarts} (incarnation {incarnation}).")
+        }
         TraceKind::MessageDropped { to, .. } if log.is_withdrawal(index) => {
             format!("Forgetting the transaction withdraws the message to {}.", named(to))
         }
-        _ => sentence_with_code(log.at(index)),
+        _ => missed_lock::sentence(log, index).unwrap_or_else(|| sentence_with_code(event)),
     }
 }
 

@@ -2,30 +2,35 @@
 
 use std::ops::Range;
 
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
-use protocol::transaction::Decision;
 
 use super::outcome::{Effect, Outcome};
-use crate::narration::{explain_late_write, sentence_in_log, sentence_with_code};
+use crate::narration::{crash_phrase, explain_late_write, restart_phrase, sentence_in_log};
 use crate::playback::rejection::rejection_outcome;
-use crate::playback::transfer::Progress;
-use crate::playback::verdict::{Damage, Finding, Promise, Verdict, WriteEffect};
-use crate::playback::{Playback, Snapshot, Tone};
+use crate::playback::verdict::{Finding, Promise, Verdict};
+use crate::playback::{Code, Playback, Snapshot, Tone};
 use crate::sequence::{self, Part, Row};
-use crate::wording::{
-    capitalize, decision_name, dollars, earlier_imbalance, keyed_value, named, signed_dollars,
-};
+use crate::wording::{capitalize, earlier_imbalance, keyed_value, named, signed_dollars};
+
+mod damage;
+mod missing_safeguard;
+mod transfer;
 
 /// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
 /// the last rejection or the last row. `None` if they have no row.
 pub fn of_events(log: &Playback, events: Range<usize>) -> Option<String> {
     let end = events.end.min(log.len());
-    let caption = match (Outcome::of(log, end), log.verdict_on(events.start..end).headline()) {
-        (Some(outcome), _) => of_outcome(log, &outcome),
-        (None, finding) => {
-            let caption = finding
-                .map(of_finding)
+    let outcome = Outcome::of(log, end);
+    let headline = match &outcome {
+        Some(outcome) => outcome.verdict.headline(),
+        None => log.verdict_on(events.start..end).headline(),
+    };
+    let caption = match outcome {
+        Some(outcome) => of_outcome(log, &outcome),
+        None => {
+            let caption = headline
+                .map(|finding| damage::sentences(log, finding))
                 .or_else(|| Some(of_event(log, main_event(log, events.start..end)?)))?;
             match log.experiment_at(end).is_some_and(|(span, _)| span.promise.is_some()) {
                 true => caption + " The experiment has not reached its result.",
@@ -33,7 +38,7 @@ pub fn of_events(log: &Playback, events: Range<usize>) -> Option<String> {
             }
         }
     };
-    Some(with_earlier_damage(log, &log.verdict(end), caption))
+    Some(with_earlier_damage(log, &log.verdict(end), headline, caption))
 }
 
 /// The last rejection that its sender did not overcome, or else the last event that changed something.
@@ -67,8 +72,7 @@ fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
     let (fault, headline) = (outcome.fault, outcome.verdict.headline());
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
-    let mut sentences = Vec::new();
-    sentences.extend(Some(fault).filter(is_untold).and_then(|_| fault_sentence(log, outcome)));
+    let mut sentences = Vec::from_iter(opening(log, outcome).filter(|_| is_untold(&fault)));
     match &outcome.effect {
         Effect::None => {}
         Effect::Takeover { grant, write } => {
@@ -79,14 +83,14 @@ fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
             }
         }
         Effect::Response(index) => {
-            sentences.extend(Some(*index).filter(is_untold).map(|index| of_event(log, index)));
+            sentences.extend(Some(*index).filter(is_untold).map(|index| of_response(log, index)));
         }
-        Effect::Transfer { progress, turn } => {
-            sentences.extend(turn.and_then(|index| turn_sentence(log, outcome, progress, index)));
-            sentences.extend(progress_sentence(progress).filter(|_| headline.is_none()));
+        Effect::Transfer { progress, .. } => {
+            sentences
+                .extend(transfer::result(log, outcome, progress).filter(|_| headline.is_none()));
         }
     }
-    sentences.extend(headline.map(of_finding));
+    sentences.extend(headline.map(|finding| damage::sentences(log, finding)));
     sentences.join(" ")
 }
 
@@ -99,40 +103,34 @@ fn of_event(log: &Playback, index: usize) -> String {
         .join(" ")
 }
 
-fn of_finding(finding: &Finding) -> String {
-    let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
-    match &finding.damage {
-        Damage::Write(write) => {
-            let what = match (write.lost_updates(), &write.write.writer) {
-                (Some(lost), Some(writer)) if !write.is_harmless() => {
-                    let value = keyed_value(write.key.as_str(), write.write.value);
-                    format!(
-                        "Client {writer} writes {value} without reading the latest value, so {lost}."
-                    )
-                }
-                _ => violation.clone(),
-            };
-            what + &balance_sentence(write).unwrap_or_default()
+/// How the request that followed a fault ended.
+fn of_response(log: &Playback, index: usize) -> String {
+    let event = log.at(index);
+    match &event.kind {
+        TraceKind::WriteRefused { presented, high_water_mark, .. }
+            if presented == high_water_mark && Code::of(&event.kind) == Code::Fenced =>
+        {
+            "The retry is rejected, because a strict fence allows only one write per token."
+                .to_owned()
         }
-        Damage::TwoLeaders => format!("{violation} There are now two leaders."),
-        Damage::RepeatedLeg(1..) => format!("{violation} {name} is paid twice."),
-        Damage::RepeatedLeg(_) => format!("{violation} {name} is charged twice."),
-        _ => violation.clone(),
+        _ => of_event(log, index),
     }
 }
 
-fn balance_sentence(write: &WriteEffect) -> Option<String> {
-    let (books, value) = (write.books?, write.write.value);
-    Some(match (books.expected == value, books.surplus) {
-        (true, _) => format!(" The balance of {} is correct.", dollars(value)),
-        (false, 0) => " This write loses no money.".to_owned(),
-        (false, _) => format!(" The balance should be {}.", dollars(books.expected)),
-    })
-}
-
-/// Adds the money that a resource was already missing before `verdict`, unless its label says so.
-fn with_earlier_damage(log: &Playback, verdict: &Verdict<'_>, caption: String) -> String {
-    let before = log.imbalances(verdict.events.start);
+/// Adds the money that a resource was already missing before `verdict`, unless its label or the
+/// sentences of `headline` account for it.
+fn with_earlier_damage(
+    log: &Playback,
+    verdict: &Verdict<'_>,
+    headline: Option<&Finding>,
+    caption: String,
+) -> String {
+    let is_told = |resource: &NodeId| {
+        let write = headline.filter(|finding| finding.node == *resource).and_then(Finding::write);
+        write.is_some_and(|write| write.books.is_some())
+    };
+    let mut before = log.imbalances(verdict.events.start);
+    before.retain(|(resource, _)| !is_told(resource));
     if before.is_empty() {
         return caption;
     }
@@ -146,30 +144,55 @@ fn with_earlier_damage(log: &Playback, verdict: &Verdict<'_>, caption: String) -
         .fold(caption, |caption, (_, surplus)| format!("{caption} {}.", earlier_imbalance(surplus)))
 }
 
-fn fault_sentence(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
-    let event = log.event(outcome.fault)?;
+/// The fault, and how its transfer moved on.
+fn opening(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
+    // The takeover's sentences say that the holder is paused.
+    if outcome.promise == Promise::Pause {
+        return None;
+    }
+    Some(match (fault_clause(log, outcome), transfer::turn(log, outcome)) {
+        (Some(fault), Some(turn)) => format!("{fault}, and {turn}."),
+        (Some(fault), None) => format!("{fault}."),
+        (None, _) => of_event(log, outcome.fault),
+    })
+}
+
+/// `None` if the transcript's sentence describes the fault best.
+fn fault_clause(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
     let node = outcome.subject(log)?;
-    let (name, subject) = (capitalize(node.name()), named(node));
-    Some(match (outcome.promise, &event.kind) {
-        // The takeover's sentences say that the holder is paused.
-        (Promise::Pause, _) => return None,
-        (Promise::DeleteLease, _) => "The Lease is deleted.".to_owned(),
+    let (name, object) = (capitalize(node.name()), named(node));
+    let subject = capitalize(&object);
+    Some(match (outcome.promise, &log.at(outcome.fault).kind) {
+        (Promise::DeleteLease, _) => "The Lease is deleted".to_owned(),
         (Promise::LostResponse, _) => {
-            format!("The write is applied, but the response is lost, so {} retries.", node.name())
+            format!("The write lands, but its response is lost, so {} retries", node.name())
         }
         (Promise::LostLock, TraceKind::ClockSet { .. }) => {
-            format!("The clock of {subject} jumps, and its lock expires early.")
+            format!("The clock of {object} jumps, and its lock expires early")
         }
-        (Promise::LostLock, _) => format!("{} crashes, and loses its lock.", capitalize(&subject)),
-        (Promise::Partition | Promise::NewPartition, _) => format!("A partition cuts {name} off."),
-        (Promise::Heal, _) => format!("Messages reach {subject} again."),
-        (Promise::Timeout, _) => format!("{name}'s timer fires."),
+        (Promise::LostLock, _) => format!("{subject} crashes, and loses its lock"),
+        (Promise::Partition | Promise::NewPartition, _) => format!("A partition cuts {name} off"),
+        (Promise::Heal, _) => format!("Messages reach {object} again"),
+        (Promise::Timeout, _) => format!("{name} times out"),
+        (Promise::Restart, _) => format!("{subject} {}", restart_phrase(log, node, outcome.fault)),
         // The transcript's sentence says that the participant is in doubt, which it may no longer be.
         (_, TraceKind::Prepared { delta, .. }) => {
-            format!("{name} votes yes on {}.", signed_dollars(*delta))
+            let reason = match transfer::is_overpromised(log, outcome.fault) {
+                true => ", because the earlier yes vote reserved nothing",
+                false => "",
+            };
+            format!("{name} votes yes on {}{reason}", signed_dollars(*delta))
         }
-        (Promise::Restart, _) => format!("{} restarts from storage.", capitalize(&subject)),
-        _ => of_event(log, outcome.fault),
+        (_, TraceKind::PrepareRefused { delta, .. }) => {
+            let reason = transfer::no_vote_reason(log, outcome.fault)?;
+            format!("{name} votes no on {}, because {reason}", signed_dollars(*delta))
+        }
+        (_, TraceKind::Crashed { at, stays_down, storage: None, .. })
+            if !matches!(outcome.effect, Effect::None) =>
+        {
+            format!("{subject} {}", crash_phrase(*at, *stays_down))
+        }
+        _ => return None,
     })
 }
 
@@ -199,61 +222,4 @@ fn deposed(snapshot: &Snapshot) -> Option<String> {
     let (client, _) = beliefs.max_by_key(|(_, gained_ms)| *gained_ms)?;
     let paused = if client.is_paused() { "is paused, and " } else { "" };
     Some(format!("{} {paused}doesn't know that it has lost the lease.", client.node.name()))
-}
-
-/// How the transfer moved on after the fault.
-fn turn_sentence(
-    log: &Playback,
-    outcome: &Outcome<'_>,
-    progress: &Progress,
-    index: usize,
-) -> Option<String> {
-    let event = log.event(index)?;
-    let coordinator = NodeId::Object(ObjectKind::Transaction, progress.name.clone());
-    let subject = match log.event(outcome.fault)?.node == coordinator {
-        true => "It".to_owned(),
-        false => capitalize(&named(&coordinator)),
-    };
-    let delivers =
-        |decision| format!("{subject} delivers the {} in its log.", decision_name(decision));
-    let is_recovery = matches!(outcome.promise, Promise::Restart | Promise::Heal);
-    Some(match event.kind {
-        TraceKind::OutcomeLearned { decision, .. } if event.node == coordinator => {
-            format!("{subject} learns {} from a majority of acceptors.", decision_name(decision))
-        }
-        TraceKind::OutcomeLearned { .. } | TraceKind::DecidedAlone { .. } => {
-            sentence_with_code(event)
-        }
-        TraceKind::DecisionRecorded { decision, .. } if is_recovery => {
-            format!(
-                "{subject} had logged no decision, and now decides {}.",
-                decision_name(decision)
-            )
-        }
-        // After a vote, the transfer's result says the same.
-        TraceKind::DecisionRecorded { decision, .. } if outcome.promise == Promise::Partition => {
-            format!("{subject} logs {}.", decision_name(decision))
-        }
-        TraceKind::HoldCommitted { .. } if is_recovery => delivers(Decision::Commit),
-        TraceKind::HoldAborted { .. } if is_recovery => delivers(Decision::Abort),
-        _ => return None,
-    })
-}
-
-fn progress_sentence(progress: &Progress) -> Option<String> {
-    let names: Vec<_> =
-        progress.in_doubt.iter().map(|account| capitalize(account.name())).collect();
-    let doubt = match (progress.can_terminate, names.len()) {
-        (_, 0) => {
-            let result = match progress.outcome? {
-                Decision::Commit => "is complete",
-                Decision::Abort => "moves no money",
-            };
-            return Some(format!("Transfer `{}` {result}.", progress.name));
-        }
-        (false, _) => "can't commit or abort alone",
-        (true, 1) => "is in doubt",
-        (true, _) => "are in doubt",
-    };
-    Some(format!("{} voted yes, and {doubt}.", names.join(" and ")))
 }

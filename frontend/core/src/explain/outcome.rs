@@ -64,12 +64,12 @@ impl Search<'_> {
         match promise {
             Promise::Pause => self.last(|kind| *kind == ClientPaused),
             Promise::DeleteLease => self.last(|kind| matches!(kind, ElectionDeleted { .. })),
-            Promise::LostResponse => self
-                .last(|kind| matches!(kind, ReplyDropped { .. }))
-                .filter(|dropped| {
- let request = &self.log.at(*dropped).request;
- self.first(|event| event.request == *request && is_applied(&event.kind)).is_some()
- }),
+            Promise::LostResponse => {
+                let dropped = self.last(|kind| matches!(kind, ReplyDropped { .. }))?;
+                let request = &self.log.at(dropped).request;
+                self.first(|event| event.request == *request && is_applied(&event.kind))?;
+                Some(dropped)
+            }
             Promise::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
             Promise::StaleWrite => {
                 let write = self.last(|kind| matches!(kind, RequestSent { .. }))?;
@@ -157,7 +157,7 @@ impl<'a> Outcome<'a> {
     /// before its promised event.
     pub(super) fn of(log: &'a Playback, end: usize) -> Option<Self> {
         let (span, _) = log.experiment_at(end)?;
-        let (promise, verdict) = (span.promise?, log.verdict(end));
+        let promise = span.promise?;
         let search = Search { log, events: span.start..end };
         let started = span.transfer_start.and_then(|index| match &log.at(index).kind {
             TraceKind::RequestSent { to: NodeId::Object(_, name), .. } => Some(name.clone()),
@@ -178,6 +178,11 @@ impl<'a> Outcome<'a> {
                 Effect::Transfer { progress: Progress::of(&log.snapshot_at(end), name), turn }
             }
             None => search.from(fault).effect(promise)?,
+        };
+        let verdict = match promise {
+            // The setup takes the lock, which can itself add a second holder.
+            Promise::LostLock => log.verdict_on(fault..end),
+            _ => log.verdict(end),
         };
         Some(Self { promise, verdict, fault, effect })
     }

@@ -123,14 +123,14 @@ fn vote_no(transfer: &Transfer<'_>) -> Option<Experiment> {
     Some(experiment.promising(Promise::Overspend, format!("{name} votes no"), description))
 }
 
-/// Tries to spend the money that `account` has reserved.
+/// Tries to spend the money that `account` has voted to pay.
 pub(super) fn spend_reserved(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
     let record = record(account).filter(|record| record.reserved() > 0 && is_healthy(account))?;
     let amount = record.balance.filter(|balance| *balance > 0)?;
     let payee =
         lab.healthy(ObjectKind::Account).filter(|other| other.node != account.node).last()?;
-    let title =
-        format!("Try to spend {}'s reserved {}", owner(account), dollars(record.reserved()));
+    let held = if account.is_on("reserve_holds") { "reserved" } else { "promised" };
+    let title = format!("Try to spend {}'s {held} {}", owner(account), dollars(record.reserved()));
     let description = format!("A new transfer asks for the whole balance of {}.", dollars(amount));
     let experiment = Transfer { lab, payer: account, payee, amount }.with_faults(&[])?;
     Some(experiment.promising(Promise::Overspend, title, description))

@@ -6,6 +6,7 @@ use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
+use crate::narration::restart_phrase;
 use crate::playback::verdict::Promise;
 use crate::playback::{Object, State};
 use crate::wording::named;
@@ -46,14 +47,12 @@ fn awaited<'a>(lab: &'a Lab<'_>, account: &'a Object) -> impl Iterator<Item = &'
 fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
     let mut experiment = lab.begin();
     experiment.push(format!("restart {}", object.node.name()));
-    let description = match object.kind {
-        ObjectKind::Transaction => {
-            hasten_alarm(lab, &mut experiment, object);
-            experiment.settle();
-            "It restarts from its log. Recovery runs on its alarm, if it set one."
-        }
-        _ => "It starts again from its storage.",
-    };
+    let mut description = format!("It {}.", restart_phrase(lab.log, &object.node, lab.log.len()));
+    if object.kind == ObjectKind::Transaction {
+        hasten_alarm(lab, &mut experiment, object);
+        experiment.settle();
+        description += " Recovery runs on its alarm, if it has one.";
+    }
     experiment.promising(Promise::Restart, format!("Restart {}", named(&object.node)), description)
 }
 

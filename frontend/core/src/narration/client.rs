@@ -58,6 +58,15 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
                 named(lease)
             )
         }
+        TraceKind::MajorityGained { n_servers: 1, .. } => {
+            format!("Client {name} now believes it holds the lock.")
+        }
+        TraceKind::MajorityMissed { n_locked: 0, n_servers: 1, .. } => {
+            format!("Client {name} doesn't get the lock.")
+        }
+        TraceKind::MajorityMissed { n_servers: 1, .. } => {
+            format!("Client {name} got the lock, but its TTL expired before the response arrived.")
+        }
         TraceKind::MajorityGained { value, n_locked, n_servers, .. } => format!(
             "Client {name} now believes it holds the lock: {n_locked} of {n_servers} \
              servers granted it to `{value}`."
@@ -69,7 +78,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             )
         }
         TraceKind::MajorityMissed { n_locked, n_servers, .. } => {
-            format!("Client {name} has {n_locked} of {n_servers} locks, short of a majority.")
+            format!("Client {name} gets {n_locked} of {n_servers} locks, short of a majority.")
         }
         TraceKind::ClientRefrained { summary } => {
             format!("Client {name} skips a request because its own deadline has passed: {summary}.")

@@ -1,10 +1,11 @@
 //! Describes the events common to all objects: crashes, rule changes, clocks, faults and alarms.
 
-use protocol::ids::ObjectKind;
+use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
 use crate::kinds;
+use crate::playback::Playback;
 use crate::wording::{capitalize, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
@@ -16,13 +17,11 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
             format!("{subject} will crash{}{after}.", crash_point_phrase(*at))
         }
         TraceKind::Crashed { at, stays_down, storage, .. } => {
-            let after = if *stays_down { " and stays down" } else { "" };
-            let when = crash_point_phrase(*at);
             let lost = match storage {
                 Some(Storage::Lost) => "Its memory and storage are both lost",
                 None => "Its memory is lost, but its storage survives",
             };
-            format!("{subject} crashes{when}{after}. {lost}.")
+            format!("{subject} {}. {lost}.", crash_phrase(*at, *stays_down))
         }
         TraceKind::LossNoticed { operation, lease, .. } => {
             let operation = operation.replace('_', " ");
@@ -38,7 +37,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
             }
         }
         TraceKind::Restarted { incarnation } => {
-            format!("{subject} restarts from storage (incarnation {incarnation}).")
+            format!("{subject} restarts (incarnation {incarnation}).")
         }
         TraceKind::ClockSet { offset_ms: 0 } => format!("The clock of {object} is reset."),
         TraceKind::ClockSet { offset_ms } => {
@@ -86,6 +85,23 @@ pub fn describe_rule_changes(
         }
     });
     changes.collect::<Vec<_>>().join(", ")
+}
+
+/// A crash as a predicate: `crashes after a vote and stays down`.
+pub(crate) fn crash_phrase(at: CrashPoint, stays_down: bool) -> String {
+    format!("crashes{}{}", crash_point_phrase(at), if stays_down { " and stays down" } else { "" })
+}
+
+/// How `node` restarts after `cursor` events, as a predicate: `restarts from storage`.
+pub(crate) fn restart_phrase(log: &Playback, node: &NodeId, cursor: usize) -> &'static str {
+    let own = log.slice(0..cursor).rev().filter(|event| event.node == *node);
+    let mut since_start =
+        own.take_while(|event| !matches!(event.kind, TraceKind::Restarted { .. }));
+    match since_start.any(|event| matches!(event.kind, TraceKind::Crashed { storage: Some(_), .. }))
+    {
+        true => "restarts with empty storage",
+        false => "restarts from storage",
+    }
 }
 
 /// The crash point as a phrase with a leading space. Empty for an immediate crash.

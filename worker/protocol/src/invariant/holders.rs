@@ -26,16 +26,20 @@ impl Holders {
     pub(super) fn observe(&mut self, event: &TraceEvent) -> Option<String> {
         let node = &event.node;
         match &event.kind {
-            TraceKind::MajorityGained { value, until_ms, .. } => {
+            TraceKind::MajorityGained { value, until_ms, n_servers, .. } => {
                 self.majorities.insert(node.clone(), (value.clone(), *until_ms));
                 let mut all = self.majorities.iter();
                 let (other, _) =
                     all.find(|(other, held)| *other != node && held.1 > event.at_ms)?;
-                return Some(format!(
-                    "Client {} locked a majority before client {}'s majority had expired.",
-                    node.name(),
-                    other.name()
-                ));
+                let (name, other) = (node.name(), other.name());
+                return Some(match n_servers {
+                    1 => format!(
+                        "Client {name} got the lock before client {other}'s TTL had expired."
+                    ),
+                    _ => format!(
+                        "Client {name} locked a majority before client {other}'s majority had expired."
+                    ),
+                });
             }
             TraceKind::Unlocked { presented, .. } | TraceKind::UnlockRefused { presented } => {
                 self.majorities.retain(|_, (value, _)| value != presented);

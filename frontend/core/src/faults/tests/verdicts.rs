@@ -12,7 +12,7 @@ use crate::test_logs::COURSE;
 
 const STALE: &str = "Write with a stale token";
 
-fn scenario(text: &str) -> Run {
+pub(super) fn scenario(text: &str) -> Run {
     let script = parse(text).unwrap();
     Run::at(&script, "", script.steps.len(), 1)
 }
@@ -23,7 +23,7 @@ const UNKEYED_LEDGER: &str = "clients A\nlease orders\nresource ledger\n\
     A acquire orders ttl=1h\nA claim ledger\nA write ledger balance=100 id=w1\n";
 
 /// A lesson after its step with the ID `step`.
-fn lesson(slug: &str, variant: &str, step: &str) -> Run {
+pub(super) fn lesson(slug: &str, variant: &str, step: &str) -> Run {
     let lesson = COURSE.lessons.iter().find(|lesson| lesson.entry.slug == slug).unwrap();
     let script = parse(&lesson.script).unwrap();
     let position = script.steps_of(variant).position(|other| other.id == step).unwrap();
@@ -120,7 +120,8 @@ fn the_transfer_scenario_states_each_result() {
     let complete = "delivers the COMMIT in its log. Transfer `tx-1` is complete.";
     let both_stuck = "Alice and Bob voted yes, and can't commit or abort alone.";
     let bob_stuck = ". Bob voted yes, and can't commit or abort alone. [bob: $30 stuck in doubt]";
-    let aborted = "had logged no decision, and now decides ABORT. Transfer `tx-1` moves no money.";
+    let aborted =
+        "decides ABORT, because it had logged no decision. Transfer `tx-1` moves no money.";
     let chains: [&[(&str, &str)]; 6] = [
         &[
             ("Crash the coordinator before it decides", both_stuck),
@@ -167,10 +168,21 @@ fn a_rejection_during_the_setup_is_not_the_headline() {
 }
 
 #[test]
+fn a_second_holder_from_the_setup_is_not_the_result_of_a_clock_jump() {
+    let mut run = scenario(
+        "clients A B\nserver x y z\nstep one \"One\"\nB redlock ttl=1h\n\
+         clock x +2h\nclock y +2h\nclock z +2h",
+    );
+    let caption = run.choose("Jump").caption;
+    assert_eq!(run.log.violations().len(), 1);
+    assert!(caption.ends_with("B gets 1 of 3 locks: 2 servers have A's lock."), "{caption}");
+}
+
+#[test]
 fn a_learned_outcome_shows_the_majority_that_accepted_it() {
     let screen = lesson("where-consensus-is-the-answer", "paxos", "same-cut")
         .choose("Restart coordinator")
-        .says("It learns COMMIT from a majority of acceptors");
+        .says("and learns COMMIT from a majority of acceptors");
     let accepted = ": ACCEPT: alice, bob voted yes · reaches 2 of 3";
     assert!(screen.rows.iter().any(|row| row.contains(accepted)));
     screen.draws(&["tx-1: restarts", "tx-1: learns COMMIT"]);

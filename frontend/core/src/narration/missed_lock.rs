@@ -1,0 +1,64 @@
+//! Explains why a Redlock client got too few locks.
+
+use std::collections::BTreeMap;
+
+use protocol::ids::Label;
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
+
+use crate::playback::Playback;
+
+/// The sentence for the event at `index`, if it ends an attempt that too few servers granted.
+pub(super) fn sentence(log: &Playback, index: usize) -> Option<String> {
+    let event = log.at(index);
+    let TraceKind::MajorityMissed { n_locked, n_servers, .. } = event.kind else { return None };
+    if n_locked > n_servers / 2 {
+        return None;
+    }
+    let (name, holders) = (event.node.name(), rejecting_holders(log, index, n_servers));
+    let servers = |n: u64, singular: &str, plural: &str| match n {
+        _ if n_servers == 1 => format!("the server {singular}"),
+        1 => format!("1 server {singular}"),
+        _ => format!("{n} servers {plural}"),
+    };
+    let held = holders.iter().map(|(holder, n)| {
+        let lock = match holder {
+            Some(holder) if holder.as_str() == name => format!("{name}'s own earlier lock"),
+            Some(holder) => format!("{holder}'s lock"),
+            None => "another lock".to_owned(),
+        };
+        format!("{} {lock}", servers(*n, "has", "have"))
+    });
+    let n_silent = (n_servers - n_locked).saturating_sub(holders.values().sum());
+    let silent = (n_silent > 0).then(|| servers(n_silent, "doesn't respond", "don't respond"));
+    let reasons = held.chain(silent).collect::<Vec<_>>().join(", and ");
+    Some(match n_servers {
+        1 => format!("Client {name} doesn't get the lock: {reasons}."),
+        _ => format!("Client {name} gets {n_locked} of {n_servers} locks: {reasons}."),
+    })
+}
+
+/// For each client whose lock rejected the attempt that ends at `end`, at how many servers it did.
+fn rejecting_holders(log: &Playback, end: usize, n_servers: u64) -> BTreeMap<Option<Label>, u64> {
+    let is_request = |event: &TraceEvent| {
+        event.node == log.at(end).node && matches!(event.kind, TraceKind::RequestSent { .. })
+    };
+    let requests = (0..end).rev().filter(|index| is_request(log.at(*index)));
+    let mut holders = BTreeMap::new();
+    for (_, sent) in (0..n_servers).zip(requests) {
+        let is_result = |event: &TraceEvent| {
+            event.request == log.at(sent).request
+                && matches!(event.kind, TraceKind::Locked { .. } | TraceKind::LockRefused { .. })
+        };
+        let result = (sent..end).find(|index| is_result(log.at(*index)));
+        let Some(rejection) = result.filter(|index| !is_grant(log.at(*index))) else { continue };
+        let server = &log.at(rejection).node;
+        let grant = log.slice(0..rejection).rfind(|event| event.node == *server && is_grant(event));
+        *holders.entry(grant.and_then(|grant| sender_of(grant.request.as_ref()?))).or_default() +=
+            1;
+    }
+    holders
+}
+
+fn is_grant(event: &TraceEvent) -> bool {
+    matches!(event.kind, TraceKind::Locked { .. })
+}
