@@ -11,11 +11,17 @@ use crate::sweep;
 use crate::test_logs::{COURSE, START_MS, random};
 
 mod books;
+mod captions;
+mod claims;
+mod network;
 mod oracle;
 mod promises;
 mod ready;
+mod ready_captions;
+mod reasons;
 mod run;
 mod verdicts;
+mod witness;
 
 use run::Run;
 

@@ -12,6 +12,7 @@ use protocol::sim::World;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::books::{Books, stores_money};
+use super::captions;
 use super::promises::is_transfer;
 use super::run::{Run, Screen};
 use crate::faults::Experiment;
@@ -246,9 +247,10 @@ impl Report {
                 let is_kept = (after.ledgers, after.accounts) == (BTreeMap::new(), 0);
                 turn.require(is_kept, "repaired rules lose or create money");
             }
-            for problem in turn.problems {
+            let claims = captions::problems(&screen.caption, &world, books, start_index);
+            for problem in turn.problems.into_iter().map(str::to_owned).chain(claims) {
                 let example = format!("{place}\n      {}", screen.text());
-                self.problems.entry(problem.to_owned()).or_default().push(example);
+                self.problems.entry(problem).or_default().push(example);
             }
             turn.cases.into_iter().for_each(|case| *self.cases.entry(case).or_default() += 1);
         }

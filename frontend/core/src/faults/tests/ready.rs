@@ -5,6 +5,7 @@ use lessons::script::{Command, Script, parse};
 use protocol::trace::{ObjectRecord, TraceKind};
 
 use super::books::Books;
+use super::ready_captions;
 use super::run::Run;
 use crate::layout::grid::tests::check;
 use crate::sweep;
@@ -79,6 +80,7 @@ fn verify(ready: Ready) -> (bool, Vec<(String, Ready)>) {
         }
         _ => {}
     }
+    ready_captions::verify(ready, &log, &balances);
     assert!(advice.offers.len() <= 4 && (!is_wrong || !advice.offers.is_empty()), "{script}");
     assert!(!is_wrong || advice.recipe.is_none(), "a damaged run is recommended\n{script}");
     check(&log, &log.snapshot_at(log.len()), &script.title);
@@ -160,6 +162,18 @@ fn the_transfer_is_true_at_every_amount_and_downtime() {
     let spending = TRANSFER.faults()[0].toggled;
     for slider in spending.sliders() {
         sweep::cases(slider.stops).for_each(|ready| assert!(!verify(ready).0));
+    }
+}
+
+#[test]
+fn captions_are_true_with_every_set_of_faults() {
+    let unasked = drag(TRANSFER, "Crash point", 1);
+    // B's retry is rejected here, and B does not start over.
+    let conditional = drag(verify(REDIS).1[2].1, "A pauses for", 1);
+    for start in [REDIS, conditional, unasked, drag(unasked, "Downtime", 1)] {
+        for ready in with_each_set_of_faults(start) {
+            verify(ready);
+        }
     }
 }
 

@@ -1,0 +1,184 @@
+//! Confirms every amount and outcome in the caption of an experiment.
+
+use protocol::sim::World;
+
+use super::books::Books;
+use super::claims::Claims;
+use super::witness::{APPLIED, Witness};
+
+/// The whole log, and its parts before and since the start of the experiment.
+struct Logs {
+    all: Witness,
+    before: Witness,
+    own: Witness,
+}
+
+/// What is wrong with the caption of the experiment that began with the event at `start`.
+pub(super) fn problems(caption: &str, world: &World, books: &Books, start: usize) -> Vec<String> {
+    let (before, own) = world.log().split_at(start);
+    let [all, before, own] = [world.log(), before, own].map(Witness::of);
+    let (logs, mut claims) = (Logs { all, before, own }, Claims::of(caption));
+    let written = logs.own.last("write_applied|write_refused");
+    let ledger = books.ledgers.iter().find(|(ledger, _)| written["at"] == ledger.name());
+    let surplus = ledger.map_or(0, |(ledger, _)| books.surplus_at(ledger, world));
+    let is_expected = |balance| ledger.is_some_and(|(_, expected)| *expected == balance);
+    claims.check_sum(surplus);
+    claims.check("should be $", |it| is_expected(it.number(0)) && surplus != 0);
+    claims.check("$ is correct", |it| is_expected(it.number(0)) && surplus == 0);
+    claims.check("loses no money", |_| {
+        let Some((ledger, _)) = ledger else { return false };
+        let writes = logs.before.with("at", ledger.name()).with("key", "balance");
+        let expected = Books::of(&world.log()[..start]).ledgers[ledger];
+        writes.last("write_applied")["value"] == expected + surplus
+    });
+    let is_unbalanced = |name: &str, sum| {
+        books
+            .unbalanced_transfers()
+            .iter()
+            .any(|(other, own)| other.as_str() == name && *own == sum)
+    };
+    claims.check("_ debited $ with no", |it| is_unbalanced(it.name(0), -it.number(1)));
+    claims.check("_ credited $ with no", |it| is_unbalanced(it.name(0), it.number(1)));
+    check_writes(&mut claims, &logs);
+    check_faults(&mut claims, &logs);
+    check_locks(&mut claims, &logs);
+    check_votes(&mut claims, &logs);
+    check_decisions(&mut claims, &logs);
+    claims.problems()
+}
+
+fn check_writes(claims: &mut Claims, Logs { all, own, .. }: &Logs) {
+    let last =
+        own.last("write_applied|write_refused|write_repeated|operation_applied|operation_repeated");
+    for pattern in ["writes $", "write of $", "balance = _"] {
+        claims.check(pattern, |it| last["value"] == it.number(0));
+    }
+    claims.check("is rejected", |_| last["kind"] == "write_refused");
+    claims.check("one write per token", |_| last["presented"] == last["high_water_mark"]);
+    let retry = own.since_last("reply_dropped");
+    claims.check("response is lost", |_| retry.has("reply_dropped"));
+    claims.check("is a duplicate", |_| {
+        retry.has("write_repeated|operation_repeated") && !retry.has(APPLIED)
+    });
+    for pattern in ["ignores idempotency keys", "the operation twice", "was applied twice"] {
+        claims.check(pattern, |_| retry.has(APPLIED));
+    }
+    let writes = all.kind("write_applied").with("key", last["key"].clone());
+    claims.check("_ write is lost", |it| writes.with("by", it.name(0)).has(APPLIED));
+    claims.check("_ writes are lost", |it| writes.count(APPLIED) > it.number(0));
+}
+
+fn check_faults(claims: &mut Claims, Logs { all, before, own }: &Logs) {
+    let restarted = own.first("restarted");
+    let crash = before.with("at", restarted["at"].clone()).last("crashed");
+    claims.check("restarts from storage", |_| crash.is_object() && crash["storage"].is_null());
+    claims.check("restarts with empty storage", |_| crash["storage"] == "lost");
+    claims.check("memory is lost but its storage survives", |_| {
+        own.last("crashed")["storage"].is_null()
+    });
+    claims.check("lost its", |_| all.with("storage", "lost").has("crashed"));
+    claims.check("has lost the lease", |_| own.has("lease_granted|election_stored"));
+    let coordinator =
+        |account: &str| all.doubts().with("at", account).last("prepared")["transaction"].clone();
+    claims.check("_ _ still in doubt because the coordinator is down", |it| {
+        all.with("at", coordinator(it.name(0))).last("crashed|restarted")["kind"] == "crashed"
+    });
+    claims.check("_ _ still in doubt because a partition blocks", |it| {
+        all.with("at", it.name(0)).last("faults_set")["in_force"]
+            .to_string()
+            .contains("unreachable")
+    });
+}
+
+fn check_locks(claims: &mut Claims, Logs { own, .. }: &Logs) {
+    let attempt = own.split(if own.has("clock_set") { "clock_set" } else { "crashed" }).1;
+    let (n_granted, n_rejected) = (attempt.count("locked"), attempt.count("lock_refused"));
+    let n_asked = attempt.with("operation", "lock").count("request_sent");
+    claims.check("locked a majority", |_| n_asked > 1 && n_granted * 2 > n_asked);
+    claims.check("got the lock", |_| (n_granted, n_asked) == (1, 1));
+    let mut n_held = 0;
+    for pattern in ["_ server has", "_ servers have"] {
+        claims.check(pattern, |it| {
+            n_held += it.number(0);
+            true
+        });
+    }
+    claims.check("gets _ of _ locks", |it| {
+        (it.number(0), it.number(1), n_held) == (n_granted, n_asked, n_rejected)
+    });
+    for pattern in ["_ server doesn't respond", "_ servers don't respond"] {
+        claims.check(pattern, |it| it.number(0) == n_asked - n_granted - n_rejected);
+    }
+}
+
+fn check_votes(claims: &mut Claims, Logs { all, own, .. }: &Logs) {
+    for (pattern, tag) in [("_ votes yes on $", "prepared"), ("_ votes no on $", "prepare_refused")]
+    {
+        claims.check(pattern, |it| own.with("at", it.name(0)).last(tag)["delta"] == it.number(1));
+    }
+    let no = own.with("reason", "insufficient_funds");
+    claims.check("only $ is available", |it| {
+        no.with("available", it.number(0)).has("prepare_refused")
+    });
+    claims.check("_ votes no on $ because $ of $ is reserved", |it| {
+        (all.promised(it.name(0)), all.balance(it.name(0))) == (it.number(2), it.number(3))
+    });
+    claims.check("_ votes yes on $ because the earlier yes vote reserved nothing", |it| {
+        all.promised(it.name(0)) > 0
+    });
+    for pattern in ["_ has $ but owes a committed $", "_ has $ but has promised $"] {
+        claims.check(pattern, |it| {
+            (all.balance(it.name(0)), all.promised(it.name(0))) == (it.number(1), it.number(2))
+        });
+    }
+    claims.check("_ is overdrawn by $", |it| all.balance(it.name(0)) == -it.number(1));
+    claims.check("nothing when it votes yes", |_| own.has("hold_committed"));
+    for pattern in [
+        "_ voted yes and can't commit or abort",
+        "_ voted yes and _ in doubt",
+        "_ and _ voted yes",
+        "_ _ still in doubt",
+        "_ and _ are still",
+        "_ in doubt with no automatic",
+    ] {
+        claims.check(pattern, |it| all.is_in_doubt(it.name(0)));
+    }
+}
+
+fn check_decisions(claims: &mut Claims, Logs { all, before, own }: &Logs) {
+    for (pattern, tag) in [
+        ("logs _", "decision_recorded"),
+        ("decides _ because", "decision_recorded"),
+        ("decides _ alone", "decided_alone"),
+        ("learns _ from", "outcome_learned"),
+        ("changed from _ to _", "decision_recorded"),
+    ] {
+        let last = pattern.matches('_').count() - 1;
+        claims.check(pattern, |it| own.with("decision", it.name(last)).has(tag));
+    }
+    let coordinator = own.first("restarted")["at"].clone();
+    claims.check("had logged no decision", |_| {
+        !before.with("at", coordinator.clone()).has("decision_recorded")
+    });
+    let is_logged = |decision: &str| {
+        let applied =
+            own.last(if decision == "commit" { "hold_committed" } else { "hold_aborted" });
+        let logged = all.with("at", applied["transaction"].as_str()?).last("decision_recorded");
+        Some(logged["decision"] == decision)
+    };
+    claims.check("delivers the _ in its log", |it| is_logged(it.name(0)) == Some(true));
+    claims.check("sends _ without logging it", |it| is_logged(it.name(0)) == Some(false));
+    let commits = |transfer: &str| all.with("transaction", transfer).kind("hold_committed");
+    claims.check("transfer _ moves no money", |it| !commits(it.name(0)).has("hold_committed"));
+    claims.check("transfer _ is complete", |it| {
+        let begun = all.with("at", it.name(0)).last("preparing_recorded");
+        let mut legs = begun["legs"].as_array().unwrap().iter();
+        legs.all(|leg| commits(it.name(0)).with("at", leg["account"].clone()).has("hold_committed"))
+    });
+    for (pattern, sign) in [("is paid twice", 1), ("is charged twice", -1)] {
+        claims.check(pattern, |_| {
+            let leg = sign * own.last("hold_committed")["delta"].as_i64().unwrap().abs();
+            all.with("delta", leg).count("hold_committed") > 1
+        });
+    }
+}
