@@ -22,6 +22,7 @@ pub mod excerpt;
 mod outcome;
 pub mod scaling;
 pub mod stake;
+pub mod why;
 
 /// The explanation of a rejected request.
 #[derive(Clone, Debug, PartialEq, Eq)]

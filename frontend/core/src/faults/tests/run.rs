@@ -101,6 +101,7 @@ impl Run {
         let mut snapshot = self.log.snapshot_at(events.end);
         self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
         explain::stake::tests::check(&self.log, &snapshot, &caption);
+        explain::why::tests::check(&self.log, &snapshot, &caption);
         let verdict = self.log.verdict_on(snapshot.emphasis.verdict_start..events.end);
         let violated = verdict.findings().map(|finding| finding.invariant);
         Some(Screen {

@@ -77,7 +77,7 @@ fn tokens(log: &Playback, index: usize) -> Option<Vec<usize>> {
     let mut earlier = log.intervals().before(index).iter();
     let lease = earlier.rfind(|it| it.tenure().is_some_and(|held| held.token == presented.get()));
     let (granted, ended) = (lease.map(|it| it.start), lease.and_then(|it| it.end));
-    Some([rise, granted, ended].into_iter().flatten().collect())
+    Some([rise, granted, ended].into_iter().flatten().filter(|at| *at < index).collect())
 }
 
 /// The `events` that decide the transaction of `subject`, or apply its decision.

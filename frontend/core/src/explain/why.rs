@@ -1,0 +1,53 @@
+//! Answers "Why?" in a sentence or two, and lists the events that show it.
+//!
+//! It explains the worst news on screen: damage, or else a safeguard that acted, or else a participant
+//! in doubt. Without any of those, it explains the latest result.
+
+use crate::playback::{Playback, Snapshot};
+use crate::wording::capitalize;
+
+mod damage;
+mod doubt;
+mod history;
+mod progress;
+mod safeguard;
+mod undetected;
+mod write;
+
+use history::History;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Answer {
+    /// One or two sentences, with code in backticks.
+    pub sentence: String,
+    /// The indexes of the evidence, in log order. All are before the snapshot's cursor.
+    pub events: Vec<usize>,
+}
+
+impl Answer {
+    fn new(sentence: String) -> Self {
+        Self { sentence: capitalize(&sentence), events: Vec::new() }
+    }
+
+    fn citing(mut self, events: impl IntoIterator<Item = usize>) -> Self {
+        self.events.extend(events);
+        self.events.sort_unstable();
+        self.events.dedup();
+        self
+    }
+}
+
+/// Explains what `snapshot` shows. It searches the log, so call it when the user asks.
+pub fn answer(log: &Playback, snapshot: &Snapshot) -> Answer {
+    let history = History::of_scenario(log, snapshot);
+    undetected::explain(history)
+        .or_else(|| damage::current(history))
+        .or_else(|| safeguard::explain(history))
+        .or_else(|| doubt::explain(history))
+        .or_else(|| damage::earlier(history))
+        .or_else(|| progress::explain(history))
+        .unwrap_or_else(|| Answer::new("No request has changed anything yet.".to_owned()))
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,133 @@
+//! Searches the events that lead up to a snapshot. Events are indexes.
+
+use std::ops::Range;
+
+use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
+
+use crate::playback::intervals::Interval;
+use crate::playback::verdict::transaction_of;
+use crate::playback::{Playback, Snapshot};
+use crate::wording::named;
+
+#[derive(Clone, Copy)]
+pub(super) struct History<'a> {
+    pub(super) log: &'a Playback,
+    pub(super) snapshot: &'a Snapshot,
+    /// No search goes back further than this event.
+    pub(super) start: usize,
+}
+
+impl<'a> History<'a> {
+    pub(super) fn of_scenario(log: &'a Playback, snapshot: &'a Snapshot) -> Self {
+        Self { log, snapshot, start: snapshot.emphasis.scenario_start.min(snapshot.cursor) }
+    }
+
+    pub(super) fn end(self) -> usize {
+        self.snapshot.cursor
+    }
+
+    /// The latest step in which something happened, without an experiment's setup.
+    pub(super) fn latest_step(self) -> Range<usize> {
+        let last = self.last(self.end(), |event| event.node != NodeId::Lab);
+        let start = last.map_or(self.end(), |last| self.log.latest_step_start(last + 1));
+        start.max(self.snapshot.emphasis.verdict_start)..self.end()
+    }
+
+    pub(super) fn kind(self, index: usize) -> &'a TraceKind {
+        &self.log.at(index).kind
+    }
+
+    pub(super) fn last(self, end: usize, matches: impl Fn(&TraceEvent) -> bool) -> Option<usize> {
+        (self.start..end).rfind(|index| matches(self.log.at(*index)))
+    }
+
+    /// The last match before `index` at the same node.
+    pub(super) fn previous(
+        self,
+        index: usize,
+        matches: impl Fn(&TraceKind) -> bool,
+    ) -> Option<usize> {
+        self.last(index, |event| event.node == self.log.at(index).node && matches(&event.kind))
+    }
+
+    /// The matches in the same transaction as `index`, up to and including it.
+    pub(super) fn in_transaction(
+        self,
+        index: usize,
+        matches: impl Fn(&TraceKind) -> bool,
+    ) -> Vec<usize> {
+        let own = transaction_of(self.log.at(index));
+        let is_match = |event: &TraceEvent| transaction_of(event) == own && matches(&event.kind);
+        (self.start..=index).filter(|at| is_match(self.log.at(*at))).collect()
+    }
+
+    /// The node of an event, for a sentence.
+    pub(super) fn node(self, index: usize) -> String {
+        named(&self.log.at(index).node)
+    }
+
+    /// The client that caused an event, for a sentence.
+    pub(super) fn client(self, index: usize) -> String {
+        sender(self.log.at(index)).map_or("a client".to_owned(), |client| named(&client))
+    }
+
+    pub(super) fn has_same_client(self, one: usize, other: usize) -> bool {
+        sender(self.log.at(one)) == sender(self.log.at(other))
+    }
+
+    /// The last read of the same key that the client made before it sent this write.
+    pub(super) fn read_before(self, write: usize) -> Option<usize> {
+        let own = self.log.at(write);
+        let (TraceKind::WriteApplied { key, .. } | TraceKind::WriteRefused { key, .. }) = &own.kind
+        else {
+            return None;
+        };
+        self.last(self.log.trip(write).map_or(write, |trip| trip.message.sent), |event| {
+            matches!(&event.kind, TraceKind::ValueRead { key: read, .. } if read == key)
+                && event.node == own.node
+                && sender(event) == sender(own)
+        })
+    }
+
+    /// The event that lost the response to the request behind `index`.
+    pub(super) fn lost_response(self, index: usize) -> Option<usize> {
+        self.last(self.end(), |event| {
+            matches!(event.kind, TraceKind::ReplyDropped { .. } | TraceKind::ReplyFailed { .. })
+                && event.request == self.log.at(index).request
+        })
+    }
+
+    /// The latest lock of the client that caused an event.
+    pub(super) fn lock_of(self, index: usize) -> Option<&'a Interval> {
+        let client = sender(self.log.at(index))?;
+        let mut intervals = self.log.intervals().before(index).iter();
+        let lock = intervals.rfind(|it| it.tenure().is_some_and(|it| it.holder == client.name()));
+        lock.filter(|lock| lock.start >= self.start)
+    }
+}
+
+fn sender(event: &TraceEvent) -> Option<NodeId> {
+    event.request.as_ref().and_then(sender_of).map(NodeId::Client)
+}
+
+pub(super) fn coordinator(transaction: &Name) -> NodeId {
+    NodeId::Object(ObjectKind::Transaction, transaction.clone())
+}
+
+pub(super) fn is_storage_loss(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::Crashed { storage: Some(_), .. })
+}
+
+pub(super) fn is_yes_vote(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::Prepared { .. })
+}
+
+pub(super) fn is_decision(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::DecisionRecorded { .. })
+}
+
+/// Whether a resource or a shard applied a change.
+pub(super) fn is_change(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
+}
