@@ -46,7 +46,7 @@ test("the diagram covers no option or verdict, menus leave it visible, and the d
         await isUncovered(option);
       }
       assert.equal(await page.evaluate(() => document.documentElement.scrollHeight), viewport.height);
-      await page.getByRole("button", { name: /^resource ledger/ }).click();
+      await page.getByRole("button", { name: /^Ledger:/ }).click();
       await page.getByTestId("menu").getByRole("button", { name: "No check", pressed: true }).waitFor();
       await diagramIsVisible(page);
       await page.keyboard.press("Escape");

@@ -71,9 +71,9 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await page.locator("[data-add=client]").click();
     await page.getByRole("button", { name: /^client C/ }).waitFor();
     await bench.act("pause A", /A pauses/);
-    await page.getByRole("button", { name: /^lease orders/ }).click();
+    await page.getByRole("button", { name: /^Lock service/ }).click();
     await page.getByRole("button", { name: "Skip to expiry" }).click();
-    await page.getByRole("button", { name: /^lease orders: free/ }).waitFor();
+    await page.getByRole("button", { name: /^Lock service: free/ }).waitFor();
     await bench.act("C acquire orders ttl=10min", /token 2/);
     await bench.act("C claim ledger", /rejects tokens below 2/);
     await bench.act("resume A", /A resumes/);
@@ -114,7 +114,7 @@ test("one key leads to the clients in the picture, and Enter opens what they can
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await openExample(page);
-    await bench.stage.getByRole("button", { name: "resource ledger: nothing stored yet" }).waitFor();
+    await bench.stage.getByRole("button", { name: "Ledger: nothing stored yet" }).waitFor();
     await page.keyboard.press("a");
     const client = bench.stage.getByRole("button", { name: "client A" });
     assert.equal(await client.evaluate((one) => one === document.activeElement), true);

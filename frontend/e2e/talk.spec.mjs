@@ -41,7 +41,11 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     page.on("request", (request) => requests.push(request.url()));
     await startDemo(page);
     await page.waitForFunction(() => document.fullscreenElement);
-    const readable = async () => assert.deepEqual(await page.evaluate(unreadableText), []);
+    const stories = [];
+    const readable = async () => {
+      assert.deepEqual(await page.evaluate(unreadableText), []);
+      stories.push((await page.locator("#stage .event .label").allTextContents()).join("\n"));
+    };
     const before = await pressUntil(page, "when INQUIRE fails too", readable);
     assert.doesNotMatch(before.at(-1), /stuck|block/);
     await assertAccessible(page, "a show of hands");
@@ -50,6 +54,10 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     const screens = [...before, ...(await pressUntil(page, CLOSING, readable))];
 
     assert.equal(screens.length, 17);
+    for (const result of ["B's $20 is lost", "rejected: token 2 < 3"]) {
+      const story = stories.find((rows) => rows.endsWith(result));
+      assert.match(story, /read: \$100\npauses\n.*expires.*\nacquire.*\nread: \$100\nwrite \$120/);
+    }
     for (const caption of CAPTIONS)
       assert.match(
         screens.find((text) => text.includes(caption)),

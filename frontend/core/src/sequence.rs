@@ -255,5 +255,10 @@ pub fn window_start(log: &Playback, snapshot: &Snapshot, depth: usize) -> usize 
     (start - start % CHECKPOINT_EVERY).max(snapshot.emphasis.scenario_start).min(snapshot.cursor)
 }
 
+/// The depth at which a diagram has the event at `index`.
+pub(crate) fn depth_of(snapshot: &Snapshot, index: usize) -> usize {
+    snapshot.cursor.saturating_sub(index).div_ceil(WINDOW)
+}
+
 #[cfg(test)]
 mod tests;

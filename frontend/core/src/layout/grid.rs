@@ -179,7 +179,10 @@ impl Grid {
         snapshot: &Snapshot,
         view: View,
     ) -> (Self, Vec<Row<'a>>, Vec<Slot>) {
-        let start = sequence::window_start(log, snapshot, view.reading.n_extensions + 1);
+        let Reading { n_extensions, marked, .. } = &view.reading;
+        let depths = marked.iter().map(|index| sequence::depth_of(snapshot, *index));
+        let depth = depths.fold(1, usize::max).min(WHOLE_EXTENSIONS + 1) + n_extensions;
+        let start = sequence::window_start(log, snapshot, depth);
         let mut all = sequence::rows(log, snapshot, start);
         // A lesson's setup can involve nodes that its scenario leaves out.
         all.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
