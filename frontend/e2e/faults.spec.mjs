@@ -90,8 +90,8 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
     assert.equal(await offScript(page).count(), 0);
 
     await button(page, "Inject faults").click();
-    await entries(page, "Crash resource").dblclick();
-    await entries(page, "Restart resource").waitFor();
+    await entries(page, "Crash the ledger").dblclick();
+    await entries(page, "Restart the ledger").waitFor();
     await page.reload();
     await caption(page, /crashes and stays down/).waitFor();
     assert.equal(await lesson.prediction.innerText(), graded);
@@ -120,7 +120,7 @@ test("a presenter's experiment reaches the phones, and costs no vote", () =>
       await attendee.getByTestId("predict").click();
       await page.getByText("1 of 1 have voted").waitFor();
       await button(page, "Inject faults").click();
-      await entries(page, "Crash resource").click();
+      await entries(page, "Crash the ledger").click();
       await offScript(attendee).getByText("The presenter is off the script").waitFor();
       await lesson.next.click();
       await offScript(attendee).waitFor({ state: "detached" });

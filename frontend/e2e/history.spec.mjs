@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
+import { deflateSync } from "node:zlib";
 
 import { assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 import { isUncovered, visibleRows } from "./rows.mjs";
-import { enterCommand, sandboxTab } from "./sandbox-page.mjs";
+import { enterCommand } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const LAPTOP = { viewport: { width: 1366, height: 680 } };
@@ -29,11 +30,9 @@ A write ledger balance=95 token=1`;
 
 /** Runs a script in the sandbox until its `last` row is drawn, and returns the diagram. */
 async function run(page, script, last = "is lost") {
-  await page.goto("/lab");
-  await sandboxTab(page, "Open");
-  await page.locator("input[type=file]").setInputFiles({ name: "story.txt", mimeType: "text/plain", buffer: Buffer.from(script) });
+  const [nSteps, bytes] = [script.match(/^step /gm).length, deflateSync(script).toString("base64url")];
+  await page.goto(`/lab#step=${nSteps}&deflate=${bytes.length}.${bytes}`);
   const diagram = page.getByRole("region", { name: "Diagram" });
-  await diagram.getByLabel(/read: no key/).last().waitFor();
   await drawn(diagram, last);
   return diagram;
 }
@@ -111,7 +110,7 @@ test("Why? answers first, and marks the evidence however far back it is", () =>
     await diagram.getByRole("button", { name: "Why?" }).click();
     const why = page.getByRole("dialog", { name: "Why?" });
     await diagram.locator(".marked").getByText("read: $100").waitFor();
-    assert.match(await why.innerText(), /\$100[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/);
+    assert.match(await why.innerText(), /^Why\?\s+Client A.*\$95[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/);
     const [answer, drawing] = [await why.boundingBox(), await diagram.boundingBox()];
     assert.ok(answer.x + answer.width <= drawing.x);
     await why.getByRole("button", { name: "Close" }).click();

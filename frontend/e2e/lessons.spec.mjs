@@ -143,8 +143,8 @@ test("compare runs the other setting in a lab of its own", () =>
     for (const side of ["No fence", "With a fence"]) await dialog.getByRole("region", { name: side }).waitFor();
     const marked = await dialog.locator(".compare-steps ul li:not([data-same])").allInnerTexts();
     assert.equal(marked.length, 2, marked.join("\n"));
-    assert.match(marked[0], /Client A gets a response from resource ledger: applied/);
-    assert.match(marked[1], /Client A gets a response from resource ledger: fenced/);
+    assert.match(marked[0], /Client A gets a response from the ledger: applied/);
+    assert.match(marked[1], /Client A gets a response from the ledger: fenced/);
     await page.keyboard.press("Escape");
     await dialog.waitFor({ state: "hidden" });
   }));

@@ -59,7 +59,7 @@ test("the remote injects a fault, says what happened, and returns to the open vo
     const [remote, lesson] = [await openRemote(page), new LessonPage(page)];
     await pressUntilCue(page, remote, "closes voting");
     await button(remote, "What if…").click();
-    await remote.getByRole("button", { name: /^Restart coordinator/ }).click();
+    await remote.getByRole("button", { name: /^Restart the coordinator/ }).click();
     await sees(remote, /What happened: .*COMMIT/);
     await lesson.showsBalances({ alice: 70, bob: 130 });
     await assertAccessible(remote, "a what-if");

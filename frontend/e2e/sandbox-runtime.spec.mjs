@@ -37,7 +37,7 @@ test("a shared link creates no lab until the visitor acts, and the badge switche
     await caption(page, /is rejected/);
     await press(page, /Simulate$/);
     await badge(page, "simulated");
-    await run(page, "Crash resource");
+    await run(page, "Crash the ledger");
     assert.equal(labs.length, 1);
     await press(page, /Run live$/);
     await badge(page, "live");
@@ -84,9 +84,9 @@ test("two tabs that edit one scenario keep both versions", () =>
     await page.waitForURL(/step=1/);
     const second = await context.newPage();
     await second.goto(page.url());
-    await run(second, "Crash resource");
+    await run(second, "Crash the ledger");
     await sandboxTab(page, "Open");
-    await page.getByTestId("own-scenes").getByText("Crash resource").waitFor();
+    await page.getByTestId("own-scenes").getByText("Crash the ledger").waitFor();
     await second.close();
     await run(page, "Pause A");
     await page.getByText("Another tab changed this scenario").waitFor();
@@ -104,7 +104,7 @@ test("a rejected command keeps the later steps, and a command in the middle make
     await page.waitForURL(/step=0/);
     await enter("pause A");
     await page.waitForURL(/step=1/);
-    await run(page, "Crash resource");
+    await run(page, "Crash the ledger");
     await page.waitForURL(/step=2/);
     const [original] = await saved(page);
 
@@ -158,7 +158,7 @@ for (const [limit, count, message] of [
       await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
       if (count < 40) await page.evaluate(fillStorage);
       await openExample(page);
-      await run(page, "Crash resource");
+      await run(page, "Crash the ledger");
       await page.getByTestId("not-saved").getByText(message).waitFor();
       assert.deepEqual(await saved(page), list);
 

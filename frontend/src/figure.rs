@@ -29,11 +29,7 @@ pub(crate) fn Figure(
     sources: Option<Callback<(), AnyView>>,
 ) -> impl IntoView {
     let staged = staging::staged(session, session.step.into(), session.cursor.into());
-    let why = Why {
-        on_seek: Callback::new(move |n: usize| session.show_event(n)),
-        on_source: Callback::new(move |()| pane.set("source")),
-        sources,
-    };
+    let why = Why { sources, ..Why::new(Callback::new(move |n| session.show_event(n)), pane) };
     let room = use_context::<InRoom>();
     view! {
         <section class="figure" id="stage" aria-label="Diagram">

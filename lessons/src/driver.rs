@@ -68,10 +68,10 @@ pub trait Driver {
         false
     }
 
-    /// Whether requests cross a network that may be slow. Only then does the runner lengthen short
-    /// TTLs and timeouts.
-    fn has_network(&self) -> bool {
-        true
+    /// The runner lengthens short TTLs and timeouts only if round trips take longer than this. A
+    /// simulator's own latency is part of the scenario, and is no reason to change it.
+    fn normal_rtt_ms(&self) -> u64 {
+        0
     }
 
     /// Called when all of the runner's futures are pending. Returns `true` if they should be polled

@@ -116,7 +116,7 @@ impl<D: Driver + 'static> Runner<D> {
             in_flight: Vec::new(),
             n_sent: 0,
             expiries_ms: BTreeMap::new(),
-            scaler: TtlScaler::new(driver.has_network()),
+            scaler: TtlScaler::new(driver.normal_rtt_ms()),
             delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,

@@ -133,8 +133,8 @@ impl Driver for SimDriver {
         Ok(world.log().iter().filter(|event| event.seq > seq).cloned().collect())
     }
 
-    fn has_network(&self) -> bool {
-        self.has_network
+    fn normal_rtt_ms(&self) -> u64 {
+        if self.has_network { 0 } else { u64::MAX }
     }
 
     /// Advances the clock to the next wakeup or scheduled event.

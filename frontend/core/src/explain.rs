@@ -14,11 +14,12 @@ use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
 use crate::narration;
 use crate::playback::rejection::rejection_outcome;
-use crate::playback::{Code, Object, Playback};
-use crate::wording::named;
+use crate::playback::{Code, Names, Object, Playback};
+use crate::wording::capitalize;
 
 pub mod caption;
 pub mod excerpt;
+mod missing_safeguard;
 mod outcome;
 pub mod scaling;
 pub mod stake;
@@ -59,18 +60,18 @@ pub struct Counterfactual {
 }
 
 /// Explains the event at `index`. Returns `None` if it is not a rejection.
-pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
+pub fn rejection(log: &Playback, names: &Names, index: usize) -> Option<Rejection> {
     let event = log.shared_event(index)?;
     let outcome = rejection_outcome(&event.kind)?;
     let before = log.snapshot_at(index);
     let object = before.object(&event.node)?;
     let (presented, stored) = kinds::facts(object, &event.kind)?;
     let rule = event.decided_by.as_ref().map_or(String::new(), |by| by.rule.clone());
-    let title = title(&event.node, outcome);
+    let title = capitalize(&title(&event.node, outcome, names));
     let kind = event.node.object_kind()?;
     let rule_info = kinds::rule_info(kind, &rule, object.host.rule(&rule));
     let params = log.trip(index).and_then(|trip| log.at(trip.message.sent).kind.request_params());
-    let counterfactual = counterfactual(&event, params.unwrap_or_default(), object, &rule);
+    let counterfactual = counterfactual(&event, params.unwrap_or_default(), object, &rule, names);
     Some(Rejection {
         index,
         title,
@@ -84,22 +85,22 @@ pub fn rejection(log: &Playback, index: usize) -> Option<Rejection> {
     })
 }
 
-fn title(node: &NodeId, outcome: &str) -> String {
-    let (name, object) = (node.name(), named(node));
+fn title(node: &NodeId, outcome: &str, names: &Names) -> String {
+    let (object, lease) = (names.phrase(node), names.lease(node));
     match Code::decode(outcome) {
         _ if node.object_kind() == Some(ObjectKind::Apiserver) => {
-            format!("Version conflict at `{name}`")
+            format!("Version conflict at {object}")
         }
         Code::Fenced => format!("Fenced by {object}"),
         Code::NotClaimed => format!("No claim on {object}"),
         Code::Gap => format!("Out of sequence at {object}"),
-        Code::Lost => format!("Lease `{name}` was lost"),
-        Code::NotHolder => format!("Not the holder of {object}"),
+        Code::Lost => format!("{lease} was lost"),
+        Code::NotHolder => format!("Not the holder of {lease}"),
         Code::Timeout => format!("Request expired at {object}"),
         Code::Conflict => format!("Conflicting retry at {object}"),
-        Code::Sealed => format!("Shard `{name}` is sealed"),
+        Code::Sealed => format!("{object} is sealed"),
         Code::WrongEpoch => format!("Wrong map epoch at {object}"),
-        Code::No => format!("Participant `{name}` votes no"),
+        Code::No => format!("{object} votes no"),
         Code::Stale => format!("Stale epoch at {object}"),
         Code::Unknown => format!("Transaction unknown to {object}"),
         Code::Aborted | Code::Committed => format!("Already {outcome} at {object}"),
@@ -112,6 +113,7 @@ fn counterfactual(
     params: RequestParams,
     object: &Object,
     rule: &str,
+    names: &Names,
 ) -> Option<Counterfactual> {
     // An object's built-in checks have no setting, so they cannot be turned off.
     let off = match object.host.rule(rule)? {
@@ -127,9 +129,12 @@ fn counterfactual(
     let sentence = match kinds::consequence(object, last) {
         Some(sentence) => sentence,
         None if still_rejected => {
-            format!("The request would still fail. {}", narration::sentence_with_code(&replayed))
+            format!(
+                "The request would still fail. {}",
+                narration::sentence_with_code(&replayed, names)
+            )
         }
-        None => narration::sentence_with_code(&replayed),
+        None => narration::sentence_with_code(&replayed, names),
     };
     Some(Counterfactual { setting, sentence, still_rejected })
 }

@@ -5,12 +5,12 @@
 //! describes the events that are specific to one kind of object.
 
 use lessons::runner::experiment::is_experiment;
-use protocol::ids::{Label, NodeId};
+use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
-use crate::playback::Playback;
-use crate::wording::{capitalize, literal, named, plain};
+use crate::playback::{Names, Playback};
+use crate::wording::{capitalize, literal, plain};
 
 mod call;
 mod client;
@@ -19,40 +19,44 @@ mod late_write;
 mod message;
 mod missed_lock;
 
+pub(crate) use host_state::crash_phrase;
 pub use host_state::describe_rule_changes;
-pub(crate) use host_state::{crash_phrase, restart_phrase};
 pub(crate) use late_write::explain_late_write;
 
-/// The sentence for one event, as plain text.
+/// The sentence for one event, as plain text and with the objects' IDs.
 pub fn sentence(event: &TraceEvent) -> String {
-    plain(&sentence_with_code(event))
+    plain(&sentence_with_code(event, &Names::default()))
 }
 
 /// The sentence for one event, with names in backticks for rendering as code.
-pub fn sentence_with_code(event: &TraceEvent) -> String {
-    specific_sentence(event).unwrap_or_else(|| {
+pub fn sentence_with_code(event: &TraceEvent, names: &Names) -> String {
+    specific_sentence(event, names).unwrap_or_else(|| {
         // Fall back to the event's tag.
         let tag = event.kind.tag().replace('_', " ");
         match &event.node {
             NodeId::Client(name) => format!("{name}: {tag}."),
-            NodeId::Object(..) => format!("{}: {tag}.", capitalize(&named(&event.node))),
+            NodeId::Object(..) => format!("{}: {tag}.", capitalize(&names.phrase(&event.node))),
             NodeId::Lab => format!("{}.", capitalize(&tag)),
         }
     })
 }
 
-fn specific_sentence(event: &TraceEvent) -> Option<String> {
+fn specific_sentence(event: &TraceEvent, names: &Names) -> Option<String> {
     match &event.node {
-        NodeId::Client(name) => client::sentence(name.as_str(), &event.kind)
-            .or_else(|| host_state::sentence(&named(&event.node), &event.kind)),
+        NodeId::Client(name) => client::sentence(name.as_str(), &event.kind, names)
+            .or_else(|| host_state::sentence(&names.phrase(&event.node), &event.kind)),
         NodeId::Object(kind, _) => {
-            let object = named(&event.node);
+            let object = names.phrase(&event.node);
             let sender = event.request.as_ref().and_then(sender_of);
             let sender = sender.as_ref().map(Label::as_str);
-            kinds::sentence(*kind, &object, sender, &event.kind)
+            let subject = match kind {
+                ObjectKind::Lease => names.lease(&event.node),
+                _ => object.clone(),
+            };
+            kinds::sentence(*kind, &subject, sender, &event.kind)
                 .or_else(|| host_state::rules_sentence(*kind, &object, &event.kind))
                 .or_else(|| call::sentence(&object, sender, &event.kind))
-                .or_else(|| message::sentence(&object, &event.kind))
+                .or_else(|| message::sentence(&object, &event.kind, names))
                 .or_else(|| host_state::sentence(&object, &event.kind))
         }
         NodeId::Lab => lab_sentence(&event.kind),
@@ -80,24 +84,24 @@ fn lab_sentence(kind: &TraceKind) -> Option<String> {
 }
 
 /// Like [`sentence_with_code`], with what only the events before `index` show.
-pub fn sentence_in_log(log: &Playback, index: usize) -> String {
+pub fn sentence_in_log(log: &Playback, names: &Names, index: usize) -> String {
     let event = log.at(index);
     match &event.kind {
         TraceKind::Restarted { incarnation } => {
             let (subject, restarts) =
-                (capitalize(&named(&event.node)), restart_phrase(log, &event.node, index));
+                (capitalize(&names.phrase(&event.node)), log.restart_phrase(&event.node, index));
             format!("{subject} {restarts} (incarnation {incarnation}).")
         }
         TraceKind::MessageDropped { to, .. } if log.is_withdrawal(index) => {
-            format!("Forgetting the transaction withdraws the message to {}.", named(to))
+            format!("Forgetting the transaction withdraws the message to {}.", names.phrase(to))
         }
-        _ => missed_lock::sentence(log, index).unwrap_or_else(|| sentence_with_code(event)),
+        _ => missed_lock::sentence(log, index).unwrap_or_else(|| sentence_with_code(event, names)),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use protocol::ids::{FencingToken, ObjectKind};
+    use protocol::ids::FencingToken;
 
     use super::*;
 
@@ -162,9 +166,9 @@ mod tests {
         let mut kinds = Vec::new();
         for (name, log) in crate::test_logs::all_lessons() {
             for event in log.events() {
-                assert!(specific_sentence(event).is_some(), "{name}: {event:?}");
+                assert!(specific_sentence(event, log.names()).is_some(), "{name}: {event:?}");
                 assert!(
-                    sentence_with_code(event).matches('`').count().is_multiple_of(2),
+                    sentence_with_code(event, log.names()).matches('`').count().is_multiple_of(2),
                     "{name}: {event:?}"
                 );
                 let unmarked = sentence(event);

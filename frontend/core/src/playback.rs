@@ -43,7 +43,7 @@ pub use client::{Activity, Client};
 pub use code::Code;
 pub use emphasis::{Consequence, Tone};
 pub use host_state::HostState;
-pub(crate) use host_state::is_partition;
+pub(crate) use host_state::{is_partition, is_storage_loss};
 pub use money::Money;
 pub use names::{Badge, Names};
 pub use object::{Fence, Lease, Object, Resource, State, Transaction};
@@ -269,6 +269,16 @@ impl Playback {
     /// The event at an index that was taken from this log.
     pub fn at(&self, index: usize) -> &TraceEvent {
         &self.entries[index].event
+    }
+
+    /// The last match before the event at `index`, at the same node.
+    pub(crate) fn previous(
+        &self,
+        index: usize,
+        matches: impl Fn(&TraceKind) -> bool,
+    ) -> Option<usize> {
+        (0..index)
+            .rfind(|at| self.at(*at).node == self.at(index).node && matches(&self.at(*at).kind))
     }
 
     /// Whether the event at `index` drops a message because its sender has forgotten the transaction.

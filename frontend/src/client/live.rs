@@ -201,8 +201,8 @@ impl Driver for LabDriver {
         }
     }
 
-    fn has_network(&self) -> bool {
-        matches!(self, Self::Live(_))
+    fn normal_rtt_ms(&self) -> u64 {
+        if let Self::Simulated(_) = self { in_browser::NORMAL_RTT_MS } else { 0 }
     }
 
     fn idle(&self) -> bool {

@@ -102,7 +102,7 @@ pub fn Diagram(
             let snapshot = snapshot.read();
             // An event's sentence names its token.
             let event = snapshot.spotlight.as_deref().filter(|_| !snapshot.emphasis.hides_tokens);
-            event.map(narration::sentence_with_code)
+            event.map(|event| narration::sentence_with_code(event, &snapshot.emphasis.names))
         };
         caption.get().or_else(of_event).unwrap_or_default()
     });

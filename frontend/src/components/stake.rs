@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 
 use crate::chunks::lazy_view;
+use crate::components::diagram::Rows;
 use crate::components::keys::Dialog;
 
 mod why;
@@ -22,7 +23,14 @@ pub struct Why {
     pub(crate) sources: Option<Callback<(), AnyView>>,
 }
 
-/// Shows the stake. The invariants of the context's [`Focus`] come first.
+impl Why {
+    /// For a page whose dock has this open `pane`.
+    pub(crate) fn new(on_seek: Callback<usize>, pane: RwSignal<&'static str>) -> Self {
+        Self { on_seek, on_source: Callback::new(move |()| pane.set("source")), sources: None }
+    }
+}
+
+/// Shows the stake, inside a diagram. The invariants of the context's [`Focus`] come first.
 #[component]
 pub fn Stake(
     #[prop(into)] playback: Signal<Playback>,
@@ -42,13 +50,13 @@ pub fn Stake(
     let line =
         Memo::new(move |_| stake(&standings.read(), &snapshot.read(), &featured.read_value()));
     let open = RwSignal::new(false);
-    let why = why.map(|why| {
+    let why = why.zip(use_context::<Rows>()).map(|(why, rows)| {
         let is_empty = move || {
             snapshot.with(|it| it.cursor == 0 || it.objects.is_empty() && why.sources.is_none())
         };
         let content = move || {
-            lazy_view!(panels, |playback: Signal<Playback>, snapshot: Memo<Snapshot>, standings: Memo<Vec<Standing>>, why: Why, open: RwSignal<bool>| {
-                why::content(playback, snapshot, standings, why, open)
+            lazy_view!(panels, |playback: Signal<Playback>, snapshot: Memo<Snapshot>, standings: Memo<Vec<Standing>>, why: Why, rows: Rows, open: RwSignal<bool>| {
+                why::content(playback, snapshot, standings, why, rows, open)
             })
         };
         view! {

@@ -186,11 +186,7 @@ fn LabViewer(
             _ => {}
         }
     });
-    let why = Why {
-        on_seek: Callback::new(seek),
-        on_source: Callback::new(move |()| pane.set("source")),
-        sources: None,
-    };
+    let why = Why::new(Callback::new(seek), pane);
     let crumb = view! {
         <p class="crumb">
             <a href="/labs">"Connect your client"</a>
@@ -255,7 +251,7 @@ fn damage_caption(lab_view: LabView, snapshot: Memo<Snapshot>) -> Memo<Option<St
         let harms = causes.filter(|index| log.verdict_on(*index..index + 1).headline().is_some());
         let harm = harms.max().filter(|_| snapshot.cursor == log.len());
         let current = snapshot.cursor.checked_sub(1).filter(|index| log.is_decisive(*index));
-        current.or(harm).and_then(|index| caption::of_events(&log, index..index + 1))
+        current.or(harm).and_then(|index| caption::of_events(&log, log.names(), index..index + 1))
     })
 }
 

@@ -21,8 +21,8 @@ const WINDOW: usize = 9;
 
 #[derive(Debug, Default)]
 pub(super) struct TtlScaler {
-    /// Without a network there is no latency to allow for, so nothing is scaled.
-    has_network: bool,
+    /// Round trips up to this long cause no scaling.
+    normal_rtt_ms: u64,
     /// Whether durations are used as scripted.
     pub(super) is_suspended: bool,
     rtts_ms: VecDeque<u64>,
@@ -33,8 +33,8 @@ pub(super) struct TtlScaler {
 }
 
 impl TtlScaler {
-    pub(super) fn new(has_network: bool) -> Self {
-        Self { has_network, ..Self::default() }
+    pub(super) fn new(normal_rtt_ms: u64) -> Self {
+        Self { normal_rtt_ms, ..Self::default() }
     }
 
     /// Recovers the measured round trips after a reload.
@@ -100,13 +100,16 @@ impl TtlScaler {
 
     /// The slow round trip is the second slowest, because the slowest may be a cold start.
     pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
-        if self.is_suspended || !self.has_network {
+        if self.is_suspended {
             return script_ms;
         }
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
         rtts_ms.sort_unstable();
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
         let slow_ms = rtts_ms.iter().nth_back(1).copied().unwrap_or(0);
+        if median_ms.max(slow_ms) <= self.normal_rtt_ms {
+            return script_ms;
+        }
         script_ms.max(
             (median_ms * MEDIAN_RTTS_PER_TTL).max(slow_ms * SLOW_RTTS_PER_TTL).min(MAX_SCALED_MS),
         )
@@ -118,8 +121,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_simulator_scales_only_while_its_device_is_overloaded() {
+        let mut scaler = TtlScaler::new(80);
+        scaler.record_rtt(50);
+        assert_eq!(scaler.scale_ms(120), 120);
+        scaler.record_rtt(200);
+        assert_eq!(scaler.scale_ms(120), 2_400);
+    }
+
+    #[test]
     fn ttl_grows_with_round_trip_time() {
-        let mut scaler = TtlScaler::new(true);
+        let mut scaler = TtlScaler::new(0);
         assert_eq!(scaler.scale_ms(1_000), 1_000);
         [20, 20, 20, 5_000, 20].into_iter().for_each(|rtt_ms| scaler.record_rtt(rtt_ms));
         assert_eq!(scaler.scale_ms(1_000), 1_000, "a single outlier is ignored");

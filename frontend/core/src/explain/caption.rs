@@ -6,20 +6,19 @@ use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 
 use super::outcome::{Effect, Outcome};
-use crate::narration::{crash_phrase, explain_late_write, restart_phrase, sentence_in_log};
+use crate::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::{Finding, Promise, Verdict};
-use crate::playback::{Code, Playback, Snapshot, Tone};
+use crate::playback::{Code, Names, Playback, Snapshot, Tone};
 use crate::sequence::{self, Part, Row};
-use crate::wording::{capitalize, earlier_imbalance, keyed_value, named, signed_dollars};
+use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
 
 mod damage;
-mod missing_safeguard;
 mod transfer;
 
 /// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
 /// the last rejection or the last row. `None` if they have no row.
-pub fn of_events(log: &Playback, events: Range<usize>) -> Option<String> {
+pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<String> {
     let end = events.end.min(log.len());
     let outcome = Outcome::of(log, end);
     let headline = match &outcome {
@@ -27,11 +26,11 @@ pub fn of_events(log: &Playback, events: Range<usize>) -> Option<String> {
         None => log.verdict_on(events.start..end).headline(),
     };
     let caption = match outcome {
-        Some(outcome) => of_outcome(log, &outcome),
+        Some(outcome) => of_outcome(log, names, &outcome),
         None => {
             let caption = headline
-                .map(|finding| damage::sentences(log, finding))
-                .or_else(|| Some(of_event(log, main_event(log, events.start..end)?)))?;
+                .map(|finding| damage::sentences(log, names, finding))
+                .or_else(|| Some(of_event(log, names, main_event(log, events.start..end)?)))?;
             match log.experiment_at(end).is_some_and(|(span, _)| span.promise.is_some()) {
                 true => caption + " The experiment has not reached its result.",
                 false => caption,
@@ -68,11 +67,11 @@ fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
 }
 
 /// What the fault was, and what came of it.
-fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
+fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
     let (fault, headline) = (outcome.fault, outcome.verdict.headline());
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
-    let mut sentences = Vec::from_iter(opening(log, outcome).filter(|_| is_untold(&fault)));
+    let mut sentences = Vec::from_iter(opening(log, names, outcome).filter(|_| is_untold(&fault)));
     match &outcome.effect {
         Effect::None => {}
         Effect::Takeover { grant, write } => {
@@ -83,20 +82,21 @@ fn of_outcome(log: &Playback, outcome: &Outcome<'_>) -> String {
             }
         }
         Effect::Response(index) => {
-            sentences.extend(Some(*index).filter(is_untold).map(|index| of_response(log, index)));
+            sentences
+                .extend(Some(*index).filter(is_untold).map(|index| of_response(log, names, index)));
         }
         Effect::Transfer { progress, .. } => {
             sentences
                 .extend(transfer::result(log, outcome, progress).filter(|_| headline.is_none()));
         }
     }
-    sentences.extend(headline.map(|finding| damage::sentences(log, finding)));
+    sentences.extend(headline.map(|finding| damage::sentences(log, names, finding)));
     sentences.join(" ")
 }
 
 /// The event's sentence from the transcript. For a late write, also why it was accepted.
-fn of_event(log: &Playback, index: usize) -> String {
-    [sentence_in_log(log, index)]
+fn of_event(log: &Playback, names: &Names, index: usize) -> String {
+    [sentence_in_log(log, names, index)]
         .into_iter()
         .chain(explain_late_write(log, index))
         .collect::<Vec<_>>()
@@ -104,7 +104,7 @@ fn of_event(log: &Playback, index: usize) -> String {
 }
 
 /// How the request that followed a fault ended.
-fn of_response(log: &Playback, index: usize) -> String {
+fn of_response(log: &Playback, names: &Names, index: usize) -> String {
     let event = log.at(index);
     match &event.kind {
         TraceKind::WriteRefused { presented, high_water_mark, .. }
@@ -113,7 +113,7 @@ fn of_response(log: &Playback, index: usize) -> String {
             "The retry is rejected, because a strict fence allows only one write per token."
                 .to_owned()
         }
-        _ => of_event(log, index),
+        _ => of_event(log, names, index),
     }
 }
 
@@ -145,22 +145,22 @@ fn with_earlier_damage(
 }
 
 /// The fault, and how its transfer moved on.
-fn opening(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
+fn opening(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
     // The takeover's sentences say that the holder is paused.
     if outcome.promise == Promise::Pause {
         return None;
     }
-    Some(match (fault_clause(log, outcome), transfer::turn(log, outcome)) {
+    Some(match (fault_clause(log, names, outcome), transfer::turn(log, names, outcome)) {
         (Some(fault), Some(turn)) => format!("{fault}, and {turn}."),
         (Some(fault), None) => format!("{fault}."),
-        (None, _) => of_event(log, outcome.fault),
+        (None, _) => of_event(log, names, outcome.fault),
     })
 }
 
 /// `None` if the transcript's sentence describes the fault best.
-fn fault_clause(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
+fn fault_clause(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
     let node = outcome.subject(log)?;
-    let (name, object) = (capitalize(node.name()), named(node));
+    let (name, object) = (capitalize(node.name()), names.phrase(node));
     let subject = capitalize(&object);
     Some(match (outcome.promise, &log.at(outcome.fault).kind) {
         (Promise::DeleteLease, _) => "The Lease is deleted".to_owned(),
@@ -174,7 +174,7 @@ fn fault_clause(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
         (Promise::Partition | Promise::NewPartition, _) => format!("A partition cuts {name} off"),
         (Promise::Heal, _) => format!("Messages reach {object} again"),
         (Promise::Timeout, _) => format!("{name} times out"),
-        (Promise::Restart, _) => format!("{subject} {}", restart_phrase(log, node, outcome.fault)),
+        (Promise::Restart, _) => format!("{subject} {}", log.restart_phrase(node, outcome.fault)),
         // The transcript's sentence says that the participant is in doubt, which it may no longer be.
         (_, TraceKind::Prepared { delta, .. }) => {
             let reason = match transfer::is_overpromised(log, outcome.fault) {

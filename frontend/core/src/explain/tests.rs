@@ -10,7 +10,7 @@ use crate::test_logs::{
 
 fn last_rejection(lab: &TestLab) -> Rejection {
     let log = Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
-    let found = (0..log.len()).rev().find_map(|index| rejection(&log, index));
+    let found = (0..log.len()).rev().find_map(|index| rejection(&log, &Names::default(), index));
     found.expect("a rejection")
 }
 
@@ -76,11 +76,11 @@ fn applied_write_is_not_a_rejection() {
     let mut lab = TestLab::new(Preset::Published);
     lab.call("A", "resource/ledger", write("balance", 1, 1));
     let log = Playback::from_events(Preset::Published, lab.world.log().to_vec());
-    assert!((0..log.len()).all(|index| rejection(&log, index).is_none()));
+    assert!((0..log.len()).all(|index| rejection(&log, &Names::default(), index).is_none()));
 }
 
 fn rejections(log: &Playback) -> Vec<Rejection> {
-    (0..log.len()).filter_map(|index| rejection(log, index)).collect()
+    (0..log.len()).filter_map(|index| rejection(log, &Names::default(), index)).collect()
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn every_rejection_in_the_lessons_is_explained() {
         for index in 0..log.len() {
             let Some(event) = log.event(index) else { continue };
             if rejection_outcome(&event.kind).is_some() {
-                let explained = rejection(&log, index);
+                let explained = rejection(&log, &Names::default(), index);
                 let explained = explained.unwrap_or_else(|| panic!("{name}: {event:?}"));
                 assert_ne!(explained.rule_info.name, "a fixed rule", "{name}: {event:?}");
             }
@@ -151,7 +151,10 @@ fn turning_a_rule_off_never_repeats_its_own_rejection() {
     for (name, log) in all_lessons() {
         // Claims are checked under every guard setting.
         for card in rejections(&log).into_iter().filter(|card| card.rule != "guard") {
-            let original = narration::sentence_with_code(log.event(card.index).expect("an event"));
+            let original = narration::sentence_with_code(
+                log.event(card.index).expect("an event"),
+                &Names::default(),
+            );
             if card
                 .counterfactual
                 .is_some_and(|counterfactual| counterfactual.sentence.ends_with(&original))

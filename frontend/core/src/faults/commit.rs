@@ -9,7 +9,7 @@ use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::transfer::{awaited_legs, open_transfer};
 use crate::playback::verdict::Promise;
-use crate::wording::{dollars, named};
+use crate::wording::dollars;
 
 /// A transfer that must fail asks for a multiple of this.
 const LARGE_AMOUNT: u64 = 500;
@@ -71,7 +71,7 @@ fn in_new_transfer(transfer: &Transfer<'_>) -> Vec<Experiment> {
     let acceptor = transfer.lab.healthy(ObjectKind::Acceptor).nth(2).and_then(|acceptor| {
         entry(
             Promise::AcceptorCrash,
-            format!("Crash {}", named(&acceptor.node)),
+            format!("Crash {}", transfer.lab.name(&acceptor.node)),
             "The acceptor stays down.",
             &[format!("crash {} at now and stay down", acceptor.node.name())],
         )

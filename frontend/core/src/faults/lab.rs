@@ -8,7 +8,6 @@ use protocol::trace::{DeliveryMode, TraceKind};
 use super::Experiment;
 use crate::playback::verdict::Promise;
 use crate::playback::{Client, Object, Playback, Snapshot};
-use crate::wording::named;
 
 /// A lab after its latest event.
 pub struct Lab<'a> {
@@ -84,6 +83,11 @@ impl<'a> Lab<'a> {
         ))
     }
 
+    /// A node as the diagram names it, for a sentence.
+    pub(super) fn name(&self, node: &NodeId) -> String {
+        self.staged.emphasis.names.phrase(node)
+    }
+
     fn is_free(&self, name: &str) -> bool {
         !is_declared(&self.script.cast, name) && self.nodes().all(|node| node.name() != name)
     }
@@ -129,7 +133,7 @@ impl<'a> Lab<'a> {
     pub(super) fn crash(&self, object: &Object) -> Experiment {
         let mut experiment = self.begin();
         experiment.push(format!("crash {} at now and stay down", object.node.name()));
-        let title = format!("Crash {}", named(&object.node));
+        let title = format!("Crash {}", self.name(&object.node));
         experiment.promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
     }
 }

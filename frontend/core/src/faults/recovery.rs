@@ -6,10 +6,8 @@ use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
-use crate::narration::restart_phrase;
 use crate::playback::verdict::Promise;
 use crate::playback::{Object, State};
-use crate::wording::named;
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.
 const ALARM_WAIT_MAX_MS: u64 = 300;
@@ -47,13 +45,17 @@ fn awaited<'a>(lab: &'a Lab<'_>, account: &'a Object) -> impl Iterator<Item = &'
 fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
     let mut experiment = lab.begin();
     experiment.push(format!("restart {}", object.node.name()));
-    let mut description = format!("It {}.", restart_phrase(lab.log, &object.node, lab.log.len()));
+    let mut description = format!("It {}.", lab.log.restart_phrase(&object.node, lab.log.len()));
     if object.kind == ObjectKind::Transaction {
         hasten_alarm(lab, &mut experiment, object);
         experiment.settle();
         description += " Recovery runs on its alarm, if it has one.";
     }
-    experiment.promising(Promise::Restart, format!("Restart {}", named(&object.node)), description)
+    experiment.promising(
+        Promise::Restart,
+        format!("Restart {}", lab.name(&object.node)),
+        description,
+    )
 }
 
 fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
@@ -66,7 +68,7 @@ fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
     let fault = if object.host.is_partitioned() { "partition" } else { "network" };
     experiment.promising(
         Promise::Heal,
-        format!("Heal the {fault} at {}", named(&object.node)),
+        format!("Heal the {fault} at {}", lab.name(&object.node)),
         "Messages get through again.",
     )
 }

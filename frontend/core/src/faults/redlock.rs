@@ -7,7 +7,6 @@ use super::lab::is_healthy;
 use super::{Experiment, Lab, WAIT_MAX_MS};
 use crate::playback::Object;
 use crate::playback::verdict::Promise;
-use crate::wording::named;
 
 /// Longer than any TTL.
 const CLOCK_JUMP_MS: i64 = 2 * 3_600_000;
@@ -30,7 +29,7 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
             format!("{holder}'s lock there {effect}. Then {contender} requests the lock."),
         )
     };
-    let (name, subject) = (server.node.name(), named(&server.node));
+    let (name, subject) = (server.node.name(), lab.name(&server.node));
     let offset_ms = server.host.clock_offset_ms.max(0) + CLOCK_JUMP_MS;
     Some([
         with_fault(

@@ -5,7 +5,6 @@ use protocol::ids::ObjectKind;
 use super::{Experiment, Lab};
 use crate::playback::State;
 use crate::playback::verdict::Promise;
-use crate::wording::named;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let serving = lab.healthy(ObjectKind::Shard).filter_map(|object| match &object.state {
@@ -18,6 +17,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
         return Vec::new();
     };
     let (name, sender) = (object.node.name(), client.name());
+    let subject = lab.name(&object.node);
     let key = shard.state.first().map_or("count", |(key, _)| key);
     let (mut ready, mut request) = (lab.begin(), format!("apply {name} {key}+=1"));
     if object.is_on("check_map_epoch") {
@@ -32,7 +32,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     crash.send(&client, request.clone());
     let crash = crash.promising(
         Promise::Crash,
-        format!("Crash `{name}` during a write"),
+        format!("Crash {subject} during a write"),
         format!("{sender} adds 1, and the Durable Object crashes before that is durable."),
     );
     if lab.shows_anatomy {
@@ -40,7 +40,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
         return vec![
             ready.promising(
                 Promise::Crash,
-                format!("Crash `{name}`"),
+                format!("Crash {subject}"),
                 lab.crash(object).description,
             ),
             crash,
@@ -48,6 +48,6 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     }
     ready.send_and_retry(&client, format!("{request} id={}", lab.new_key()));
     let description = format!("{sender} adds 1, gets no response, and retries with the same ID.");
-    let title = format!("Lose a response from {}", named(&object.node));
+    let title = format!("Lose a response from {subject}");
     vec![ready.promising(Promise::LostResponse, title, description), crash]
 }

@@ -20,12 +20,12 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
     let text = match event {
         TraceKind::Claimed { token, lease, .. } => {
             format!(
-                "{subject} is claimed: it now rejects transfers under lease `{lease}` with a token \
+                "{subject} is claimed, and now rejects transfers under lease `{lease}` with a token \
                  below {token}."
             )
         }
         TraceKind::ClaimRefused { presented, high_water_mark, .. } => format!(
-            "{subject} rejects a claim with token {presented}: its high-water mark is \
+            "{subject} rejects a claim with token {presented}: the high-water mark is \
              {high_water_mark}."
         ),
         TraceKind::AccountOpened { balance } => {
@@ -61,7 +61,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
             )
         }
         TraceKind::TombstoneLeft { transaction } => format!(
-            "{subject} never prepared transaction `{transaction}`. It stores a tombstone to \
+            "{subject} never prepared transaction `{transaction}`, and stores a tombstone to \
              reject a late PREPARE."
         ),
         TraceKind::DecisionRefused { transaction, decision, answer } => {
@@ -83,7 +83,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
                 false => "it knows of no PRECOMMIT",
             };
             format!(
-                "{subject} times out and decides on its own to {decision} transaction \
+                "{subject} times out and decides alone to {decision} transaction \
                  `{transaction}`, because {reason}."
             )
         }

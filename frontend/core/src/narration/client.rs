@@ -2,37 +2,41 @@
 
 use protocol::trace::TraceKind;
 
-use crate::playback::Code;
-use crate::wording::{literal, named, span};
+use crate::playback::{Code, Names};
+use crate::wording::{literal, span};
 
 /// The sentence for an event of the client `name`.
-pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
+pub(super) fn sentence(name: &str, kind: &TraceKind, names: &Names) -> Option<String> {
     let text = match kind {
         TraceKind::RequestSent { to, summary, .. } => {
-            format!("Client {name} sends a request to {}: {summary}.", named(to))
+            format!("Client {name} sends a request to {}: {summary}.", names.phrase(to))
         }
         TraceKind::RequestDropped { to } => {
-            format!("Client {name}'s request to {} is dropped.", named(to))
+            format!("Client {name}'s request to {} is dropped.", names.phrase(to))
         }
         TraceKind::RequestDelayed { to, delay_ms } => {
-            format!("Client {name}'s request to {} is delayed by {}.", named(to), span(*delay_ms))
+            format!(
+                "Client {name}'s request to {} is delayed by {}.",
+                names.phrase(to),
+                span(*delay_ms)
+            )
         }
         TraceKind::RequestDuplicated { to } => {
-            format!("The network duplicates client {name}'s request to {}.", named(to))
+            format!("The network duplicates client {name}'s request to {}.", names.phrase(to))
         }
         TraceKind::ReplyReceived { from, summary, .. } => {
-            format!("Client {name} gets a response from {}: {summary}.", named(from))
+            format!("Client {name} gets a response from {}: {summary}.", names.phrase(from))
         }
         TraceKind::ReplyDropped { from } => {
             format!(
                 "The response from {} is dropped, so client {name} does not know the outcome.",
-                named(from)
+                names.phrase(from)
             )
         }
         TraceKind::ReplyFailed { from, reason } => {
             format!(
                 "Client {name} gets no response from {}, which {}.",
-                named(from),
+                names.phrase(from),
                 failure_phrase(reason)
             )
         }
@@ -44,7 +48,10 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             )
         }
         TraceKind::BeliefGained { lease, token, .. } => {
-            format!("Client {name} now believes it holds {} with token {token}.", named(lease))
+            format!(
+                "Client {name} now believes it holds {} with token {token}.",
+                names.lease(lease)
+            )
         }
         TraceKind::BeliefLost { lease, token, reason } => {
             let cause = match Code::of(kind) {
@@ -55,7 +62,7 @@ pub(super) fn sentence(name: &str, kind: &TraceKind) -> Option<String> {
             };
             format!(
                 "Client {name} no longer believes it holds {} (token {token}): {cause}.",
-                named(lease)
+                names.lease(lease)
             )
         }
         TraceKind::MajorityGained { n_servers: 1, .. } => {

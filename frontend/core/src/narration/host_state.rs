@@ -1,11 +1,10 @@
 //! Describes the events common to all objects: crashes, rule changes, clocks, faults and alarms.
 
-use protocol::ids::{NodeId, ObjectKind};
+use protocol::ids::ObjectKind;
 use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
 use crate::kinds;
-use crate::playback::Playback;
 use crate::wording::{capitalize, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
@@ -90,18 +89,6 @@ pub fn describe_rule_changes(
 /// A crash as a predicate: `crashes after a vote and stays down`.
 pub(crate) fn crash_phrase(at: CrashPoint, stays_down: bool) -> String {
     format!("crashes{}{}", crash_point_phrase(at), if stays_down { " and stays down" } else { "" })
-}
-
-/// How `node` restarts after `cursor` events, as a predicate: `restarts from storage`.
-pub(crate) fn restart_phrase(log: &Playback, node: &NodeId, cursor: usize) -> &'static str {
-    let own = log.slice(0..cursor).rev().filter(|event| event.node == *node);
-    let mut since_start =
-        own.take_while(|event| !matches!(event.kind, TraceKind::Restarted { .. }));
-    match since_start.any(|event| matches!(event.kind, TraceKind::Crashed { storage: Some(_), .. }))
-    {
-        true => "restarts with empty storage",
-        false => "restarts from storage",
-    }
 }
 
 /// The crash point as a phrase with a leading space. Empty for an immediate crash.

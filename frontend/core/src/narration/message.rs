@@ -3,41 +3,43 @@
 use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::client::failure_phrase;
-use crate::playback::Code;
-use crate::wording::{capitalize, message_name, named, span};
+use crate::playback::{Code, Names};
+use crate::wording::{capitalize, message_name, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
-pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
+pub(super) fn sentence(object: &str, kind: &TraceKind, names: &Names) -> Option<String> {
     let subject = capitalize(object);
     let text = match kind {
         TraceKind::MessageSent { to, summary, .. } => {
             let end = if summary.ends_with('?') { "" } else { "." };
             // "Queues", not "sends": the object may crash between persisting and sending.
-            format!("{subject} queues a message to {}: {summary}{end}", named(to))
+            format!("{subject} queues a message to {}: {summary}{end}", names.phrase(to))
         }
         TraceKind::MessageHeld { to, .. } => {
-            format!("The message to {} is held for manual delivery.", named(to))
+            format!("The message to {} is held for manual delivery.", names.phrase(to))
         }
         TraceKind::MessageDelayed { to, delay_ms } => {
-            format!("The message to {} is delayed by {}.", named(to), span(*delay_ms))
+            format!("The message to {} is delayed by {}.", names.phrase(to), span(*delay_ms))
         }
-        TraceKind::MessageDropped { to, .. } => format!("The message to {} is dropped.", named(to)),
+        TraceKind::MessageDropped { to, .. } => {
+            format!("The message to {} is dropped.", names.phrase(to))
+        }
         TraceKind::MessageDuplicated { to, .. } => {
-            format!("The message to {} is duplicated.", named(to))
+            format!("The message to {} is duplicated.", names.phrase(to))
         }
         TraceKind::MessageReleased { to, .. } => {
-            format!("The message to {} is released.", named(to))
+            format!("The message to {} is released.", names.phrase(to))
         }
         // The receiver crashed during the call, so either the message or the response was lost.
         TraceKind::MessageFailed { to, .. } if Code::of(kind) == Code::Crashed => {
-            let to = named(to);
+            let to = names.phrase(to);
             format!(
                 "{subject} gets no response from {to}, which crashed. The message may have arrived."
             )
         }
         TraceKind::MessageFailed { to, reason } => {
             let reason = failure_phrase(reason);
-            format!("{subject} cannot deliver its message to {}, which {reason}.", named(to))
+            format!("{subject} cannot deliver its message to {}, which {reason}.", names.phrase(to))
         }
         TraceKind::MessageDelivered { from, operation } => {
             let message = match operation.as_str() {
@@ -47,7 +49,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
                 "state_request" => "a state request".to_owned(),
                 other => message_name(other),
             };
-            format!("{subject} receives {message} from {}.", named(from))
+            format!("{subject} receives {message} from {}.", names.phrase(from))
         }
         TraceKind::DeliverySet { mode: DeliveryMode::Auto } => {
             format!("Messages from {object} are delivered automatically.")

@@ -1,6 +1,7 @@
 //! A client's state at one position in the log: its activity, beliefs and reads.
 
 use protocol::ids::{FencingToken, Label, NodeId, ObjectKind};
+use protocol::trace::MessageId;
 
 use crate::wording::keyed_value;
 
@@ -82,8 +83,10 @@ pub struct Client {
     pub sent_token: Option<FencingToken>,
     /// Set while the client believes that it holds a majority of the locks.
     pub majority: Option<Majority>,
-    /// The latest read of each key.
+    /// The latest read of each key whose response has arrived.
     pub reads: Vec<ReadValue>,
+    /// A read whose response is on its way.
+    pub(super) pending_read: Option<(MessageId, ReadValue)>,
     /// The latest outcome of each of the client's transactions, oldest first.
     pub outcomes: Vec<Outcome>,
     /// Whether the client emits no events, and is known only from its requests to objects.
@@ -106,6 +109,14 @@ impl Client {
     pub fn token_for(&self, belief: &Belief) -> FencingToken {
         let is_elected = belief.lease.object_kind() == Some(ObjectKind::Apiserver);
         self.sent_token.filter(|_| is_elected).unwrap_or(belief.token)
+    }
+
+    /// Learns the result of `request`, if it is a read.
+    pub(super) fn receive(&mut self, request: Option<&MessageId>) {
+        if let Some((_, new)) = self.pending_read.take_if(|(id, _)| Some(&*id) == request) {
+            self.reads.retain(|read| (&read.key, &read.resource) != (&new.key, &new.resource));
+            self.reads.push(new);
+        }
     }
 
     pub(super) fn record_outcome(&mut self, transaction: &NodeId, label: String, index: usize) {
@@ -132,6 +143,7 @@ impl Client {
             sent_token: None,
             majority: None,
             reads: Vec::new(),
+            pending_read: None,
             outcomes: Vec::new(),
             is_untraced: false,
         }

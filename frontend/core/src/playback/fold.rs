@@ -94,8 +94,9 @@ impl Snapshot {
             TraceKind::ReplyReceived { from, outcome, .. }
             | TraceKind::ReplyFailed { from, reason: outcome } => {
                 client.activity = Activity::Idle;
+                let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
+                client.receive(event.request.as_ref().filter(|_| has_reply));
                 if from.object_kind() == Some(ObjectKind::Transaction) {
-                    let has_reply = matches!(event.kind, TraceKind::ReplyReceived { .. });
                     let outcome = match (has_reply, Code::of(&event.kind)) {
                         (false, _) => "unknown".to_owned(),
                         (true, Code::Refused) => RETRY_REJECTED.to_owned(),
@@ -198,9 +199,12 @@ impl Snapshot {
             TraceKind::ValueRead { key, value, version, .. } => {
                 let resource = event.node.clone();
                 let (key, value, version) = (key.to_string(), *value, *version);
-                let reads = &mut self.client_mut(sender).reads;
-                reads.retain(|read| read.key != key || read.resource != resource);
-                reads.push(ReadValue { resource, key, value, version, index });
+                let read = ReadValue { resource, key, value, version, index };
+                let client = self.client_mut(sender);
+                client.pending_read = event.request.clone().zip(Some(read));
+                if client.is_untraced {
+                    client.receive(event.request.as_ref());
+                }
             }
             TraceKind::WriteRefused { .. }
                 if Code::of(&event.kind) == Code::Changed

@@ -89,6 +89,11 @@ impl Names {
         self.role(node).unwrap_or_else(|| named(node))
     }
 
+    /// What a client holds at `node`, in a sentence: `the lease`.
+    pub(crate) fn lease(&self, node: &NodeId) -> String {
+        self.role(node).map_or_else(|| named(node), |_| "the lease".to_owned())
+    }
+
     /// `None` if the node is called by its ID.
     pub fn role(&self, node: &NodeId) -> Option<String> {
         if let Some((_, name)) = self.story.iter().find(|(own, _)| own == node) {

@@ -76,3 +76,7 @@ pub(crate) fn open_transfer(snapshot: &Snapshot, account: &NodeId) -> Option<Nam
     };
     transactions(snapshot).map(|(name, _)| name).rfind(is_open).cloned()
 }
+
+pub(crate) fn coordinator(transfer: &Name) -> NodeId {
+    NodeId::Object(ObjectKind::Transaction, transfer.clone())
+}

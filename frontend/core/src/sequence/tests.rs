@@ -51,7 +51,7 @@ fn a_failed_renewal_and_the_expiry_are_shown_and_a_later_pause_is_not_blamed() {
     let visible = visible_rows(&log, &log.snapshot_at(log.len()));
     let renewal = "A to orders: renew · token 1 fails: unreachable";
     assert_in_order(&visible, &[renewal, "orders: A's lease expires after 1 s", "A: pauses"]);
-    assert!(!caption::of_events(&log, 0..log.len()).unwrap().contains("pause"));
+    assert!(!caption::of_events(&log, log.names(), 0..log.len()).unwrap().contains("pause"));
 }
 
 #[test]
@@ -108,7 +108,10 @@ fn forgetting_withdraws_a_held_message() {
     let log = run(BANK, "hold t prepare to=alice\nA run t alice-5 bob+5\nwait 1s\nA forget t");
     assert_in_order(&rows(&log), &["Coordinator to Alice: PREPARE -$5 · epoch 1 is withdrawn"]);
     let dropped = log.events().position(|event| event.kind.tag() == "message_dropped").unwrap();
-    assert!(sentence_in_log(&log, dropped).starts_with("Forgetting the transaction withdraws"));
+    assert!(
+        sentence_in_log(&log, log.names(), dropped)
+            .starts_with("Forgetting the transaction withdraws")
+    );
 }
 
 #[test]

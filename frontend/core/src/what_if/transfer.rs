@@ -13,7 +13,7 @@ use super::{
     Advice, LIVE_WAIT_MAX_MS, Outcome, Ready, Slider, Toggle, commands, damage, first_wait_s,
 };
 use crate::playback::Playback;
-use crate::wording::{capitalize, dollars};
+use crate::wording::dollars;
 
 const OPENING_BALANCE: i64 = 100;
 const AMOUNT_STEP: i64 = 10;

@@ -32,6 +32,8 @@ use crate::notify::Notify;
 const LATENCY_MS: u64 = 24;
 /// The minimum timer delay. Events closer together than this are batched.
 const TIMER_MIN_MS: u64 = 15;
+/// A slower round trip means that the device is overloaded.
+pub(super) const NORMAL_RTT_MS: u64 = 2 * (LATENCY_MS + TIMER_MIN_MS);
 /// Limits on fast-forward, in simulated time and in ticks, so that a script cannot hang the page.
 const FAST_FORWARD_MAX_MS: u64 = 3 * 3_600_000;
 const FAST_FORWARD_MAX_TICKS: u32 = 5_000;

@@ -1,4 +1,5 @@
-//! The "Why?" dialog: the latest step's rejections, every invariant, and the lesson's sources.
+//! The "Why?" dialog: the answer and its rows, and then the latest step's rejections, every invariant,
+//! and the lesson's sources.
 
 use std::ops::Range;
 
@@ -9,6 +10,7 @@ use frontend_core::playback::{Playback, Snapshot, Status};
 use leptos::prelude::*;
 
 use super::Why;
+use crate::components::diagram::Rows;
 use crate::components::inline_code::with_code;
 use crate::components::rejection_card::RejectionCard;
 
@@ -17,8 +19,13 @@ pub(super) fn content(
     snapshot: Memo<Snapshot>,
     standings: Memo<Vec<Standing>>,
     why: Why,
+    rows: Rows,
     open: RwSignal<bool>,
 ) -> AnyView {
+    let answer = explain::why::answer(&playback.read_untracked(), &snapshot.read_untracked());
+    Effect::new(move |_| untrack(|| rows.mark(answer.events.clone())));
+    let marked =
+        move || rows.marked().into_iter().map(|row| view! { <li>{row}</li> }).collect_view();
     let go_to = move |index: usize| {
         open.set(false);
         why.on_seek.run(index + 1);
@@ -28,7 +35,8 @@ pub(super) fn content(
         distinct_rejections(&log, log.latest_step_start(cursor)..cursor)
     });
     let card = move |(index, n_alike): (usize, usize)| {
-        let rejection = explain::rejection(&playback.read_untracked(), index)?;
+        let names = &snapshot.read_untracked().emphasis.names;
+        let rejection = explain::rejection(&playback.read_untracked(), names, index)?;
         let on_source = Callback::new(move |()| {
             go_to(index);
             why.on_source.run(());
@@ -39,6 +47,8 @@ pub(super) fn content(
         move || standings.get().into_iter().map(|it| invariant(it, go_to)).collect_view();
     view! {
         <div class="why">
+            <p class="why-answer">{with_code(&answer.sentence)}</p>
+            <ol class="why-rows" aria-label="Marked rows">{marked}</ol>
             {move || rejected.get().into_iter().map(card).collect_view()}
             <h3>"Invariants"</h3>
             <p class="soft" hidden=move || !standings.read().is_empty()>"No event so far applies to an invariant."</p>

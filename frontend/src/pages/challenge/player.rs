@@ -16,7 +16,7 @@ use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
-use crate::components::stake::Stake;
+use crate::components::stake::{Stake, Why};
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
 use crate::room::context::{InRoom, Role};
@@ -118,6 +118,7 @@ fn figure(game: Game) -> AnyView {
     let staged = Memo::new(move |_| {
         stage(&lab_view.playback.read(), snapshot.get(), &game.view.read(), game.lab.current_step())
     });
+    let why = Why::new(Callback::new(move |n| game.lab.seek(n)), pane);
     let is_projected = game.role == Some(Role::Presenter);
     let has_devices = use_context::<InRoom>().is_none_or(|room| room.connection.has_devices);
     let is_narrow = narrow_screen();
@@ -146,7 +147,7 @@ fn figure(game: Game) -> AnyView {
     view! {
         <section id="stage" class="challenge-figure" aria-label="Diagram">
             <Diagram playback=lab_view.playback snapshot=staged opens_requests=true caption>
-                <Stake playback=lab_view.playback snapshot=staged />
+                <Stake playback=lab_view.playback snapshot=staged why />
             </Diagram>
             <p class="sr-only" aria-live="polite">{move || caption.get().map(|text| plain(&text))}</p>
         </section>

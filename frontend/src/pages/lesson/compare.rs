@@ -272,16 +272,19 @@ fn outcomes_by_step(session: Session, skipped: &[String]) -> Vec<StepOutcomes> {
                 | TraceKind::Crashed { .. }
         )
     };
+    let steps = with_context(|it: &Focus| it.steps_of(&session.variant.read())).unwrap_or_default();
     let ids = session.step_ids().into_iter().take(session.n_run.get());
     ids.enumerate()
         .filter(|(_, id)| !skipped.contains(id))
         .map(|(index, id)| {
             let (start, end) = (session.end_of_step(index), session.end_of_step(index + 1));
             let outcomes = session.playback.with(|log| {
+                let mut names = log.names().clone();
+                names.set_story(steps.get(index).map_or(&[], |step| &step.names));
                 let events = (start..end).filter_map(|index| log.event(index));
                 events
                     .filter(|event| is_outcome(&event.kind))
-                    .map(narration::sentence_with_code)
+                    .map(|event| narration::sentence_with_code(event, &names))
                     .collect()
             });
             (id, outcomes)

@@ -4,24 +4,26 @@
 
 use protocol::invariant::Invariant;
 
-use super::missing_safeguard;
-use crate::playback::Playback;
+use crate::explain::missing_safeguard;
 use crate::playback::verdict::{Damage, Finding, WriteEffect};
-use crate::wording::{capitalize, dollars, earlier_imbalance, keyed_value, named, signed_dollars};
+use crate::playback::{Names, Playback};
+use crate::wording::{capitalize, dollars, earlier_imbalance, keyed_value, signed_dollars};
 
-pub(super) fn sentences(log: &Playback, finding: &Finding) -> String {
+pub(super) fn sentences(log: &Playback, names: &Names, finding: &Finding) -> String {
     let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
     let cause = missing_safeguard::of(log, finding)
-        .map(|cause| format!("{} {cause}", capitalize(&named(&finding.node))));
+        .map(|cause| format!("{} {cause}", capitalize(&names.phrase(&finding.node))));
     let twice = |delta: i64| if delta > 0 { "paid twice" } else { "charged twice" };
     match (&finding.damage, cause) {
         (Damage::Write(write), cause) => of_write(finding, write, cause),
         (Damage::RepeatedOperation, Some(cause)) => {
             format!("{cause}, so it applies the operation twice.")
         }
-        (Damage::StaleTransfer, Some(cause)) => format!("{cause}, so it accepts a stale transfer."),
+        (Damage::StaleTransfer, Some(cause)) => {
+            format!("{cause}, and so accepts a stale transfer.")
+        }
         (Damage::RepeatedLeg(delta), Some(cause)) => {
-            format!("{cause}, so it accepts a stale transfer, and is {}.", twice(*delta))
+            format!("{cause}, and so accepts a stale transfer, and is {}.", twice(*delta))
         }
         (Damage::RepeatedLeg(delta), None) => format!("{violation} {name} is {}.", twice(*delta)),
         (Damage::TwoLeaders, _) => format!("{violation} There are now two leaders."),

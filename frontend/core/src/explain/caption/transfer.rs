@@ -1,19 +1,19 @@
 //! Words what came of an experiment's transfer, and what decided that.
 
-use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::ids::{Name, NodeId};
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, AccountRecord};
 
 use crate::explain::outcome::{Effect, Outcome};
-use crate::playback::transfer::Progress;
+use crate::playback::transfer::{Progress, coordinator};
 use crate::playback::trip::Fate;
 use crate::playback::verdict::Promise;
-use crate::playback::{Code, Playback, Snapshot, State, Transaction};
-use crate::wording::{capitalize, decision_name, dollars, named};
+use crate::playback::{Code, Names, Playback, Snapshot, State, Transaction};
+use crate::wording::{capitalize, decision_name, dollars};
 
 /// How the transfer moved on after the fault, as a clause that continues the fault's.
-pub(super) fn turn(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
+pub(super) fn turn(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
     let Effect::Transfer { progress, turn: Some(index) } = &outcome.effect else { return None };
     let (event, before) = (log.at(*index), log.snapshot_at(*index));
     let coordinator = coordinator(&progress.name);
@@ -56,7 +56,7 @@ pub(super) fn turn(log: &Playback, outcome: &Outcome<'_>) -> Option<String> {
     };
     let is_subject = matches!(outcome.promise, Promise::Restart | Promise::Timeout)
         && outcome.subject(log) == Some(actor);
-    Some(if is_subject { action } else { format!("{} {action}", named(actor)) })
+    Some(if is_subject { action } else { format!("{} {action}", names.phrase(actor)) })
 }
 
 /// Where the transfer stands at the end of the experiment.
@@ -139,10 +139,6 @@ pub(super) fn no_vote_reason(log: &Playback, index: usize) -> Option<String> {
         Code::InsufficientFunds => format!("only {} is available", dollars(*available)),
         _ => return None,
     })
-}
-
-fn coordinator(transfer: &Name) -> NodeId {
-    NodeId::Object(ObjectKind::Transaction, transfer.clone())
 }
 
 fn transaction<'a>(snapshot: &'a Snapshot, transfer: &Name) -> Option<&'a Transaction> {

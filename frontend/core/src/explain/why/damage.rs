@@ -3,11 +3,13 @@
 use protocol::trace::TraceKind::*;
 use protocol::transaction::Decision;
 
-use super::history::{History, coordinator, is_decision, is_storage_loss, is_yes_vote};
+use super::history::{History, is_decision, is_yes_vote};
 use super::{Answer, write};
-use crate::playback::Status;
+use crate::explain::missing_safeguard::newer_access;
+use crate::playback::transfer::coordinator;
 use crate::playback::verdict::{Damage, Finding, transaction_of};
-use crate::wording::{decision_name, dollars, named};
+use crate::playback::{Status, is_storage_loss};
+use crate::wording::{decision_name, dollars};
 
 /// The damage of the user's latest action, or of the scenario if the user has not acted.
 pub(super) fn current(history: History<'_>) -> Option<Answer> {
@@ -33,7 +35,7 @@ fn worst_since(history: History<'_>, start: usize) -> Option<Answer> {
 
 /// `None` if the log shows no more than the checker has said.
 fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
-    let (index, object) = (finding.violated_at, named(&finding.node));
+    let (index, object) = (finding.violated_at, history.name(&finding.node));
     Some(match &finding.damage {
         Damage::Write(effect) => write::explain(history, effect),
         Damage::TokenReused(token) => {
@@ -52,11 +54,11 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
         }
         Damage::TwoHolders | Damage::TwoLeaders => second_holder(history, index)?,
         Damage::StaleTransfer | Damage::RepeatedLeg(_) => Answer::new(format!(
-            "{object} voted yes on a former lease holder's transfer, although it had seen a \
+            "{object} voted yes on a former lease holder's transfer, even after seeing a \
              newer token. Two-phase commit makes a transfer atomic, but doesn't check who may \
              start it."
         ))
-        .citing(write::newer_access(history, index)),
+        .citing(newer_access(history.log, index)),
         Damage::RepeatedOperation => {
             let OperationApplied { op_id, .. } = history.kind(index) else { return None };
             Answer::new(format!(
@@ -94,7 +96,7 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
             .citing(history.in_transaction(index, is_yes_vote))
         }
         Damage::StuckLeg(_) if is_yes_vote(history.kind(index)) => Answer::new(format!(
-            "PREPARE reached {object} after the transaction had ended. It had no record of \
+            "PREPARE reached {object} after the transaction had ended. That participant had no record of \
              the decision, so it voted yes, and the coordinator has nothing more to send."
         )),
         Damage::OverdrawnBy(amount) => {
@@ -108,7 +110,7 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
             let other = other.filter(|other| *other > vote)?;
             Answer::new(format!(
                 "{object} voted yes on two debits, and checked each without counting the \
-                 other. Both committed, which overdrew it by {}.",
+                 other. Both committed, which overdrew the account by {}.",
                 dollars(*amount)
             ))
             .citing([vote, other])
@@ -151,7 +153,7 @@ fn second_holder(history: History<'_>, index: usize) -> Option<Answer> {
 
 /// Why a transaction has both outcomes.
 fn split_decision(history: History<'_>, index: usize) -> Option<Answer> {
-    let coordinator = named(&coordinator(transaction_of(history.log.at(index))?));
+    let coordinator = history.name(&coordinator(transaction_of(history.log.at(index))?));
     let alone =
         history.in_transaction(index, |it| matches!(it, HoldResolved { .. } | DecidedAlone { .. }));
     if let Some(&at) = alone.last() {

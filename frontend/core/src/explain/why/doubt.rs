@@ -4,10 +4,12 @@ use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 
 use super::Answer;
-use super::history::{History, coordinator, is_decision, is_storage_loss};
+use super::history::{History, is_decision};
 use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::is_storage_loss;
+use crate::playback::transfer::coordinator;
 use crate::playback::trip::Fate;
-use crate::wording::{message_name, named};
+use crate::wording::message_name;
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     // A participant can still be stuck from an earlier scenario.
@@ -35,12 +37,12 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
             event.node == *coordinator && matches!(event.kind, TraceKind::Crashed { .. })
         });
         let restart = if crash.is_some() { "restarted after a crash, and " } else { "" };
-        Answer::new(format!("{} {restart}{state}.", named(coordinator))).citing(crash)
+        Answer::new(format!("{} {restart}{state}.", history.name(coordinator))).citing(crash)
     });
     let votes = doubts.iter().filter(|(_, other)| other == coordinator).map(|(it, _)| it.start);
     let answer = Answer::new(format!(
-        "{} voted yes, so it can't safely commit or abort until it learns the outcome. {wait}",
-        named(&doubt.node)
+        "{} voted yes, and so can't safely commit or abort before learning the outcome. {wait}",
+        history.name(&doubt.node)
     ));
     let learned = history.log.evidence_of_result(history.latest_step(), history.start);
     Some(answer.citing(votes.chain(events).chain(decision).chain(learned)))
@@ -65,7 +67,7 @@ fn obstacle(history: History<'_>, participant: &NodeId, coordinator: &NodeId) ->
         let crash =
             latest.filter(|index| matches!(history.kind(*index), TraceKind::Crashed { .. }))?;
         let loss = if is_storage_loss(history.kind(crash)) { " and lost its storage" } else { "" };
-        Some(Answer::new(format!("{} has crashed{loss}.", named(node))).citing([crash]))
+        Some(Answer::new(format!("{} has crashed{loss}.", history.name(node))).citing([crash]))
     });
     let lost = (history.start..history.end()).rev().find_map(|index| {
         let trip = history
@@ -75,12 +77,19 @@ fn obstacle(history: History<'_>, participant: &NodeId, coordinator: &NodeId) ->
         let (from, to) = (trip.message.from.as_ref()?, &trip.message.to);
         [(coordinator, participant), (participant, coordinator)].contains(&(from, to)).then(|| {
             let message = message_name(&trip.message.operation);
-            Answer::new(format!("{message} from {} did not reach {}.", named(from), named(to)))
-                .citing([index])
+            Answer::new(format!(
+                "{message} from {} did not reach {}.",
+                history.name(from),
+                history.name(to)
+            ))
+            .citing([index])
         })
     });
     let partition = open_intervals(history)
         .find(|it| it.node == *participant && matches!(it.kind, IntervalKind::Partition(_)))
-        .map(|it| Answer::new("A network partition has cut it off.".to_owned()).citing([it.start]));
+        .map(|it| {
+            Answer::new("A network partition has cut off that participant.".to_owned())
+                .citing([it.start])
+        });
     [partition, crash, lost].into_iter().flatten().reduce(|first, other| first.citing(other.events))
 }

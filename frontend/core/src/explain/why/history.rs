@@ -2,13 +2,12 @@
 
 use std::ops::Range;
 
-use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::intervals::Interval;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Playback, Snapshot};
-use crate::wording::named;
 
 #[derive(Clone, Copy)]
 pub(super) struct History<'a> {
@@ -48,7 +47,7 @@ impl<'a> History<'a> {
         index: usize,
         matches: impl Fn(&TraceKind) -> bool,
     ) -> Option<usize> {
-        self.last(index, |event| event.node == self.log.at(index).node && matches(&event.kind))
+        self.log.previous(index, matches).filter(|at| *at >= self.start)
     }
 
     /// The matches in the same transaction as `index`, up to and including it.
@@ -62,14 +61,23 @@ impl<'a> History<'a> {
         (self.start..=index).filter(|at| is_match(self.log.at(*at))).collect()
     }
 
+    pub(super) fn name(self, node: &NodeId) -> String {
+        self.snapshot.emphasis.names.phrase(node)
+    }
+
+    /// The lease of an event, for a sentence.
+    pub(super) fn lease(self, index: usize) -> String {
+        self.snapshot.emphasis.names.lease(&self.log.at(index).node)
+    }
+
     /// The node of an event, for a sentence.
     pub(super) fn node(self, index: usize) -> String {
-        named(&self.log.at(index).node)
+        self.name(&self.log.at(index).node)
     }
 
     /// The client that caused an event, for a sentence.
     pub(super) fn client(self, index: usize) -> String {
-        sender(self.log.at(index)).map_or("a client".to_owned(), |client| named(&client))
+        sender(self.log.at(index)).map_or("a client".to_owned(), |client| self.name(&client))
     }
 
     pub(super) fn has_same_client(self, one: usize, other: usize) -> bool {
@@ -109,14 +117,6 @@ impl<'a> History<'a> {
 
 fn sender(event: &TraceEvent) -> Option<NodeId> {
     event.request.as_ref().and_then(sender_of).map(NodeId::Client)
-}
-
-pub(super) fn coordinator(transaction: &Name) -> NodeId {
-    NodeId::Object(ObjectKind::Transaction, transaction.clone())
-}
-
-pub(super) fn is_storage_loss(event: &TraceKind) -> bool {
-    matches!(event, TraceKind::Crashed { storage: Some(_), .. })
 }
 
 pub(super) fn is_yes_vote(event: &TraceKind) -> bool {

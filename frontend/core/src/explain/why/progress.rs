@@ -5,10 +5,10 @@ use protocol::trace::TraceKind::*;
 use protocol::transaction::Decision;
 
 use super::Answer;
-use super::history::{History, is_change, is_decision, is_storage_loss, is_yes_vote};
+use super::history::{History, is_change, is_decision, is_yes_vote};
 use crate::narration::explain_late_write;
-use crate::playback::Code;
-use crate::wording::{capitalize, decision_name, keyed_value, named};
+use crate::playback::{Code, is_storage_loss};
+use crate::wording::{capitalize, decision_name, keyed_value};
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     let at = |index| Some(of_event(history, index)?.citing([index]));
@@ -21,6 +21,7 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
 
 fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
     let (client, node, kind) = (history.client(index), history.node(index), history.kind(index));
+    let lease = history.lease(index);
     let sentence = match kind {
         LeaseGranted { .. } => return grant(history, index),
         WriteApplied { .. } => return write(history, index),
@@ -37,33 +38,33 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             let sentence = format!(
                 "the response from {} was lost. To {node}, that looks the same as a request \
                  that never arrived.",
-                named(from)
+                history.name(from)
             );
             return Some(Answer::new(sentence).citing(applied));
         }
         RequestDropped { to } => format!(
             "the request to {} was lost. To {node}, that looks the same as a lost response.",
-            named(to)
+            history.name(to)
         ),
         ReplyFailed { from, .. } => match Code::of(kind) {
             Code::Unreachable => format!(
                 "a network partition separates {node} from {}, so the request failed.",
-                named(from)
+                history.name(from)
             ),
-            Code::Down => format!("{} was down, so {node}'s request failed.", named(from)),
+            Code::Down => format!("{} was down, so {node}'s request failed.", history.name(from)),
             Code::Crashed => {
                 let crash = history.last(history.end(), |it| {
                     it.node == *from && matches!(it.kind, Crashed { .. })
                 });
                 let sentence = format!(
                     "{} crashed during the call, so {node} can't tell whether it took effect.",
-                    named(from)
+                    history.name(from)
                 );
                 return Some(Answer::new(sentence).citing(crash));
             }
             _ => format!(
                 "the call to {} failed, so {node} can't tell whether it took effect.",
-                named(from)
+                history.name(from)
             ),
         },
         ClientResumed { .. } => format!(
@@ -74,15 +75,17 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
             format!("{node} is paused, so it won't notice if a lock expires or a value changes.")
         }
         LeaseRenewed { .. } => {
-            format!("{client} still held {node}, so it could renew the same grant.")
+            format!("{client} still held {lease}, so it could renew the same grant.")
         }
         LeaseExpired { .. } => {
-            format!("{node} was not renewed within its TTL, so it expired. The holder is not told.")
+            format!(
+                "{lease} was not renewed within its TTL, so it expired. The holder is not told."
+            )
         }
         LeaseReleased { .. } => {
-            format!("{node} was released, so the next client need not wait for its TTL.")
+            format!("{lease} was released, so the next client need not wait for its TTL.")
         }
-        WaiterQueued { .. } => format!("{node} is not free, so {client} waits in its queue."),
+        WaiterQueued { .. } => format!("{lease} is not free, so {client} waits in its queue."),
         Claimed { token, .. } if !history.snapshot.emphasis.hides_tokens => format!(
             "{client} claimed {node} with token {token}. A fence can reject a former holder \
              only after it has seen a newer token."
@@ -139,7 +142,7 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
 
 fn grant(history: History<'_>, index: usize) -> Option<Answer> {
     let LeaseGranted { holder, .. } = history.kind(index) else { return None };
-    let client = |name: &Label| named(&NodeId::Client(name.clone()));
+    let client = |name: &Label| history.name(&NodeId::Client(name.clone()));
     let before = history.previous(index, |it| {
         matches!(it, LeaseGranted { .. } | LeaseExpired { .. } | LeaseReleased { .. })
     });
@@ -150,7 +153,7 @@ fn grant(history: History<'_>, index: usize) -> Option<Answer> {
         }
         _ => "no other client had an unexpired grant on record".to_owned(),
     };
-    let sentence = format!("{} got {}, because {reason}.", client(holder), history.node(index));
+    let sentence = format!("{} got {}, because {reason}.", client(holder), history.lease(index));
     Some(Answer::new(sentence).citing(before))
 }
 

@@ -3,14 +3,15 @@
 use protocol::ids::{Label, NodeId};
 use protocol::trace::TraceKind::{self, *};
 
+use super::Answer;
 use super::history::{History, is_change};
-use super::{Answer, write};
+use crate::explain::missing_safeguard::newer_access;
 use crate::narration::sentence_with_code;
 use crate::playback::Code;
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::fenced_by;
-use crate::wording::{capitalize, dollars, literal, named};
+use crate::wording::{capitalize, dollars, literal};
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     let index = history.latest_step().rfind(|index| match history.kind(*index) {
@@ -25,14 +26,16 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
         kind => rejection_outcome(kind).is_some(),
     })?;
     // The transcript's sentence gives the state that the object checked.
-    let answer = cause(history, index)
-        .unwrap_or_else(|| Answer::new(sentence_with_code(history.log.at(index))));
+    let answer = cause(history, index).unwrap_or_else(|| {
+        Answer::new(sentence_with_code(history.log.at(index), &history.snapshot.emphasis.names))
+    });
     let evidence = history.log.evidence_of_result(index..index + 1, history.start);
     Some(answer.citing([index]).citing(evidence).citing(history.read_before(index)))
 }
 
 fn cause(history: History<'_>, index: usize) -> Option<Answer> {
     let (client, object, kind) = (history.client(index), history.node(index), history.kind(index));
+    let lease = history.lease(index);
     let original = |id| history.previous(index, |earlier| idempotency_key(earlier) == Some(id));
     Some(match (kind, Code::of(kind)) {
         (WriteRepeated { write_id: id, .. } | OperationRepeated { op_id: id, .. }, _) => {
@@ -61,16 +64,16 @@ fn cause(history: History<'_>, index: usize) -> Option<Answer> {
             fenced(history, index)?
         }
         (LeaseRefused { holder, has_lapsed: false, .. }, _) => Answer::new(format!(
-            "{} still held {object}, so {client}'s request was rejected. A lease has one \
+            "{} still held {lease}, so {client}'s request was rejected. A lease has one \
              holder until it is released or expires.",
-            named(&NodeId::Client(holder.clone()))
+            history.name(&NodeId::Client(holder.clone()))
         ))
         .citing(history.previous(index, |it| matches!(it, LeaseGranted { .. }))),
         (RenewalRefused { .. } | ReleaseRefused { .. }, _) => {
             let lock =
                 history.lock_of(index).filter(|lock| lock.node == history.log.at(index).node)?;
             Answer::new(format!(
-                "{client}'s grant of {object} had already ended. Only the current holder can \
+                "{client}'s grant of {lease} had already ended. Only the current holder can \
                  renew or release a lease."
             ))
             .citing([lock.start, lock.end.filter(|end| *end <= index)?])
@@ -84,9 +87,7 @@ fn cause(history: History<'_>, index: usize) -> Option<Answer> {
             let votes: Vec<_> = in_doubt.map(|it| it.start).collect();
             let more = match votes.is_empty() {
                 true => "One no vote aborts the whole transaction.",
-                false => {
-                    "It was in doubt about another transaction, and couldn't spend that money."
-                }
+                false => "Money that is in doubt in another transaction can't be spent.",
             };
             Answer::new(format!(
                 "{object} voted no, because the transfer needs {} and only {} was available. \
@@ -97,12 +98,12 @@ fn cause(history: History<'_>, index: usize) -> Option<Answer> {
             .citing(votes)
         }
         (PrepareRefused { .. }, Code::Fenced) => Answer::new(format!(
-            "{object} voted no, because it had already seen a newer lease holder's token. One \
+            "{object} voted no, after seeing a newer lease holder's token. One \
              no vote aborts the whole transaction."
         ))
-        .citing([write::newer_access(history, index)?]),
+        .citing([newer_access(history.log, index)?]),
         (PrepareRefused { .. }, Code::AlreadyAborted) => Answer::new(format!(
-            "{object} had recorded the ABORT before this PREPARE arrived, so it voted no and \
+            "{object} had recorded the ABORT before this PREPARE arrived, and so voted no and \
              reserved nothing."
         )),
         _ => return None,

@@ -9,7 +9,7 @@ use protocol::trace::TraceKind::*;
 use super::Answer;
 use super::history::{History, is_change};
 use crate::playback::Tone;
-use crate::wording::{capitalize, keyed_value, named};
+use crate::wording::{capitalize, keyed_value};
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     let mut labels = history.snapshot.emphasis.shown();
@@ -26,7 +26,7 @@ fn second_payment(history: History<'_>, account: &NodeId) -> Option<Answer> {
     let answer = Answer::new(format!(
         "{} committed the same payment in two transactions. Their IDs differ, so nothing \
          marked the second as a duplicate.",
-        named(account)
+        history.name(account)
     ));
     Some(answer.citing([payments.next()?, payments.next()?]))
 }
@@ -61,7 +61,7 @@ fn failed_request(history: History<'_>, change: Option<usize>) -> Option<Answer>
             | RequestDropped { to: node } => Some((index, node)),
             _ => None,
         })?;
-    let (client, object) = (history.node(failure), named(target));
+    let (client, object) = (history.node(failure), history.name(target));
     let request = &history.log.at(failure).request;
     let applied =
         history.last(failure, |event| event.request == *request && is_change(&event.kind));

@@ -132,7 +132,7 @@ fn check_votes(claims: &mut Claims, Logs { all, own, .. }: &Logs) {
         });
     }
     claims.check("_ is overdrawn by $", |it| all.balance(it.name(0)) == -it.number(1));
-    claims.check("nothing when it votes yes", |_| own.has("hold_committed"));
+    claims.check("nothing for a yes vote", |_| own.has("hold_committed"));
     for pattern in [
         "_ voted yes and can't commit or abort",
         "_ voted yes and _ in doubt",

@@ -83,7 +83,7 @@ impl Workload {
 
     /// Checks what the page says about the write at `index`, and returns which case it is.
     fn check(&self, log: &Playback, index: usize, [old, new, expected]: [i64; 3]) -> &'static str {
-        let caption = caption::of_events(log, index..index + 1).unwrap_or_default();
+        let caption = caption::of_events(log, log.names(), index..index + 1).unwrap_or_default();
         let place = format!("${old} to ${new}: {caption}\n{}", self.script);
         let counts =
             || (0..N_UPDATES).map(|update| (self.count(old, update), self.count(new, update)));
@@ -165,6 +165,6 @@ fn a_delayed_write_erases_a_deposit_that_its_client_has_read_since() {
         let expected = format!(
             "Client A's write of $95 lands late, so {depositor}'s $20 is lost. The balance should be $115."
         );
-        assert_eq!(caption::of_events(&log, 0..log.len()), Some(expected));
+        assert_eq!(caption::of_events(&log, log.names(), 0..log.len()), Some(expected));
     }
 }

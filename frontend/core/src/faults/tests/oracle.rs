@@ -168,7 +168,8 @@ impl Turn<'_> {
         }
         let crashed = self.world.log().iter().rfind(|event| event.kind.tag() == "crashed");
         if let Some(crashed) = crashed.filter(|_| title.starts_with("Crash")) {
-            let is_named = caption.contains(&format!("`{}`", crashed.node.name()));
+            let name = self.screen.snapshot.emphasis.names.phrase(&crashed.node);
+            let is_named = caption.to_lowercase().contains(&name.to_lowercase());
             self.require(is_named, "the caption leaves out the crash");
         }
         let is_election = |event: &&TraceEvent| matches!(event.kind, TraceKind::ElectionStored { version, since, .. } if version == since);

@@ -1,8 +1,11 @@
 //! Checks that the log has what an entry's title and description promise the learner.
 
+use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::faults::Experiment;
+use crate::playback::Names;
+use crate::test_logs::COURSE;
 
 type Check = Result<(), &'static str>;
 
@@ -27,7 +30,7 @@ pub(super) fn is_transfer(event: &TraceEvent) -> bool {
 }
 
 /// The entry has run from `log[start]` on.
-pub(super) fn check(entry: &Experiment, log: &[TraceEvent], start: usize) -> Check {
+pub(super) fn check(entry: &Experiment, names: &Names, log: &[TraceEvent], start: usize) -> Check {
     let (title, description, events) = (&*entry.title, &*entry.description, &log[start..]);
     let transfer = events.iter().rposition(is_transfer).map(|index| &events[index..]);
     let announces_transfer = description.contains("new transfer");
@@ -45,7 +48,7 @@ pub(super) fn check(entry: &Experiment, log: &[TraceEvent], start: usize) -> Che
     let transfer = &transfer.unwrap_or_default().iter().filter(is_own).cloned().collect::<Vec<_>>();
     let moves_clock = events.iter().any(|event| is(event, "", "clock_set"));
     ensure(!moves_clock || title.starts_with("Jump"), "a clock was moved")?;
-    let object = title.split('`').nth(1).unwrap_or_default();
+    let object = object_in(title, events, names).unwrap_or("no such object");
     let both_vote = [("", "prepared"), ("", "prepared")];
     let crashed = (coordinator, "crashed");
     match title.split(' ').collect::<Vec<_>>()[..] {
@@ -53,6 +56,7 @@ pub(super) fn check(entry: &Experiment, log: &[TraceEvent], start: usize) -> Che
         ["Write", ..] => stale_request(description, log, "write_applied|write_refused"),
         ["Transfer", ..] => stale_request(description, log, "prepared|prepare_refused"),
         ["Lose", ..] => {
+            let object = if title.contains(" from ") { object } else { "" };
             let handled = "write_applied|operation_applied";
             in_order(events, &[(object, handled), ("", "reply_dropped"), ("", "reply_received")])
         }
@@ -68,7 +72,7 @@ pub(super) fn check(entry: &Experiment, log: &[TraceEvent], start: usize) -> Che
             in_order(transfer, &[(payee, "prepared"), ("", "hold_committed"), crashed])?;
             ensure(in_order(transfer, &[(payee, "hold_committed")]).is_err(), "the payee was told")
         }
-        ["Crash", "server", _] if description.contains("lock") => {
+        ["Crash", ..] if description.contains("lock") => {
             lost_lock(description, object, "crashed", log)
         }
         ["Jump", ..] => lost_lock(description, object, "clock_set", log),
@@ -88,6 +92,18 @@ pub(super) fn check(entry: &Experiment, log: &[TraceEvent], start: usize) -> Che
         }
         _ => panic!("no check for {title}"),
     }
+}
+
+/// The ID of the object that `title` names, by its ID, its role or its name in a lesson.
+fn object_in<'a>(title: &str, events: &'a [TraceEvent], names: &Names) -> Option<&'a str> {
+    let mut roles = names.clone();
+    roles.set_story(&[]);
+    let is_named = |node: &&NodeId| {
+        let story = COURSE.focus.iter().flat_map(|it| &it.steps).flat_map(|step| &step.names);
+        let own = story.filter(|(other, _)| other == *node).map(|(_, name)| name.clone());
+        own.chain([names.phrase(node), roles.phrase(node)]).any(|name| title.contains(&name))
+    };
+    events.iter().map(|event| &event.node).find(is_named).map(NodeId::name)
 }
 
 fn tokens(log: &[TraceEvent]) -> impl DoubleEndedIterator<Item = (&str, u64)> {

@@ -39,12 +39,13 @@ fn a_violation_names_the_missing_safeguard() {
         ("the-fencepost", "strict", "doesn't raise its fence on a read"),
         ("the-lease", "forgotten", "doesn't keep its token counter"),
         ("a-transfer-under-a-lease", "bare", "checks no fencing tokens"),
-        ("overdraft-by-two-honest-votes", "published", "reserves nothing when it votes yes"),
+        ("overdraft-by-two-honest-votes", "published", "reserves nothing for a yes vote"),
     ] {
         let log = test_logs::lesson(slug, variant);
         let verdict = log.verdict_on(0..log.len());
-        let captions =
-            verdict.findings().filter_map(|it| caption::of_events(&log, it.index..it.index + 1));
+        let captions = verdict
+            .findings()
+            .filter_map(|it| caption::of_events(&log, log.names(), it.index..it.index + 1));
         let captions: String = captions.collect();
         assert!(captions.contains(expected), "{slug}: {captions}");
     }
@@ -63,7 +64,7 @@ fn a_stale_write_says_how_it_passed_the_fence() {
     ] {
         let head = "clients A B\nlease orders\nresource ledger\nrules ledger published";
         let log = scenario(&format!("{head}\nstep one \"One\"\n{commands}")).log;
-        let caption = caption::of_events(&log, 0..log.len()).unwrap();
+        let caption = caption::of_events(&log, log.names(), 0..log.len()).unwrap();
         assert!(caption.contains(expected), "{caption}");
     }
 }

@@ -89,7 +89,8 @@ impl Run {
         if self.driver.now_ms() - began_ms > WAIT_MAX_MS {
             return Err(problem("too slow"));
         }
-        promises::check(entry, self.driver.world().log(), start).map_err(problem)?;
+        promises::check(entry, self.log.names(), self.driver.world().log(), start)
+            .map_err(problem)?;
         let screen = self.screen(&Focus::default(), None).ok_or(problem("nothing to draw"))?;
         check(&self.log, &screen.snapshot, &entry.title);
         Ok(())
@@ -97,9 +98,9 @@ impl Run {
 
     pub(super) fn screen(&self, focus: &Focus, step: Option<&str>) -> Option<Screen> {
         let (_, events) = self.log.experiment_at(self.log.len())?;
-        let caption = caption::of_events(&self.log, events.clone())?;
         let mut snapshot = self.log.snapshot_at(events.end);
         self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
+        let caption = caption::of_events(&self.log, &snapshot.emphasis.names, events.clone())?;
         explain::stake::tests::check(&self.log, &snapshot, &caption);
         explain::why::tests::check(&self.log, &snapshot, &caption);
         let verdict = self.log.verdict_on(snapshot.emphasis.verdict_start..events.end);

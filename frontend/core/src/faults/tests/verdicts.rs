@@ -41,13 +41,12 @@ fn a_working_fence_keeps_every_deposit() {
     run.choose("Crash").says("its storage survives");
     run.choose("Restart").says("restarts from storage");
     run.choose(STALE).draws(&[
-        "B to orders: acquire: token 7",
+        "B to Lock service: acquire: token 7",
         "B: pauses",
-        "orders: B's lease expires",
-        "A to ledger: write $180 · token 8",
-        "ledger: fence rises to 8",
-        "B to ledger: write $155 · token 7",
-        "ledger to B: rejected: token 7 < 8",
+        "Lock service: B's lease expires",
+        "A: acquire token 8, read $160, write $180 (fence 8)",
+        "B to Ledger: write $155 · token 7",
+        "Ledger to B: rejected: token 7 < 8",
     ]);
     run.choose("Lose").says("[ledger: retry not applied twice]");
     assert_eq!(run.log.violations(), []);
@@ -60,7 +59,7 @@ fn each_lost_update_is_named_and_then_marked_as_earlier() {
     assert!(first.violated.contains(&Invariant::NoLostUpdate));
     run.choose(STALE)
         .says("The balance should be $130. $20 was lost earlier. [ledger: A's $20 is lost]");
-    let crash = run.choose("Crash resource").says("[ledger: $40 was lost earlier]");
+    let crash = run.choose("Crash the ledger").says("[ledger: $40 was lost earlier]");
     assert_eq!((crash.violated, &crash.snapshot.emphasis.consequences[0].lost), (vec![], &None));
 }
 
@@ -154,7 +153,9 @@ fn money_in_doubt_is_no_cause_of_a_no_vote_that_it_could_not_have_changed() {
     run.enter("App run tx-3 bob-500 alice+500");
     let screen = run.screen(&Focus::default(), None).unwrap().says("insufficient funds");
     assert!(
-        !screen.caption.contains("tx-1") && !screen.caption.contains("doubt"),
+        !screen.caption.contains("he coordinator")
+            && !screen.caption.contains("tx-1")
+            && !screen.caption.contains("doubt"),
         "{}",
         screen.caption
     );
@@ -163,8 +164,8 @@ fn money_in_doubt_is_no_cause_of_a_no_vote_that_it_could_not_have_changed() {
 #[test]
 fn a_rejection_during_the_setup_is_not_the_headline() {
     let screen = scenario(SCENARIOS[4]).choose("Crash the coordinator before it tells");
-    assert!(screen.caption.starts_with("Coordinator `tx-3` crashes"), "{}", screen.text());
-    screen.draws(&["tx-3: logs COMMIT", "tx-3: crashes"]);
+    assert!(screen.caption.starts_with("Coordinator 3 crashes"), "{}", screen.text());
+    screen.draws(&["Coordinator 3: logs COMMIT", "Coordinator 3: crashes"]);
 }
 
 #[test]
@@ -181,11 +182,11 @@ fn a_second_holder_from_the_setup_is_not_the_result_of_a_clock_jump() {
 #[test]
 fn a_learned_outcome_shows_the_majority_that_accepted_it() {
     let screen = lesson("where-consensus-is-the-answer", "paxos", "same-cut")
-        .choose("Restart coordinator")
+        .choose("Restart the coordinator")
         .says("and learns COMMIT from a majority of acceptors");
-    let accepted = ": ACCEPT: alice, bob voted yes · reaches 2 of 3";
+    let accepted = ": ACCEPT: Alice, Bob voted yes · reaches 2 of 3";
     assert!(screen.rows.iter().any(|row| row.contains(accepted)));
-    screen.draws(&["tx-1: restarts", "tx-1: learns COMMIT"]);
+    screen.draws(&["Coordinator: restarts", "Coordinator: learns COMMIT"]);
 }
 
 #[test]
@@ -231,7 +232,7 @@ fn a_saved_scenario_replays_with_the_same_verdict() {
 #[test]
 fn an_experiment_that_names_no_outcome_still_has_a_caption() {
     let saved = format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", READY_SCENARIOS[0]);
-    scenario(&saved).screen(&Focus::default(), None).unwrap().says("Resource `ledger` crashes.");
+    scenario(&saved).screen(&Focus::default(), None).unwrap().says("The ledger crashes.");
 }
 
 #[test]

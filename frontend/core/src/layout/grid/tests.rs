@@ -276,7 +276,7 @@ fn a_coordinator_stands_between_its_participants() {
     assert_eq!(blocked(FRAMES[0]), "App alice tx-1 bob tx-2 carol");
     assert_eq!(blocked(FRAMES[2]), "App alice tx-1+tx-2 bob carol");
     let three = grid_of("blast-radius own", "dies", FRAMES[0]);
-    assert_eq!(column_names(&three), "alice tx-1 bob carol tx-2 dave erin tx-3 frank");
+    assert_eq!(column_names(&three), "App alice tx-1 bob carol tx-2 dave erin tx-3 frank");
 }
 
 #[test]

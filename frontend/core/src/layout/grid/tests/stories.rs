@@ -3,6 +3,7 @@
 use lessons::script::parse;
 
 use super::*;
+use crate::explain::why;
 use crate::test_logs::play;
 
 fn read(log: &Playback, snapshot: &Snapshot, frame: (f64, f64), reading: Reading) -> Grid {
@@ -130,4 +131,25 @@ fn long_and_equal_names_never_look_alike() {
     let long = titles(ids.each_ref().map(String::as_str));
     let ends: Vec<_> = long.iter().map(|title| title.split_once('…').unwrap().1).collect();
     assert_eq!(ends, ["eu1", "us1", " #1", " #2"]);
+}
+
+#[test]
+fn a_client_does_not_remember_a_read_whose_response_was_lost() {
+    let text = "clients A B\nresource r\nrules r published guard=none\nB write r balance=1\n\
+        A read r balance\nB write r balance=2\ndrop reply to A\nA read r balance";
+    let log = play(parse(text).unwrap(), "");
+    assert_eq!(log.snapshot_at(log.len()).clients[0].last_read().unwrap().1, "$1");
+}
+
+#[test]
+fn why_marks_the_rows_of_its_evidence_and_shows_the_first() {
+    for lesson in scripted_lessons() {
+        for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
+            let marked = why::answer(&lesson.log, &snapshot).events;
+            let reading = Reading { revealed: marked.clone(), marked, ..Reading::default() };
+            let grid = read(&lesson.log, &snapshot, FRAMES[2], reading);
+            let first = grid.entries.iter().find(|entry| entry.is_marked);
+            assert!(first.is_some_and(|it| it.group.is_some()), "{} {}", lesson.name, step.step);
+        }
+    }
 }
