@@ -49,14 +49,14 @@ test("a link to a removed step opens its replacement, in a lesson and in the san
   browser.visit({}, async (page) => {
     for (const [link, heading] of [
       ["the-fence?rules=per-key&step=restart", "A resumes and writes"],
-      ["the-lease?rules=kept&step=jump", "The authority's clock jumps"],
+      ["the-lease?rules=kept&step=jump", "The lock service's clock jumps"],
       ["nobody-set-the-alarm?rules=published&step=late", "The last vote arrives"],
     ]) {
       await page.goto(`/lessons/${link}`);
       await page.getByRole("heading", { level: 1, name: heading }).waitFor();
     }
     await page.goto("/lab#lesson=the-lease&variant=kept&step=jump");
-    await page.locator(".presented", { hasText: "The authority's clock jumps" }).waitFor({ state: "attached" });
+    await page.locator(".presented", { hasText: "The lock service's clock jumps" }).waitFor({ state: "attached" });
   }));
 
 test("a stored room keeps its step after earlier steps are removed", () =>

@@ -123,7 +123,7 @@ test("a fault by hand reaches the real object", () =>
     const tray = page.getByTestId("tray");
     await tray.getByRole("button", { name: "Pause A", exact: true }).click();
     await tray.getByRole("button", { name: "Resume A", exact: true }).waitFor();
-    await tray.getByRole("group", { name: "lease · job-lock" }).getByRole("button", { name: "Crash" }).click();
+    await tray.getByRole("group", { name: "Lock service · job-lock" }).getByRole("button", { name: "Crash" }).click();
     await page.keyboard.press("Escape");
     await tray.waitFor({ state: "detached" });
     await page.waitForFunction(() => /crashed/i.test(document.body.innerText));

@@ -109,7 +109,7 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
     const lesson = new LessonPage(page);
     await lesson.open("the-coordinator-dies");
     await openAllControls(page);
-    const alice = page.getByTestId("tray").getByRole("group", { name: /participant · alice/ });
+    const alice = page.getByTestId("tray").getByRole("group", { name: /^Alice/ });
     await alice.getByRole("group", { name: "next message" }).getByRole("button", { name: "Hold" }).click();
     await alice.getByText("faults active").waitFor();
     await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).first().click();

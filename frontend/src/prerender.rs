@@ -22,8 +22,11 @@ use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 
 /// The diagram's size on a wide screen and on a phone. The page shows the one that fits.
-const SIZES: [(&str, StillSize); 2] =
-    [("wide", StillSize(860.0, Some(440.0))), ("narrow", StillSize(356.0, Some(340.0)))];
+type Sizes = [StillSize; 2];
+
+const FRAMED: Sizes = [StillSize(860.0, Some(440.0)), StillSize(356.0, Some(340.0))];
+/// A diagram in the text cannot scroll, and is printed, so it has every row.
+const WHOLE: Sizes = [StillSize(FRAMED[0].0, None), StillSize(FRAMED[1].0, None)];
 
 #[test]
 fn stills_match_the_rendered_diagram() {
@@ -57,7 +60,7 @@ fn home_page() -> String {
     events.pop();
     let mut log = crate::pages::home::empty_log();
     events.into_iter().for_each(|event| log.push(event));
-    still(&log, &log.snapshot_at(log.len()))
+    still(&log, &log.snapshot_at(log.len()), FRAMED)
 }
 
 /// The damage that a challenge asks for, without the rows that would show how to cause it.
@@ -75,31 +78,34 @@ fn challenge(slug: &str) -> String {
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
 fn lesson(slug: &str, text: &str) -> [String; 2] {
-    let still = if slug == FIRST_LESSON { anatomy_still } else { still };
     let script = script::parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);
     let focus = COURSE.focus[position.expect("a lesson")].steps_of(&variant);
     let names: Vec<_> = focus.into_iter().flat_map(|step| step.names).collect();
-    let still = |log: &Playback, n_events: usize| {
+    let still = |log: &Playback, n_events: usize, sizes: Sizes| {
         let mut snapshot = log.snapshot_at(n_events);
         snapshot.emphasis.names.set_story(&names);
-        still(log, &snapshot)
+        if slug == FIRST_LESSON {
+            anatomy_still(log, n_events)
+        } else {
+            still(log, &snapshot, sizes)
+        }
     };
-    let beginning = still(&Playback::for_script(&script, &variant), 0);
+    let beginning = still(&Playback::for_script(&script, &variant), 0, FRAMED);
     let log = play(script, &variant);
     let first_question = steps.iter().position(|step| step.prediction(&variant).is_some());
     let next = first_question.and_then(|index| steps.get(index + 1));
     let end = next.and_then(|next| {
         log.events().position(|event| event.kind.step() == Some(next.id.as_str()))
     });
-    [beginning, still(&log, log.pause_position(end.unwrap_or(log.len())))]
+    [beginning, still(&log, log.pause_position(end.unwrap_or(log.len())), WHOLE)]
 }
 
 /// Renders the diagram once for each size.
-fn still(log: &Playback, snapshot: &Snapshot) -> String {
-    in_each_size(|| diagram(log, snapshot))
+fn still(log: &Playback, snapshot: &Snapshot, sizes: Sizes) -> String {
+    in_each_size(sizes, || diagram(log, snapshot))
 }
 
 fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
@@ -108,18 +114,18 @@ fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
 }
 
 /// Like [`still`], for the first lesson's diagram.
-fn anatomy_still(log: &Playback, snapshot: &Snapshot) -> String {
-    in_each_size(|| {
-        let anatomy = Signal::stored(Anatomy::of(log.events().take(snapshot.cursor)));
+fn anatomy_still(log: &Playback, n_events: usize) -> String {
+    in_each_size(FRAMED, || {
+        let anatomy = Signal::stored(Anatomy::of(log.events().take(n_events)));
         view! { <AnatomyDiagram anatomy /> }.to_html()
     })
 }
 
-fn in_each_size(render: impl Fn() -> String) -> String {
+fn in_each_size(sizes: Sizes, render: impl Fn() -> String) -> String {
     let draw = |(class, size): (&str, StillSize)| {
         format!("<div class=\"still {class}\">{}</div>\n", in_size(size, &render))
     };
-    SIZES.map(draw).concat()
+    ["wide", "narrow"].into_iter().zip(sizes).map(draw).collect()
 }
 
 fn in_size(size: StillSize, render: impl Fn() -> String) -> String {

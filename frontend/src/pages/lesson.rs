@@ -14,6 +14,7 @@ mod experiments;
 
 use std::sync::Arc;
 
+use frontend_core::playback::Snapshot;
 use frontend_core::session::machine::{self, Intent, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::record::Record;
@@ -189,8 +190,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     });
 
     let snapshot = session.snapshot();
-    // Manual actions apply to the lab's latest state, wherever the cursor is.
-    let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
+    let focus = use_context::<Focus>().unwrap_or_default();
+    let newest = newest(session, focus.clone());
     let chapters = chapters(session, &lesson);
     let is_counterexample = lesson.entry.slug.is_empty();
     let parent = is_counterexample.then(
@@ -202,7 +203,6 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         None => lesson.entry.label(),
     };
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
-    let focus = use_context::<Focus>().unwrap_or_default();
     let code = code::code(session, focus.clone());
     // A remote injects faults without opening the tray.
     let shows_fault = move || room.is_some() && session.is_off_script();
@@ -296,6 +296,16 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         </div>
     }
     .into_any()
+}
+
+/// The lab's latest state, to which manual actions apply wherever the cursor is.
+fn newest(session: Session, focus: Focus) -> Memo<Snapshot> {
+    Memo::new(move |_| {
+        let mut newest = session.playback.with(|log| log.snapshot_at(log.len()));
+        let open = focus.step(&session.variant.read(), session.step.get().max(1));
+        newest.emphasis.names.set_story(open.map_or(&[], |step| &step.names));
+        newest
+    })
 }
 
 /// The lesson's items in the More menu. Each sets one of these signals.

@@ -38,6 +38,11 @@ pub(super) fn of(log: &Playback, finding: &Finding) -> Option<&'static str> {
     (!object.is_on(rule)).then_some(cause)
 }
 
+/// Why a coordinator will not recover from this crash by itself.
+pub(super) fn lost_recovery(crash: &TraceKind) -> &'static str {
+    if is_storage_loss(crash) { "lost its log" } else { "crashed with no alarm set" }
+}
+
 /// Why no fence stopped the stale write at `index`, and an event that shows it.
 pub(super) fn gap_in_fence(log: &Playback, index: usize) -> Option<(&'static str, Option<usize>)> {
     use TraceKind::*;

@@ -43,7 +43,9 @@ impl Standing {
     pub fn list_line(&self) -> (Tone, String) {
         let (tone, line) = self.line();
         match (self.invariant, self.status) {
-            (Invariant::OneHolder, Status::Holds) => (tone, line + ", but only at the authority"),
+            (Invariant::OneHolder, Status::Holds) => {
+                (tone, line + ", but only at the lock service")
+            }
             _ => (tone, line),
         }
     }

@@ -178,7 +178,9 @@ fn cells(grid: &Grid, members: &[(&NodeId, Card)], row: Rect, spacing: f64) -> V
         let initial = match node.object_kind() {
             None | Some(ObjectKind::Server) => client.map(|badge| badge.letter),
             // Numbered names, such as `shard-1`, differ at their end.
-            _ => name.chars().next_back().filter(char::is_ascii_digit).or(name.chars().next()),
+            _ => {
+                node.name().chars().next_back().filter(char::is_ascii_digit).or(name.chars().next())
+            }
         };
         let class = if card.is_down { "cell down" } else { "cell" };
         let mut group = Group::new(class, card.tone).of(client);

@@ -69,7 +69,26 @@ pub(crate) fn arrange(
     metrics: Metrics,
     width: f64,
 ) -> Vec<Column> {
+    let names = &snapshot.emphasis.names;
     let n_max = (width / metrics.column_min) as usize;
+    let mut groups = at_most(n_max, snapshot, drawn);
+    if groups.len() > COMFORTABLE && !titles::have_room(&groups, names, metrics, width) {
+        groups = at_most(groups.len() - 1, snapshot, drawn);
+    }
+    let (titles, mut right) = (titles::fit(&groups, names, metrics, width), 0.0);
+    let column = |(nodes, (title, width)): (Vec<NodeId>, (String, f64))| {
+        let badge = match nodes.as_slice() {
+            [NodeId::Client(name)] => names.badge(name.as_str()),
+            _ => None,
+        };
+        right += width;
+        Column { nodes, title, badge, x: right - width / 2.0, width }
+    };
+    groups.into_iter().zip(titles).map(column).collect()
+}
+
+/// The nodes of each of at most `n_max` columns.
+fn at_most(n_max: usize, snapshot: &Snapshot, drawn: &[&NodeId]) -> Vec<Vec<NodeId>> {
     let mut groups = groups(snapshot, drawn, n_max);
     // A client that only asks for transfers gives up its column before the objects share one.
     if groups.len() > n_max && snapshot.money().is_some() {
@@ -90,17 +109,7 @@ pub(crate) fn arrange(
         let (last, n) = (groups.pop().unwrap_or_default(), groups.len());
         groups[n - 1].extend(last);
     }
-    let names = &snapshot.emphasis.names;
-    let (titles, mut right) = (titles::fit(&groups, names, metrics, width), 0.0);
-    let column = |(nodes, (title, width)): (Vec<NodeId>, (String, f64))| {
-        let badge = match nodes.as_slice() {
-            [NodeId::Client(name)] => names.badge(name.as_str()),
-            _ => None,
-        };
-        right += width;
-        Column { nodes, title, badge, x: right - width / 2.0, width }
-    };
-    groups.into_iter().zip(titles).map(column).collect()
+    groups
 }
 
 fn is_same_kind(a: &NodeId, b: &NodeId) -> bool {

@@ -125,6 +125,8 @@ pub struct Held {
     pub is_at_right: bool,
     /// Whether only Deliver fits beside the message, so that the other buttons open on request.
     pub is_collapsed: bool,
+    /// Whether its row is in view.
+    pub is_visible: bool,
 }
 
 /// A row and its slot.

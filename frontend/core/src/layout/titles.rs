@@ -26,8 +26,7 @@ pub(super) fn fit(
             titles[position] += &format!(" ({})", role(*kind));
         }
     }
-    let needs = titles.iter().map(|title| measure::sans(title, metrics.text).ceil() + PADDING);
-    let needs: Vec<_> = needs.map(|need| need.max(metrics.column_min * SQUEEZE_MAX)).collect();
+    let needs: Vec<_> = titles.iter().map(|title| need(title, metrics)).collect();
     let widths = widths(&needs, width);
     let shorten = |position: usize, end: &str| {
         let room = widths[position] - PADDING - measure::sans(end, metrics.text);
@@ -37,12 +36,27 @@ pub(super) fn fit(
     // Long names often differ only at their end.
     for position in duplicates(&fitted).into_iter().filter(|it| needs[*it] > widths[*it]) {
         let title = &titles[position];
-        fitted[position] = shorten(position, title.get(title.len() - 3..).unwrap_or_default());
+        fitted[position] =
+            shorten(position, title.get(title.len().saturating_sub(3)..).unwrap_or_default());
     }
     for (position, number) in duplicates(&fitted).into_iter().zip(1..) {
         fitted[position] = shorten(position, &format!(" #{number}"));
     }
     fitted.into_iter().zip(widths).collect()
+}
+
+/// Whether no title would be cut.
+pub(super) fn have_room(
+    groups: &[Vec<NodeId>],
+    names: &Names,
+    metrics: Metrics,
+    width: f64,
+) -> bool {
+    groups.iter().map(|nodes| need(&title(nodes, names), metrics)).sum::<f64>() <= width
+}
+
+fn need(title: &str, metrics: Metrics) -> f64 {
+    (measure::sans(title, metrics.text).ceil() + PADDING).max(metrics.column_min * SQUEEZE_MAX)
 }
 
 fn duplicates(titles: &[String]) -> Vec<usize> {

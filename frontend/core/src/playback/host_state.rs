@@ -129,6 +129,22 @@ pub(crate) fn is_partition(fault: &Fault) -> bool {
     fault.action == FaultAction::Unreachable && fault.times.is_none()
 }
 
+pub(crate) fn is_storage_loss(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::Crashed { storage: Some(_), .. })
+}
+
+impl super::Playback {
+    /// How `node` restarts after `cursor` events, as a predicate: `restarts from storage`.
+    pub(crate) fn restart_phrase(&self, node: &NodeId, cursor: usize) -> &'static str {
+        let own = self.slice(0..cursor).rev().filter(|event| event.node == *node);
+        let mut since_start = own.take_while(|it| !matches!(it.kind, TraceKind::Restarted { .. }));
+        match since_start.any(|event| is_storage_loss(&event.kind)) {
+            true => "restarts with empty storage",
+            false => "restarts from storage",
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use crate::test_logs::{lesson, node};
@@ -144,21 +160,5 @@ mod tests {
         };
         assert!(!is_ever_partitioned("the-decision-you-make-twice", "published"));
         assert!(is_ever_partitioned("where-consensus-is-the-answer", "told"));
-    }
-}
-
-pub(crate) fn is_storage_loss(event: &TraceKind) -> bool {
-    matches!(event, TraceKind::Crashed { storage: Some(_), .. })
-}
-
-impl super::Playback {
-    /// How `node` restarts after `cursor` events, as a predicate: `restarts from storage`.
-    pub(crate) fn restart_phrase(&self, node: &NodeId, cursor: usize) -> &'static str {
-        let own = self.slice(0..cursor).rev().filter(|event| event.node == *node);
-        let mut since_start = own.take_while(|it| !matches!(it.kind, TraceKind::Restarted { .. }));
-        match since_start.any(|event| is_storage_loss(&event.kind)) {
-            true => "restarts with empty storage",
-            false => "restarts from storage",
-        }
     }
 }

@@ -108,8 +108,7 @@ impl Names {
         };
         Some(match kind {
             ObjectKind::Server if peers().count() > 1 => format!("server {id}"),
-            ObjectKind::Lease => numbered("lock service"),
-            ObjectKind::Server => numbered("lock server"),
+            ObjectKind::Lease | ObjectKind::Server => numbered("lock service"),
             ObjectKind::Apiserver => numbered("API server"),
             ObjectKind::Transaction => numbered("coordinator"),
             ObjectKind::Account | ObjectKind::Acceptor => capitalize(id),

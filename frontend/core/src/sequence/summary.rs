@@ -20,6 +20,8 @@ pub(crate) struct Summary {
     pub rows: Range<usize>,
     /// Names the parts, with details and without.
     pub labels: [String; 2],
+    /// Whether it is a transfer, or a call that has released its lock.
+    pub is_finished: bool,
 }
 
 /// The runs in `rows`, oldest first.
@@ -31,7 +33,14 @@ pub(crate) fn all(rows: &[Row<'_>], snapshot: &Snapshot) -> Vec<Summary> {
         let end = start + found.as_ref().map_or(1, |(n_rows, _)| *n_rows);
         summaries.extend(found.map(|(_, parts)| {
             let client = rest[0].nodes()[0].name();
-            Summary { rows: start..end, labels: parts.map(|parts| format!("{client}: {parts}")) }
+            let mut arrows = rows[start..end].iter().filter_map(Row::arrow);
+            let is_finished =
+                arrows.any(|it| matches!(it.call.operation, "run" | "release" | "unlock"));
+            Summary {
+                rows: start..end,
+                is_finished,
+                labels: parts.map(|parts| format!("{client}: {parts}")),
+            }
         }));
         start = end;
     }

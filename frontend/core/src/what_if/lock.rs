@@ -155,7 +155,7 @@ impl LockScenario {
                 Self { loses_response: !loses_response, ..self },
             ),
         ];
-        let crash = self.has_lock().then(|| toggle("Crash the lock server", crashes_lock, crash));
+        let crash = self.has_lock().then(|| toggle("Crash the lock service", crashes_lock, crash));
         faults.into_iter().chain(crash).collect()
     }
 

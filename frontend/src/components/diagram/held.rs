@@ -69,6 +69,7 @@ pub(super) fn controls(
             <span
                 class="held-controls"
                 data-at-right=move || row.read().as_ref().is_some_and(|held| held.is_at_right)
+                data-visible=move || row.read().as_ref().is_some_and(|held| held.is_visible)
                 data-collapsed=is_collapsed
             >
                 {button("Deliver", "deliver")}
@@ -87,9 +88,9 @@ pub(super) fn controls(
     content.into_any()
 }
 
-/// Moves a focus that went with its buttons to the next held message, or else to Next.
+/// Moves a focus that went with its buttons to the next held message in view, or else to Next.
 fn pass_focus_on() {
-    let next = document().query_selector(".held-controls button").ok().flatten();
+    let next = document().query_selector(".held-controls[data-visible] button").ok().flatten();
     match next.and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok()) {
         _ if !focus::is_lost() => {}
         Some(next) => drop(next.focus()),

@@ -156,7 +156,13 @@ pub(super) fn object_row(
             actions.into_iter().map(|action| action_control(action, value, on_command)).collect();
         groups.push(group("send request", actions));
     }
-    let heading = wording::title(&target);
+    // These controls write script commands, which use the ID.
+    let names = snapshot.read_untracked().emphasis.names.clone();
+    let heading = match names.role(&target).map(|_| names.title(&target)) {
+        Some(title) if title.eq_ignore_ascii_case(&name) => title,
+        Some(title) => format!("{title} · {name}"),
+        None => wording::title(&target),
+    };
     let restart = for_object("restart @");
     let state = move || {
         let (down, will_crash, has_faults, alarm, offset_ms) = condition.get();

@@ -5,7 +5,8 @@
 use protocol::invariant::Invariant;
 
 use crate::explain::missing_safeguard;
-use crate::playback::verdict::{Damage, Finding, WriteEffect};
+use crate::playback::transfer::Progress;
+use crate::playback::verdict::{Damage, Finding, WriteEffect, transaction_of};
 use crate::playback::{Names, Playback};
 use crate::wording::{capitalize, dollars, earlier_imbalance, keyed_value, signed_dollars};
 
@@ -26,10 +27,28 @@ pub(super) fn sentences(log: &Playback, names: &Names, finding: &Finding) -> Str
             format!("{cause}, and so accepts a stale transfer, and is {}.", twice(*delta))
         }
         (Damage::RepeatedLeg(delta), None) => format!("{violation} {name} is {}.", twice(*delta)),
+        (Damage::NoRecovery, _) if let Some(sentence) = no_recovery(log, names, finding) => {
+            sentence
+        }
+        (Damage::OverdrawnBy(amount), Some(cause)) => {
+            format!("{name} is overdrawn by {}. {cause}.", dollars(*amount))
+        }
         (Damage::TwoLeaders, _) => format!("{violation} There are now two leaders."),
         (_, Some(cause)) => format!("{violation} {cause}."),
         (_, None) => violation.clone(),
     }
+}
+
+fn no_recovery(log: &Playback, names: &Names, finding: &Finding) -> Option<String> {
+    let event = log.at(finding.index);
+    let progress = Progress::of(&log.snapshot_at(finding.index), transaction_of(event)?.clone());
+    let stuck = progress.in_doubt.iter().map(|account| names.phrase(account));
+    Some(format!(
+        "{} {}, leaving {} in doubt with no automatic recovery.",
+        capitalize(&names.phrase(&event.node)),
+        missing_safeguard::lost_recovery(&event.kind),
+        stuck.reduce(|list, name| format!("{list} and {name}"))?
+    ))
 }
 
 fn of_write(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> String {

@@ -5,7 +5,7 @@ use protocol::transaction::Decision;
 
 use super::history::{History, is_decision, is_yes_vote};
 use super::{Answer, write};
-use crate::explain::missing_safeguard::newer_access;
+use crate::explain::missing_safeguard::{lost_recovery, newer_access};
 use crate::playback::transfer::coordinator;
 use crate::playback::verdict::{Damage, Finding, transaction_of};
 use crate::playback::{Status, is_storage_loss};
@@ -84,11 +84,7 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
             .citing([other])
         }
         Damage::NoRecovery => {
-            let fault = if is_storage_loss(history.kind(index)) {
-                "lost its log"
-            } else {
-                "crashed with no alarm set"
-            };
+            let fault = lost_recovery(history.kind(index));
             Answer::new(format!(
                 "{object} {fault}, so it won't finish the transaction by itself. A \
                  participant that voted yes can't decide alone, and stays in doubt."

@@ -115,7 +115,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
         ),
         "notice_lost_storage" => (
             "no token reuse",
-            "After losing its storage, the lease authority resumes above any token it could \
+            "After losing its storage, the lock service resumes above any token it could \
              have issued.",
             "Leader paper §5",
             "FC-27",

@@ -23,7 +23,7 @@ impl Metrics {
     pub(super) fn of(width: f64) -> Self {
         let is_compact = width < COMPACT_WIDTH;
         let (text, pitch, column_min) =
-            if is_compact { (12.0, 24.0, 68.0) } else { (14.0, 26.0, 86.0) };
+            if is_compact { (12.0, 24.0, 65.0) } else { (14.0, 26.0, 86.0) };
         Self { is_compact, text, pitch, head: 24.0, card: 0.0, column_min }
     }
 

@@ -219,7 +219,9 @@ fn draw_arrow(
     }
     let label = (x - width / 2.0, x + width / 2.0);
     let whole = (from.min(to).min(label.0), from.max(to).max(label.1));
-    entry.held = row.held().map(|number| held(grid, &arrow.legs[0].from, number, [whole, label]));
+    entry.held = row
+        .held()
+        .map(|number| held(grid, entry.slot, &arrow.legs[0].from, number, [whole, label]));
     group
 }
 
@@ -359,12 +361,18 @@ fn with_members(grid: &Grid, arrow: &Arrow<'_>, label: &str) -> String {
 
 /// Places a held message's buttons. They keep clear of its whole extent if they can, and else of its
 /// label. They line up at the left edge wherever they fit there.
-fn held(grid: &Grid, from: &NodeId, number: u64, extents: [(f64, f64); 2]) -> Held {
+fn held(grid: &Grid, slot: usize, from: &NodeId, number: u64, extents: [(f64, f64); 2]) -> Held {
     let rooms = extents.map(|(left, right)| [left - MARGIN, grid.view.width - right - MARGIN]);
     let is_collapsed = grid.metrics.is_compact || rooms[0].iter().all(|it| *it < CONTROLS_WIDTH);
     let fits = |room: &f64| *room >= controls_width(is_collapsed);
     let is_at_right = rooms.iter().find_map(|sides| sides.iter().position(fits)) == Some(1);
-    Held { from: from.clone(), number, is_at_right, is_collapsed }
+    Held {
+        from: from.clone(),
+        number,
+        is_at_right,
+        is_collapsed,
+        is_visible: grid.is_visible(slot),
+    }
 }
 
 /// The room that a held message's buttons need.

@@ -61,9 +61,12 @@ pub(super) fn n_before(slots: &[Slot], all: &[Row<'_>], index: usize) -> usize {
     slots.partition_point(|slot| all[slot.rows.end - 1].index < index)
 }
 
-/// Where the story starts. A script's setup is above it, and out of view at first.
+/// Where the story starts. A script's setup is above it, and out of view at first, up to a lock
+/// or a fault that it leaves in place.
 pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
-    log.steps_before(snapshot.cursor).first().map_or(0, |first| first.start)
+    let start = log.steps_before(snapshot.cursor).first().map_or(0, |first| first.start);
+    let lasting = log.intervals().before(start).iter().find(|it| it.is_open_at(start));
+    lasting.map_or(start, |interval| interval.start)
 }
 
 /// Replaces runs of slots with their summaries, oldest first, until the story fits. The latest step
@@ -79,6 +82,7 @@ pub(super) fn shrink(
     let latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1));
     let [mut n_story, mut n_latest] =
         [story, latest].map(|start| slots.len() - n_before(slots, all, start));
+    let mut top = all.partition_point(|row| row.index < story);
     for run in summary::all(all, snapshot) {
         let own = &all[run.rows.clone()];
         let is_latest = own[own.len() - 1].index >= latest;
@@ -92,6 +96,10 @@ pub(super) fn shrink(
         let (Some(label), Ok(first), Ok(last), true) = (label, first, last, is_in_one_part) else {
             continue;
         };
+        // A finished run at the top may scroll away, rather than make a later one shrink too.
+        if run.is_finished && run.rows.start == top {
+            (top, n_story) = (run.rows.end, n_story - 1);
+        }
         n_story -= last - first;
         n_latest -= if is_latest { last - first } else { 0 };
         // A run that the reader has opened still counts, so that no other one closes in its place.

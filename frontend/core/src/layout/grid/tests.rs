@@ -274,7 +274,7 @@ fn column_names(grid: &Grid) -> String {
 fn a_coordinator_stands_between_its_participants() {
     let blocked = |frame| column_names(&grid_of("the-coordinator-dies decided", "second", frame));
     assert_eq!(blocked(FRAMES[0]), "App alice tx-1 bob tx-2 carol");
-    assert_eq!(blocked(FRAMES[2]), "App alice tx-1+tx-2 bob carol");
+    assert_eq!(blocked(FRAMES[2]), "App alice tx-1 bob tx-2 carol");
     let three = grid_of("blast-radius own", "dies", FRAMES[0]);
     assert_eq!(column_names(&three), "App alice tx-1 bob carol tx-2 dave erin tx-3 frank");
 }

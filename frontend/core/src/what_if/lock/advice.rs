@@ -32,7 +32,7 @@ impl LockScenario {
         }
         let mut advice = self.guarantee();
         if self.crashes_lock && self.design == Design::Fencing {
-            advice.text += " After its crash, this lock server skips to a far higher token. Redis's \
+            advice.text += " After its crash, this lock service skips to a far higher token. Redis's \
                             INCR can repeat an old one instead.";
         }
         let safeguard = match self.design {

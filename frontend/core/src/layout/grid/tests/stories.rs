@@ -43,7 +43,7 @@ fn the_oldest_call_shrinks_first_and_only_when_rows_do_not_fit() {
     };
     let calls =
         ["B: acquire, read, write $100, release", "B: acquire, read $100, write $120, release"];
-    for (height, n) in [(600.0, 0), (450.0, 1), (350.0, 2)] {
+    for (height, n) in [(600.0, 0), (450.0, 1), (390.0, 1), (350.0, 2)] {
         assert_eq!(texts(&summaries(height, Reading::default())), calls[..n]);
     }
     let opened = summaries(450.0, Reading::default()).remove(0).events;
