@@ -31,7 +31,7 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     const lesson = new LessonPage(page);
     await lesson.open("a-transfer-under-a-lease?rules=bare&step=wakes");
     await lesson.answer(/./);
-    await lesson.diagram.getByLabel(/^Anna: .*paid twice/).waitFor();
+    await lesson.diagram.getByLabel(/^Anna: balance.*paid twice/).waitFor();
     await lesson.diagram.getByRole("img", { name: "Anna: paid twice" }).waitFor();
     // The total is unchanged, and would seem to deny the damage.
     assert.equal(await lesson.stake.innerText(), "✕ stale write");
@@ -76,7 +76,7 @@ test("the arrow keys reach a row, Enter opens its request, and the row and the c
   browser.visit(LAPTOP, async (page) => {
     const lesson = await afterStaleWrite(page);
     const drawing = lesson.diagram.locator(".stage-drawing");
-    const row = lesson.diagram.getByRole("button", { name: /^B to Lock service: release/ });
+    const row = lesson.diagram.getByRole("button", { name: /^B to Lock service: release/ }).last();
     assert.ok((await drawing.boundingBox()).height >= 0.75 * LAPTOP.viewport.height);
 
     await lesson.diagram.getByRole("button", { name: /^A to Ledger: write \$95/ }).press("ArrowUp");

@@ -147,14 +147,14 @@ test("a manual request after a step does not change its grade", () =>
     await lesson.answer(/./);
     const right = page.locator(".option[data-state=right]");
     const before = await right.innerText();
-    await inject(page, /ledger/, async (row) => {
+    await inject(page, /Ledger/, async (row) => {
       await row.getByRole("button", { name: /≥/ }).click();
       await row.getByRole("button", { name: /≥/, pressed: true }).waitFor();
     });
     for (const client of [/^B$/, /^A$/]) {
       await inject(page, client, (row) => row.getByRole("button", { name: /^Write/ }).click());
     }
-    await lesson.diagram.getByRole("button", { name: /^ledger to A: rejected/ }).waitFor();
+    await lesson.diagram.getByRole("button", { name: /^Ledger to A: rejected/ }).waitFor();
     await lesson.settled();
     assert.equal(await right.innerText(), before);
   }));

@@ -156,7 +156,7 @@ test("the bar summarizes the latest request, and opens it", () =>
 
     // Playback pauses on the rejection, before its response.
     await lesson.openLiveAt(REPLIES.step("deposed", "keys"));
-    await lesson.diagram.getByRole("button", { name: /^ledger to A: rejected: token/ }).waitFor();
+    await lesson.diagram.getByRole("button", { name: /^Ledger to A: rejected: token/ }).waitFor();
     await lesson.settled();
     assert.match(await inspector.latest.innerText(), /ledger\/write\s+→ 200 fenced · \d+ ms$/);
 

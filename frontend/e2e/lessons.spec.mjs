@@ -36,7 +36,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     await lesson.startPartTwo();
     await lesson.runTo(FENCED_WRITE);
     const card = await lesson.rejection();
-    assert.match(card, /Fenced by resource ledger/);
+    assert.match(card, /Fenced by the ledger/);
     assert.match(card, /95/);
     assert.equal(await lesson.broken.count(), 0);
     assert.match(await lesson.tables(), /balance\s+120/);
@@ -53,7 +53,7 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     assert.match(await lesson.tables(), /token\s+4/);
     await lesson.runTo(fence.step("stale"));
     await lesson.answer(/./);
-    assert.match(await lesson.rejection(), /Fenced by resource ledger/);
+    assert.match(await lesson.rejection(), /Fenced by the ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
     await caption.getByText(/rejects token 2/).waitFor();

@@ -88,12 +88,12 @@ const areHeld = (page, n) => page.waitForFunction((n) => document.querySelectorA
 test("a waiting message is delivered, doubled and dropped by hand", () =>
   browser.visit({}, async (page) => {
     const { lesson, tray } = await messagesThatWait(page);
-    await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).click();
+    await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from Coordinator to Bob" }).click();
     await areHeld(page, 3);
-    await tray.getByRole("button", { name: "Drop: PREPARE -$10 from t to bob" }).last().click();
+    await tray.getByRole("button", { name: "Drop: PREPARE -$10 from Coordinator to Bob" }).last().click();
     await areHeld(page, 2);
-    await tray.getByRole("button", { name: "Deliver: PREPARE +$10 from t to alice" }).click();
-    await tray.getByRole("button", { name: "Deliver: YES from alice to t" }).waitFor();
+    await tray.getByRole("button", { name: "Deliver: PREPARE +$10 from Coordinator to Alice" }).click();
+    await tray.getByRole("button", { name: "Deliver: YES from Alice to Coordinator" }).waitFor();
     assert.match(await lesson.tables(), /prepared/);
     await assertAccessible(page, "messages that wait");
   }));
@@ -102,7 +102,7 @@ test("whatever moment a button is pressed at, it does what it says", () =>
   browser.visit({}, async (page) => {
     const { tray } = await messagesThatWait(page);
     // The first press comes while the page is idle, and each later one while a request is in flight.
-    const duplicate = () => tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from t to bob" }).first().click();
+    const duplicate = () => tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from Coordinator to Bob" }).first().click();
     let nPresses = 1;
     await page.route("**/api/labs/**", async (route) => {
       if (route.request().method() === "POST" && nPresses < 8) {

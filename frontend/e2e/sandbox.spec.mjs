@@ -67,7 +67,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await openExample(page);
     await page.getByRole("button", { name: /^READY.*Simulate$/ }).click();
     await bench.act("A acquire orders ttl=10min", /with token 1/);
-    await bench.act("A claim ledger", /claims resource ledger/);
+    await bench.act("A claim ledger", /claims the ledger/);
     await page.locator("[data-add=client]").click();
     await page.getByRole("button", { name: /^client C/ }).waitFor();
     await bench.act("pause A", /A pauses/);
@@ -201,7 +201,7 @@ step one "A, and then B"
   wait until orders expires
   B acquire orders ttl=1h`);
     await page.getByTestId("play-all").click();
-    await bench.says("Lease orders is granted to client B for 60 min with token 2.");
+    await bench.says("The lease is granted to client B for 60 min with token 2.");
     await page.getByText("This script waits for 60 min, which only the simulator can skip.").waitFor();
     // Whoever does something else at an earlier step tells another story, and keeps this one.
     await bench.part("scene");

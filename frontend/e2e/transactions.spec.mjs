@@ -27,7 +27,7 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
 
     await lesson.run();
-    assert.match(await lesson.rejection(), /Participant bob votes no.*\$120.*\$100/is);
+    assert.match(await lesson.rejection(), /Bob votes no.*\$120.*\$100/is);
 
     await lesson.run();
     assert.match(await stage.innerText(), /COMMIT\s+done/);
@@ -96,7 +96,7 @@ test("the moment of the crash is chosen in a picture, and decides who is in doub
     await lesson.ready();
     assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is logged");
     await lesson.run();
-    assert.match(await stage.innerText(), /tx-1\s+undecided/);
+    assert.match(await stage.innerText(), /Coordinator\s+undecided/);
     assert.doesNotMatch(await stage.locator(".stage-drawing").textContent(), /in doubt/);
     await stage.getByText(/no participant is in doubt/).waitFor();
     await lesson.runToEnd();
@@ -126,8 +126,8 @@ test("delivering a message early does not disturb the next step", () =>
     const lesson = new LessonPage(page);
     await lesson.openLiveAt((await publishedLesson("two-accounts-one-decision")).step("ask"));
     const waiting = lesson.diagram;
-    await waiting.getByRole("button", { name: "Deliver: PREPARE +$30 from tx-1 to bob" }).click();
-    await waiting.getByRole("button", { name: "Deliver: YES from bob to tx-1" }).waitFor();
+    await waiting.getByRole("button", { name: "Deliver: PREPARE +$30 from Coordinator to Bob" }).click();
+    await waiting.getByRole("button", { name: "Deliver: YES from Bob to Coordinator" }).waitFor();
     await lesson.predict(/because he hasn't received the decision/);
     assert.match(await lesson.prediction.innerText(), /^Correct/i);
     await lesson.run();
