@@ -27,7 +27,8 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
                 (Advance::Reveal.label(), "runs the step and shows the answer")
             }
             vote => {
-                let advance = vote.unwrap_or(Advance::CloseVoting);
+                // Until the room has opened the vote, a press cannot close it.
+                let advance = vote.unwrap_or(Advance::Ignore { is_open: true });
                 return (advance.label(), advance.effect(connection));
             }
         },
