@@ -75,7 +75,8 @@ test("a swipe brings back older rows", () =>
     await history.scrollIntoViewIfNeeded();
     const { y } = await history.boundingBox();
     const input = await context.newCDPSession(page);
-    const touch = (type, ...ys) => input.send("Input.dispatchTouchEvent", { type, touchPoints: ys.map((dy) => ({ x: 200, y: y + dy })) });
+    const touch = (type, ...ys) =>
+      input.send("Input.dispatchTouchEvent", { type, touchPoints: ys.map((dy) => ({ x: 200, y: y + dy })) });
     await touch("touchStart", 10);
     for (let dy = 30; dy <= 210; dy += 20) await touch("touchMove", dy);
     await touch("touchEnd");
@@ -110,7 +111,10 @@ test("Why? answers first, and marks the evidence however far back it is", () =>
     await diagram.getByRole("button", { name: "Why?" }).click();
     const why = page.getByRole("dialog", { name: "Why?" });
     await diagram.locator(".marked").getByText("read: $100").waitFor();
-    assert.match(await why.innerText(), /^Why\?\s+Client A.*\$95[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/);
+    assert.match(
+      await why.innerText(),
+      /^Why\?\s+Client A.*\$95[^]*A to Ledger: read: \$100\nB to Ledger: write \$120[^]*\$95[^]*Invariants/,
+    );
     const [answer, drawing] = [await why.boundingBox(), await diagram.boundingBox()];
     assert.ok(answer.x + answer.width <= drawing.x);
     await why.getByRole("button", { name: "Close" }).click();
@@ -142,6 +146,9 @@ test("the toolbar shares the site header without covering it", () =>
       const controls = page.locator(".site-sections a, .site-header > .button, .toolbar > :not(dialog):visible");
       const boxes = await controls.evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
       const sorted = boxes.toSorted((a, b) => a.left - b.left);
-      assert.ok(sorted.every((box, n) => box.bottom <= 40 && box.left >= (sorted[n - 1]?.right ?? 0)), url);
+      assert.ok(
+        sorted.every((box, n) => box.bottom <= 40 && box.left >= (sorted[n - 1]?.right ?? 0)),
+        url,
+      );
     }
   }));

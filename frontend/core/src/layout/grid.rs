@@ -16,6 +16,7 @@ use super::shape::{Group, Rect};
 use crate::playback::{Badge, Names, Playback, Snapshot};
 use crate::sequence::{self, Part, Row, labels};
 
+mod arrows;
 mod bars;
 mod ground;
 mod metrics;
@@ -245,7 +246,7 @@ impl Grid {
         }
         self.ground = ground::draw(&self);
         self.bars = bars::draw(&self, log, snapshot, &placed);
-        self.links = rows::links(&self, &placed);
+        self.links = arrows::links(&self, &placed);
         self
     }
 
@@ -281,7 +282,7 @@ impl Grid {
             && row.arrow().is_some_and(|it| it.part != Part::Response && it.departure.is_none())
             && (entry.slot == self.first_slot || previous.and_then(Row::client) != row.client());
         if let Some(group) = entry.group.as_mut().filter(|_| begins_turn && !is_summary) {
-            rows::sign(self, row, group);
+            arrows::sign(self, row, group);
         }
         entry
     }

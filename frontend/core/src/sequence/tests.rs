@@ -229,3 +229,10 @@ fn a_participant_that_votes_again_after_committing_is_not_labeled_in_doubt() {
         rows.iter().filter(|row| row.is_accepted_prepare() && row.nodes().contains(&&alice));
     assert_eq!(votes.map(|row| row.begins_doubt).collect::<Vec<_>>(), [true, false]);
 }
+
+#[test]
+fn a_long_setup_starts_out_of_view_and_never_shrinks() {
+    let calls = "A acquire orders ttl=1h\nA write ledger balance=1\nA release orders\n".repeat(4);
+    let log = run(&format!("{LEASE}{calls}"), "pause A");
+    assert_eq!(visible_rows(&log, &log.snapshot_at(log.len())), ["A: pauses"]);
+}

@@ -1,7 +1,7 @@
 //! Draws the intervals: a bar on a lifeline for a lock, a batch, a pause, a crash or a doubt, and a wall
 //! beside it for a partition.
 
-use super::rows::line_y;
+use super::arrows::line_y;
 use super::{Bar, Grid, Placed, WALL_DISTANCE};
 use crate::layout::shape::{Group, Rect};
 use crate::playback::intervals::{Interval, IntervalKind};

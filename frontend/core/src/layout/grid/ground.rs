@@ -5,6 +5,9 @@ use crate::layout::measure;
 use crate::layout::shape::{Group, Rect};
 use crate::playback::Tone;
 
+/// The room for the arrow that leads to earlier rows.
+const NAMES_LEFT: f64 = 10.0;
+
 pub(super) fn draw(grid: &Grid) -> Vec<Group> {
     let (head, width) = (grid.metrics.head, grid.view.width);
     let mut ground = Group::new("ground", Tone::Plain);
@@ -42,7 +45,8 @@ pub(super) fn draw(grid: &Grid) -> Vec<Group> {
     }
     let names = grid.columns.iter().map(|column| {
         let mut name = Group::new("head", Tone::Plain).of(column.badge);
-        name.text("name", (column.x, head - 7.0), grid.metrics.text, column.title.clone());
+        let x = column.x.max(NAMES_LEFT + measure::sans(&column.title, grid.metrics.text) / 2.0);
+        name.text("name", (x, head - 7.0), grid.metrics.text, column.title.clone());
         name
     });
     [ground].into_iter().chain(names).collect()

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use protocol::trace::TraceKind;
 
-use super::{Grid, rows};
+use super::{Grid, arrows, rows};
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::sequence::{Content, End, Note, Part, Row, labels, summary};
 
@@ -24,7 +24,9 @@ pub(super) fn assign(grid: &Grid, all: &[Row<'_>], snapshot: &Snapshot) -> Vec<S
     for (position, row) in all.iter().enumerate() {
         let fits = |request: usize| {
             let [label, change] = [request, position].map(|it| labels::label(all, it, snapshot));
-            all[request].arrow().is_some_and(|it| rows::has_room_beyond(grid, it, &label, &change))
+            all[request]
+                .arrow()
+                .is_some_and(|it| arrows::has_room_beyond(grid, it, &label, &change))
         };
         match slots.last_mut() {
             Some(last) if causes(&all[position - 1], row) && fits(position - 1) => {
@@ -79,7 +81,7 @@ pub(super) fn shrink(
     slots: &mut Vec<Slot>,
 ) {
     let story = story_start(log, snapshot);
-    let latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1));
+    let latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1)).max(story);
     let [mut n_story, mut n_latest] =
         [story, latest].map(|start| slots.len() - n_before(slots, all, start));
     let mut top = all.partition_point(|row| row.index < story);

@@ -182,7 +182,7 @@ fn check_buttons(grid: &Grid, place: &str) {
             let Shape::Text { x, size, text, .. } = shape else { continue };
             let from_edge = if held.is_at_right { grid.view.width - x } else { *x };
             let room = from_edge - measure::sans(text, *size) / 2.0;
-            let needed = rows::controls_width(held.is_collapsed);
+            let needed = arrows::controls_width(held.is_collapsed);
             assert!(room >= needed, "{place}: buttons cover “{text}”");
         }
     }
