@@ -142,8 +142,9 @@ impl Grid {
         let (mut grid, all, mut slots) = Self::begin(log, snapshot, view);
         let height = grid.view.height;
         grid.n_slots = grid.metrics.n_slots(height);
-        slots::shrink(&grid, log, snapshot, &all, &mut slots);
-        let n_setup = slots::n_before(&slots, &all, slots::story_start(log, snapshot));
+        let story = slots::story_start(log, snapshot);
+        slots::shrink(&grid, log, snapshot, &all, story, &mut slots);
+        let n_setup = slots::n_before(&slots, &all, story);
         // A button must stay under the pointer when a row is added.
         if !grid.view.has_controls || all.iter().all(|row| row.held().is_none()) {
             grid.metrics.spread(height, grid.n_slots.min(slots.len() - n_setup));

@@ -63,24 +63,25 @@ pub(super) fn n_before(slots: &[Slot], all: &[Row<'_>], index: usize) -> usize {
     slots.partition_point(|slot| all[slot.rows.end - 1].index < index)
 }
 
-/// Where the story starts. A script's setup is above it, and out of view at first, up to a lock
-/// or a fault that it leaves in place.
+/// Where the story starts. A script's setup is above it, and out of view at first, up to a lock,
+/// a fault or an unanswered request that it leaves in place.
 pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
     let start = log.steps_before(snapshot.cursor).first().map_or(0, |first| first.start);
     let lasting = log.intervals().before(start).iter().find(|it| it.is_open_at(start));
-    lasting.map_or(start, |interval| interval.start)
+    let requests = log.snapshot_at(start).open_trips.into_iter().map(|trip| trip.message.sent);
+    requests.chain(lasting.map(|interval| interval.start)).fold(start, usize::min)
 }
 
-/// Replaces runs of slots with their summaries, oldest first, until the story fits. The latest step
-/// shrinks only if it does not fit by itself, and the latest row never does.
+/// Replaces runs of slots with their summaries, oldest first, until those from the event `story` on
+/// fit. The latest step shrinks only if it does not fit by itself, and the latest row never does.
 pub(super) fn shrink(
     grid: &Grid,
     log: &Playback,
     snapshot: &Snapshot,
     all: &[Row<'_>],
+    story: usize,
     slots: &mut Vec<Slot>,
 ) {
-    let story = story_start(log, snapshot);
     let latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1)).max(story);
     let [mut n_story, mut n_latest] =
         [story, latest].map(|start| slots.len() - n_before(slots, all, start));

@@ -77,11 +77,12 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
         assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
     }
     check_senders(log, &rows, place);
+    let story = slots::story_start(log, snapshot);
     // The timers of a lesson's earlier scenario keep running, but are no part of this story.
     rows.retain(|row| {
         let is_timer = row.is_inquiry() || row.arrow().is_none();
         let is_elsewhere = row.nodes().into_iter().any(|node| !snapshot.shows(node));
-        let is_setup = row.index < slots::story_start(log, snapshot);
+        let is_setup = row.index < story;
         !(is_elsewhere && (is_timer || is_setup))
     });
     for frame in FRAMES {

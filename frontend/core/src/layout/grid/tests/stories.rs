@@ -4,7 +4,7 @@ use lessons::script::parse;
 
 use super::*;
 use crate::explain::why;
-use crate::test_logs::play;
+use crate::test_logs::{play, shortest_win};
 
 fn read(log: &Playback, snapshot: &Snapshot, frame: (f64, f64), reading: Reading) -> Grid {
     Grid::new(log, snapshot, View { reading, ..view(frame) })
@@ -151,5 +151,16 @@ fn why_marks_the_rows_of_its_evidence_and_shows_the_first() {
             let first = grid.entries.iter().find(|entry| entry.is_marked);
             assert!(first.is_some_and(|it| it.group.is_some()), "{} {}", lesson.name, step.step);
         }
+    }
+}
+
+#[test]
+fn a_challenge_shows_the_request_with_which_its_setup_began_the_story() {
+    for (slug, first) in [
+        ("lose-an-update", "A to Lock service: acquire"),
+        ("decide-twice", "App to Coordinator: transfer"),
+    ] {
+        let (_, log) = shortest_win(slug);
+        assert_in_order(&visible_rows(&log, &log.snapshot_at(log.steps()[1].start)), &[first]);
     }
 }
