@@ -8,6 +8,7 @@ use super::lab::is_healthy;
 use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::transfer::awaited_legs;
+use crate::playback::transfer::coordinator;
 use crate::wording::{capitalize, dollars};
 
 const AMOUNT: i64 = 30;
@@ -160,7 +161,7 @@ pub(super) fn record(account: &Object) -> Option<&AccountRecord> {
 
 /// The coordinator of a transaction.
 pub(super) fn coordinator_of<'a>(lab: &'a Lab<'_>, transaction: &Name) -> Option<&'a Object> {
-    lab.state.object(&NodeId::Object(ObjectKind::Transaction, transaction.clone()))
+    lab.state.object(&coordinator(transaction))
 }
 
 pub(super) fn owner(account: &Object) -> String {

@@ -32,7 +32,7 @@ const MARGIN: f64 = 4.0;
 /// The distance between a lifeline and the wall that cuts it off.
 const WALL_DISTANCE: f64 = 16.0;
 /// The most rows in a diagram of a whole run.
-pub const WHOLE_ROWS_MAX: usize = 200;
+const WHOLE_ROWS_MAX: usize = 200;
 /// How many times a diagram of a whole run reaches further back for them.
 const WHOLE_EXTENSIONS: usize = 15;
 
@@ -278,11 +278,14 @@ impl Grid {
         }
         // A client's letter marks where its turn begins.
         let previous =
-            all[..start].iter().rfind(|it| it.arrow().is_some() && it.client().is_some());
-        let begins_turn = snapshot.clients.len() > 1
-            && row.arrow().is_some_and(|it| it.part != Part::Response && it.departure.is_none())
-            && (entry.slot == self.first_slot || previous.and_then(Row::client) != row.client());
-        if let Some(group) = entry.group.as_mut().filter(|_| begins_turn && !is_summary) {
+            || all[..start].iter().rfind(|it| it.arrow().is_some() && it.client().is_some());
+        let begins_turn = || {
+            snapshot.clients.len() > 1
+                && row.arrow().is_some_and(|it| it.part != Part::Response && it.departure.is_none())
+                && (entry.slot == self.first_slot
+                    || previous().and_then(Row::client) != row.client())
+        };
+        if let Some(group) = entry.group.as_mut().filter(|_| !is_summary && begins_turn()) {
             arrows::sign(self, row, group);
         }
         entry

@@ -12,6 +12,7 @@ use super::Playback;
 use super::emphasis::{Consequence, Tone};
 use super::object::{Object, State};
 use super::snapshot::Snapshot;
+use super::transfer::coordinator;
 use super::verdict::{Finding, Verdict};
 use crate::wording::dollars;
 
@@ -183,7 +184,7 @@ fn changes_state(event: &TraceEvent, node: &NodeId) -> bool {
 fn stuck_in_doubt(account: &Object, snapshot: &Snapshot) -> Option<Consequence> {
     let mut amount = 0_i64;
     for (transaction, hold) in account.record_of::<Account>()?.in_doubt() {
-        let coordinator = NodeId::Object(ObjectKind::Transaction, transaction.clone());
+        let coordinator = coordinator(transaction);
         let is_cut_off = snapshot.crashed.contains(&coordinator) || account.host.is_partitioned();
         // With a termination protocol, a participant can decide without the coordinator.
         let is_blocked = match hold.termination {

@@ -15,6 +15,7 @@ use super::client::{Belief, Client, Majority};
 use super::emphasis::Emphasis;
 use super::lookup::position;
 use super::object::{Lease, Object, State};
+use super::transfer::coordinator;
 use super::trip::Trip;
 
 /// A lab's state at a cursor.
@@ -121,8 +122,7 @@ impl Snapshot {
 
     /// Whether the transaction belongs to an earlier scenario, so that its coordinator is not drawn.
     pub(crate) fn is_earlier_transaction(&self, name: &Name) -> bool {
-        self.emphasis.scenario_start > 0
-            && self.object(&NodeId::Object(ObjectKind::Transaction, name.clone())).is_none()
+        self.emphasis.scenario_start > 0 && self.object(&coordinator(name)).is_none()
     }
 
     /// The lease with this node.

@@ -95,7 +95,7 @@ fn same_inquiry(earlier: &[Row<'_>], row: &Row<'_>) -> Option<usize> {
 /// has one row, which must not show it reaching a member that is still down.
 fn put_restarts_first(rows: &mut [Row<'_>]) {
     for position in 0..rows.len() {
-        let Content::Note(_, Note::Event(event)) = rows[position].content else { continue };
+        let Some(event) = rows[position].noted() else { continue };
         if !matches!(event.kind, TraceKind::Restarted { .. }) || !is_quorum_member(&event.node) {
             continue;
         }

@@ -89,7 +89,8 @@ fn call(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
 
 /// Whether a later row shows the response to the first row, or the damage that it did.
 fn has_sequel(rows: &[Row<'_>]) -> bool {
-    let mut later = rows[1..].iter();
+    let last = rows[0].events.iter().max();
+    let mut later = rows[1..].iter().take_while(|row| Some(&row.index) <= last);
     later.any(|row| {
         matches!(row.content, Content::Arrow(_) | Content::Note(_, Note::Damage(_)))
             && rows[0].events.contains(&row.index)

@@ -1,6 +1,5 @@
 //! Explains rejections by a Paxos Commit acceptor.
 
-use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::acceptor::{Acceptor, AcceptorInput};
 use protocol::transaction::message::Message;
@@ -9,6 +8,7 @@ use crate::kinds::fact::{Fact, fact};
 use crate::kinds::rerun::Rerun;
 use crate::kinds::rule_info::RuleInfo;
 use crate::playback::Object;
+use crate::playback::transfer::coordinator;
 
 /// The rejected input and the state that it conflicted with.
 pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
@@ -19,7 +19,7 @@ pub(crate) fn facts(_: &Object, event: &TraceKind) -> Option<(Fact, Fact)> {
 /// Reruns the rejected ballot. The event omits the votes, so this sends a request for a promise.
 pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKind>> {
     let TraceKind::BallotRefused { transaction, ballot, .. } = &event.kind else { return None };
-    let (from, ballot) = (NodeId::Object(ObjectKind::Transaction, transaction.clone()), *ballot);
+    let (from, ballot) = (coordinator(transaction), *ballot);
     let request = Message::Ballot { transaction: None, ballot };
     rerun.events::<Acceptor>(AcceptorInput::Received(from, request))
 }

@@ -1,6 +1,5 @@
 //! A participant's labels and card in the diagram.
 
-use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 use protocol::transaction::account::{Account, AccountRecord, HoldState};
 use protocol::transaction::coordinator::TxnCoordinator;
@@ -9,6 +8,7 @@ use protocol::transaction::message::Answer;
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Moment};
 use crate::kinds::resource::rejected_write::fenced;
+use crate::playback::transfer::coordinator;
 use crate::playback::{Code, Consequence, Object, Snapshot, Tone};
 use crate::wording::{decision_name, dollars, short_token, signed_dollars};
 
@@ -84,7 +84,7 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
 /// transfer has had only one epoch, and once it has ended there without damage.
 fn known_epoch(snapshot: &Snapshot, account: &Object, record: &AccountRecord) -> Option<u64> {
     let (txn, hold) = record.holds.iter().max_by_key(|(_, hold)| hold.since_ms)?;
-    let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, txn.clone()));
+    let coordinator = snapshot.object(&coordinator(txn));
     let coordinator_record = coordinator.and_then(|object| object.record_of::<TxnCoordinator>());
     let latest_epoch = coordinator_record.map_or(0, |record| record.fence).max(hold.fence);
     let matters =
@@ -122,6 +122,7 @@ fn shares(amounts: [i64; 3], scale: i64) -> [f64; 3] {
 
 #[cfg(test)]
 mod tests {
+    use protocol::ids::NodeId;
     use protocol::trace::TraceEvent;
 
     use super::*;

@@ -9,6 +9,7 @@ use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
 
 use super::ledger::{Ledgers, WriteEffect};
+use crate::playback::transfer::coordinator;
 use crate::playback::{Snapshot, State};
 
 /// What a violation did to one object.
@@ -225,7 +226,7 @@ fn committed_legs<'a>(
 /// Finds the participant that did not apply its part of a transaction that others committed.
 fn unmatched_leg(event: &TraceEvent, snapshot: &Snapshot) -> Option<(NodeId, Damage)> {
     let name = transaction_of(event)?;
-    let coordinator = snapshot.object(&NodeId::Object(ObjectKind::Transaction, name.clone()))?;
+    let coordinator = snapshot.object(&coordinator(name))?;
     let State::Transaction(transaction) = &coordinator.state else { return None };
     transaction.legs.iter().find_map(|leg| {
         let account = NodeId::Object(ObjectKind::Account, leg.account.clone());
