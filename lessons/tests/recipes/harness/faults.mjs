@@ -32,17 +32,22 @@ export const FAULTS = {
 export const PAUSE = "pauses before";
 export const SLOW_COMMIT = "commits slowly at";
 
-/** Keeps a statement uncommitted, so that another one overlaps it. Only a row lock protects against that. */
+/**
+ * Keeps a statement uncommitted, so that another one overlaps it. Only a row lock protects against that.
+ * The caller continues after the one that it blocked, or the two would race and the schedule could not be repeated.
+ */
 async function commitSlowly({ service, args, send, stall }, pool) {
   if (service !== "db") return send();
   const connection = await pool.connect();
+  let overlapping;
   try {
     await connection.query("BEGIN");
     const result = await connection.query(...args);
-    await stall();
+    ({ overlapping } = await stall());
     return result;
   } finally {
     await connection.query("COMMIT").finally(() => connection.release());
+    await overlapping;
   }
 }
 
@@ -89,8 +94,8 @@ export async function startWithFault(world, attempt, fault, step) {
     return inject({ ...request, ...controls }, world.db);
   });
   const ended = Promise.race([attempt(clients), killed.promise]);
-  call.resume = () => {
-    resumed.resolve();
+  call.resume = (overlapping) => {
+    resumed.resolve({ overlapping });
     return ended;
   };
   await Promise.race([stalled.promise, ended]);
