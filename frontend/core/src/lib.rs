@@ -13,6 +13,7 @@ pub mod kinds;
 pub mod layout;
 pub mod narration;
 pub mod playback;
+pub mod program;
 pub mod requests;
 pub mod sequence;
 pub mod session;

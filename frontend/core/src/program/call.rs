@@ -1,0 +1,150 @@
+//! Interprets a program, one request at a time.
+
+use lessons::client::Outcome;
+use lessons::script::duration_text;
+use protocol::fence::FenceReply;
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::lease::LeaseReply;
+use protocol::object::Reply;
+use protocol::server::ServerReply;
+use protocol::shard::ShardReply;
+
+use super::{Line, Program};
+
+/// The objects that a program runs against.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Target {
+    /// A lease or a lock server.
+    lock: Option<NodeId>,
+    ttl_ms: u64,
+    /// A resource or a shard.
+    store: NodeId,
+    key: String,
+}
+
+impl Target {
+    pub fn new(store: NodeId, key: &str) -> Self {
+        Self { lock: None, ttl_ms: 0, store, key: key.to_owned() }
+    }
+
+    pub fn with_lock(self, lock: NodeId, ttl_ms: u64) -> Self {
+        Self { lock: Some(lock), ttl_ms, ..self }
+    }
+}
+
+/// A request's result, as far as it decides the next line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Response {
+    /// It succeeded, or was recognized as a duplicate.
+    Accepted,
+    Rejected,
+    /// It may or may not have taken effect.
+    Missing,
+}
+
+impl From<&Outcome> for Response {
+    fn from(outcome: &Outcome) -> Self {
+        use FenceReply::{Applied, Claimed, Duplicate, Value};
+        match outcome {
+            Outcome::Reply(
+                Reply::Lease(LeaseReply::Granted { .. } | LeaseReply::Released)
+                | Reply::Server(ServerReply::Locked { .. } | ServerReply::Unlocked)
+                | Reply::Resource(Claimed { .. } | Value { .. } | Applied { .. } | Duplicate { .. })
+                | Reply::Shard(ShardReply::Applied { .. } | ShardReply::Duplicate { .. }),
+            ) => Self::Accepted,
+            Outcome::Reply(_) => Self::Rejected,
+            _ => Self::Missing,
+        }
+    }
+}
+
+/// One operation, such as a deposit of $20, through all of its attempts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Call {
+    program: Program,
+    target: Target,
+    client: String,
+    amount: i64,
+    /// The idempotency key, if the program sends one.
+    id: String,
+    position: usize,
+    /// Whether the call starts over after its release.
+    has_failed: bool,
+}
+
+impl Call {
+    pub fn new(program: Program, target: Target, client: &str, amount: i64, id: &str) -> Self {
+        let (client, id) = (client.to_owned(), id.to_owned());
+        Self { program, target, client, amount, id, position: 0, has_failed: false }
+    }
+
+    pub fn amount(&self) -> i64 {
+        self.amount
+    }
+
+    /// The index of the next line.
+    pub fn position(&self) -> usize {
+        self.position
+    }
+
+    /// The next line, or `None` once the call has returned.
+    pub fn line(&self) -> Option<Line> {
+        self.program.lines.get(self.position).copied()
+    }
+
+    /// The next line's request, as a script command.
+    pub fn request(&self) -> Option<String> {
+        self.line().map(|line| self.command(line))
+    }
+
+    /// The watchdog's request. Its timer runs from the grant to the release.
+    pub fn renewal(&self) -> Option<String> {
+        let is_running = self.program.has_watchdog && self.position > 0 && self.line().is_some();
+        is_running.then(|| self.command(Line::Renew))
+    }
+
+    /// Takes the response to [`Self::request`], and moves to the next line.
+    pub fn receive(&mut self, response: Response) {
+        let Some(line) = self.line() else { return };
+        self.position = match (line, response) {
+            (Line::Release, _) if std::mem::take(&mut self.has_failed) => 0,
+            (Line::Release, _) | (_, Response::Accepted) => self.position + 1,
+            (Line::Acquire, _) => self.position,
+            (_, Response::Missing) if line.updates() && self.program.resends => self.position,
+            _ => {
+                let release = self.program.position(Line::Release);
+                self.has_failed = release.is_some();
+                release.unwrap_or(0)
+            }
+        };
+    }
+
+    fn command(&self, line: Line) -> String {
+        let Self { program, target, client, amount, id, .. } = self;
+        let (store, key, ttl) = (target.store.name(), &target.key, duration_text(target.ttl_ms));
+        let lock = target.lock.as_ref().map_or("", NodeId::name);
+        let kind = target.lock.as_ref().and_then(NodeId::object_kind);
+        let is_server = kind == Some(ObjectKind::Server);
+        // A script's client sends the token of its lease unless it is told not to.
+        let no_token = if kind == Some(ObjectKind::Lease) { " token=none" } else { "" };
+        let id = if program.sends_key { format!(" id={id}") } else { String::new() };
+        // An attempt that starts over computes another value, so its key must name the operation.
+        let names_operation = program.sends_key && !program.resends && !program.sends_version;
+        let request = match line {
+            Line::Acquire if is_server => format!("lock {lock} ttl={ttl}"),
+            Line::Acquire => format!("acquire {lock} ttl={ttl}"),
+            Line::Claim => format!("claim {store}"),
+            Line::Read => format!("read {store} {key}{no_token}"),
+            Line::Renew => format!("renew {lock} ttl={ttl}"),
+            Line::Write if !names_operation => {
+                let token = if program.sends_token { "" } else { no_token };
+                let version = if program.sends_version { " if=read" } else { "" };
+                format!("write {store} {key}={client}.{key}{amount:+}{token}{id}{version}")
+            }
+            Line::Write | Line::Add => format!("apply {store} {key}+={amount}{id}"),
+            Line::Release if is_server => format!("unlock {lock}"),
+            Line::Release => format!("release {lock}"),
+        };
+        format!("{client} {request}")
+    }
+}
