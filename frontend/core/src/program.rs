@@ -78,3 +78,6 @@ impl Program {
         self.lines.iter().position(|other| *other == line)
     }
 }
+
+#[cfg(test)]
+mod tests;

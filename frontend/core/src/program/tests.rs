@@ -1,0 +1,126 @@
+use protocol::ids::{NodeId, ObjectKind};
+
+use super::Line::{Acquire, Add, Claim, Read, Release, Renew, Write};
+use super::Response::{Accepted, Missing, Rejected};
+use super::*;
+
+mod challenges;
+
+fn object(kind: ObjectKind, name: &str) -> NodeId {
+    NodeId::Object(kind, name.to_owned().try_into().unwrap())
+}
+
+fn ledger() -> Target {
+    Target::new(object(ObjectKind::Resource, "ledger"), "balance")
+}
+
+/// A deposit under a lease, after these responses.
+fn after(program: &Program, responses: &[Response]) -> Call {
+    let target = ledger().with_lock(object(ObjectKind::Lease, "lock"), 2_000);
+    let mut call = Call::new(program.clone(), target, "A", 20, "a1");
+    responses.iter().for_each(|response| call.receive(*response));
+    call
+}
+
+/// The requests that are left, if each succeeds.
+fn requests(mut call: Call) -> Vec<String> {
+    std::iter::from_fn(|| call.request().inspect(|_| call.receive(Accepted))).take(20).collect()
+}
+
+#[test]
+fn a_call_sends_each_line_once_and_returns() {
+    assert_eq!(
+        requests(after(&Program::locking().with(Renew).fenced(), &[])),
+        [
+            "A acquire lock ttl=2s",
+            "A claim ledger",
+            "A read ledger balance token=none",
+            "A renew lock ttl=2s",
+            "A write ledger balance=A.balance+20",
+            "A release lock",
+        ]
+    );
+}
+
+#[test]
+fn a_lock_server_is_locked_and_unlocked() {
+    let target = ledger().with_lock(object(ObjectKind::Server, "redis"), 2_000);
+    assert_eq!(
+        requests(Call::new(Program::locking(), target, "B", -5, "b1")),
+        [
+            "B lock redis ttl=2s",
+            "B read ledger balance",
+            "B write ledger balance=B.balance-5",
+            "B unlock redis",
+        ]
+    );
+}
+
+#[test]
+fn a_write_carries_only_what_its_program_sends() {
+    let plain = Program::locking;
+    let keyed = || Program { sends_key: true, ..plain() };
+    let write = "A write ledger balance=A.balance+20 token=none";
+    for (program, expected) in [
+        (plain(), write.to_owned()),
+        (Program { sends_version: true, ..plain() }, format!("{write} if=read")),
+        (Program { resends: true, ..keyed() }, format!("{write} id=a1")),
+        (keyed(), "A apply ledger balance+=20 id=a1".to_owned()),
+    ] {
+        assert_eq!(after(&program, &[Accepted; 2]).request(), Some(expected));
+    }
+}
+
+#[test]
+fn acquire_repeats_until_the_lock_is_granted() {
+    let program = Program::locking();
+    assert_eq!(after(&program, &[Rejected, Missing]), after(&program, &[]));
+}
+
+#[test]
+fn a_failure_releases_and_starts_over_whatever_the_release_returns() {
+    let program = Program::locking().fenced().with(Renew);
+    for line in [Claim, Read, Renew, Write] {
+        for (failure, release) in [(Rejected, Rejected), (Missing, Accepted), (Rejected, Missing)] {
+            let mut call = after(&program, &vec![Accepted; program.position(line).unwrap()]);
+            call.receive(failure);
+            assert_eq!(call.line(), Some(Release), "{line:?}");
+            call.receive(release);
+            assert_eq!(call, after(&program, &[]), "{line:?}");
+        }
+    }
+}
+
+#[test]
+fn a_failed_release_does_not_repeat_the_update() {
+    for failure in [Rejected, Missing] {
+        let mut call = after(&Program::locking(), &[Accepted, Accepted, Accepted, failure]);
+        assert_eq!(call.request(), None);
+        call.receive(failure);
+        assert_eq!(call.request(), None);
+    }
+}
+
+#[test]
+fn only_an_update_without_a_response_is_resent() {
+    let program = Program { resends: true, ..Program::locking() };
+    assert_eq!(after(&program, &[Accepted, Accepted, Missing]), after(&program, &[Accepted; 2]));
+    assert_eq!(after(&program, &[Accepted, Accepted, Missing, Rejected]).line(), Some(Release));
+    assert_eq!(after(&program, &[Accepted, Missing]).line(), Some(Release));
+}
+
+#[test]
+fn a_program_without_a_lock_starts_over_at_once() {
+    assert_eq!(after(&Program::adding(), &[Missing, Rejected]).line(), Some(Add));
+    assert_eq!(after(&Program::adding(), &[Missing, Accepted]).line(), None);
+}
+
+#[test]
+fn a_watchdog_renews_from_the_grant_to_the_release() {
+    let program = Program { has_watchdog: true, ..Program::locking() };
+    for n_lines in 0..=4 {
+        let expected = (1..4).contains(&n_lines).then_some("A renew lock ttl=2s");
+        assert_eq!(after(&program, &vec![Accepted; n_lines]).renewal().as_deref(), expected);
+    }
+    assert_eq!(after(&Program::locking(), &[Accepted]).renewal(), None);
+}
