@@ -8,8 +8,10 @@ import { enableExperiments } from "./site/experiments.js";
 import { enableMenus, enableThemePicker } from "./site/header.js";
 import { trackProgress } from "./site/progress.js";
 import { enableSearch } from "./site/search.js";
+import { guardSliders } from "./site/sliders.js";
 
 guardDoubleClicks();
+guardSliders();
 enableMenus();
 enableThemePicker();
 enableSearch();
