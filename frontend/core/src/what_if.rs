@@ -7,6 +7,7 @@
 //! ordinary script.
 
 mod lock;
+mod recipe;
 #[cfg(test)]
 mod released_links;
 pub mod rules;
@@ -100,27 +101,28 @@ macro_rules! dispatch {
 
 impl Ready {
     /// The scenarios to start from, with their short names.
-    pub const ALL: [(&str, Self); 3] = [
+    pub const ALL: [(&str, Self); 2] = [
         ("Redis lock", Self::Lock(LockScenario::REDIS)),
-        ("Fenced ledger", Self::Lock(LockScenario::FENCED)),
         ("Transfer", Self::Transfer(TransferScenario::DEFAULT)),
     ];
 
-    /// The scenario that generates exactly this script, so that links and files keep their sliders.
+    /// The scenario that generates exactly this script, or did in an earlier release, so that links
+    /// and files keep their sliders.
     pub fn recognize(script: &Script) -> Option<Self> {
         let guess = LockScenario::guess(script).map(Self::Lock);
         let guess = guess.or_else(|| TransferScenario::guess(script).map(Self::Transfer))?;
         let is_in_range = guess.sliders().iter().all(|slider| slider.stops.contains(&guess));
-        (is_in_range && guess.script().ok()?.to_string() == script.to_string()).then_some(guess)
+        (is_in_range && guess.generates(script)).then_some(guess)
     }
 
-    /// Whether this is one of [`Self::ALL`], with any sliders and faults.
+    fn generates(self, script: &Script) -> bool {
+        matches!(self, Self::Lock(lock) if lock.was_released_as(script))
+            || self.script().is_ok_and(|own| own.to_string() == script.to_string())
+    }
+
+    /// Whether this is the scenario `start`, with any sliders, faults and fixes.
     pub fn is_like(self, start: Self) -> bool {
-        match (self, start) {
-            (Self::Lock(own), Self::Lock(start)) => own.design == start.design,
-            (Self::Transfer(_), Self::Transfer(_)) => true,
-            _ => false,
-        }
+        std::mem::discriminant(&self) == std::mem::discriminant(&start)
     }
 
     pub fn script(self) -> Result<Script, String> {
@@ -128,7 +130,7 @@ impl Ready {
     }
 
     /// What the system is, in a sentence or two.
-    pub fn description(self) -> &'static str {
+    pub fn description(self) -> String {
         dispatch!(self, description())
     }
 

@@ -1,9 +1,11 @@
 //! The ready scenario in which two clients update one balance, and one of them pauses.
 
 mod advice;
+mod amounts;
 mod caption;
 mod clients;
 mod facts;
+pub(super) mod released;
 
 use lessons::focus::StepFocus;
 use lessons::script::{ClientCommand, Command, MessageFault, ObjectCommand, Script};
@@ -12,6 +14,8 @@ use protocol::object::Request;
 use protocol::rules::RuleValue;
 
 use super::{LIVE_WAIT_MAX_MS, Ready, Slider, Toggle, commands, first_wait_s};
+use crate::wording::dollars;
+use amounts::Amounts;
 
 const TTL_MAX_S: u64 = 60;
 const PAUSE_MAX_S: u64 = 120;
@@ -22,7 +26,7 @@ const LIVE_PAUSE_S: u64 = 3;
 
 /// What keeps the two updates apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Design {
+enum Design {
     /// A lock without a token, and a database that checks nothing.
     RedisLock,
     Fencing,
@@ -33,7 +37,8 @@ pub(super) enum Design {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LockScenario {
-    pub(super) design: Design,
+    design: Design,
+    amounts: Amounts,
     /// Whether the store remembers idempotency keys.
     has_keys: bool,
     ttl_s: u64,
@@ -49,6 +54,7 @@ pub struct LockScenario {
 impl LockScenario {
     pub(super) const REDIS: Self = Self {
         design: Design::RedisLock,
+        amounts: Amounts::DEFAULT,
         has_keys: false,
         ttl_s: 30,
         pause_s: 40,
@@ -56,11 +62,11 @@ impl LockScenario {
         loses_response: false,
         crashes_lock: false,
     };
-    pub(super) const FENCED: Self = Self { design: Design::Fencing, ..Self::REDIS };
 
     /// Reads the settings from a script. The caller checks that they generate it.
     pub(super) fn guess(script: &Script) -> Option<Self> {
-        let mut scenario = Self { pause_s: first_wait_s(script)?, ..Self::REDIS };
+        let (pause_s, amounts) = (first_wait_s(script)?, Amounts::guess(script)?);
+        let mut scenario = Self { amounts, pause_s, ..Self::REDIS };
         match script.cast.objects.first()?.object_kind()? {
             ObjectKind::Server => {}
             ObjectKind::Lease => scenario.design = Design::Fencing,
@@ -109,24 +115,26 @@ impl LockScenario {
         }
     }
 
-    pub(super) fn description(self) -> &'static str {
+    pub(super) fn description(self) -> String {
+        let Amounts { opening, debit, deposit } = self.amounts;
+        let [opening, debit, deposit] = [opening, debit, deposit].map(dollars);
         match self.design {
-            Design::RedisLock => {
-                "A model of a Redis lock and a plain database. A takes $5 from $100, but pauses for \
-                 garbage collection. B adds $20."
-            }
-            Design::Fencing => {
+            Design::RedisLock => format!(
+                "A model of a Redis lock and a plain database. A takes {debit} from {opening}, but \
+                 pauses for garbage collection. B adds {deposit}."
+            ),
+            Design::Fencing => String::from(
                 "This lock is a lease with a rising token. Its holder first claims the database, \
-                 which then rejects older tokens."
-            }
-            Design::CompareAndSwap => {
+                 which then rejects older tokens.",
+            ),
+            Design::CompareAndSwap => String::from(
                 "The Redis lock stays, but each write says WHERE version = the one that it read. A \
-                 client that changes no row starts over."
-            }
-            Design::OneObject => {
-                "Clients send the operation, such as “add $20”, to a single-threaded server that \
-                 has the balance in its own storage."
-            }
+                 client that changes no row starts over.",
+            ),
+            Design::OneObject => format!(
+                "Clients send the operation, such as “add {deposit}”, to a single-threaded server \
+                 that has the balance in its own storage."
+            ),
         }
     }
 

@@ -8,6 +8,7 @@ use protocol::object::rules;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
+use super::recipe::Recipe;
 use super::{Advice, Outcome, commands, damage, simulate};
 use crate::kinds::rule_info;
 use crate::playback::rejection::rejection_outcome;
@@ -64,13 +65,15 @@ pub async fn advice(
             offers.extend(baseline.fix(&change));
         }
     }
-    Some(match offers.is_empty() {
-        true => Advice::new(
-            "No single rule removes this damage and still accepts the valid requests. It takes \
-             several rules, or a change to what the clients send.",
-        ),
-        false => Advice::fixes(offers),
-    })
+    if !offers.is_empty() {
+        return Some(Advice::fixes(offers));
+    }
+    let recipe = Recipe::for_damage(&baseline.log)?;
+    let text = format!(
+        "No single rule removes this damage and still accepts the valid requests. {}",
+        recipe.suggestion()
+    );
+    Some(Advice { recipe: Some(recipe.url()), ..Advice::new(text) })
 }
 
 /// One variant as a script of its own. Its assertions describe the old outcome, so they go.

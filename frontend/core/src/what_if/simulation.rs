@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use lessons::script::{Script, parse, parse_command};
+use lessons::client::Outcome;
+use lessons::script::{Declarations, Script, parse, parse_command};
 use protocol::trace::TraceEvent;
 
 use crate::playback::Playback;
@@ -32,20 +33,24 @@ impl ScriptWriter {
         Ok(Self { text: head + "\n", simulation: Simulation::new(script, START_MS) })
     }
 
-    /// Runs a command, and returns its outcome. A command that gets no response has an empty one.
-    pub(super) fn run(&mut self, line: &str) -> Result<&'static str, String> {
-        let command = parse_command(&self.simulation.script().cast, line);
+    pub(super) fn cast(&self) -> &Declarations {
+        &self.simulation.script().cast
+    }
+
+    /// Runs a command, and returns its outcome if it is a client's request.
+    pub(super) fn run(&mut self, line: &str) -> Result<Option<Outcome>, String> {
+        let command = parse_command(self.cast(), line);
         let command = command.map_err(|error| error.to_string())?;
         let report = self.simulation.run(async |runner| runner.perform(command).await);
         let outcome = report.map_err(|error| error.to_string())?.outcome;
         let _ = writeln!(self.text, "{line}");
-        Ok(outcome.map_or("", |outcome| outcome.word()))
+        Ok(outcome)
     }
 
     /// Like [`Self::run`], and asserts the outcome, so that a live run reports any difference.
-    pub(super) fn request(&mut self, line: &str) -> Result<&'static str, String> {
-        let outcome = self.run(line)?;
-        let _ = writeln!(self.text, "-> {outcome}");
+    pub(super) fn request(&mut self, line: &str) -> Result<Outcome, String> {
+        let outcome = self.run(line)?.ok_or_else(|| format!("`{line}` is not a request"))?;
+        let _ = writeln!(self.text, "-> {}", outcome.word());
         Ok(outcome)
     }
 

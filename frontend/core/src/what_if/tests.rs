@@ -3,7 +3,9 @@ use lessons::script::parse;
 use lessons::sim_driver::block_on;
 use protocol::object::rules as rules_of;
 use protocol::rules::Preset;
+use strum::VariantArray as _;
 
+use super::recipe::Recipe;
 use super::rules::{self, Replay};
 use super::*;
 use crate::kinds::rule_info;
@@ -43,6 +45,34 @@ fn no_rule_helps_clients_that_send_no_tokens() {
 }
 
 #[test]
+fn damage_that_no_rule_fixes_gets_the_fitting_recipe() {
+    let lost_update = Ready::default().script().unwrap().to_string();
+    let two_holders = "clients A B\nserver redis\nstep s \"S\"\nA redlock ttl=30s\n\
+        crash redis and lose storage\nrestart redis\nB redlock ttl=30s";
+    let duplicate = "clients A\nshard s\nresource r\nrules s remember_op_ids=off check_map_epoch=off\n\
+        rules r guard=none remember_write_ids=off\nstep s \"S\"\nA apply s n+=1 id=a\n\
+        A apply s n+=1 id=a\nA write r n=1 token=none id=b\nA write r n=1 token=none id=b";
+    for (script, fix, recipe) in [
+        (&*lost_update, "compare-and-swap", Recipe::CompareAndSwap),
+        (duplicate, "idempotency keys", Recipe::IdempotencyKeys),
+        (two_holders, "fencing tokens", Recipe::FencedRedisLock),
+    ] {
+        let advice = advice_for(&parse(script).unwrap(), "").expect(script);
+        assert!(advice.text.contains(fix), "{advice:?}");
+        assert_eq!(advice.recipe, Some(recipe.url()));
+    }
+}
+
+#[test]
+fn every_recipe_links_a_section_that_exists() {
+    for url in Recipe::VARIANTS.iter().map(|recipe| recipe.url()) {
+        let (slug, anchor) = url[1..].split_once('#').expect(url);
+        let article = COURSE.articles.iter().find(|article| article.slug == slug).expect(url);
+        assert!(article.sections.iter().any(|section| section.id == anchor), "{url}");
+    }
+}
+
+#[test]
 fn every_fix_for_a_lessons_damage_replays_without_any() {
     let mut offered = Vec::new();
     for lesson in &COURSE.lessons {
@@ -77,10 +107,19 @@ fn a_script_that_waits_forever_is_given_up() {
 
 #[test]
 fn only_a_generated_script_gets_sliders() {
-    let edited = Ready::default().script().unwrap().to_string().replace("balance-5", "balance-6");
-    let out_of_range =
-        Ready::default().script().unwrap().to_string().replace("ttl=30s", "ttl=0.5s");
-    for text in all_scenarios().map(str::to_owned).chain([edited, out_of_range]) {
+    let generated = Ready::default().script().unwrap().to_string();
+    let edits = [
+        ("ttl=30s", "ttl=0.5s"),
+        ("B-1 ttl=30s", "B-1 ttl=20s"),
+        ("wait 40s", "wait 10s"),
+        ("A.balance-5", "95"),
+        ("A.balance-5", "B.balance-5"),
+        ("balance-5", "balance-5-1"),
+        ("balance+20", "balance+0"),
+        ("balance+20", "balance+9007199254740991"),
+    ];
+    let edited = edits.map(|(old, new)| generated.replace(old, new));
+    for text in all_scenarios().map(str::to_owned).chain(edited) {
         assert_eq!(Ready::recognize(&parse(&text).unwrap()), None, "{text}");
     }
 }

@@ -92,7 +92,8 @@ impl TransferScenario {
         script.run(&format!("wait {downtime_s}s"))?;
         if spends_again {
             let second = format!("App run tx-2 alice-{SECOND_AMOUNT} bob+{SECOND_AMOUNT}");
-            let phase = if script.request(&second)? == "committed" { "commit" } else { "abort" };
+            let phase =
+                if script.request(&second)?.word() == "committed" { "commit" } else { "abort" };
             script.run(&format!("wait until tx-2.phase=done_{phase}"))?;
         }
         if crash_point == CrashPoint::AfterNthAck {
@@ -104,9 +105,10 @@ impl TransferScenario {
         script.finish()
     }
 
-    pub(super) fn description(self) -> &'static str {
+    pub(super) fn description(self) -> String {
         "Alice and Bob each have $100. Alice pays Bob with two-phase commit, and the coordinator \
          crashes on the way."
+            .to_owned()
     }
 
     pub(super) fn sliders(self) -> Vec<Slider> {

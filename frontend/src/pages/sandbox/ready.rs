@@ -37,7 +37,9 @@ pub(super) struct Prediction {
 pub(super) fn predict(sandbox: SandboxState) -> Memo<Option<Prediction>> {
     Memo::new(move |_| {
         let ready = sandbox.ready.get()?;
-        let log = simulate(&sandbox.script.read())?;
+        // Switching the runtime generates the script again, and an older link's may differ from it.
+        sandbox.session.track_script();
+        let log = simulate(&sandbox.session.script())?;
         Some(Prediction {
             focus: ready.focus(&log),
             outcome: ready.outcome(&log),

@@ -22,7 +22,7 @@ const VERSIONS_MAX: usize = 100;
 #[derive(Clone, PartialEq)]
 pub(super) struct Version {
     pub(super) scenario: InitialScenario,
-    /// Set if the script is what these settings generate.
+    /// Set if the script is what these settings generate, or generated in an earlier release.
     pub(super) ready: Option<Ready>,
     /// If this is a replay, how the run that it changes ended.
     pub(super) before: Option<Outcome>,

@@ -5,14 +5,17 @@ use lessons::script::{Command, Script, parse};
 use protocol::trace::{ObjectRecord, TraceKind};
 
 use super::books::Books;
-use super::ready_captions;
+use super::ready_captions::{self, Amounts};
 use super::run::Run;
 use crate::layout::grid::tests::check;
 use crate::sweep;
-use crate::what_if::{LIVE_WAIT_MAX_MS, Ready, simulate};
+use crate::what_if::{Advice, LIVE_WAIT_MAX_MS, Ready, simulate};
+use crate::wording::dollars;
 
 const REDIS: Ready = Ready::ALL[0].1;
-const TRANSFER: Ready = Ready::ALL[2].1;
+const TRANSFER: Ready = Ready::ALL[1].1;
+const AMOUNTS: Amounts = [100, 5, 20];
+const UNSAFE_RETRY: &str = "Lose a successful write's response";
 const SOUND_FIXES: [&str; 3] =
     ["Fencing tokens", "Compare-and-swap", "One Durable Object, no lock"];
 
@@ -23,6 +26,14 @@ fn drag(ready: Ready, label: &str, position: usize) -> Ready {
 
 fn timed(ttl_s: usize, pause_s: usize) -> Ready {
     drag(drag(REDIS, "Lock TTL", ttl_s), "A pauses for", pause_s)
+}
+
+fn advice(ready: Ready) -> Advice<Ready> {
+    ready.advice(&simulate(&ready.script().unwrap()).unwrap())
+}
+
+fn choose(ready: Ready, label: &str) -> Ready {
+    advice(ready).offers.into_iter().find(|(other, _)| other == label).expect(label).1
 }
 
 fn with_each_set_of_faults(ready: Ready) -> Vec<Ready> {
@@ -36,7 +47,7 @@ fn has_fault(ready: Ready, label: &str) -> bool {
 }
 
 /// Runs the script with other latencies. Returns the stored balances, and whether money is wrong.
-fn audit(script: &Script, latency_ms: u64) -> (Vec<i64>, bool) {
+fn audit(script: &Script, latency_ms: u64, [opening, debit, deposit]: Amounts) -> (Vec<i64>, bool) {
     let next = crate::test_logs::random(latency_ms);
     let run = Run::with_latency(script, "", 1, move || 1 + next() % latency_ms);
     let world = run.driver.world();
@@ -52,7 +63,7 @@ fn audit(script: &Script, latency_ms: u64) -> (Vec<i64>, bool) {
     assert_eq!(books.n_blind_writes, 0, "{script}");
     assert_eq!(books.surplus_in_accounts(&world), 0, "{script}");
     let is_wrong = match balances[..] {
-        [balance] => balance != 100 - 5 + 20,
+        [balance] => balance != opening - debit + deposit,
         _ => balances.iter().any(|balance| *balance < 0),
     };
     for ledger in books.ledgers.keys() {
@@ -63,16 +74,22 @@ fn audit(script: &Script, latency_ms: u64) -> (Vec<i64>, bool) {
 
 /// Checks one scenario. Returns whether it is damaged, and what it offers.
 fn verify(ready: Ready) -> (bool, Vec<(String, Ready)>) {
+    verify_with(ready, AMOUNTS)
+}
+
+fn verify_with(ready: Ready, amounts: Amounts) -> (bool, Vec<(String, Ready)>) {
     let script = ready.script().unwrap();
     let shared = parse(&script.to_string()).unwrap();
     assert_eq!(Ready::recognize(&shared).expect("sliders").script().unwrap(), script);
     let log = simulate(&shared).unwrap_or_else(|| panic!("{script}"));
     let (outcome, advice) = (ready.outcome(&log), ready.advice(&log));
-    let (balances, is_wrong) = audit(&script, 20);
+    let (balances, is_wrong) = audit(&script, 20, amounts);
     assert_eq!(outcome.is_damaged, is_wrong, "{outcome:?}\n{script}");
     assert_eq!(!log.violations().is_empty(), is_wrong, "the diagram disagrees\n{script}");
     match balances[..] {
-        [balance] => assert!(outcome.text.contains(&format!(": ${balance}")), "{outcome:?}"),
+        [balance] => {
+            assert!(outcome.text.contains(&format!(": {}", dollars(balance))), "{outcome:?}")
+        }
         [alice, _] if is_wrong => assert!(outcome.text.ends_with(&format!("by ${}", -alice))),
         [alice, _] if !has_fault(ready, "Alice spends $80 meanwhile") => {
             assert_eq!(outcome.text.contains("aborted"), alice == 100, "{outcome:?}");
@@ -80,7 +97,7 @@ fn verify(ready: Ready) -> (bool, Vec<(String, Ready)>) {
         }
         _ => {}
     }
-    ready_captions::verify(ready, &log, &balances);
+    ready_captions::verify(ready, &log, &balances, amounts);
     assert!(advice.offers.len() <= 4 && (!is_wrong || !advice.offers.is_empty()), "{script}");
     assert!(!is_wrong || advice.recipe.is_none(), "a damaged run is recommended\n{script}");
     check(&log, &log.snapshot_at(log.len()), &script.title);
@@ -90,7 +107,7 @@ fn verify(ready: Ready) -> (bool, Vec<(String, Ready)>) {
 /// The live run has the same result, also over a slow connection, and waits no longer than the limit.
 fn verify_live(ready: Ready) {
     let live = ready.scaled_for_live().map_or(ready, |(scaled, _)| scaled).script().unwrap();
-    assert_eq!(audit(&live, 200), audit(&ready.script().unwrap(), 20), "{live}");
+    assert_eq!(audit(&live, 200, AMOUNTS), audit(&ready.script().unwrap(), 20, AMOUNTS), "{live}");
     let waits = live.steps[0].lines.iter().map(|line| match line.command {
         Command::Wait(ms) => ms,
         _ => 0,
@@ -145,6 +162,7 @@ fn every_offered_change_does_what_it_says() {
             }
             "Store idempotency keys" | "Reserve the money on a yes vote" => assert!(!is_damaged),
             "A longer TTL" => assert!(!next.is_empty(), "it passes for a fix: {change:?}"),
+            UNSAFE_RETRY => assert!(is_damaged, "{change:?}"),
             attack if attack.starts_with("Pause A for") => assert!(is_damaged, "{change:?}"),
             _ => {}
         }
@@ -168,7 +186,6 @@ fn the_transfer_is_true_at_every_amount_and_downtime() {
 #[test]
 fn captions_are_true_with_every_set_of_faults() {
     let unasked = drag(TRANSFER, "Crash point", 1);
-    // B's retry is rejected here, and B does not start over.
     let conditional = drag(verify(REDIS).1[2].1, "A pauses for", 1);
     for start in [REDIS, conditional, unasked, drag(unasked, "Downtime", 1)] {
         for ready in with_each_set_of_faults(start) {
@@ -179,10 +196,62 @@ fn captions_are_true_with_every_set_of_faults() {
 
 #[test]
 fn a_fix_that_only_rejects_does_not_count() {
-    let fenced = Ready::ALL[1].1;
+    let fenced = choose(REDIS, "Fencing tokens");
     let log = simulate(&fenced.script().unwrap()).unwrap();
     let rejection =
         log.events().position(|event| matches!(event.kind, TraceKind::WriteRefused { .. }));
     assert!(fenced.outcome(&log.prefix(rejection.unwrap() + 1)).is_damaged);
     assert!(!fenced.outcome(&log).is_damaged);
+}
+
+#[test]
+fn a_client_starts_over_after_its_retry_is_rejected() {
+    let ready = drag(choose(REDIS, "Compare-and-swap"), "A pauses for", 1).faults()[1].toggled;
+    assert_eq!(audit(&ready.script().unwrap(), 20, AMOUNTS), (vec![135], true));
+}
+
+#[test]
+fn a_fix_has_a_warning_until_its_retries_are_safe() {
+    let pauses_b = REDIS.faults()[0].toggled;
+    // The response that B loses here is a rejection.
+    let lucky = choose(pauses_b.faults()[1].toggled, "Compare-and-swap");
+    for fixed in SOUND_FIXES.map(|fix| choose(pauses_b, fix)).into_iter().chain([lucky]) {
+        assert!(!verify(fixed).0);
+        assert_eq!(advice(fixed).warning, Some("Retries are still unsafe."));
+        let defeated = choose(fixed, UNSAFE_RETRY);
+        assert!(verify(defeated).0);
+        assert_eq!(defeated.description(), fixed.description());
+        assert_eq!(advice(choose(defeated, "Store idempotency keys")).warning, None);
+    }
+}
+
+#[test]
+fn an_edited_amount_keeps_the_sliders_and_fixes() {
+    let mut runs = Vec::new();
+    for amounts in [[100, 5, 50], [100, 20, 20], [7_000, 45, 3], [0, 30, 10]] {
+        let [opening, debit, deposit] = amounts;
+        let text = (REDIS.script().unwrap().to_string())
+            .replace("=100", &format!("={opening}"))
+            .replace("-5", &format!("-{debit}"))
+            .replace("+20", &format!("+{deposit}"));
+        let ready = Ready::recognize(&parse(&text).unwrap()).expect(&text);
+        assert_eq!(ready.script().unwrap().to_string(), text);
+        let description = ready.description();
+        assert!(description.contains(&format!("takes ${debit} from ${opening},")));
+        assert!(description.ends_with(&format!("adds ${deposit}.")));
+        let (_, fixes) = verify_with(ready, amounts);
+        assert_eq!(fixes.len(), 4);
+        let all = fixes.into_iter().flat_map(|(_, fixed)| with_each_set_of_faults(fixed));
+        runs.extend(all.map(|ready| (ready, amounts)));
+    }
+    for (ready, amounts) in sweep::cases(runs) {
+        verify_with(ready, amounts);
+    }
+}
+
+#[test]
+fn every_lock_design_belongs_to_the_redis_lock_scenario() {
+    for (_, fixed) in advice(REDIS).offers {
+        assert_eq!(Ready::ALL.map(|(_, start)| fixed.is_like(start)), [true, false]);
+    }
 }

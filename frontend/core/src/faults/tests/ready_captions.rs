@@ -5,28 +5,39 @@ use super::witness::{APPLIED, Witness};
 use crate::playback::Playback;
 use crate::what_if::Ready;
 
+/// The lock scenario's opening balance, A's debit and B's deposit.
+pub(super) type Amounts = [i64; 3];
+
 /// `balances` are the stored ones: the database's, or Alice's and Bob's.
-pub(super) fn verify(ready: Ready, log: &Playback, balances: &[i64]) {
+pub(super) fn verify(ready: Ready, log: &Playback, balances: &[i64], amounts: Amounts) {
     let (caption, outcome) = (ready.caption(log), ready.outcome(log).text);
     assert!(caption.split(". ").count() <= 2, "{caption}");
     let (mut claims, run) =
         (Claims::of(&format!("{outcome} {caption}")), Witness::of(log.events()));
     match balances {
-        [balance] => check_lock(&mut claims, &run.split("client_paused").1, *balance),
+        [balance] => check_lock(&mut claims, &run.split("client_paused").1, *balance, amounts),
         _ => check_transfer(&mut claims, &run, balances[0]),
     }
     assert_eq!(claims.problems(), [""; 0], "{outcome}\n{caption}\n{ready:?}");
 }
 
-fn check_lock(claims: &mut Claims, run: &Witness, balance: i64) {
-    // How often the balance contains A's debit of $5, and B's deposit of $20.
-    let n_debits = i64::from(balance % 20 != 0);
-    let n_deposits = (balance - 100 + 5 * n_debits) / 20;
+fn check_lock(claims: &mut Claims, run: &Witness, balance: i64, amounts: Amounts) {
+    let [opening, debit, deposit] = amounts;
+    let correct = opening - debit + deposit;
+    // How often the balance contains each update. Equal amounts cancel out, so the log breaks a tie:
+    // only a write by B can erase A's debit.
+    let is_b_stale = run.split("client_resumed").0.has("value_read")
+        && run.last(APPLIED)["by"] == "b"
+        && !run.has("write_refused");
+    let counts = [!is_b_stale, is_b_stale].map(i64::from).map(|n| [(n, 0), (n, 1), (n, 2)]);
+    let (n_debits, n_deposits) = (counts.into_iter().flatten())
+        .find(|(debits, deposits)| opening - debits * debit + deposits * deposit == balance)
+        .expect("a balance made of whole updates");
     let is_erased = |client: &str| if client == "a" { n_debits == 0 } else { n_deposits == 0 };
     let (pause, n_applied) = (run.split("client_resumed").0, run.with("by", "b").count(APPLIED));
-    claims.check_sum(balance - 115);
-    claims.check("$ instead of $", |it| (it.number(0), it.number(1)) == (balance, 115));
-    claims.check("both updates landed $", |it| (it.number(0), balance) == (115, 115));
+    claims.check_sum(balance - correct);
+    claims.check("$ instead of $", |it| (it.number(0), it.number(1)) == (balance, correct));
+    claims.check("both updates landed $", |it| (it.number(0), balance) == (correct, correct));
     claims.check("an update is missing", |_| false);
     for pattern in ["_ $ is lost", "_ $ debit is lost", "erases _ update"] {
         claims.check(pattern, |it| is_erased(it.name(0)));

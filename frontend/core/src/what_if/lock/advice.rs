@@ -3,6 +3,7 @@
 use super::facts::Facts;
 use super::{Design, LockScenario, PAUSE_MAX_S, TTL_MAX_S};
 use crate::playback::Playback;
+use crate::what_if::recipe::Recipe;
 use crate::what_if::{Advice, Ready, simulate};
 
 /// The pause that is offered against a TTL is this much longer.
@@ -53,37 +54,56 @@ impl LockScenario {
         advice
     }
 
-    /// When to choose this design, and what it guarantees beyond this run.
+    /// What this design guarantees beyond this run. It is recommended only if it survives a retry too.
     fn guarantee(self) -> Advice<Ready> {
         let (choice, condition, recipe) = match self.design {
             Design::RedisLock => return self.longer_pause(),
             Design::Fencing => (
                 "Choose this if clients should take turns at slow work on one row.",
                 "tokens only rise, each holder claims before it reads, and every write checks its token",
-                "/in-our-system#you-use-a-redis-lock",
+                Recipe::FencedRedisLock,
             ),
             Design::CompareAndSwap => (
                 "For one row, this is the smallest change.",
                 "versions never repeat, and every write checks its version",
-                "/in-our-system#two-clients-update-one-row",
+                Recipe::CompareAndSwap,
             ),
             Design::OneObject => (
                 "Choose this if the data can move into the object.",
                 "the object awaits no other service between its read and its write",
-                "/in-our-system#send-the-operation-to-one-durable-object",
+                Recipe::OneObject,
             ),
         };
-        let text = format!(
-            "{choice} One run is no proof, but no pause can lose a write, provided that {condition}."
-        );
-        Advice { recipe: Some(recipe), ..Advice::new(text) }
+        let guarantee = format!("no pause can lose a write, provided that {condition}.");
+        let advice = match self.unsafe_retry() {
+            Some(retry) => Advice {
+                warning: Some("Retries are still unsafe."),
+                offers: vec![offer("Lose a successful write's response", retry)],
+                ..Advice::new(format!("A retry can apply an update twice. But {guarantee}"))
+            },
+            None => Advice::new(format!("{choice} One run is no proof, but {guarantee}")),
+        };
+        Advice { recipe: Some(recipe.url()), ..advice }
+    }
+
+    /// The closest run of this design in which a retry is applied twice.
+    fn unsafe_retry(self) -> Option<Self> {
+        let lost = Self { loses_response: true, ..self };
+        // If B pauses, the response that it loses may be a rejection, which is safe to retry.
+        let unpaused = self.pauses_b.then_some(Self { pauses_b: false, ..lost });
+        [lost].into_iter().chain(unpaused).find(|run| run.shows(|facts| facts.duplicate.is_some()))
+    }
+
+    /// Whether a simulated run has this damage.
+    fn shows(self, damage: fn(&Facts<'_>) -> bool) -> bool {
+        let log = self.script().ok().and_then(|script| simulate(&script));
+        log.is_some_and(|log| damage(&Facts::of(&log)))
     }
 
     fn longer_pause(self) -> Advice<Ready> {
         let pause_s = (self.ttl_s + OVERSHOOT_S).min(PAUSE_MAX_S);
         let longer = Self { pause_s, ..self };
-        let log = longer.script().ok().and_then(|script| simulate(&script));
-        let loses = log.is_some_and(|log| Facts::of(&log).lost.is_some());
+        let loses = longer.shows(|facts| facts.lost.is_some());
         let offers = loses.then(|| offer(format!("Pause A for {pause_s} s"), longer));
         let text = "A's pause happened to be shorter than the TTL, and nothing limits how long a \
                     process can pause.";

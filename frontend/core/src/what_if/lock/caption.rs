@@ -1,8 +1,7 @@
 //! Says what a run of the lock scenario did.
 
-use super::LockScenario;
-use super::clients::{CORRECT_BALANCE, DEPOSIT};
 use super::facts::{Facts, Rejection};
+use super::{Amounts, LockScenario};
 use crate::playback::Playback;
 use crate::what_if::Outcome;
 use crate::wording::{capitalize, dollars};
@@ -11,10 +10,15 @@ impl LockScenario {
     /// A run counts only if both updates have landed, so rejecting every write is no fix.
     pub(in crate::what_if) fn outcome(self, log: &Playback) -> Outcome {
         let facts = Facts::of(log);
-        let (is_damaged, balance) = (facts.balance != CORRECT_BALANCE, dollars(facts.balance));
+        let correct = self.amounts.correct_balance();
+        let (is_damaged, balance) = (facts.balance != correct, dollars(facts.balance));
         let text = match is_damaged {
             true => {
-                format!("{}: {balance} instead of {}", damage(&facts), dollars(CORRECT_BALANCE))
+                format!(
+                    "{}: {balance} instead of {}",
+                    damage(&facts, self.amounts),
+                    dollars(correct)
+                )
             }
             false => format!("Both updates landed: {balance}"),
         };
@@ -37,15 +41,17 @@ impl LockScenario {
 }
 
 /// The damage that the final balance still has. A lost update can erase a duplicate too.
-fn damage(facts: &Facts<'_>) -> String {
+fn damage(facts: &Facts<'_>, amounts: Amounts) -> String {
     let lost = facts.lost.and_then(|write| write.lost_updates().zip(write.books));
-    let rest =
-        facts.balance - CORRECT_BALANCE - lost.as_ref().map_or(0, |(_, books)| books.surplus);
-    let duplicate = format!("B's {} is applied twice", dollars(DEPOSIT));
-    match (lost, rest, facts.duplicate) {
-        (Some((lost, _)), 0, _) => lost,
-        (Some((lost, _)), DEPOSIT, Some(_)) => format!("{lost}, and {duplicate}"),
-        (None, DEPOSIT, Some(_)) => duplicate,
+    let rest = facts.balance
+        - amounts.correct_balance()
+        - lost.as_ref().map_or(0, |(_, books)| books.surplus);
+    let duplicate = format!("B's {} is applied twice", dollars(amounts.deposit));
+    let is_twice = rest == amounts.deposit && facts.duplicate.is_some();
+    match lost {
+        Some((lost, _)) if rest == 0 => lost,
+        Some((lost, _)) if is_twice => format!("{lost}, and {duplicate}"),
+        None if is_twice => duplicate,
         _ => "An update is missing".to_owned(),
     }
 }
@@ -78,6 +84,7 @@ fn rejections(all: &[Rejection]) -> Option<(usize, String)> {
     let writes =
         if all.len() == 1 { "a write".to_owned() } else { format!("{} writes", all.len()) };
     let what = match clients[..] {
+        // Only in a released link, or while a live run is in progress.
         [] => format!("{}'s last write", first.client),
         [client] => format!("{writes}, so {client} starts over"),
         _ => format!("{writes}, so both clients start over"),

@@ -1,50 +1,71 @@
-//! The two clients' code in each design, and the order in which they run.
+//! The two clients' program in each design, and the order in which they run it.
 
-use lessons::script::Script;
+use lessons::script::{Declarations, Script};
 
 use super::{Design, LockScenario};
+use crate::program::{Call, Line, Program, Response, Target};
 use crate::what_if::simulation::ScriptWriter;
 
-const OPENING_BALANCE: i64 = 100;
-/// What B adds. Only this update is ever retried after it has landed.
-pub(super) const DEPOSIT: i64 = 20;
-const A: Client = Client { name: "A", amount: -5 };
-const B: Client = Client { name: "B", amount: DEPOSIT };
-/// The balance once both updates have landed.
-pub(super) const CORRECT_BALANCE: i64 = OPENING_BALANCE + A.amount + B.amount;
+/// Once the pauses are over, only a lost response can cost a client another attempt.
+const ATTEMPTS_MAX: usize = 2;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
 struct Client {
     name: &'static str,
-    amount: i64,
-}
-
-struct Run {
-    scenario: LockScenario,
-    script: ScriptWriter,
-    /// The client that was last granted the lock.
-    holder: Option<Client>,
-    /// Whether B's next write loses its response.
+    call: Call,
+    /// Whether its next update loses its response.
     will_lose_response: bool,
+    /// Whether its update has been acknowledged.
+    is_done: bool,
 }
 
 impl LockScenario {
     pub(in crate::what_if) fn script(self) -> Result<Script, String> {
-        let script = ScriptWriter::new(self.head())?;
-        let will_lose_response = self.loses_response;
-        let mut run = Run { scenario: self, script, holder: None, will_lose_response };
-        run.both_clients()?;
-        run.script.finish()
+        let mut script = ScriptWriter::new(self.head())?;
+        let target = self.target(script.cast()).ok_or("the scenario declares no store")?;
+        let client = |name, amount, key, will_lose_response| {
+            // The log identifies a retry by its key, even if the store ignores keys.
+            let program = Program { sends_key: will_lose_response, ..self.program() };
+            let call = Call::new(program, target.clone(), name, amount, key);
+            Client { name, call, will_lose_response, is_done: false }
+        };
+        let mut a = client("A", -self.amounts.debit, "a1", false);
+        let mut b = client("B", self.amounts.deposit, "b1", self.loses_response);
+        self.race(&mut a, &mut b, &mut script)?;
+        b.finish_after(&mut a, &mut script)?;
+        a.finish_after(&mut b, &mut script)?;
+        script.finish()
+    }
+
+    fn program(self) -> Program {
+        match self.design {
+            Design::RedisLock => Program::locking(),
+            Design::Fencing => Program::locking().fenced(),
+            Design::CompareAndSwap => {
+                Program { sends_version: true, resends: true, ..Program::locking() }
+            }
+            Design::OneObject => Program::adding(),
+        }
+    }
+
+    /// [`Self::head`] declares the lock, if there is one, before the store.
+    fn target(self, cast: &Declarations) -> Option<Target> {
+        let (store, locks) = cast.objects.split_last()?;
+        let target = Target::new(store.clone(), "balance");
+        Some(match locks.first() {
+            Some(lock) => target.with_lock(lock.clone(), self.ttl_s * 1_000),
+            None => target,
+        })
     }
 
     /// The script up to its first command.
     fn head(self) -> String {
+        let opening = self.amounts.opening;
         let keys = format!("{}={}", self.keys_rule(), if self.has_keys { "on" } else { "off" });
         let database = |lock: &str, versions: &str| {
             format!(
                 "resource database\nrules {lock} repaired\n\
                  rules database repaired guard=none fence_reads=off check_version={versions} {keys}\n\
-                 A write database balance={OPENING_BALANCE} token=none"
+                 A write database balance={opening} token=none"
             )
         };
         let setup = match self.design {
@@ -55,102 +76,92 @@ impl LockScenario {
             }
             Design::OneObject => format!(
                 "shard wallet\nrules wallet repaired check_map_epoch=off {keys}\n\
-                 A apply wallet balance={OPENING_BALANCE}"
+                 A apply wallet balance={opening}"
             ),
         };
         format!("title \"{}\"\nclients A B\n{setup}\nstep race \"A pauses\"", self.title())
     }
+
+    /// Each client's first attempt. A pauses before its update, and B starts at the end of that pause.
+    fn race(self, a: &mut Client, b: &mut Client, script: &mut ScriptWriter) -> Result<(), String> {
+        a.run_to_update(script)?;
+        script.run("pause A")?;
+        if self.crashes_lock && self.has_lock() {
+            let lock = if self.design == Design::Fencing { "lock" } else { "redis" };
+            script.run(&format!("crash {lock} and lose storage"))?;
+            script.run(&format!("restart {lock}"))?;
+        }
+        script.run(&format!("wait {}s", self.pause_s))?;
+        b.run_to_update(script)?;
+        if self.pauses_b {
+            script.run("pause B")?;
+        } else {
+            b.update(script)?;
+            b.release(script)?;
+        }
+        script.run("resume A")?;
+        a.update(script)?;
+        if self.pauses_b {
+            script.run("resume B")?;
+            b.update(script)?;
+        }
+        Ok(())
+    }
 }
 
-impl Run {
-    /// B starts at the end of A's pause. A client that is rejected starts over after the other.
-    fn both_clients(&mut self) -> Result<(), String> {
-        let scenario = self.scenario;
-        self.begin(A)?;
-        self.script.run("pause A")?;
-        if scenario.crashes_lock && scenario.has_lock() {
-            let lock = if scenario.design == Design::Fencing { "lock" } else { "redis" };
-            self.script.run(&format!("crash {lock} and lose storage"))?;
-            self.script.run(&format!("restart {lock}"))?;
-        }
-        self.script.run(&format!("wait {}s", scenario.pause_s))?;
+impl Client {
+    /// Runs the call's next line.
+    fn step(&mut self, script: &mut ScriptWriter) -> Result<Response, String> {
+        let request = self.call.request().ok_or("the call has already returned")?;
+        let outcome = match self.call.line() {
+            // In a live run, the lock may have expired by now, so the response is not asserted.
+            Some(Line::Release) => script.run(&request)?,
+            _ => Some(script.request(&request)?),
+        };
+        let response = outcome.as_ref().map_or(Response::Missing, Response::from);
+        self.call.receive(response);
+        Ok(response)
+    }
 
-        let has_b_begun = self.begin(B)?;
-        let mut is_b_done = false;
-        if scenario.pauses_b {
-            self.script.run("pause B")?;
-        } else if has_b_begun {
-            is_b_done = self.write(B)?;
-        }
-        self.script.run("resume A")?;
-        let is_a_done = self.write(A)?;
-        if scenario.pauses_b {
-            self.script.run("resume B")?;
-            is_b_done = has_b_begun && self.write(B)?;
-        }
+    /// Runs the lines before the update. Stops early at a failure, as when the lock is taken.
+    fn run_to_update(&mut self, script: &mut ScriptWriter) -> Result<(), String> {
+        self.release(script)?;
+        while !self.is_at_update() && self.step(script)? == Response::Accepted {}
+        Ok(())
+    }
 
-        for (client, is_done) in [(B, is_b_done), (A, is_a_done)] {
-            if !is_done {
-                self.retry(client)?;
-            }
+    fn is_at_update(&self) -> bool {
+        self.call.line().is_some_and(Line::updates)
+    }
+
+    /// If the update is next, runs until it gets a response.
+    fn update(&mut self, script: &mut ScriptWriter) -> Result<(), String> {
+        if self.is_at_update() && std::mem::take(&mut self.will_lose_response) {
+            script.run(&format!("drop reply to {}", self.name))?;
+            self.step(script)?;
+            self.run_to_update(script)?;
+        }
+        self.is_done = self.is_at_update() && self.step(script)? == Response::Accepted;
+        Ok(())
+    }
+
+    /// Runs the release, if it is next.
+    fn release(&mut self, script: &mut ScriptWriter) -> Result<(), String> {
+        if self.call.line() == Some(Line::Release) {
+            self.step(script)?;
         }
         Ok(())
     }
 
-    /// Everything before the write. Returns `false` if the lock is taken.
-    fn begin(&mut self, client: Client) -> Result<bool, String> {
-        let (name, LockScenario { design, ttl_s, .. }) = (client.name, self.scenario);
-        let lock = match design {
-            Design::OneObject => return Ok(true),
-            Design::Fencing => format!("{name} acquire lock ttl={ttl_s}s"),
-            Design::RedisLock | Design::CompareAndSwap => format!("{name} lock redis ttl={ttl_s}s"),
-        };
-        if self.holder != Some(client) {
-            if !matches!(self.script.request(&lock)?, "granted" | "locked") {
-                return Ok(false);
+    /// Runs until the update is acknowledged. The run stops before the last release, so that the
+    /// diagram ends with the write that decides the outcome.
+    fn finish_after(&mut self, other: &mut Self, script: &mut ScriptWriter) -> Result<(), String> {
+        for _ in 0..ATTEMPTS_MAX {
+            if !self.is_done {
+                other.release(script)?;
+                self.run_to_update(script)?;
+                self.update(script)?;
             }
-            self.holder = Some(client);
-            if design == Design::Fencing {
-                self.script.request(&format!("{name} claim database"))?;
-            }
-        }
-        self.script.request(&format!("{name} read database balance"))?;
-        Ok(true)
-    }
-
-    /// Returns whether the update has landed.
-    fn write(&mut self, client: Client) -> Result<bool, String> {
-        let Client { name, amount } = client;
-        let has_key = self.scenario.loses_response && client == B;
-        let key = if has_key { " id=b1" } else { "" };
-        let computed = format!("{name} write database balance={name}.balance{amount:+}");
-        let write = match self.scenario.design {
-            Design::OneObject => format!("{name} apply wallet balance+={amount}{key}"),
-            Design::CompareAndSwap => format!("{computed}{key} if=read"),
-            // A job that runs again computes another value, so its key names the operation.
-            _ if has_key => format!("{name} apply database balance+={amount}{key}"),
-            _ => computed,
-        };
-        if has_key && std::mem::take(&mut self.will_lose_response) {
-            self.script.run(&format!("drop reply to {name}"))?;
-            self.script.request(&write)?;
-            // A conditional write is sent again as it is. Otherwise the whole job runs again.
-            if self.scenario.design != Design::CompareAndSwap {
-                self.begin(client)?;
-            }
-        }
-        Ok(matches!(self.script.request(&write)?, "applied" | "duplicate"))
-    }
-
-    fn retry(&mut self, client: Client) -> Result<(), String> {
-        // The lock may have expired by now, so the response is not asserted.
-        if let Some(Client { name, .. }) = self.holder.take_if(|holder| *holder != client) {
-            let is_lease = self.scenario.design == Design::Fencing;
-            let release = if is_lease { "release lock" } else { "unlock redis" };
-            self.script.run(&format!("{name} {release}"))?;
-        }
-        if self.begin(client)? {
-            self.write(client)?;
         }
         Ok(())
     }

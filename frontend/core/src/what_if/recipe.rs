@@ -1,0 +1,72 @@
+//! The recipes that the sandbox links, and the kind of damage that each prevents.
+
+use protocol::ids::ObjectKind;
+use protocol::invariant::Invariant;
+
+use crate::playback::Playback;
+
+/// In order of precedence, for a run with several kinds of damage: a wrong balance comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[cfg_attr(test, derive(strum::VariantArray))]
+pub(super) enum Recipe {
+    CompareAndSwap,
+    IdempotencyKeys,
+    OneTransaction,
+    OneObject,
+    FencedRedisLock,
+    FencedLease,
+}
+
+impl Recipe {
+    /// The recipe that fits the damage in `log`, if there is any.
+    pub(super) fn for_damage(log: &Playback) -> Option<Self> {
+        use Invariant::*;
+        let has_redis = log.events().any(|it| it.node.object_kind() == Some(ObjectKind::Server));
+        let fence = if has_redis { Self::FencedRedisLock } else { Self::FencedLease };
+        let verdict = log.verdict_on(0..log.len());
+        let recipes = verdict.findings().map(|finding| match finding.invariant {
+            NoLostUpdate => Self::CompareAndSwap,
+            OneEffectPerWriteId | OneEffectPerOpId => Self::IdempotencyKeys,
+            TokensRise | OneHolder | EffectsInTokenOrder | NoOlderEffect => fence,
+            OneOperationPerNumber | OneShardPerKey => Self::OneObject,
+            Agreement | Validity | Stability | NothingLeftPrepared | NobodyStuck | NoOverdraft
+            | MoneyConserved | SameOutcomeTold => Self::OneTransaction,
+        });
+        recipes.min()
+    }
+
+    pub(super) fn url(self) -> &'static str {
+        match self {
+            Self::CompareAndSwap => "/in-our-system#two-clients-update-one-row",
+            Self::IdempotencyKeys | Self::OneTransaction => "/in-our-system#one-atomic-statement",
+            Self::OneObject => "/in-our-system#send-the-operation-to-one-durable-object",
+            Self::FencedRedisLock => "/in-our-system#you-use-a-redis-lock",
+            Self::FencedLease => "/in-our-system#build-a-fenced-lease-in-postgresql",
+        }
+    }
+
+    /// Names the fix, and says how it works.
+    pub(super) fn suggestion(self) -> &'static str {
+        match self {
+            Self::CompareAndSwap => {
+                "To prevent a lost update, use compare-and-swap: each write carries the version that \
+                 its client read, and fails if that version has changed."
+            }
+            Self::IdempotencyKeys => {
+                "To make retries safe, use idempotency keys: every attempt carries the same key, \
+                 which is stored atomically with the write."
+            }
+            Self::OneTransaction => {
+                "If the accounts can share a database, use one local transaction instead of \
+                 two-phase commit."
+            }
+            Self::OneObject => {
+                "To give each key a single writer, send all of its operations to one Durable Object."
+            }
+            Self::FencedRedisLock | Self::FencedLease => {
+                "To stop a former holder, use fencing tokens that never repeat: each write carries \
+                 its token, and the database rejects older ones."
+            }
+        }
+    }
+}
