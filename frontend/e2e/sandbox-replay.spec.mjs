@@ -9,6 +9,8 @@ import { assertAccessible, browserForTests } from "./pages.mjs";
 import { enterCommand, openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
+const LOCK = "/lab#ready=lock";
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const LOST = "B's $20 is lost: $95 instead of $115";
 const LANDED = "Both updates landed: $115";
 
@@ -21,7 +23,7 @@ const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.s
 const outcome = (page, text) => page.getByTestId("advice").locator(".outcome").last().getByText(text).waitFor();
 
 async function runScript(page, text) {
-  await page.goto("/lab");
+  await page.goto(LOCK);
   await sandboxTab(page, "Script");
   await page.getByTestId("script").fill(text);
   await press(page, "Run all");
@@ -31,7 +33,7 @@ test("a longer TTL is defeated, fencing holds, and only a live run sends request
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     const requests = [];
     page.on("request", (request) => request.url().includes("/api/") && requests.push(request.url()));
-    await page.goto("/lab");
+    await page.goto(LOCK);
     await outcome(page, LOST);
     await assertAccessible(page, "a lost update");
     await slider(page, "A pauses for").fill("29");
@@ -67,10 +69,10 @@ test("a longer TTL is defeated, fencing holds, and only a live run sends request
 
 test("each position of a slider is drawn in the next frame", (t) =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
-    await page.goto("/lab");
+    await page.goto(LOCK);
     for (const [scenario, name] of [
       ["Redis lock", "A pauses for"],
-      ["Fenced ledger", "A pauses for"],
+      ["Fencing tokens", "A pauses for"],
       ["Transfer", "Downtime"],
     ]) {
       await press(page, scenario);
@@ -107,7 +109,7 @@ test("each position of a slider is drawn in the next frame", (t) =>
 
 test("Undo takes back a whole drag, a fix and a recorded action", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab");
+    await page.goto(LOCK);
     await outcome(page, LOST);
     const track = await slider(page, "A pauses for").boundingBox();
     await page.mouse.move(track.x + track.width / 3, track.y + track.height / 2);
@@ -135,6 +137,62 @@ test("Undo takes back a whole drag, a fix and a recorded action", () =>
     await press(page, "Save the open scenario");
     await page.getByText("The open scenario is saved").waitFor();
     assert.match((await saved(page))[0].script, /A lock redis/);
+  }));
+
+test("a vertical swipe on a slider only scrolls, and a tap or a drag moves it", () =>
+  browser.visit(PHONE, async (page, context) => {
+    await page.goto(LOCK);
+    await outcome(page, LOST);
+    const pause = slider(page, "A pauses for");
+    const input = await context.newCDPSession(page);
+    const touch = (type, ...touchPoints) => input.send("Input.dispatchTouchEvent", { type, touchPoints });
+    /** Touches the track to the left of the thumb, and moves by each offset. */
+    const swipe = async (offsets) => {
+      await pause.scrollIntoViewIfNeeded();
+      const track = await pause.boundingBox();
+      const [x, y] = [track.x + track.width / 10, track.y + track.height / 2];
+      await touch("touchStart", { x, y });
+      for (const [dx, dy] of offsets) await touch("touchMove", { x: x + dx, y: y + dy });
+      await touch("touchEnd");
+      return track;
+    };
+    const assertUnchanged = async () => {
+      await outcome(page, LOST);
+      assert.equal(await pause.inputValue(), "40");
+      assert.ok(await page.getByRole("button", { name: "Undo" }).isDisabled());
+    };
+    const distances = [20, 40, 60, 80, 100, 120];
+
+    for (const [offsets, isExpected] of [
+      [[], (seconds) => seconds < 30],
+      [distances.map((dx) => [dx, 0]), (seconds) => seconds > 40],
+    ]) {
+      await swipe(offsets);
+      assert.ok(isExpected(Number(await pause.inputValue())));
+      await press(page, "Undo");
+      await assertUnchanged();
+    }
+
+    const { y } = await swipe(distances.map((dy) => [0, -dy]));
+    const hasScrolled = ([element, top]) => element.getBoundingClientRect().y < top;
+    await page.waitForFunction(hasScrolled, [await pause.elementHandle(), y]);
+    await assertUnchanged();
+  }));
+
+test("an edited deposit keeps its fixes, and a fix warns of unsafe retries", () =>
+  browser.visit({}, async (page) => {
+    await page.goto(LOCK);
+    await sandboxTab(page, "Script");
+    const script = page.getByTestId("script");
+    await script.fill((await script.inputValue()).replace("+20", "+50"));
+    await press(page, "Run all");
+    await sandboxTab(page, "Scenario");
+    await outcome(page, "B's $50 is lost");
+    await press(page, "Compare-and-swap");
+    await page.getByText("Retries are still unsafe.").waitFor();
+    await page.getByRole("button", { name: "Redis lock", pressed: true }).waitFor();
+    await press(page, "Lose a successful write's response");
+    await outcome(page, "B's $50 is applied twice");
   }));
 
 test("a scenario of your own is replayed without its safeguard, and with it again", () =>
@@ -166,7 +224,7 @@ test("a script that is too long for a link says so, reloads, and opens from its 
     await page.getByRole("alert").getByText("a link can hold 65,536").waitFor();
     const [image] = await Promise.all([page.waitForEvent("download"), press(page, "SVG image")]);
     await page.goto("about:blank");
-    await page.goto("/lab");
+    await page.goto(LOCK);
     await page.getByTestId("open-file").setInputFiles(await image.path());
     await page.getByRole("heading", { name: "Long" }).waitFor();
   }));
