@@ -59,7 +59,7 @@ use rejection::rejection_outcome;
 pub use steps::StepSpan;
 use tracker::Tracker;
 use trip::{Fate, Loss, Trip};
-use verdict::Findings;
+use verdict::{Findings, Ledgers, Retries, WriteEffect, repeated_by};
 
 /// The number of events between checkpoints.
 pub(crate) const CHECKPOINT_EVERY: usize = 64;
@@ -76,6 +76,10 @@ pub struct Playback {
     steps: Vec<StepSpan>,
     intervals: Intervals,
     checkers: Checkers,
+    retries: Retries,
+    ledgers: Ledgers,
+    /// The checkers' violations, and the duplicates that they cannot see.
+    violations: Vec<Violation>,
     checks: Checks,
     findings: Findings,
     consequences: Consequences,
@@ -101,6 +105,9 @@ impl Playback {
             steps: Vec::new(),
             intervals: Intervals::default(),
             checkers: Checkers::new(),
+            retries: Retries::default(),
+            ledgers: Ledgers::default(),
+            violations: Vec::new(),
             checks: Checks::default(),
             findings: Findings::default(),
             consequences: Consequences::default(),
@@ -241,18 +248,34 @@ impl Playback {
         let position = self.entries.len();
         self.times_ms.push(self.latest.at_ms);
         self.intervals.observe(position, event, &self.latest);
-        let n_earlier = self.checkers.violations().len();
-        self.checkers.observe(event);
         self.checks.observe(position, event);
-        let violations = &self.checkers.violations()[n_earlier..];
-        self.findings.observe(position, event, violations, self.checkers.lineage(), &self.latest);
+        let n_earlier = self.violations.len();
+        let write = self.check_invariants(position, event);
+        let violations = &self.violations[n_earlier..];
+        self.findings.observe(position, event, violations, write, &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
-        for invariant in self.checkers.relevant() {
+        let violated = violations.iter().map(|violation| violation.invariant);
+        for invariant in violated.chain(self.checkers.relevant()) {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
                 self.relevant_invariants.push((invariant, position));
                 self.relevant_invariants.sort_unstable();
             }
         }
+    }
+
+    /// Records the event's violations, and returns its effect if it is a write to a resource.
+    fn check_invariants(&mut self, index: usize, event: &TraceEvent) -> Option<WriteEffect> {
+        let n_earlier = self.checkers.violations().len();
+        self.checkers.observe(event);
+        let promise = self.steps.last().and_then(|span| span.promise);
+        let retried = self.retries.observe(index, event, promise);
+        let write = self.ledgers.observe(index, event, self.checkers.lineage(), retried);
+        // A shard adds every retry. At a resource, a retry can also replace its first attempt.
+        if retried.is_some() && write.as_ref().is_none_or(|write| write.original.is_some()) {
+            self.violations.push(repeated_by(event));
+        }
+        self.violations.extend_from_slice(&self.checkers.violations()[n_earlier..]);
+        write
     }
 
     /// The number of events, which is also the largest cursor.
@@ -346,7 +369,7 @@ impl Playback {
 
     /// All invariant violations, in log order.
     pub fn violations(&self) -> &[Violation] {
-        self.checkers.violations()
+        &self.violations
     }
 
     /// Whether the event with sequence number `seq` violated an invariant.

@@ -31,7 +31,8 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
             let caption = headline
                 .map(|finding| damage::sentences(log, names, finding))
                 .or_else(|| Some(of_event(log, names, main_event(log, events.start..end)?)))?;
-            match log.experiment_at(end).is_some_and(|(span, _)| span.promise.is_some()) {
+            let promise = log.experiment_at(end).and_then(|(span, _)| span.promise);
+            match promise.is_some_and(|promise| promise != Promise::Program) {
                 true => caption + " The experiment has not reached its result.",
                 false => caption,
             }

@@ -4,7 +4,7 @@ use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
 
 use crate::playback::coverage::token;
-use crate::playback::verdict::{Damage, Finding};
+use crate::playback::verdict::{Damage, Finding, is_unkeyed};
 use crate::playback::{Playback, is_storage_loss};
 
 const IGNORES_KEYS: &str = "ignores idempotency keys";
@@ -15,12 +15,14 @@ pub(super) fn of(log: &Playback, finding: &Finding) -> Option<&'static str> {
     let snapshot = log.snapshot_at(finding.violated_at);
     let object = snapshot.object(&finding.node)?;
     let has_lost_storage = || log.previous(finding.violated_at, is_storage_loss).is_some();
+    let is_duplicate =
+        matches!(finding.invariant, Invariant::OneEffectPerWriteId | Invariant::OneEffectPerOpId)
+            || finding.write().is_some_and(|write| write.repeated.is_some());
+    if is_duplicate && is_unkeyed(&log.at(finding.index).kind) {
+        return Some("can't recognize a retry");
+    }
     let (rule, cause) = match (&finding.damage, finding.invariant) {
-        (Damage::Write(write), invariant)
-            if invariant == Invariant::OneEffectPerWriteId || write.repeated.is_some() =>
-        {
-            ("remember_write_ids", IGNORES_KEYS)
-        }
+        (Damage::Write(_), _) if is_duplicate => ("remember_write_ids", IGNORES_KEYS),
         (Damage::Write(_), Invariant::NoLostUpdate) => return None,
         (Damage::Write(_), _) => return gap_in_fence(log, finding.index).map(|(gap, _)| gap),
         (Damage::RepeatedOperation, _) => ("remember_op_ids", IGNORES_KEYS),

@@ -101,6 +101,7 @@ impl Search<'_> {
             Promise::Restart => self.first(|event| matches!(event.kind, Restarted { .. })),
             Promise::Resume => self.first(|event| matches!(event.kind, ClientResumed { .. })),
             Promise::Heal => self.first(|event| matches!(event.kind, FaultsSet { .. })),
+Promise::Program => None,
         }
     }
 

@@ -40,8 +40,10 @@ pub enum Code {
     WrongEpoch,
     // Other results.
     Aborted,
+    Applied,
     Committed,
     Deadline,
+    Duplicate,
     Locked,
     Queued,
     Released,

@@ -14,12 +14,16 @@ mod evidence;
 mod finding;
 mod ledger;
 mod promise;
+mod retries;
 
 pub(crate) use evidence::fenced_by;
 pub(super) use finding::Findings;
 pub(crate) use finding::{Damage, Finding, transaction_of};
+pub(super) use ledger::Ledgers;
 pub use ledger::WriteEffect;
 pub use promise::Promise;
+pub(crate) use retries::is_unkeyed;
+pub(super) use retries::{Retries, repeated_by};
 
 /// What a range of events did, and the damage that came before it.
 #[derive(Clone, Debug)]
@@ -72,7 +76,7 @@ impl Playback {
     /// Each resource whose balance is wrong after `cursor` events, with the money that it has too
     /// much, or too little if negative.
     pub(crate) fn imbalances(&self, cursor: usize) -> Vec<(NodeId, i64)> {
-        self.findings.ledgers().imbalances(cursor)
+        self.ledgers.imbalances(cursor)
     }
 
     /// The transactions that lost or created money before the verdict's events.

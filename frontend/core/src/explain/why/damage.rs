@@ -7,7 +7,7 @@ use super::history::{History, is_decision, is_yes_vote};
 use super::{Answer, write};
 use crate::explain::missing_safeguard::{lost_recovery, newer_access};
 use crate::playback::transfer::coordinator;
-use crate::playback::verdict::{Damage, Finding, transaction_of};
+use crate::playback::verdict::{Damage, Finding, is_unkeyed, transaction_of};
 use crate::playback::{Status, is_storage_loss};
 use crate::wording::{decision_name, dollars};
 
@@ -59,6 +59,9 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
              start it."
         ))
         .citing(newer_access(history.log, index)),
+        Damage::RepeatedOperation if is_unkeyed(history.kind(index)) => {
+            write::unrecognized_retry(history, history.own_change_before(index)?, index)
+        }
         Damage::RepeatedOperation => {
             let OperationApplied { op_id, .. } = history.kind(index) else { return None };
             Answer::new(format!(

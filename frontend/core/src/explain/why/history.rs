@@ -84,6 +84,14 @@ impl<'a> History<'a> {
         sender(self.log.at(one)) == sender(self.log.at(other))
     }
 
+    /// The previous change that the same client made at the same object.
+    pub(super) fn own_change_before(self, change: usize) -> Option<usize> {
+        let own = self.log.at(change);
+        self.last(change, |event| {
+            event.node == own.node && is_change(&event.kind) && sender(event) == sender(own)
+        })
+    }
+
     /// The last read of the same key that the client made before it sent this write.
     pub(super) fn read_before(self, write: usize) -> Option<usize> {
         let own = self.log.at(write);

@@ -32,12 +32,7 @@ fn second_payment(history: History<'_>, account: &NodeId) -> Option<Answer> {
 }
 
 fn retry(history: History<'_>, second: usize) -> Option<Answer> {
-    let first = (history.start..second).rfind(|index| {
-        let event = history.log.at(*index);
-        event.node == history.log.at(second).node
-            && is_change(&event.kind)
-            && history.has_same_client(*index, second)
-    })?;
+    let first = history.own_change_before(second)?;
     let lost = history.lost_response(first)?;
     let key = match history.kind(second) {
         WriteApplied { write_id: None, .. } | OperationApplied { op_id: None, .. } => "no",

@@ -4,7 +4,7 @@ use super::Answer;
 use super::history::History;
 use crate::explain::missing_safeguard::{gap_in_fence, newer_access};
 use crate::playback::coverage::token;
-use crate::playback::verdict::WriteEffect;
+use crate::playback::verdict::{WriteEffect, is_unkeyed};
 use crate::wording::{capitalize, keyed_value};
 
 pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
@@ -12,6 +12,9 @@ pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
     let (client, resource) = (history.client(index), history.node(index));
     let value = |value| keyed_value(effect.key.as_str(), value);
     if let Some(original) = effect.original {
+        if is_unkeyed(history.kind(index)) {
+            return unrecognized_retry(history, original, index);
+        }
         return Answer::new(format!(
             "{resource} got the same write twice. It had no record of the idempotency key, so \
              it applied the duplicate too."
@@ -52,4 +55,16 @@ pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
     let lock_end = lock.and_then(|lock| lock.end).filter(|end| *end < stale);
     Answer::new(format!("{cause} {} applied {subject}, because it {gap}.", capitalize(&resource)))
         .citing([newer, shown_by, lock_end].into_iter().flatten())
+}
+
+/// Explains why a retry without an idempotency key was applied as well as the `first` attempt.
+pub(super) fn unrecognized_retry(history: History<'_>, first: usize, retry: usize) -> Answer {
+    Answer::new(format!(
+        "{}'s write was applied, but the response was lost, so it tried again. Nothing marked \
+         the retry as a duplicate, so {} applied it too.",
+        history.client(retry),
+        history.node(retry)
+    ))
+    .citing([first])
+    .citing(history.lost_response(first))
 }

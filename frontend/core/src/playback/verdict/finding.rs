@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
-use protocol::invariant::{Invariant, Lineage, Violation};
+use protocol::invariant::{Invariant, Violation};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
 
-use super::ledger::{Ledgers, WriteEffect};
+use super::ledger::WriteEffect;
 use crate::playback::transfer::coordinator;
 use crate::playback::{Snapshot, State};
 
@@ -80,7 +80,6 @@ impl Finding {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Findings {
     all: Vec<Finding>,
-    ledgers: Ledgers,
     /// The position of the finding for each stale leg, by account and transaction.
     stale_legs: BTreeMap<(NodeId, Name), usize>,
 }
@@ -91,20 +90,15 @@ impl Findings {
         &self.all
     }
 
-    pub(super) fn ledgers(&self) -> &Ledgers {
-        &self.ledgers
-    }
-
     /// Observes the event at `index` and its `violations`. `snapshot` already includes the event.
     pub(crate) fn observe(
         &mut self,
         index: usize,
         event: &TraceEvent,
         violations: &[Violation],
-        lineage: Option<&Lineage>,
+        write: Option<WriteEffect>,
         snapshot: &Snapshot,
     ) {
-        let write = self.ledgers.observe(index, event, lineage);
         for Violation { invariant, sentence, .. } in violations {
             let mut damaged = match &write {
                 Some(write) => vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))],

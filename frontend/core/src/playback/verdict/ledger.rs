@@ -37,7 +37,8 @@ pub struct WriteEffect {
     pub is_late: bool,
     /// The updates that it erased, oldest first. An update that was applied twice is listed once.
     pub lost: Vec<Update>,
-    /// The index of the earlier write with the same idempotency key.
+    /// The index of the earlier write with the same idempotency key. Without a key, that of the
+    /// first attempt, provided that the value now contains the operation twice.
     pub original: Option<usize>,
     /// The deposit or debit that it added for the second time.
     pub repeated: Option<i64>,
@@ -74,7 +75,8 @@ impl WriteEffect {
     }
 }
 
-/// A change that a client meant to make once. Updates with one idempotency key are one operation.
+/// A change that a client meant to make once. Retries, and updates with one idempotency key, are
+/// one operation.
 #[derive(Clone, Debug)]
 struct Operation {
     first: Update,
@@ -86,7 +88,7 @@ struct Operation {
 #[derive(Clone, Debug, Default)]
 struct Register {
     latest: Option<Update>,
-    /// The position of each update's operation, by the index of the update's event.
+    /// The position of each write's operation, by the index of the write's event.
     positions: BTreeMap<usize, usize>,
     /// The position of the operation with each idempotency key.
     keyed: BTreeMap<Label, usize>,
@@ -121,11 +123,13 @@ impl Ledgers {
     }
 
     /// Observes the event at `index`, and returns its effect if it is an applied write.
-    pub(super) fn observe(
+    /// `retried` is the index of the write that it retries without a key.
+    pub(crate) fn observe(
         &mut self,
         index: usize,
         event: &TraceEvent,
         lineage: Option<&Lineage>,
+        retried: Option<usize>,
     ) -> Option<WriteEffect> {
         let node = &event.node;
         match &event.kind {
@@ -138,8 +142,9 @@ impl Ledgers {
                 let writer = event.request.as_ref().and_then(sender_of);
                 let write = Update { index, writer, value: *value, amount };
                 if lineage?.update == index {
-                    register.add_update(&write, write_id.as_ref());
+                    register.add_update(&write, write_id.as_ref(), retried);
                 }
+                register.positions.insert(index, register.positions[&lineage?.update]);
                 let before = register.surplus;
                 let effect = register.apply(key, write, lineage?, original);
                 if register.surplus != before {
@@ -159,9 +164,12 @@ impl Ledgers {
 }
 
 impl Register {
-    fn add_update(&mut self, update: &Update, write_id: Option<&Label>) {
+    fn add_update(&mut self, update: &Update, write_id: Option<&Label>, retried: Option<usize>) {
         let next = self.operations.len();
-        let position = write_id.map_or(next, |id| *self.keyed.entry(id.clone()).or_insert(next));
+        let position = match write_id {
+            Some(id) => *self.keyed.entry(id.clone()).or_insert(next),
+            None => retried.and_then(|first| self.positions.get(&first).copied()).unwrap_or(next),
+        };
         if position == next {
             self.operations.push(Operation { first: update.clone(), n_stored: 0 });
         }
@@ -180,7 +188,8 @@ impl Register {
         let n_before = self.operations[own].n_stored;
         let lost = self.recount(lineage);
         let Operation { first, n_stored } = &self.operations[own];
-        let extra = write.amount.filter(|_| *n_stored > n_before.max(1));
+        let is_repeat = *n_stored > n_before.max(1);
+        let extra = write.amount.filter(|_| is_repeat);
         let counted = if first.index == write.index { write.amount } else { Some(0) };
         let replaced = self.latest.replace(write.clone());
         // A client that has seen no value sets the balance, and the books start again from there.
@@ -201,7 +210,7 @@ impl Register {
             write,
             replaced,
             lost,
-            original,
+            original: original.or(is_repeat.then_some(first.index)),
             books,
         }
     }

@@ -36,9 +36,16 @@ pub enum Promise {
     Restart,
     Resume,
     Heal,
+    /// Clients run their program through any number of calls and faults.
+    Program,
 }
 
 impl Promise {
+    /// Whether each client retries its operation until it receives a successful response.
+    pub(crate) fn has_retries(self) -> bool {
+        matches!(self, Self::LostResponse | Self::Program)
+    }
+
     /// Whether the experiment is about the last transfer that it starts.
     pub(crate) fn starts_transfer(self) -> bool {
         use Promise::*;

@@ -2,6 +2,7 @@
 
 use lessons::script::parse;
 
+use crate::explain::{caption, stake, why};
 use crate::playback::{Playback, Tone};
 use crate::test_logs::{node, play};
 
@@ -70,4 +71,56 @@ fn a_lost_update_rests_on_the_read_and_the_erased_writes() {
     let tag = |index: usize| log.event(index).unwrap().kind.tag();
     assert_eq!((tag(write.basis.unwrap()), write.lost.len()), ("value_read", 1));
     assert_eq!((tag(write.lost[0].index), write.lost[0].value), ("write_applied", 120));
+}
+
+/// Runs `commands` in a step with this ID. Returns the labels, the stake, the caption and "Why?".
+fn page_text(step: &str, commands: &[&str]) -> String {
+    let head = "clients A B\nresource ledger\nshard wallet\n\
+                rules ledger repaired guard=none fence_reads=off\n\
+                rules wallet repaired check_map_epoch=off\nB write ledger balance=100";
+    let script = format!("{head}\nstep {step} \"Run\"\n{}", commands.join("\n"));
+    let log = play(parse(&script).unwrap(), "");
+    let snapshot = log.snapshot_at(log.len());
+    let labels = snapshot.emphasis.shown().flat_map(|it| [Some(it.label.clone()), it.lost.clone()]);
+    let texts = labels.chain([
+        stake::stake(&stake::standings(&log, &snapshot, &[]), &snapshot, &[]).map(|it| it.1),
+        caption::of_events(&log, log.names(), 0..log.len()),
+        Some(why::answer(&log, &snapshot).sentence),
+    ]);
+    texts.flatten().collect::<Vec<_>>().join(" | ")
+}
+
+const PROGRAM: &str = "experiment-program-1";
+const DROP: &str = "drop reply to A";
+const READ: &str = "A read ledger balance";
+const WRITE: &str = "A write ledger balance=A.balance+20";
+const ADD: &str = "A apply wallet balance+=20";
+
+#[test]
+fn a_retry_that_lands_twice_is_damage_without_a_key() {
+    for (commands, expected) in [
+        (
+            &[READ, DROP, WRITE, READ, WRITE][..],
+            "+$20 applied twice | should be $120 | ✕ duplicate write",
+        ),
+        (&[DROP, ADD, "B apply wallet balance+=5", ADD], "applied twice | ✕ duplicate operation"),
+    ] {
+        let text = page_text(PROGRAM, commands);
+        assert!(text.starts_with(expected) && text.contains("can't recognize a retry"), "{text}");
+        assert!(["key", "ID", "not reached"].iter().all(|word| !text.contains(word)), "{text}");
+    }
+}
+
+#[test]
+fn only_an_operation_that_is_stored_twice_is_a_duplicate() {
+    for (step, commands) in [
+        (PROGRAM, &[READ, WRITE, READ, WRITE, ADD, ADD][..]),
+        (PROGRAM, &[READ, DROP, WRITE, WRITE]),
+        (PROGRAM, &[DROP, ADD, "crash wallet and lose storage", ADD]),
+        (PROGRAM, &[DROP, ADD, "step experiment-program-2 \"Next\"", ADD]),
+        ("one", &[DROP, ADD, ADD]),
+    ] {
+        let text = page_text(step, commands);
+        assert!(!text.contains("twice"), "{commands:?}: {text}");
+    }
 }
