@@ -23,7 +23,23 @@ pub struct ListingLine {
     /// The operation of the request that a client sends on this line, such as `write`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operation: Option<String>,
+    /// The safeguards that this line's request carries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub arguments: Vec<Argument>,
     /// Whether the lesson's repair adds or changes this line.
     #[serde(default)]
     pub is_fix: bool,
+}
+
+/// A safeguard that a listing passes to a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Argument {
+    /// A fencing token: `token` in the code.
+    Token,
+    /// An idempotency key: `id` in the code.
+    Key,
+    /// The version for a compare-and-swap: `version` in the code.
+    Version,
 }

@@ -3,7 +3,7 @@
 use protocol::object::Operation;
 
 use crate::highlight::{JAVASCRIPT, line_html};
-use crate::listing::{Listing, ListingLine};
+use crate::listing::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
@@ -14,7 +14,14 @@ pub(super) fn read(id: &str, title: &str, text: &str) -> Result<Listing, String>
     let (language, code) =
         block.and_then(|block| block.split_once('\n')).ok_or("write one fenced code block")?;
     let keywords = if language == "js" { JAVASCRIPT } else { &[] };
-    let lines = code.lines().map(|line| read_line(line, keywords)).collect::<Result<_, _>>()?;
+    let mut lines = Vec::new();
+    for (index, text) in code.lines().enumerate() {
+        let mut line = read_line(text, keywords)?;
+        if line.operation.is_some() {
+            line.arguments = arguments(code.lines().skip(index));
+        }
+        lines.push(line);
+    }
     Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines })
 }
 
@@ -32,7 +39,26 @@ fn read_line(line: &str, keywords: &[&str]) -> Result<ListingLine, String> {
     if code.chars().count() > COLUMNS_MAX {
         return Err(format!("shorten `{code}` to {COLUMNS_MAX} columns"));
     }
-    Ok(ListingLine { html: line_html(code, keywords), operation, is_fix: code != line })
+    Ok(ListingLine {
+        html: line_html(code, keywords),
+        operation,
+        arguments: Vec::new(),
+        is_fix: code != line,
+    })
+}
+
+/// The safeguards that the first call in `lines` passes. They are read from the code, because a
+/// marker could disagree with it.
+fn arguments<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Argument> {
+    let code = lines.filter_map(|line| line.split("//").next()).flat_map(str::chars);
+    let call: String = code.take_while(|it| *it != ';').skip_while(|it| *it != '(').collect();
+    let argument = |name| match name {
+        "token" => Some(Argument::Token),
+        "id" => Some(Argument::Key),
+        "version" => Some(Argument::Version),
+        _ => None,
+    };
+    call.split(|it: char| !it.is_alphanumeric()).filter_map(argument).collect()
 }
 
 #[cfg(test)]
@@ -46,6 +72,15 @@ mod tests {
         assert_eq!((first.html.as_str(), first.is_fix), ("a &lt; b", true));
         assert_eq!(first.operation.as_deref(), Some("write"));
         assert!(second.html.contains("// d") && !second.is_fix && second.operation.is_none());
+    }
+
+    #[test]
+    fn arguments_come_from_the_marked_call() {
+        let code =
+            "```js\nversion = a(); // @read\nb(id, // @write\n{ if: version });\nc(token);\n```";
+        let lines = read("a", "A", code).unwrap().lines;
+        assert_eq!(lines[0].arguments, []);
+        assert_eq!(lines[1].arguments, [Argument::Key, Argument::Version]);
     }
 
     #[test]

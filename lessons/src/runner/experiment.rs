@@ -14,6 +14,11 @@ use crate::script::Command;
 
 pub use super::step_id::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
+/// Takes the last command's outcome, if it was a request. Returns the next command, with the
+/// response that it requires.
+pub type NextCommand<'f, 'a> =
+    dyn FnMut(Option<&Outcome>) -> Option<(Command, Option<&'a str>)> + 'f;
+
 impl<D: Driver + 'static> Runner<D> {
     /// Runs `commands` until one fails or its control is rejected. While recording, those that
     /// succeed become one step with this title.
@@ -38,11 +43,28 @@ impl<D: Driver + 'static> Runner<D> {
         title: &str,
         commands: Vec<(Command, Option<&str>)>,
     ) -> Result<(), RunError> {
+        let mut commands = commands.into_iter();
+        self.run_experiment_with(outcome, title, &mut |_| commands.next()).await
+    }
+
+    /// How long one request of an experiment takes on this connection. A second round trip logs its
+    /// response.
+    pub fn experiment_request_ms(&self) -> u64 {
+        2 * self.scaler.expected_rtt_ms()
+    }
+
+    /// Like [`Self::run_experiment_for`], for commands that depend on the responses.
+    pub async fn run_experiment_with(
+        &mut self,
+        outcome: Option<&str>,
+        title: &str,
+        next: &mut NextCommand<'_, '_>,
+    ) -> Result<(), RunError> {
         self.ensure_set_up().await?;
-        let Some((first, _)) = commands.first().cloned() else { return Ok(()) };
+        let Some(first) = next(None) else { return Ok(()) };
         let recorded = match self.recording {
             Some(recording) => {
-                let waits = self.waits_before(&first, recording).await?;
+                let waits = self.waits_before(&first.0, recording).await?;
                 let name = outcome.map_or(String::new(), |outcome| format!("{outcome}-"));
                 let prefix = format!("{EXPERIMENT_PREFIX}{name}");
                 Some((self.begin_step(&prefix), waits))
@@ -54,7 +76,7 @@ impl<D: Driver + 'static> Runner<D> {
         };
         let mut done = Vec::new();
         self.scaler.is_suspended = true;
-        let result = self.perform_while_expected(commands, &mut done).await;
+        let result = self.perform_while_expected(first, next, &mut done).await;
         self.scaler.is_suspended = false;
         match recorded {
             Some((destination, waits)) => {
@@ -69,12 +91,14 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     /// Adds each command that ran to `done`.
-    async fn perform_while_expected(
+    async fn perform_while_expected<'a>(
         &mut self,
-        commands: Vec<(Command, Option<&str>)>,
+        first: (Command, Option<&'a str>),
+        next: &mut NextCommand<'_, 'a>,
         done: &mut Vec<Command>,
     ) -> Result<(), RunError> {
-        for (command, expected) in commands {
+        let mut pending = Some(first);
+        while let Some((command, expected)) = pending {
             let mut may_retry = expected.is_some();
             let outcome = loop {
                 let report = self.perform_manual(command.clone()).await?;
@@ -84,9 +108,10 @@ impl<D: Driver + 'static> Runner<D> {
                     break report.outcome;
                 }
             };
-            if expected.is_some() && outcome.map(|outcome| outcome.word()) != expected {
+            if expected.is_some() && outcome.as_ref().map(Outcome::word) != expected {
                 break;
             }
+            pending = next(outcome.as_ref());
         }
         Ok(())
     }

@@ -98,16 +98,24 @@ impl TtlScaler {
         }
     }
 
-    /// The slow round trip is the second slowest, because the slowest may be a cold start.
-    pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
-        if self.is_suspended {
-            return script_ms;
-        }
+    /// The median and the second slowest round trip. The slowest may be a cold start.
+    fn median_and_slow_ms(&self) -> (u64, u64) {
         let mut rtts_ms: Vec<u64> = self.rtts_ms.iter().copied().collect();
         rtts_ms.sort_unstable();
         let median_ms = rtts_ms.get(rtts_ms.len() / 2).copied().unwrap_or(0);
         let slow_ms = rtts_ms.iter().nth_back(1).copied().unwrap_or(0);
-        if median_ms.max(slow_ms) <= self.normal_rtt_ms {
+        (median_ms, slow_ms)
+    }
+
+    /// A round trip to plan with, within the limit for scaling.
+    pub(super) fn expected_rtt_ms(&self) -> u64 {
+        let (median_ms, slow_ms) = self.median_and_slow_ms();
+        median_ms.max(slow_ms).min(MAX_SCALED_MS / SLOW_RTTS_PER_TTL)
+    }
+
+    pub(super) fn scale_ms(&self, script_ms: u64) -> u64 {
+        let (median_ms, slow_ms) = self.median_and_slow_ms();
+        if self.is_suspended || median_ms.max(slow_ms) <= self.normal_rtt_ms {
             return script_ms;
         }
         script_ms.max(
