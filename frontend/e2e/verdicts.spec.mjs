@@ -10,6 +10,7 @@ import { openExample, sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
+const LATE = "Write after the lease expires";
 
 const stage = (page) => page.locator("#stage");
 const card = (page, name) => stage(page).getByRole("button", { name });
@@ -39,9 +40,9 @@ async function choose(page, title, caption) {
 test("each lost update is reported once, and a later crash is not blamed for it", () =>
   browser.visit({}, async (page) => {
     await open(page, "/lessons/the-paused-holder?rules=unguarded&step=works");
-    await choose(page, STALE, "B's $20 is lost. The balance should be $115.");
+    await choose(page, LATE, "B's $20 is lost. The balance should be $115.");
     await stake(page, /✕ lost update$/);
-    await choose(page, STALE, "A's $20 is lost. The balance should be $130. $20 was lost earlier.");
+    await choose(page, LATE, "A's $20 is lost. The balance should be $130. $20 was lost earlier.");
     await choose(page, "Crash the ledger", "its storage survives");
     await card(page, "$40 was lost earlier").waitFor();
     await stage(page).getByText("$90", { exact: true }).waitFor();

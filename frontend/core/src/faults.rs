@@ -1,6 +1,6 @@
 //! The short list of experiments that fit a lab's current state.
 //!
-//! An experiment is a sequence of script commands. It sets up what it needs and injects one fault,
+//! An experiment schedules commands and clients' calls. It sets up what it needs and injects a fault,
 //! or continues from an earlier fault. Its description says what it does, and never predicts what
 //! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
 //! outcome as a [`Promise`](crate::playback::verdict::Promise).
@@ -17,6 +17,7 @@ mod ledger;
 mod protected;
 mod recovery;
 mod redlock;
+mod schedule;
 mod shard;
 mod transfer;
 

@@ -41,7 +41,7 @@ pub mod verdict;
 
 pub use client::{Activity, Client};
 pub use code::Code;
-pub use emphasis::{Consequence, Tone};
+pub use emphasis::{Consequence, Emphasis, Tone};
 pub use host_state::HostState;
 pub(crate) use host_state::{is_partition, is_storage_loss};
 pub use money::Money;
@@ -274,7 +274,17 @@ impl Playback {
         if retried.is_some() && write.as_ref().is_none_or(|write| write.original.is_some()) {
             self.violations.push(repeated_by(event));
         }
-        self.violations.extend_from_slice(&self.checkers.violations()[n_earlier..]);
+        // A program without tokens sends token 0, which the checkers take for a stale one.
+        let has_no_token =
+            promise.is_some() && write.is_some() && coverage::token(&event.kind).is_none();
+        let found = self.checkers.violations()[n_earlier..].iter().filter(|it| {
+            !has_no_token
+                || !matches!(
+                    it.invariant,
+                    Invariant::NoOlderEffect | Invariant::EffectsInTokenOrder
+                )
+        });
+        self.violations.extend(found.cloned());
         write
     }
 

@@ -6,8 +6,10 @@
 //! Invariant: a program's listing and its requests are views of the same value.
 
 mod call;
+mod lesson;
 mod listing;
 
+pub(crate) use call::Options;
 pub use call::{Call, Response, Target};
 
 /// One request.

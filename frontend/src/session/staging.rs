@@ -103,10 +103,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         }
         let Finished { events, scripted, .. } = at_rest.get()?;
         // The snapshot changes with the log, and new events beyond it do not change the caption.
-        let names = snapshot.read().emphasis.names.clone();
+        let emphasis = snapshot.read().emphasis.clone();
         scripted
             .and_then(|step| step.caption)
-            .or_else(|| caption::of_events(&session.playback.read_untracked(), &names, events))
+            .or_else(|| caption::of_staged(&session.playback.read_untracked(), &emphasis, events))
     });
     let is_frozen = Memo::new(move |_| {
         let snapshot = snapshot.read();

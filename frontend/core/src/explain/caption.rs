@@ -9,7 +9,7 @@ use super::outcome::{Effect, Outcome};
 use crate::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::{Finding, Promise, Verdict};
-use crate::playback::{Code, Names, Playback, Snapshot, Tone};
+use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::sequence::{self, Part, Row};
 use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
 
@@ -39,6 +39,15 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
         }
     };
     Some(with_earlier_damage(log, &log.verdict(end), headline, caption))
+}
+
+/// Like [`of_events`], and adds the lesson's earlier damage if a newer label has taken its place.
+pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> Option<String> {
+    let caption = of_events(log, &emphasis.names, events)?;
+    Some(match &emphasis.unlabeled_damage[..] {
+        [] => caption,
+        labels => format!("{caption} Earlier damage: {}.", labels.join(", ")),
+    })
 }
 
 /// The last rejection that its sender did not overcome, or else the last event that changed something.
@@ -83,8 +92,9 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
             }
         }
         Effect::Response(index) => {
+            let describe = if outcome.promise.has_retries() { of_retry } else { of_event };
             sentences
-                .extend(Some(*index).filter(is_untold).map(|index| of_response(log, names, index)));
+                .extend(Some(*index).filter(is_untold).map(|index| describe(log, names, index)));
         }
         Effect::Transfer { progress, .. } => {
             sentences
@@ -104,8 +114,8 @@ fn of_event(log: &Playback, names: &Names, index: usize) -> String {
         .join(" ")
 }
 
-/// How the request that followed a fault ended.
-fn of_response(log: &Playback, names: &Names, index: usize) -> String {
+/// How a retry ended.
+fn of_retry(log: &Playback, names: &Names, index: usize) -> String {
     let event = log.at(index);
     match &event.kind {
         TraceKind::WriteRefused { presented, high_water_mark, .. }

@@ -126,6 +126,15 @@ Promise::Program => None,
             Promise::Crash => self
                 .last(|kind| matches!(kind, ReplyFailed { .. }))
                 .map_or(Effect::None, Effect::Response),
+            Promise::Resume => self
+                .last(|kind| {
+                    is_write_result(kind)
+                        || matches!(
+                            kind,
+                            ClaimRefused { .. } | ReadRefused { .. } | ReplyFailed { .. }
+                        )
+                })
+                .map_or(Effect::None, Effect::Response),
             _ => Effect::None,
         })
     }

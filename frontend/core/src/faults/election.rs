@@ -4,6 +4,7 @@ use protocol::apiserver::ApiServer;
 use protocol::ids::ObjectKind;
 
 use super::lease::token_of;
+use super::ledger::DEBIT;
 use super::protected::Protected;
 use super::{Experiment, Lab};
 use crate::playback::Client;
@@ -27,7 +28,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
         let mut experiment = lab.begin();
         experiment.require(&leader, elect(ttl), "stored");
         if let Some(protected) = &protected {
-            protected.begin(&mut experiment, &leader);
+            protected.begin(&mut experiment, &leader, DEBIT);
         }
         experiment
     };

@@ -1,15 +1,18 @@
 //! One entry of the list of faults.
 
+use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::{RunError, Runner};
 use lessons::script::parse_command;
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 
+use super::schedule::{CallId, Schedule, Turn};
 use crate::playback::verdict::Promise;
+use crate::program::Call;
 use crate::wording::plain;
 
-/// A fault with its setup, as script commands.
+/// A fault with its setup.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Experiment {
     /// An imperative, with objects' names in backticks.
@@ -17,8 +20,9 @@ pub struct Experiment {
     pub description: String,
     /// `None` if the commands inject no fault.
     pub(super) promise: Option<Promise>,
-    /// Each command, with the response that the later ones depend on.
-    pub(super) commands: Vec<(String, Option<&'static str>)>,
+    pub(super) schedule: Schedule,
+    /// An idempotency key that no earlier experiment has used.
+    pub(super) key: String,
     /// The clients and objects that the script may not declare yet.
     pub(super) nodes: Vec<NodeId>,
     /// The coordinators that the commands so far have used.
@@ -32,29 +36,53 @@ pub struct Experiment {
 impl Experiment {
     /// Appends a command.
     pub(super) fn push(&mut self, command: String) {
-        self.commands.push((command, None));
+        self.schedule.turns.push_back(Turn::Command(command, None));
     }
 
-    /// Appends a client's request. A paused client resumes first.
-    pub(super) fn send(&mut self, client: &NodeId, request: String) {
+    /// Appends a client's turn. A paused client resumes first.
+    pub(super) fn give_turn(&mut self, client: &NodeId, turn: Turn) {
         self.resume(client);
         self.nodes.push(client.clone());
-        self.push(format!("{} {request}", client.name()));
+        self.schedule.turns.push_back(turn);
+    }
+
+    /// Appends a request that is not part of a program.
+    pub(super) fn send(&mut self, client: &NodeId, request: String) {
+        self.give_turn(client, Turn::Command(format!("{} {request}", client.name()), None));
     }
 
     /// Appends a request without whose `response` the client would not continue.
     pub(super) fn require(&mut self, client: &NodeId, request: String, response: &'static str) {
-        self.send(client, request);
-        if let Some((_, expected)) = self.commands.last_mut() {
-            *expected = Some(response);
+        self.give_turn(
+            client,
+            Turn::Command(format!("{} {request}", client.name()), Some(response)),
+        );
+    }
+
+    /// Adds a call, which runs only in the turns that it is given.
+    pub(super) fn add_call(&mut self, call: Call) -> CallId {
+        self.schedule.calls.push(call);
+        self.schedule.calls.len() - 1
+    }
+
+    /// An idempotency key for the next call.
+    pub(super) fn next_key(&self) -> String {
+        match self.schedule.calls.len() {
+            0 => self.key.clone(),
+            n_calls => format!("{}-{n_calls}", self.key),
         }
     }
 
-    /// Appends a request whose response is lost, and its retry.
-    pub(super) fn send_and_retry(&mut self, client: &NodeId, request: String) {
+    /// Loses the response to the call's next line, an update, and lets the program retry. Returns how
+    /// it retries, as the end of a sentence.
+    pub(super) fn lose_response(&mut self, client: &NodeId, call: CallId) -> &'static str {
         self.push(format!("drop reply to {}", client.name()));
-        self.send(client, request.clone());
-        self.send(client, request);
+        self.give_turn(client, Turn::Attempt(call));
+        self.give_turn(client, Turn::Attempt(call));
+        match self.schedule.calls[call].program().sends_key {
+            true => "retries with the same idempotency key",
+            false => "runs its function again",
+        }
     }
 
     pub(super) fn pause(&mut self, client: &NodeId) {
@@ -99,11 +127,19 @@ impl Experiment {
                 runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
             }
         }
-        let mut commands = Vec::new();
-        for (text, expected) in &self.commands {
-            let command = parse_command(&runner.script().cast, text);
-            commands.push((command.map_err(|error| failed(error.problem))?, *expected));
-        }
-        runner.run_experiment_for(self.promise.map(Into::into), &plain(&self.title), commands).await
+        // The setup measures the connection.
+        runner.ensure_set_up().await?;
+        let (mut schedule, cast) = (self.schedule, runner.script().cast.clone());
+        schedule.fit_ttl(runner.experiment_request_ms());
+        let mut parsed = Ok(());
+        let mut next = |outcome: Option<&Outcome>| {
+            let (text, expected) = schedule.advance(outcome)?;
+            let command = parse_command(&cast, &text).map_err(|error| parsed = Err(error.problem));
+            Some((command.ok()?, expected))
+        };
+        runner
+            .run_experiment_with(self.promise.map(Into::into), &plain(&self.title), &mut next)
+            .await?;
+        parsed.map_err(failed)
     }
 }

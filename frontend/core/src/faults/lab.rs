@@ -7,7 +7,8 @@ use protocol::trace::{DeliveryMode, TraceKind};
 
 use super::Experiment;
 use crate::playback::verdict::Promise;
-use crate::playback::{Client, Object, Playback, Snapshot};
+use crate::playback::{Client, Code, Object, Playback, Snapshot};
+use crate::program::{Line, Program, Response};
 
 /// A lab after its latest event.
 pub struct Lab<'a> {
@@ -20,6 +21,8 @@ pub struct Lab<'a> {
     pub(super) shows_anatomy: bool,
     /// What the diagram draws. A lesson's other objects belong to its other steps.
     staged: Snapshot,
+    /// The client's function that the open step shows.
+    listed: Option<Program>,
 }
 
 impl<'a> Lab<'a> {
@@ -34,8 +37,21 @@ impl<'a> Lab<'a> {
     ) -> Self {
         let state = log.snapshot_at(log.len());
         let mut staged = state.clone();
-        log.stage(&mut staged, step, &focus.steps_of(variant));
-        Self { log, script, variant, state, now_ms, shows_anatomy: focus.shows_anatomy, staged }
+        let steps = focus.steps_of(variant);
+        log.stage(&mut staged, step, &steps);
+        let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
+        let listed =
+            focus.listings_at(variant, position + 1).into_iter().find_map(Program::of_listing);
+        Self {
+            log,
+            script,
+            variant,
+            state,
+            now_ms,
+            shows_anatomy: focus.shows_anatomy,
+            staged,
+            listed,
+        }
     }
 
     /// The objects that have a place in the diagram, including those of the scenario's later steps.
@@ -63,12 +79,17 @@ impl<'a> Lab<'a> {
 
     /// A client other than `except`: a running one, or else a paused one, or else a new one.
     pub(super) fn client(&self, except: Option<&NodeId>) -> Option<NodeId> {
-        let others = self.clients().filter(|client| Some(&client.node) != except);
+        self.client_where(|client| Some(client) != except)
+    }
+
+    /// Like [`Self::client`], among the clients that `fits` accepts.
+    pub(super) fn client_where(&self, fits: impl Fn(&NodeId) -> bool) -> Option<NodeId> {
+        let others = self.clients().filter(|client| fits(&client.node));
         if let Some(client) = others.min_by_key(|client| client.is_paused()) {
             return Some(client.node.clone());
         }
-        let is_free = |name: &String| self.is_free(name) && except.map(NodeId::name) != Some(name);
-        Some(NodeId::Client(('A'..='Z').map(String::from).find(is_free)?.try_into().ok()?))
+        let names = ('A'..='Z').map(String::from).filter(|name| self.is_free(name));
+        names.filter_map(|name| name.try_into().ok().map(NodeId::Client)).find(fits)
     }
 
     /// A new object with the first of `names` that is free.
@@ -97,15 +118,44 @@ impl<'a> Lab<'a> {
         self.clients().map(|client| &client.node).chain(objects)
     }
 
-    /// An idempotency key that no earlier experiment has used.
-    pub(super) fn new_key(&self) -> String {
-        format!("k{}", self.log.steps().len() + 1)
+    /// The program that the lesson shows, if it has this line.
+    pub(super) fn listed_with(&self, line: Line) -> Option<&Program> {
+        self.listed.as_ref().filter(|program| program.lines.contains(&line))
+    }
+
+    /// The last line of `program` that `client` has sent to one of `objects`, and the response. A
+    /// missing response counts as a rejection.
+    pub(super) fn last_request(
+        &self,
+        client: &NodeId,
+        program: &Program,
+        objects: &[&NodeId],
+    ) -> Option<(Line, Response)> {
+        // The setup and earlier scenarios ran other code.
+        let events = self.log.slice(self.staged.emphasis.scenario_start..self.log.len());
+        let mut accepted = Vec::new();
+        for event in events.rev().filter(|event| event.node == *client) {
+            if let TraceKind::RequestSent { to, operation, .. } = &event.kind
+                && let Some(line) = Line::sending(operation)
+                && objects.contains(&to)
+                && program.lines.contains(&line)
+            {
+                let is_accepted = accepted.contains(&&event.request);
+                return Some((
+                    line,
+                    if is_accepted { Response::Accepted } else { Response::Rejected },
+                ));
+            }
+            accepted.extend(Code::of(&event.kind).is_success().then_some(&event.request));
+        }
+        None
     }
 
     /// An experiment without commands.
     pub(super) fn begin(&self) -> Experiment {
         let paused = self.clients().filter(|client| client.is_paused());
         Experiment {
+            key: format!("k{}", self.log.steps().len() + 1),
             nodes: self.nodes().cloned().collect(),
             paused: paused.map(|client| client.node.clone()).collect(),
             ..Experiment::default()

@@ -3,10 +3,12 @@
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::protected::Protected;
+use super::ledger::{DEBIT, DEPOSIT, Ledger};
+use super::protected::{Protected, acquire};
 use super::{Experiment, Lab, WAIT_MAX_MS};
 use crate::playback::verdict::Promise;
 use crate::playback::{Client, Lease, Object, State};
+use crate::program::Line;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let authority = lab.healthy(ObjectKind::Lease).next();
@@ -29,6 +31,8 @@ struct Situation<'a> {
     /// The client with the latest grant, or else the one that will acquire the lease.
     holder: NodeId,
     successor: NodeId,
+    /// A client that can start a call. One that has yet to write in a lesson's code cannot.
+    idle: NodeId,
     is_held: bool,
     /// Whether `holder` can get a grant, or has one whose token it knows.
     is_available: bool,
@@ -40,23 +44,25 @@ impl<'a> Situation<'a> {
     fn new(lab: &'a Lab<'a>, authority: &'a Object) -> Option<Self> {
         let (node, State::Lease(lease)) = (&authority.node, &authority.state) else { return None };
         let current = lease.holder_at(lab.now_ms).cloned().map(NodeId::Client);
-        let knows_token = |holder: &NodeId| {
-            lab.log.events().rev().any(|event| {
-                event.node == *holder
-                    && matches!(&event.kind, TraceKind::BeliefGained { lease: gained, token, .. }
-                        if gained == node && token.get() == lease.token)
-            })
-        };
+        let knows_token = |holder| tokens_of(lab, holder, node).any(|token| token == lease.token);
         let is_available = current.as_ref().is_none_or(knows_token)
             && lease.waiters.is_empty()
             && lease.delayed_until_ms.is_none_or(|until_ms| until_ms < lab.now_ms);
         let is_held = current.is_some();
         let believer = lab.clients().find(|client| token_of(client, node) == Some(lease.token));
-        let holder = current.or(believer.map(|client| client.node.clone())).or(lab.client(None))?;
-        let successor = lab.client(Some(&holder))?;
         let next_token = if authority.is_on("keep_token") { lease.token + 1 } else { 1 };
         let protected = Protected::find(lab, node, next_token);
-        Some(Self { lab, node, lease, holder, successor, is_held, is_available, protected })
+        // The code on screen cannot take the lock and skip its work.
+        if protected.is_none() && lab.listed_with(Line::Write).is_some() {
+            return None;
+        }
+        let listed = protected.as_ref().and_then(Protected::ledger).filter(|it| it.is_listed());
+        let is_idle =
+            |client: &NodeId| listed.is_none_or(|it| it.unfinished_line(client).is_none());
+        let idle = lab.client_where(is_idle)?;
+        let holder = current.or(believer.map(|client| client.node.clone())).unwrap_or(idle.clone());
+        let successor = lab.client_where(|client| *client != holder && is_idle(client))?;
+        Some(Self { lab, node, lease, holder, successor, idle, is_held, is_available, protected })
     }
 
     fn holder_is_paused(&self) -> bool {
@@ -64,20 +70,24 @@ impl<'a> Situation<'a> {
         holder.is_some_and(|holder| holder.is_paused() && token_of(holder, self.node).is_some())
     }
 
-    /// Gives `client` a new grant. If the lease is held, `client` must be its holder.
-    fn reacquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
-        if self.is_held {
+    /// Ends the call that `client` is in, so that it can acquire the lease again. A lesson's code runs
+    /// its remaining lines. Any other client only releases a lease that it holds.
+    fn end_call(&self, experiment: &mut Experiment, client: &NodeId) {
+        let mut releases = self.is_held && *client == self.holder;
+        if let Some(ledger) = self.ledger().filter(|ledger| ledger.is_listed()) {
+            if let Some(line) = ledger.unfinished_line(client) {
+                ledger.finish(experiment, client, line);
+            }
+            releases |= tokens_of(self.lab, client, self.node).next().is_some()
+                && ledger.next_line(client).is_some();
+        }
+        if releases {
             experiment.send(client, format!("release {}", self.node.name()));
         }
-        self.acquire(experiment, client, ttl);
     }
 
-    /// The request has an idempotency key, so that a retry gets the grant whose response was lost.
-    fn acquire(&self, experiment: &mut Experiment, client: &NodeId, ttl: &str) {
-        let (name, key) = (self.node.name(), self.lab.new_key());
-        let request =
-            format!("acquire {name} ttl={ttl} request={key}-{}", experiment.commands.len());
-        experiment.require(client, request, "granted");
+    fn ledger(&self) -> Option<&Ledger<'a>> {
+        self.protected.as_ref()?.ledger()
     }
 
     /// Lets the lease expire while its holder is paused in the middle of its work, and hands it to
@@ -92,26 +102,29 @@ impl<'a> Situation<'a> {
         let keeps_grant = self.holder_is_paused()
             && !(self.is_held && is_long)
             && self.protected.as_ref().is_none_or(|protected| protected.has_begun(&self.holder));
+        self.end_call(&mut experiment, &self.successor);
         if !keeps_grant {
-            self.reacquire(&mut experiment, &self.holder, "1s");
-            if let Some(protected) = &self.protected {
-                protected.begin(&mut experiment, &self.holder);
-            }
+            self.end_call(&mut experiment, &self.holder);
+            experiment.schedule.expiring = Some(match &self.protected {
+                Some(protected) => protected.begin(&mut experiment, &self.holder, DEBIT),
+                None => acquire(&mut experiment, &self.holder, self.node),
+            });
             experiment.pause(&self.holder);
         }
         if !keeps_grant || self.is_held {
             experiment.push(format!("wait until {name} expires"));
         }
-        self.acquire(&mut experiment, &self.successor, "1h");
         let mut work = String::new();
         if let Some(protected) = &self.protected {
             protected.update(&mut experiment, &self.successor)?;
             work = format!(" and {}", protected.work());
+        } else {
+            acquire(&mut experiment, &self.successor, self.node);
         }
         let how = match (keeps_grant, &self.protected) {
             (true, _) => "stays paused",
-            (false, Some(Protected::Ledger(_))) => "takes a 1-second lease, reads and pauses",
-            (false, _) => "takes a 1-second lease and pauses",
+            (false, Some(Protected::Ledger(_))) => "takes a short lease, reads and pauses",
+            (false, _) => "takes a short lease and pauses",
         };
         let (holder, successor) = (self.holder.name(), self.successor.name());
         Some((experiment, format!("{holder} {how}. {successor} takes over{work}.")))
@@ -140,25 +153,26 @@ impl<'a> Situation<'a> {
     }
 
     fn lost_response(&self) -> Option<Experiment> {
-        let Protected::Ledger(ledger) = self.protected.as_ref()? else { return None };
+        let ledger = self.ledger()?;
         if !self.is_available || ledger.opening_spends_token() {
             return None;
         }
         let mut experiment = self.lab.begin();
-        let writer = match self.is_held {
-            true => self.holder.clone(),
-            false => self.lab.client(None)?,
+        let writer = if self.is_held { &self.holder } else { &self.idle };
+        let keeps_grant = self.is_held && ledger.admits(self.lease.token);
+        let (amount, from) = match (ledger.is_listed(), ledger.unfinished_line(writer)) {
+            (true, Some(line)) if keeps_grant => (DEBIT, line),
+            (false, _) if keeps_grant => (DEPOSIT, Line::Claim),
+            _ => {
+                self.end_call(&mut experiment, writer);
+                (DEPOSIT, Line::Acquire)
+            }
         };
-        if !self.is_held || !ledger.admits(self.lease.token) {
-            self.reacquire(&mut experiment, &writer, "1h");
-        }
-        ledger.read(&mut experiment, &writer);
-        let write = format!("{} id={}", ledger.deposit(&writer), self.lab.new_key());
-        experiment.send_and_retry(&writer, write);
-        let description = format!(
-            "{} writes, gets no response, and retries with the same idempotency key.",
-            writer.name()
-        );
+        let call =
+            ledger.call(ledger.retrying_program(), writer, amount, from, &experiment.next_key());
+        let call = ledger.begin(&mut experiment, writer, call);
+        let retry = experiment.lose_response(writer, call);
+        let description = format!("{} writes, gets no response, and {retry}.", writer.name());
         Some(experiment.promising(Promise::LostResponse, "Lose a response", description))
     }
 }
@@ -166,4 +180,16 @@ impl<'a> Situation<'a> {
 /// The token with which `client` believes that it holds `lease`.
 pub(super) fn token_of(client: &Client, lease: &NodeId) -> Option<u64> {
     client.beliefs.iter().find(|belief| belief.lease == *lease).map(|belief| belief.token.get())
+}
+
+/// The tokens for `lease` that `client` has received, latest first.
+fn tokens_of(lab: &Lab<'_>, client: &NodeId, lease: &NodeId) -> impl Iterator<Item = u64> {
+    lab.log.events().rev().filter_map(move |event| match &event.kind {
+        TraceKind::BeliefGained { lease: gained, token, .. }
+            if event.node == *client && gained == lease =>
+        {
+            Some(token.get())
+        }
+        _ => None,
+    })
 }

@@ -1,19 +1,22 @@
-//! A holder's requests to a resource. As in a real client, each write is computed from a read.
+//! The program with which a lock's holder updates a resource, and each client's place in it.
 
 use lessons::script::{Term, Value};
 use protocol::fence::{FencedResource, Guard, Store};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::lab::is_healthy;
+use super::schedule::{CallId, Turn};
 use super::{Experiment, Lab};
 use crate::playback::{Object, Resource, State};
+use crate::program::{Call, Line, Options, Program, Target};
 use crate::wording::is_money;
 
 /// The first value of a key that has none.
 const OPENING_VALUE: i64 = 100;
-const DEPOSIT: i64 = 20;
-const DEBIT: i64 = -5;
+pub(super) const DEPOSIT: i64 = 20;
+pub(super) const DEBIT: i64 = -5;
+/// Outlasts the time that a learner spends on a result.
+pub(super) const LONG_TTL_MS: u64 = 3_600_000;
 
 /// The key that a resource's card shows, under one lease.
 pub(super) struct Ledger<'a> {
@@ -22,11 +25,12 @@ pub(super) struct Ledger<'a> {
     /// `None` if the experiment must add the resource.
     object: Option<(&'a Object, &'a Resource)>,
     key: &'a str,
+    /// A lease authority, an API server or a lock server.
     lease: &'a NodeId,
 }
 
 impl<'a> Ledger<'a> {
-    /// Returns `None` if a fault affects the resource, or if it would reject a claim.
+    /// Returns `None` if the resource would reject a claim.
     pub(super) fn existing(
         lab: &'a Lab<'a>,
         object: &'a Object,
@@ -39,7 +43,7 @@ impl<'a> Ledger<'a> {
         let key = state.last_write.as_ref().map_or("balance", |(key, _)| key);
         let ledger =
             Self { lab, node: object.node.clone(), object: Some((object, state)), key, lease };
-        (is_healthy(object) && !awaits_recovery).then_some(ledger)
+        (!awaits_recovery).then_some(ledger)
     }
 
     pub(super) fn added(lab: &'a Lab<'a>, lease: &'a NodeId) -> Option<Self> {
@@ -74,21 +78,131 @@ impl<'a> Ledger<'a> {
         self.guard() == Guard::Strict && self.stored().is_none()
     }
 
-    /// Does what a correct holder does before it computes a write: it claims if it must, and reads.
-    pub(super) fn read(&self, experiment: &mut Experiment, holder: &NodeId) {
-        let (name, key, lease) = (self.node.name(), self.key, self.lease_option());
-        if self.guard() == Guard::Claimed {
-            experiment.require(holder, format!("claim {name}{lease}"), "claimed");
+    /// Whether the clients run the code that a lesson shows.
+    pub(super) fn is_listed(&self) -> bool {
+        self.lab.listed_with(Line::Write).is_some()
+    }
+
+    /// The lesson's code, or else what a correct client does under the resource's rules.
+    pub(super) fn program(&self) -> Program {
+        if let Some(listed) = self.lab.listed_with(Line::Write) {
+            return listed.clone();
         }
+        let mut program = Program {
+            sends_token: self.has_tokens(),
+            // A bucket checks no token, so its clients rely on conditional writes.
+            sends_version: self.object.is_some_and(|(_, state)| state.store == Store::Bucket),
+            ..Program::locking()
+        };
+        // An election takes several requests, and happens outside the program.
+        if self.lease.object_kind() == Some(ObjectKind::Apiserver) {
+            program.lines = vec![Line::Read, Line::Write];
+        }
+        if self.guard() == Guard::Claimed { program.with(Line::Claim) } else { program }
+    }
+
+    fn has_tokens(&self) -> bool {
+        self.lease.object_kind() != Some(ObjectKind::Server)
+    }
+
+    /// Like [`Self::program`], for a client that expects to lose responses.
+    pub(super) fn retrying_program(&self) -> Program {
+        match self.is_listed() {
+            true => self.program(),
+            false => Program { sends_key: true, resends: true, ..self.program() },
+        }
+    }
+
+    /// A call that adds `amount` to a balance, or 1 to any other key. It starts at the line `from`.
+    pub(super) fn call(
+        &self,
+        program: Program,
+        client: &NodeId,
+        amount: i64,
+        from: Line,
+        id: &str,
+    ) -> Call {
+        let operand = Value::parse(&format!("{}.{}", client.name(), self.key));
+        // An expression cannot name a client or a key that contains a hyphen.
+        let read_value = match operand.as_ref().map(|value| &value.terms[..]) {
+            Ok([(_, Term::Read(_, parsed))]) if parsed.as_str() == self.key => None,
+            _ if from == Line::Write => self.pending_read(client),
+            _ => self.stored().or(Some(OPENING_VALUE)),
+        };
+        let change = if is_money(self.key) { amount } else { 1 };
+        Call::new(program, self.target(read_value), client.name(), change, id).starting_at(from)
+    }
+
+    fn target(&self, read_value: Option<i64>) -> Target {
+        let options = Options {
+            names_lease: self.lab.script.cast.only_lease().is_none(),
+            reads_with_token: !self.is_listed() && self.has_tokens(),
+            acquire_number: (!self.is_listed()).then_some(1),
+            read_value,
+            ..Options::default()
+        };
+        let target = Target::new(self.node.clone(), self.key);
+        target.with_lock(self.lease.clone(), LONG_TTL_MS).with_options(options)
+    }
+
+    /// Runs `call` up to its write. An empty ledger gets its first value on the way.
+    pub(super) fn begin(&self, experiment: &mut Experiment, client: &NodeId, call: Call) -> CallId {
+        let call = experiment.add_call(call);
         if self.stored().is_none() && !std::mem::replace(&mut experiment.has_opened_ledger, true) {
-            if self.object.is_none() {
-                experiment.nodes.push(self.node.clone());
-                experiment.push(format!("rules {name} repaired guard=at_least fence_reads=off"));
-            }
-            let opening = format!("write {name} {key}={OPENING_VALUE}{lease}");
-            experiment.require(holder, opening, "applied");
+            self.open(experiment, client, call);
         }
-        experiment.require(holder, format!("read {name} {key}{lease}"), "value");
+        experiment.give_turn(client, Turn::RunTo(call, Line::Write));
+        call
+    }
+
+    fn open(&self, experiment: &mut Experiment, client: &NodeId, call: CallId) {
+        if self.object.is_none() {
+            experiment.nodes.push(self.node.clone());
+            let name = self.node.name();
+            experiment.push(format!("rules {name} repaired guard=at_least fence_reads=off"));
+        }
+        let program = Program { sends_version: false, ..self.program() };
+        let (target, id) = (self.target(Some(0)), experiment.next_key());
+        let opening = Call::new(program, target, client.name(), OPENING_VALUE, &id);
+        if self.is_listed() {
+            // The code on screen writes once per call, so the first value needs a call of its own.
+            let release = opening.command(Line::Release);
+            let opening = experiment.add_call(opening);
+            experiment.give_turn(client, Turn::RunTo(opening, Line::Release));
+            experiment.push(release);
+        } else {
+            experiment.give_turn(client, Turn::RunTo(call, Line::Read));
+            experiment
+                .give_turn(client, Turn::Command(opening.command(Line::Write), Some("applied")));
+        }
+    }
+
+    /// The next line of the call that `client` is in, according to the log.
+    pub(super) fn next_line(&self, client: &NodeId) -> Option<Line> {
+        let program = self.program();
+        let (line, response) =
+            self.lab.last_request(client, &program, &[&self.node, self.lease])?;
+        let mut call = self.call(program, client, DEBIT, line, "");
+        call.receive(response);
+        call.line().filter(|_| call.position() > 0)
+    }
+
+    /// Like [`Self::next_line`], provided that `client` has yet to write, and has what it needs for that.
+    pub(super) fn unfinished_line(&self, client: &NodeId) -> Option<Line> {
+        let lacks_token = !self.has_tokens() && self.guard() != Guard::None;
+        self.next_line(client).filter(|line| match line {
+            _ if lacks_token => false,
+            Line::Release => false,
+            Line::Write => self.pending_read(client).is_some(),
+            _ => self.stored().is_some(),
+        })
+    }
+
+    /// Continues the debit that `client` began before the experiment, from `line` through its write.
+    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, line: Line) {
+        let call = self.call(self.program(), client, DEBIT, line, &experiment.next_key());
+        let call = experiment.add_call(call);
+        experiment.give_turn(client, Turn::Attempt(call));
     }
 
     /// The value that `client` has read, if it has sent no write since.
@@ -106,40 +220,5 @@ impl<'a> Ledger<'a> {
             _ => false,
         });
         read.value.filter(|_| !is_spent)
-    }
-
-    /// The write of a holder that has just read.
-    pub(super) fn deposit(&self, holder: &NodeId) -> String {
-        self.write(holder, self.stored(), DEPOSIT)
-    }
-
-    /// The write of a client that read `value` before it lost the lease. Without a value, it reads in
-    /// the same experiment.
-    pub(super) fn late_debit(&self, client: &NodeId, value: Option<i64>) -> String {
-        self.write(client, value.or(self.stored()), DEBIT)
-    }
-
-    fn write(&self, client: &NodeId, read: Option<i64>, amount: i64) -> String {
-        let (name, key, lease) = (self.node.name(), self.key, self.lease_option());
-        let change = if is_money(key) { amount } else { 1 };
-        let operand = format!("{}.{key}", client.name());
-        // An expression cannot name a client or a key that contains a hyphen.
-        let value = match Value::parse(&operand).as_ref().map(|value| &value.terms[..]) {
-            Ok([(_, Term::Read(_, parsed))]) if parsed.as_str() == key => {
-                format!("{operand}{change:+}")
-            }
-            _ => (read.unwrap_or(OPENING_VALUE) + change).to_string(),
-        };
-        // A bucket checks no token, so its clients rely on conditional writes.
-        let is_bucket = self.object.is_some_and(|(_, state)| state.store == Store::Bucket);
-        format!("write {name} {key}={value}{lease}{}", if is_bucket { " if=read" } else { "" })
-    }
-
-    /// Names the lease, unless it is the script's only one.
-    fn lease_option(&self) -> String {
-        match self.lab.script.cast.only_lease() {
-            Some(_) => String::new(),
-            None => format!(" lease={}", self.lease.name()),
-        }
     }
 }

@@ -2,10 +2,13 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::ledger::Ledger;
+use super::lab::is_healthy;
+use super::ledger::{DEPOSIT, LONG_TTL_MS, Ledger};
+use super::schedule::{CallId, Turn};
 use super::transfer::Transfer;
 use super::{Experiment, Lab};
 use crate::playback::verdict::Promise;
+use crate::program::{Call, Line, Options, Program, Target};
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {
@@ -17,7 +20,7 @@ impl<'a> Protected<'a> {
     /// Returns `None` if the holder of the next grant, which has `next_token`, could not work.
     pub(super) fn find(lab: &'a Lab<'a>, lease: &'a NodeId, next_token: u64) -> Option<Self> {
         if let Some(object) = lab.placed(ObjectKind::Resource).next() {
-            let ledger = Ledger::existing(lab, object, lease)?;
+            let ledger = Ledger::existing(lab, object, lease).filter(|_| is_healthy(object))?;
             return ledger.admits(next_token).then_some(Self::Ledger(ledger));
         }
         match lab.placed(ObjectKind::Account).nth(1) {
@@ -26,10 +29,27 @@ impl<'a> Protected<'a> {
         }
     }
 
-    /// Has the holder do the part of its work that comes before its write.
-    pub(super) fn begin(&self, experiment: &mut Experiment, holder: &NodeId) {
-        if let Self::Ledger(ledger) = self {
-            ledger.read(experiment, holder);
+    pub(super) fn ledger(&self) -> Option<&Ledger<'a>> {
+        match self {
+            Self::Ledger(ledger) => Some(ledger),
+            Self::Accounts(..) => None,
+        }
+    }
+
+    /// Has `client` take the lease, and do the part of its work that comes before its write.
+    pub(super) fn begin(
+        &self,
+        experiment: &mut Experiment,
+        client: &NodeId,
+        amount: i64,
+    ) -> CallId {
+        match self {
+            Self::Ledger(ledger) => {
+                let id = experiment.next_key();
+                let call = ledger.call(ledger.program(), client, amount, Line::Acquire, &id);
+                ledger.begin(experiment, client, call)
+            }
+            Self::Accounts(_, lease) => acquire(experiment, client, lease),
         }
     }
 
@@ -41,11 +61,11 @@ impl<'a> Protected<'a> {
         }
     }
 
-    /// Has the holder do all of its work.
+    /// Has `holder` take the lease and do all of its work. It keeps the lease.
     pub(super) fn update(&self, experiment: &mut Experiment, holder: &NodeId) -> Option<()> {
-        self.begin(experiment, holder);
+        let call = self.begin(experiment, holder, DEPOSIT);
         match self {
-            Self::Ledger(ledger) => experiment.require(holder, ledger.deposit(holder), "applied"),
+            Self::Ledger(_) => experiment.give_turn(holder, Turn::RunTo(call, Line::Release)),
             Self::Accounts(transfer, lease) => transfer.run_under(experiment, holder, lease)?,
         }
         Some(())
@@ -74,10 +94,15 @@ impl<'a> Protected<'a> {
         };
         Some(match self {
             Self::Ledger(ledger) => {
-                let read = ledger.pending_read(client).filter(|_| experiment.commands.is_empty());
-                experiment.send(client, ledger.late_debit(client, read));
-                let description = format!("{subject} writes with its old token.");
-                experiment.promising(Promise::StaleWrite, "Write with a stale token", description)
+                match experiment.schedule.expiring {
+                    Some(call) => experiment.give_turn(client, Turn::Attempt(call)),
+                    None => ledger.finish(&mut experiment, client, Line::Write),
+                }
+                let (title, how) = match ledger.program().sends_token {
+                    true => ("Write with a stale token", "with its old token"),
+                    false => ("Write after the lease expires", "from its old read"),
+                };
+                experiment.promising(Promise::StaleWrite, title, format!("{subject} writes {how}."))
             }
             Self::Accounts(transfer, lease) => {
                 transfer.run_under(&mut experiment, client, lease)?;
@@ -90,4 +115,18 @@ impl<'a> Protected<'a> {
             }
         })
     }
+}
+
+/// Has `client` take `lease` for work that is no program's. An elected leader already has its Lease.
+pub(super) fn acquire(experiment: &mut Experiment, client: &NodeId, lease: &NodeId) -> CallId {
+    let is_authority = lease.object_kind() == Some(ObjectKind::Lease);
+    let lines = Vec::from_iter(is_authority.then_some(Line::Acquire));
+    let program = Program { lines, ..Program::default() };
+    let options = Options { acquire_number: Some(1), ..Options::default() };
+    let target =
+        Target::new(lease.clone(), "").with_lock(lease.clone(), LONG_TTL_MS).with_options(options);
+    let call =
+        experiment.add_call(Call::new(program, target, client.name(), 0, &experiment.next_key()));
+    experiment.give_turn(client, Turn::RunTo(call, Line::Release));
+    call
 }

@@ -4,10 +4,12 @@ use protocol::ids::ObjectKind;
 
 use super::commit::spend_reserved;
 use super::lab::has_lasting_fault;
+use super::ledger::Ledger;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
 use crate::playback::verdict::Promise;
-use crate::playback::{Object, State};
+use crate::playback::{Client, Object, State};
+use crate::program::Line;
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.
 const ALARM_WAIT_MAX_MS: u64 = 300;
@@ -21,12 +23,7 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
             entries.push(heal(lab, object));
         }
     }
-    for client in lab.clients().filter(|client| client.is_paused()) {
-        let (mut experiment, name) = (lab.begin(), client.node.name());
-        experiment.resume(&client.node);
-        let description = format!("{name} continues, unaware that time has passed.");
-        entries.push(experiment.promising(Promise::Resume, format!("Resume {name}"), description));
-    }
+    entries.extend(lab.clients().filter(|client| client.is_paused()).map(|it| resume(lab, it)));
     let blocked = || {
         lab.shown()
             .filter(|account| awaited(lab, account).any(|coordinator| coordinator.host.is_down()))
@@ -34,6 +31,29 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
     entries.extend(blocked().find_map(|account| spend_reserved(lab, account)));
     entries.extend(blocked().find_map(|account| time_out(lab, account)));
     entries
+}
+
+fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
+    let (mut experiment, name) = (lab.begin(), client.node.name());
+    experiment.resume(&client.node);
+    let mut work = "";
+    if let Some((ledger, line)) = interrupted_call(lab, client) {
+        ledger.finish(&mut experiment, &client.node, line);
+        work = " its update";
+    }
+    let description = format!("{name} continues{work}, unaware that time has passed.");
+    experiment.promising(Promise::Resume, format!("Resume {name}"), description)
+}
+
+/// The ledger that `client` was about to update under a lock, and its next line.
+fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Line)> {
+    let leases = client.beliefs.iter().map(|belief| &belief.lease);
+    let mut locks = leases.chain(lab.placed(ObjectKind::Server).map(|server| &server.node));
+    locks.find_map(|lock| {
+        let ledger = Ledger::existing(lab, lab.placed(ObjectKind::Resource).next()?, lock)?;
+        let line = ledger.unfinished_line(&client.node)?;
+        Some((ledger, line))
+    })
 }
 
 /// The coordinators whose decision an account lacks.

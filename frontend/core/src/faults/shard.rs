@@ -2,9 +2,11 @@
 
 use protocol::ids::ObjectKind;
 
+use super::schedule::Turn;
 use super::{Experiment, Lab};
 use crate::playback::State;
 use crate::playback::verdict::Promise;
+use crate::program::{Call, Line, Options, Program, Target};
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let serving = lab.healthy(ObjectKind::Shard).filter_map(|object| match &object.state {
@@ -19,17 +21,23 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let (name, sender) = (object.node.name(), client.name());
     let subject = lab.name(&object.node);
     let key = shard.state.first().map_or("count", |(key, _)| key);
-    let (mut ready, mut request) = (lab.begin(), format!("apply {name} {key}+=1"));
-    if object.is_on("check_map_epoch") {
-        if shard.map_epoch == 0 {
-            ready.send(&client, format!("open {name} epoch=1"));
-        }
-        request += &format!(" epoch={}", shard.map_epoch.max(1));
+    let mut ready = lab.begin();
+    let map_epoch = object.is_on("check_map_epoch").then_some(shard.map_epoch.max(1));
+    if map_epoch > Some(shard.map_epoch) {
+        ready.send(&client, format!("open {name} epoch=1"));
     }
+    let target = Target::new(object.node.clone(), key)
+        .with_options(Options { map_epoch, ..Options::default() });
+    let id = ready.next_key();
+    let call = |unlisted: Program| {
+        let program = lab.listed_with(Line::Add).cloned().unwrap_or(unlisted);
+        Call::new(program, target.clone(), sender, 1, &id)
+    };
 
     let mut crash = ready.clone();
     crash.push(format!("crash {name} at before_persist on apply"));
-    crash.send(&client, request.clone());
+    let interrupted = crash.add_call(call(Program::adding()));
+    crash.give_turn(&client, Turn::Attempt(interrupted));
     let crash = crash.promising(
         Promise::Crash,
         format!("Crash {subject} during a write"),
@@ -46,8 +54,9 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
             crash,
         ];
     }
-    ready.send_and_retry(&client, format!("{request} id={}", lab.new_key()));
-    let description = format!("{sender} adds 1, gets no response, and retries with the same ID.");
+    let retried = ready.add_call(call(Program { sends_key: true, ..Program::adding() }));
+    let retry = ready.lose_response(&client, retried);
+    let description = format!("{sender} adds 1, gets no response, and {retry}.");
     let title = format!("Lose a response from {subject}");
     vec![ready.promising(Promise::LostResponse, title, description), crash]
 }

@@ -3,7 +3,6 @@ use lessons::focus::Focus;
 use lessons::scenarios::{READY_SCENARIOS, all_scenarios};
 use lessons::script::{Script, parse};
 use lessons::sim_driver::block_on;
-use protocol::trace::TraceKind;
 
 use crate::playback::Playback;
 use crate::session::end_of_step;
@@ -13,8 +12,10 @@ use crate::test_logs::{COURSE, START_MS, random};
 mod books;
 mod captions;
 mod claims;
+mod latency;
 mod network;
 mod oracle;
+mod programs;
 mod promises;
 mod ready;
 mod ready_captions;
@@ -115,18 +116,6 @@ fn random_experiments_in_each_example_record_a_script_that_replays() {
             assert_eq!(effects(&replay.log), effects(&run.log), "{recorded}");
         }
     }
-}
-
-#[test]
-fn a_slow_connection_does_not_lengthen_an_experiments_ttl() {
-    let mut run = Run::with_latency(&parse(READY_SCENARIOS[0]).unwrap(), "", 0, || 190);
-    run.choose("Lose a response");
-    run.choose("Pause A");
-    assert!(
-        run.log
-            .events()
-            .any(|event| matches!(event.kind, TraceKind::LeaseGranted { ttl_ms: 1_000, .. }))
-    );
 }
 
 #[test]

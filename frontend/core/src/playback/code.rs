@@ -41,13 +41,16 @@ pub enum Code {
     // Other results.
     Aborted,
     Applied,
+    Claimed,
     Committed,
     Deadline,
     Duplicate,
+    Granted,
     Locked,
     Queued,
     Released,
     Unlocked,
+    Value,
     /// No code, or one that is only displayed. A recording can have any text.
     Other,
 }
@@ -75,6 +78,15 @@ impl Code {
             DecisionRefused { answer, .. } => answer.as_str(),
             _ => return None,
         })
+    }
+
+    /// Whether this response lets a client's program continue.
+    pub(crate) fn is_success(self) -> bool {
+        use Code::*;
+        matches!(
+            self,
+            Granted | Locked | Claimed | Value | Applied | Duplicate | Released | Unlocked
+        )
     }
 
     pub(crate) fn decode(text: &str) -> Self {

@@ -33,6 +33,8 @@ pub struct Emphasis {
     pub verdict_start: usize,
     /// Whether the scenario has begun a step whose damage only the lesson names.
     pub has_scripted_damage: bool,
+    /// Such damage from before an experiment, if its object now has another label.
+    pub unlabeled_damage: Vec<String>,
     /// The transactions that lost or created money before the user's latest action.
     pub unbalanced_earlier: Vec<Name>,
 }
@@ -61,6 +63,16 @@ impl Emphasis {
             .for_each(|(node, label)| self.show_damage(node.clone(), label.clone()));
     }
 
+    /// Keeps the damage that a lesson names for `step` in view during a later experiment.
+    pub(super) fn show_earlier_damage(&mut self, step: &StepFocus) {
+        for (node, label) in step.damage_labels() {
+            match self.consequences.iter().any(|shown| shown.node == *node) {
+                true => self.unlabeled_damage.push(label.clone()),
+                false => self.consequences.push(Consequence::earlier(node.clone(), label)),
+            }
+        }
+    }
+
     /// Whether any object shows damage.
     pub(crate) fn has_harm(&self) -> bool {
         self.consequences.iter().any(|shown| shown.tone == Tone::Harm)
@@ -84,6 +96,11 @@ pub struct Consequence {
 impl Consequence {
     pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
         Self { node, tone, label, short_label, lost: None, since: None }
+    }
+
+    /// Marks the damage with this `label` as older than the user's latest action.
+    pub(super) fn earlier(node: NodeId, label: &str) -> Self {
+        Self::new(node, Tone::Earlier, format!("earlier: {label}"), "earlier damage")
     }
 
     /// Whether this is a participant that cannot get its decision, which no single event causes.

@@ -38,10 +38,13 @@ impl Playback {
             keep_scenario(snapshot, &self.checkpoints[0], scenario, &introduced);
         }
         let emphasis = &mut snapshot.emphasis;
-        emphasis.has_scripted_damage = scenario.iter().any(|step| {
-            step.damage.is_some()
-                && self.step(&step.step).is_some_and(|span| span.start < snapshot.cursor)
-        });
+        let mut begun = scenario
+            .iter()
+            .filter(|step| self.step(&step.step).is_some_and(|span| span.start < snapshot.cursor));
+        emphasis.has_scripted_damage = begun.clone().any(|step| step.damage.is_some());
+        if let Some(last) = begun.next_back().filter(|_| experiment.is_some()) {
+            emphasis.show_earlier_damage(last);
+        }
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             // A fault can be about tokens.

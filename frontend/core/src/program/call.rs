@@ -20,15 +20,34 @@ pub struct Target {
     /// A resource or a shard.
     store: NodeId,
     key: String,
+    options: Options,
+}
+
+/// What a lab's objects or its script need in a request, beyond the program's lines.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Options {
+    /// Whether a token comes with the name of its lease, because the script has several.
+    pub(crate) names_lease: bool,
+    pub(crate) reads_with_token: bool,
+    /// Numbers the idempotency key of an acquire, so that a retry gets the grant whose response was
+    /// lost. Each release increments it.
+    pub(crate) acquire_number: Option<u32>,
+    /// The value that the client reads, if no expression can refer to that read.
+    pub(crate) read_value: Option<i64>,
+    pub(crate) map_epoch: Option<u64>,
 }
 
 impl Target {
     pub fn new(store: NodeId, key: &str) -> Self {
-        Self { lock: None, ttl_ms: 0, store, key: key.to_owned() }
+        Self { lock: None, ttl_ms: 0, store, key: key.to_owned(), options: Options::default() }
     }
 
     pub fn with_lock(self, lock: NodeId, ttl_ms: u64) -> Self {
         Self { lock: Some(lock), ttl_ms, ..self }
+    }
+
+    pub(crate) fn with_options(self, options: Options) -> Self {
+        Self { options, ..self }
     }
 }
 
@@ -78,6 +97,24 @@ impl Call {
         Self { program, target, client, amount, id, position: 0, has_failed: false }
     }
 
+    /// Skips the lines before `line`, which the client has already run.
+    pub(crate) fn starting_at(self, line: Line) -> Self {
+        Self { position: self.program.lines.partition_point(|other| *other < line), ..self }
+    }
+
+    /// Whether every line before `line` has succeeded in this attempt.
+    pub(crate) fn has_reached(&self, line: Line) -> bool {
+        !self.has_failed && self.line().is_none_or(|next| next >= line)
+    }
+
+    pub(crate) fn program(&self) -> &Program {
+        &self.program
+    }
+
+    pub(crate) fn set_ttl(&mut self, ttl_ms: u64) {
+        self.target.ttl_ms = ttl_ms;
+    }
+
     pub fn amount(&self) -> i64 {
         self.amount
     }
@@ -106,6 +143,9 @@ impl Call {
     /// Takes the response to [`Self::request`], and moves to the next line.
     pub fn receive(&mut self, response: Response) {
         let Some(line) = self.line() else { return };
+        if let (Line::Release, Some(number)) = (line, &mut self.target.options.acquire_number) {
+            *number += 1;
+        }
         self.position = match (line, response) {
             (Line::Release, _) if std::mem::take(&mut self.has_failed) => 0,
             (Line::Release, _) | (_, Response::Accepted) => self.position + 1,
@@ -119,7 +159,8 @@ impl Call {
         };
     }
 
-    fn command(&self, line: Line) -> String {
+    /// The request of `line`, as a script command.
+    pub(crate) fn command(&self, line: Line) -> String {
         let Self { program, target, client, amount, id, .. } = self;
         let (store, key, ttl) = (target.store.name(), &target.key, duration_text(target.ttl_ms));
         let lock = target.lock.as_ref().map_or("", NodeId::name);
@@ -127,21 +168,30 @@ impl Call {
         let is_server = kind == Some(ObjectKind::Server);
         // A script's client sends the token of its lease unless it is told not to.
         let no_token = if kind == Some(ObjectKind::Lease) { " token=none" } else { "" };
+        let options = target.options;
+        let token = if options.names_lease { &format!(" lease={lock}") } else { "" };
+        let grant = options.acquire_number.map_or(String::new(), |n| format!(" request={id}-{n}"));
+        let epoch = options.map_epoch.map_or(String::new(), |epoch| format!(" epoch={epoch}"));
         let id = if program.sends_key { format!(" id={id}") } else { String::new() };
         // An attempt that starts over computes another value, so its key must name the operation.
         let names_operation = program.sends_key && !program.resends && !program.sends_version;
         let request = match line {
             Line::Acquire if is_server => format!("lock {lock} ttl={ttl}"),
-            Line::Acquire => format!("acquire {lock} ttl={ttl}"),
-            Line::Claim => format!("claim {store}"),
+            Line::Acquire => format!("acquire {lock} ttl={ttl}{grant}"),
+            Line::Claim => format!("claim {store}{token}"),
+            Line::Read if options.reads_with_token => format!("read {store} {key}{token}"),
             Line::Read => format!("read {store} {key}{no_token}"),
             Line::Renew => format!("renew {lock} ttl={ttl}"),
             Line::Write if !names_operation => {
-                let token = if program.sends_token { "" } else { no_token };
+                let token = if program.sends_token { token } else { no_token };
                 let version = if program.sends_version { " if=read" } else { "" };
-                format!("write {store} {key}={client}.{key}{amount:+}{token}{id}{version}")
+                let value = match options.read_value {
+                    Some(read) => (read + amount).to_string(),
+                    None => format!("{client}.{key}{amount:+}"),
+                };
+                format!("write {store} {key}={value}{token}{id}{version}")
             }
-            Line::Write | Line::Add => format!("apply {store} {key}+={amount}{id}"),
+            Line::Write | Line::Add => format!("apply {store} {key}+={amount}{epoch}{id}"),
             Line::Release if is_server => format!("unlock {lock}"),
             Line::Release => format!("release {lock}"),
         };

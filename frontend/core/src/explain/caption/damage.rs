@@ -57,8 +57,9 @@ fn of_write(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> St
     let Some(books) = write.books else { return what };
     let (expected, earlier) = (dollars(books.expected), earlier_imbalance(books.earlier_surplus));
     let balance = match (books.surplus, books.earlier_surplus) {
+        (0, 0) => format!("the balance of {expected} is correct."),
         _ if books.expected == write.write.value => {
-            format!("the balance of {expected} is correct.")
+            format!("{earlier}, so the two errors cancel out.")
         }
         (0, _) => format!("this write loses no money. {earlier}."),
         (_, 0) => format!("the balance should be {expected}."),

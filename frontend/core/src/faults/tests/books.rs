@@ -16,6 +16,8 @@ const KEY: &str = "balance";
 #[derive(Clone, Copy)]
 struct Seen {
     balance: i64,
+    /// The part of it that retries added.
+    duplicated: i64,
     /// Whether the client has sent no other write since it read this.
     is_fresh_read: bool,
 }
@@ -26,10 +28,17 @@ pub(super) struct Books {
     pub(super) ledgers: BTreeMap<NodeId, i64>,
     /// How many writes changed a balance without a read before them.
     pub(super) n_blind_writes: usize,
+    /// The money that retries added and later writes erased.
+    pub(super) erased_duplicates: i64,
+    /// The part of each stored balance that retries added.
+    duplicated: BTreeMap<NodeId, i64>,
     seen: BTreeMap<(NodeId, NodeId), Seen>,
     /// Each request's client, and what the client had seen when it sent the request.
     requests: BTreeMap<String, (NodeId, Option<Seen>)>,
     counted_keys: BTreeSet<String>,
+    /// Whether the current step loses a response, and whether it has done so.
+    loses_response: bool,
+    is_retrying: bool,
     opening_total: i64,
     accounts: BTreeSet<NodeId>,
     /// Each transfer's legs by account, with the outcome if the account has one.
@@ -48,6 +57,10 @@ impl Books {
     }
 
     fn enter_ledger_event(&mut self, event: &TraceEvent) {
+        if event.kind.step().is_some() {
+            self.loses_response = event.kind.step_outcome() == Some("lost_response");
+            self.is_retrying = false;
+        }
         let (node, Some(id)) = (event.node.clone(), &event.request) else { return };
         let request = self.requests.get(id.as_str()).cloned();
         match (&event.kind, request) {
@@ -58,16 +71,31 @@ impl Books {
                     seen.is_fresh_read = false;
                 }
             }
+            (TraceKind::ReplyDropped { from }, Some((client, _))) => {
+                let has_written =
+                    self.seen.get(&(client, from.clone())).is_some_and(|it| !it.is_fresh_read);
+                self.is_retrying = self.loses_response && has_written;
+            }
             (TraceKind::ValueRead { key, value, .. }, Some((client, _))) if key.as_str() == KEY => {
-                let seen = Seen { balance: value.unwrap_or(0), is_fresh_read: true };
+                let duplicated = self.duplicated.get(&node).copied().unwrap_or(0);
+                let seen = Seen { balance: value.unwrap_or(0), duplicated, is_fresh_read: true };
                 self.seen.insert((client, node), seen);
             }
             (TraceKind::WriteApplied { key, value, write_id, .. }, Some((client, seen)))
                 if key.as_str() == KEY =>
             {
-                let written = Seen { balance: *value, is_fresh_read: false };
+                let is_counted = match write_id {
+                    Some(key) => !self.counted_keys.insert(key.to_string()),
+                    None => self.is_retrying,
+                };
+                let kept = seen.map_or(0, |seen| seen.duplicated);
+                let duplicated =
+                    kept + seen.filter(|_| is_counted).map_or(0, |it| value - it.balance);
+                self.erased_duplicates +=
+                    self.duplicated.insert(node.clone(), duplicated).unwrap_or(0) - kept;
+                let written = Seen { balance: *value, duplicated, is_fresh_read: false };
                 self.seen.insert((client, node.clone()), written);
-                if write_id.as_ref().is_some_and(|key| !self.counted_keys.insert(key.to_string())) {
+                if is_counted {
                     return;
                 }
                 let before = self.ledgers.get(&node).copied();

@@ -25,6 +25,7 @@ pub(super) fn problems(caption: &str, world: &World, books: &Books, start: usize
     claims.check_sum(surplus);
     claims.check("should be $", |it| is_expected(it.number(0)) && surplus != 0);
     claims.check("$ is correct", |it| is_expected(it.number(0)) && surplus == 0);
+    claims.check("errors cancel out", |_| surplus == 0);
     claims.check("loses no money", |_| {
         let Some((ledger, _)) = ledger else { return false };
         let writes = logs.before.with("at", ledger.name()).with("key", "balance");
@@ -63,6 +64,8 @@ fn check_writes(claims: &mut Claims, Logs { all, own, .. }: &Logs) {
     for pattern in ["ignores idempotency keys", "the operation twice", "was applied twice"] {
         claims.check(pattern, |_| retry.has(APPLIED));
     }
+    let has_no_key = last["write_id"].is_null() && last["op_id"].is_null();
+    claims.check("can't recognize a retry", |_| retry.has(APPLIED) && has_no_key);
     let writes = all.kind("write_applied").with("key", last["key"].clone());
     claims.check("_ write is lost", |it| writes.with("by", it.name(0)).has(APPLIED));
     claims.check("_ writes are lost", |it| writes.count(APPLIED) > it.number(0));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lessons::focus::Focus;
+use lessons::focus::{Focus, StepFocus};
 use lessons::scenarios::all_scenarios;
 use lessons::script::{Script, parse};
 use protocol::ids::{NodeId, ObjectKind};
@@ -61,6 +61,7 @@ struct Turn<'a> {
 /// The books before an entry.
 struct Totals {
     ledgers: BTreeMap<NodeId, i64>,
+    erased_duplicates: i64,
     accounts: i64,
     n_unbalanced: usize,
     n_blind_writes: usize,
@@ -74,6 +75,7 @@ impl Totals {
         let surplus = |ledger: &NodeId| (ledger.clone(), books.surplus_at(ledger, &world));
         Self {
             ledgers: books.ledgers.keys().map(surplus).filter(|(_, sum)| *sum != 0).collect(),
+            erased_duplicates: books.erased_duplicates,
             accounts: books.surplus_in_accounts(&world),
             n_unbalanced: books.unbalanced_transfers().len(),
             n_blind_writes: books.n_blind_writes,
@@ -103,7 +105,9 @@ impl Turn<'_> {
             return;
         }
         let surplus = self.books.surplus_at(ledger, self.world);
-        let change = surplus - self.before.ledgers.get(ledger).unwrap_or(&0);
+        // Erasing the second copy of a deposit loses nothing.
+        let erased = self.books.erased_duplicates - self.before.erased_duplicates;
+        let change = surplus + erased - self.before.ledgers.get(ledger).unwrap_or(&0);
         let shown = snapshot.emphasis.consequence(ledger);
         let is_red = shown.is_some_and(|shown| shown.tone == Tone::Harm || shown.lost.is_some());
         let claim = shown.and_then(|shown| claimed_surplus(&shown.label));
@@ -114,7 +118,10 @@ impl Turn<'_> {
             self.cases.push("a ledger is damaged");
             self.require(is_red && claim == Some(change), "the label misstates the damage");
             self.require(has_lost_update || has_duplicate, "the invariants deny the damage");
-            let states_balance = caption.contains(&format!("should be ${expected}"));
+            let states_balance = match surplus {
+                0 => caption.contains("cancel out"),
+                _ => caption.contains(&format!("should be ${expected}")),
+            };
             self.require(states_balance, "the caption misstates the damage");
             return;
         }
@@ -155,13 +162,24 @@ impl Turn<'_> {
         self.require(are_true, "an account's label misstates the damage");
     }
 
+    /// The damage that `step` names stays in view. Returns the caption without that damage.
+    fn check_lesson_damage(&mut self, step: Option<&StepFocus>) -> String {
+        let (text, caption) = (self.screen.text(), &self.screen.caption);
+        let labels = step.into_iter().flat_map(StepFocus::damage_labels).map(|it| it.1.as_str());
+        let hidden: Vec<_> =
+            labels.filter(|it| !text.contains(&format!("earlier: {it}"))).collect();
+        let rest = caption.strip_suffix(&format!(" Earlier damage: {}.", hidden.join(", ")));
+        self.require(hidden.is_empty() || rest.is_some(), "the lesson's damage is forgotten");
+        rest.unwrap_or(caption).to_owned()
+    }
+
     /// The caption is about the entry, and not about its setup or an earlier fault.
     fn check_subject(&mut self, run: &Run) {
         let (title, caption) = (&self.entry.title, &self.screen.caption);
         let is_new = run.log.violations().len() > self.before.n_violations;
         let is_red = self.screen.snapshot.emphasis.has_harm() || !self.screen.violated.is_empty();
         self.require(is_new || !is_red, "an earlier violation looks new");
-        let may_be_rejected = ["stale token", "Lose a", "Try to", "votes no"];
+        let may_be_rejected = ["stale token", "Lose a", "Resume", "Try to", "votes no"];
         if !may_be_rejected.iter().any(|words| title.contains(words)) {
             let is_rejection = caption.contains("is rejected") || caption.contains("votes no");
             self.require(!is_rejection, "an incidental rejection is the headline");
@@ -248,7 +266,8 @@ impl Report {
                 let is_kept = (after.ledgers, after.accounts) == (BTreeMap::new(), 0);
                 turn.require(is_kept, "repaired rules lose or create money");
             }
-            let claims = captions::problems(&screen.caption, &world, books, start_index);
+            let caption = turn.check_lesson_damage(start.focus.step(start.variant, start.n_steps));
+            let claims = captions::problems(&caption, &world, books, start_index);
             for problem in turn.problems.into_iter().map(str::to_owned).chain(claims) {
                 let example = format!("{place}\n      {}", screen.text());
                 self.problems.entry(problem).or_default().push(example);

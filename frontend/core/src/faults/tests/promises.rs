@@ -83,6 +83,9 @@ pub(super) fn check(entry: &Experiment, names: &Names, log: &[TraceEvent], start
             in_order(transfer, &[(owner.trim_end_matches("'s"), "prepared|prepare_refused")])
         }
         ["Restart", ..] => in_order(events, &[(object, "restarted")]),
+        ["Resume", client] if description.contains("its update") => {
+            in_order(events, &[(client, "client_resumed"), (client, "request_sent")])
+        }
         ["Resume", client] => in_order(events, &[(client, "client_resumed")]),
         ["Heal", ..] => in_order(events, &[(object, "faults_set")]),
         ["Let", account, "time", "out"] => in_order(events, &[(account, "alarm_fired")]),
@@ -144,7 +147,10 @@ fn stale_request(description: &str, log: &[TraceEvent], tags: &str) -> Check {
         | TraceKind::PrepareRefused { under: Some(grant), .. } => &grant.token,
         _ => return Err("it has no token"),
     };
-    ensure(tokens(log).any(|grant| grant == (client, token.get())), "the token is forged")?;
+    match description.contains("token") {
+        true => ensure(tokens(log).any(|it| it == (client, token.get())), "the token is forged")?,
+        false => ensure(token.get() == 0, "the description hides a token")?,
+    }
     let holder = log.iter().rev().find_map(|event| match &event.kind {
         TraceKind::LeaseGranted { holder, .. } => Some(holder.as_str()),
         TraceKind::ElectionStored { holder, .. } => holder.as_deref(),

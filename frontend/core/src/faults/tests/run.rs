@@ -100,7 +100,7 @@ impl Run {
         let (_, events) = self.log.experiment_at(self.log.len())?;
         let mut snapshot = self.log.snapshot_at(events.end);
         self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
-        let caption = caption::of_events(&self.log, &snapshot.emphasis.names, events.clone())?;
+        let caption = caption::of_staged(&self.log, &snapshot.emphasis, events.clone())?;
         explain::stake::tests::check(&self.log, &snapshot, &caption);
         explain::why::tests::check(&self.log, &snapshot, &caption);
         let verdict = self.log.verdict_on(snapshot.emphasis.verdict_start..events.end);
@@ -127,8 +127,14 @@ impl Run {
 
     /// Runs the entry whose title starts with `title`.
     pub(super) fn choose(&mut self, title: &str) -> Screen {
-        self.try_entry(&self.entry(title).expect(title)).unwrap();
-        self.screen(&Focus::default(), None).unwrap()
+        self.choose_at(&Focus::default(), None, title)
+    }
+
+    /// Like [`Self::choose`], on the page of a lesson's step.
+    pub(super) fn choose_at(&mut self, focus: &Focus, step: Option<&str>, title: &str) -> Screen {
+        let entry = self.entries(focus, step).into_iter().find(|it| it.title.starts_with(title));
+        self.try_entry(&entry.expect(title)).unwrap();
+        self.screen(focus, step).unwrap()
     }
 }
 

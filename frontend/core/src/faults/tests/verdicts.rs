@@ -100,9 +100,9 @@ fn a_reelected_leader_writes_with_a_new_token() {
     run.choose("Pause leader A").says("Client B takes over with token 3, and writes $120.");
     run.choose("Pause leader B").says("Client A takes over with token 5, and writes $140.");
     let mut run = lesson("two-leaders", "kept", "leads");
-    run.choose("Resume A");
+    run.choose("Resume A").says("95");
     run.choose("Delete the Lease").says("There are now two leaders. [jobs: two leaders]");
-    run.choose("Pause leader B").says("Client A takes over with token 6, and writes $140.");
+    run.choose("Pause leader B").says("Client A takes over with token 6, and writes $135.");
 }
 
 #[test]
@@ -207,12 +207,21 @@ fn a_client_retries_a_setup_request_whose_response_is_lost() {
 }
 
 #[test]
-fn a_client_whose_read_fails_does_not_write() {
+fn a_client_whose_read_fails_starts_over() {
+    let mut run = scenario(READY_SCENARIOS[0]);
+    run.choose("Lose a response");
+    run.enter("unreachable ledger read times=1");
+    run.choose("Lose a response").says("[ledger: retry not applied twice]");
+    assert_eq!(run.log.events().filter(|event| event.kind.tag() == "lease_granted").count(), 2);
+}
+
+#[test]
+fn a_client_whose_read_fails_twice_does_not_write() {
     let mut run = scenario(READY_SCENARIOS[0]);
     run.choose("Lose a response");
     // The entry was planned before this fault.
     let entry = run.entry("Lose a response").unwrap();
-    run.enter("unreachable ledger read times=1");
+    run.enter("unreachable ledger read times=2");
     let start = run.log.len();
     block_on(entry.run(&mut run.runner)).unwrap();
     run.read_log();

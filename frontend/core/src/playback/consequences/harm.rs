@@ -27,14 +27,7 @@ pub(super) fn current(finding: &Finding) -> Consequence {
 pub(super) fn earlier(finding: &Finding) -> Option<Consequence> {
     let is_balance = matches!(&finding.damage, Damage::Write(write) if write.is_balance());
     let shown = (!is_balance).then(|| current(finding))?;
-    let label = format!("earlier: {}", shown.label);
-    Some(Consequence {
-        tone: Tone::Earlier,
-        label,
-        short_label: "earlier damage",
-        lost: None,
-        ..shown
-    })
+    Some(Consequence { since: shown.since, ..Consequence::earlier(shown.node, &shown.label) })
 }
 
 /// The label of a balance that earlier writes have left wrong by `surplus`.
@@ -96,7 +89,11 @@ fn net_damage(surplus: i64) -> String {
 }
 
 /// `should be $115`, or `overwrote $120` if the log does not say what the value should be.
+/// `None` if earlier damage cancels this damage out.
 fn expected_value(write: &WriteEffect) -> Option<String> {
+    if write.books.is_some_and(|books| books.expected == write.write.value) {
+        return None;
+    }
     let value = |value: i64| stored_value(write.key.as_str(), value);
     let expected = write.books.map(|books| format!("should be {}", value(books.expected)));
     expected.or_else(|| Some(format!("overwrote {}", value(write.replaced.as_ref()?.value))))

@@ -61,7 +61,7 @@ impl WriteEffect {
     /// Whether the write is known to have left the value no worse than it was.
     pub(crate) fn is_harmless(&self) -> bool {
         match self.books {
-            Some(books) => books.surplus == 0 || books.expected == self.write.value,
+            Some(books) => books.surplus == 0,
             None => self.keeps_value() && self.original.is_some() && self.lost.is_empty(),
         }
     }

@@ -51,6 +51,8 @@ fn a_label_names_exactly_the_updates_that_are_gone() {
         ("A? A+20,id=k A? B? B+30 A+20,id=k", "$10 is lost", Tone::Harm, -10),
         ("A? A+20,id=k B? B+30 A? A=120,id=k", "$30 is lost", Tone::Harm, -30),
         ("A? B? B+20,id=k A-5 B? B+20,id=k", "written twice", Tone::Warning, 0),
+        // A duplicate is damage even if an earlier loss makes up for it.
+        ("A? B? B+20 A-5 C? C+20,id=k C? C+20,id=k", "+$20 applied twice", Tone::Harm, 0),
         ("A? B? B+20 A-5 C? C+30", "$20 was lost earlier", Tone::Earlier, -20),
     ] {
         assert_eq!(result(commands), (Some((label.to_owned(), tone)), surplus), "{commands}");
