@@ -13,10 +13,9 @@ test("axe finds nothing on the first page", () =>
     const home = new HomePage(page);
     await home.open();
     await home.lesson("The fence").waitFor();
-    await page.getByRole("button", { name: /Pause A/, disabled: false }).waitFor();
+    await page.getByRole("button", { name: "More faults for A" }).click();
+    await page.getByRole("button", { name: "Partition A" }).waitFor();
     await assertAccessibleInBothThemes(page, "at the beginning");
-    await home.play();
-    await assertAccessibleInBothThemes(page, "with a verdict");
   }));
 
 test("axe finds nothing in a lesson", () =>
@@ -116,7 +115,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     const home = new HomePage(page);
     await home.open();
     assert.equal(await isWide(), false);
-    assert.ok(await page.getByRole("button", { name: /Pause A/ }).isVisible());
+    assert.ok(await page.getByRole("button", { name: "Pause A", exact: true }).isVisible());
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     assert.equal(await isWide(), false);

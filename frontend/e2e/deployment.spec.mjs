@@ -28,7 +28,7 @@ test("a visitor gets the simulated course until they enter the access code", () 
   visit([401, 500], async (page) => {
     const home = new HomePage(page);
     await home.open();
-    await home.play();
+    await home.pauseA();
     await badge(page, "simulated");
     await startLesson(page);
     await press(page, "Enter access code");

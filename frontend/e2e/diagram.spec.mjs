@@ -5,7 +5,6 @@ import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
 import {
-  HomePage,
   LessonPage,
   assertAccessible,
   assertAccessibleInBothThemes,
@@ -164,13 +163,4 @@ test("a code review shows nothing of the one before it, and a Redis lock has no 
     await lesson.answer(/./);
     assert.match((await rowsIn(stage)).join("\n"), /^A: pauses$/m);
     assert.doesNotMatch(await stage.innerText(), /token|mailer|twice|balance/);
-  }));
-
-test("the home page's demo ends with the stale write and its damage", () =>
-  browser.visit({}, async (page) => {
-    const home = new HomePage(page);
-    await home.open();
-    await home.play();
-    const rows = await rowsIn(page.getByTestId("opening-stage"));
-    assert.deepEqual(rows.slice(-2), ["A to Ledger: write $95 · token 1", "Ledger: B's $20 is lost"]);
   }));

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { STALE_WRITE } from "./published.mjs";
+import { RunningPage } from "./running-page.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
@@ -57,8 +58,8 @@ test("an unsupported browser gets the text and a notice, and no lab", () =>
     await page.getByRole("heading", { level: 1 }).waitFor();
     await page.goto("/");
     await notice.waitFor();
-    const demos = page.getByRole("region", { name: "Demos" }).getByRole("heading");
-    assert.equal(await demos.count(), 1, "the demos' texts share one place");
+    await page.getByRole("heading", { name: "Can you make a deposit disappear?" }).waitFor();
+    assert.equal(await page.getByRole("main").getByRole("button").count(), 0);
   }));
 
 /** Asserts that an element looks different after `change`. */
@@ -75,11 +76,11 @@ async function assertChanges(element, change, what) {
 
 const hide = (element) => () => element.evaluate(({ style }) => (style.opacity = "0"));
 
-test("with forced colors, a vote, its result, a chosen answer and the selected demo are visible", () =>
+test("with forced colors, a vote, its result, a chosen answer and the selected system are visible", () =>
   browser.visit({ forcedColors: "active" }, async (page) => {
-    await page.goto("/");
-    const [first, second] = await page.locator(".demo-picker label").all();
-    await assertChanges(first, () => second.click(), "the demo");
+    const system = new RunningPage(page);
+    await system.open();
+    await assertChanges(system.button("Lock"), () => system.press("Transfer", "crash a node"), "the system");
 
     const room = await roomAtQuestion(serverAt(baseURL));
     await page.goto(`/room/${room.code}`);

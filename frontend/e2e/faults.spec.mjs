@@ -20,7 +20,7 @@ const FAULTS = [
     title: "Write with a stale token",
     slug: "the-fence",
     result: /with token 1 is rejected/,
-    scenario: "Fenced ledger",
+    scenario: "Fencing tokens",
     ready: /rejects a write/,
   },
   {
@@ -56,9 +56,9 @@ for (const [index, [input, [options, press]]] of Object.entries(INPUTS).entries(
         globalThis.clicks = [];
         addEventListener("click", () => globalThis.clicks.push(performance.now()), true);
       });
-      for (const path of [`/lessons/${slug}`, "/lab"]) {
+      for (const path of [`/lessons/${slug}`, "/lab#ready=lock"]) {
         await page.goto(path);
-        if (path === "/lab") {
+        if (path === "/lab#ready=lock") {
           if (scenario) await press(button(page, scenario));
           await press(page.getByRole("button", { name: /Run live$/ }));
           await page.locator("[data-testid=badge][data-state=live]").waitFor();
@@ -67,7 +67,7 @@ for (const [index, [input, [options, press]]] of Object.entries(INPUTS).entries(
           await press(button(page, "Inject faults"));
           await press(entries(page, title));
         }
-        await caption(page, path === "/lab" ? ready : result).waitFor();
+        await caption(page, path === "/lab#ready=lock" ? ready : result).waitFor();
         const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
         t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
         assert.ok(clicks.length <= 2);

@@ -140,7 +140,7 @@ test("an export and a printout have every row, and the export only plain colors"
 
 test("the toolbar shares the site header without covering it", () =>
   browser.visit({ viewport: { width: 1344, height: 680 } }, async (page) => {
-    for (const url of ["/lab", "/lessons/the-paused-holder", "/challenges/lose-an-update"]) {
+    for (const url of ["/lab#ready=lock", "/lessons/the-paused-holder", "/challenges/lose-an-update"]) {
       await page.goto(url);
       await page.getByRole("group", { name: "History" }).waitFor();
       const controls = page.locator(".site-sections a, .site-header > .button, .toolbar > :not(dialog):visible");

@@ -133,7 +133,6 @@ export async function openTab(page, name) {
 export class HomePage {
   constructor(page) {
     this.page = page;
-    this.verdict = page.getByTestId("verdict");
     this.badge = page.getByTestId("badge");
   }
 
@@ -143,24 +142,7 @@ export class HomePage {
   }
 
   pauseA() {
-    return this.page.getByRole("button", { name: /Pause A/ }).click();
-  }
-
-  letBIn() {
-    return this.page.getByRole("button", { name: /Let B take over/ }).click();
-  }
-
-  wakeA() {
-    return this.page.getByRole("button", { name: /Resume A/ }).click();
-  }
-
-  /** The whole story; what it came to. */
-  async play() {
-    await this.pauseA();
-    await this.letBIn();
-    await this.wakeA();
-    await this.page.locator("[data-testid=verdict]:not([data-kind=plain])").waitFor();
-    return this.verdict.innerText();
+    return this.page.getByRole("button", { name: "Pause A", exact: true }).click();
   }
 
   /** A lesson in the course list, by its title with or without the subtitle. */

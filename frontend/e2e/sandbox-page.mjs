@@ -17,7 +17,7 @@ export function sandboxTab(page, name) {
  */
 export async function openExample(page, title = "A lease with a ledger") {
   await page.goto("about:blank");
-  await page.goto("/lab");
+  await page.goto("/lab#ready=lock");
   await sandboxTab(page, "Open");
   await page.getByTestId("scenes").getByRole("button", { name: title }).click();
   await page.getByRole("heading", { level: 1, name: title }).waitFor();

@@ -122,7 +122,7 @@ test("a rejected command keeps the later steps, and a command in the middle make
 
 test("a typed script survives a reload until it is discarded", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab");
+    await page.goto("/lab#ready=lock");
     await page.getByRole("tab", { name: "Script", exact: true }).click();
     await page.getByTestId("script").fill("clients A # unfinished\nlea");
     await page.reload();
@@ -154,7 +154,7 @@ for (const [limit, count, message] of [
         id,
         script: `title "Old ${id}"\n#${"-".repeat(2000)}`,
       }));
-      await page.goto("/lab");
+      await page.goto("/lab#ready=lock");
       await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
       if (count < 40) await page.evaluate(fillStorage);
       await openExample(page);

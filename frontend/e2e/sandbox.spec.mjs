@@ -153,7 +153,7 @@ test("a link of any release opens, and one that was cut or is of a later one say
 
 test("each lesson's scene is in a link that no chat cuts off", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab");
+    await page.goto("/lab#ready=lock");
     const lengths = await page.evaluate(async () => {
       const course = await (await fetch("/lessons/index.json")).json();
       const length = async ({ slug }) => {

@@ -113,14 +113,10 @@ test("a press on the first page is kept until the program runs", () =>
     const letCome = await holdProgram(page);
     const home = new HomePage(page);
     await home.open();
-    await page.getByRole("button", { name: "On", exact: true }).click();
-    await page.getByText("rejects tokens below the highest").waitFor();
     await home.pauseA();
     letCome();
-    await replaced(page);
-    await home.letBIn();
-    await home.wakeA();
-    await page.locator("[data-testid=verdict][data-kind=green]").waitFor();
+    await page.getByText("B has finished a deposit").waitFor();
+    assert.match(await home.badge.innerText(), /LIVE/);
   }));
 
 test("whoever has scrolled by the time the program is there is not torn away", () =>

@@ -11,7 +11,6 @@ use crate::chunks::{lazy_view, load};
 use crate::components::experiment;
 use crate::pages::challenge::ChallengePage;
 use crate::pages::embed::EmbedPage;
-use crate::pages::home::HomePage;
 use crate::pages::labs::{LabPage, LabsPage};
 use crate::pages::lesson::LessonPage;
 use crate::pages::model_checker::ModelCheckerPage;
@@ -22,13 +21,14 @@ use crate::pages::room::{
 };
 use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
+use crate::running::{Running, widget};
 
 #[component]
 pub(crate) fn App() -> impl IntoView {
     keep_lesson_in_one_file();
     let path = window().location().pathname().unwrap_or_default();
     match segments(&path)[..] {
-        [] => view! { <HomePage /> }.into_any(),
+        [] => lazy_view!(running, || widget(Running::new())),
         ["lessons", ..] => lazy_view!(lesson, |path: String| lesson_page(&path)),
         ["challenges", slug] => {
             let slug = slug.to_owned();
@@ -75,7 +75,8 @@ fn tool_page(path: &str) -> AnyView {
     }
 }
 
-/// Makes every chunk depend on the whole lesson page. Nothing is downloaded: the futures never run.
+/// Makes every chunk but the home page's depend on the whole lesson page. Nothing is downloaded: the
+/// futures never run.
 ///
 /// The splitter writes one file for each combination of chunks that share code. The lesson page
 /// would otherwise be spread over dozens of files, which compress worse than one.

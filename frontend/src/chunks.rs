@@ -5,9 +5,10 @@
 //!
 //! | Chunk | Contents |
 //! |---|---|
+//! | `running` | the home page's running system |
 //! | `lesson` | the lesson page |
 //! | `panels` | the dock's tabs, faults and manual commands, rejection cards, dialogs, exports and closing pages |
-//! | `simulator` | the simulator, the home page's transfer demo, and the experiments in prose |
+//! | `simulator` | the simulator, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |

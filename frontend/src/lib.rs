@@ -26,6 +26,7 @@ mod notify;
 mod pages;
 mod node_api;
 mod room;
+mod running;
 mod session;
 mod sharing;
 #[cfg(test)]

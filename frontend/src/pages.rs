@@ -3,7 +3,6 @@
 pub(crate) mod model_checker;
 pub(crate) mod challenge;
 pub(crate) mod embed;
-pub(crate) mod home;
 pub(crate) mod labs;
 pub(crate) mod lesson;
 pub(crate) mod not_found;

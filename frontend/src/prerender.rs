@@ -14,7 +14,6 @@ use frontend_core::test_logs::{COURSE, play, shortest_win};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use lessons::script;
-use protocol::trace::TraceEvent;
 use search::challenge::SLUGS;
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
@@ -25,6 +24,7 @@ use crate::components::diagram::observe::StillSize;
 type Sizes = [StillSize; 2];
 
 const FRAMED: Sizes = [StillSize(860.0, Some(440.0)), StillSize(356.0, Some(340.0))];
+const RUNNING: Sizes = [StillSize(804.0, Some(503.0)), StillSize(356.0, Some(368.0))];
 /// A diagram in the text cannot scroll, and is printed, so it has every row.
 const WHOLE: Sizes = [StillSize(FRAMED[0].0, None), StillSize(FRAMED[1].0, None)];
 
@@ -52,15 +52,10 @@ fn stills_match_the_rendered_diagram() {
     }
 }
 
-/// The home page's initial diagram, in which client A holds the lease.
+/// The running system, with its controls.
 fn home_page() -> String {
-    let events = serde_json::from_str(include_str!("pages/home/recording.json"));
-    let mut events: Vec<TraceEvent> = events.expect("a recording");
-    // Drop the last event, which enables the fence.
-    events.pop();
-    let mut log = crate::pages::home::empty_log();
-    events.into_iter().for_each(|event| log.push(event));
-    still(&log, &log.snapshot_at(log.len()), FRAMED)
+    let still = || crate::running::still(|diagram| in_each_size(RUNNING, diagram));
+    without_markers(&Owner::new().with(still)) + "\n"
 }
 
 /// The damage that a challenge asks for, without the rows that would show how to cause it.

@@ -52,6 +52,9 @@ async function visit(browser, path) {
   await client.send("Emulation.setCPUThrottlingRate", { rate: 4 });
   await page.addInitScript(() => {
     globalThis.seen = {};
+    new PerformanceObserver((list) => {
+      seen.request ??= list.getEntries().find(({ name }) => name.endsWith("/api/labs"))?.startTime;
+    }).observe({ type: "resource" });
     const look = () => {
       if (document.querySelector("h1")?.checkVisibility()) seen.heading ??= performance.now();
       if (seen.heading && document.readyState !== "loading" && !document.querySelector("#shell")) seen.program ??= performance.now();
@@ -60,6 +63,11 @@ async function visit(browser, path) {
     requestAnimationFrame(look);
   });
   await page.goto(origin + path, { waitUntil: "commit" });
+  if (path === "/") {
+    // The prerendered page remembers this press, and asks for a lab once its wasm has loaded.
+    await page.getByRole("button", { name: /Pause A/ }).first().click();
+    await page.waitForFunction(() => globalThis.seen.request, null, { timeout: 120_000 });
+  }
   await page.waitForFunction(() => globalThis.seen?.program, null, { timeout: 120_000 });
   const seen = await page.evaluate(() => ({
     paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
@@ -80,7 +88,8 @@ for (const path of PATHS) {
   }
   for (const [folder, times] of visits) {
     const of = (what) => median(times.map((one) => one[what]));
-    console.log(`${folder} ${path}: first paint ${of("paint")}, heading ${of("heading")}, program ${of("program")}`);
+    const request = path === "/" ? `, first request ${of("request")}` : "";
+    console.log(`${folder} ${path}: first paint ${of("paint")}, heading ${of("heading")}, program ${of("program")}${request}`);
   }
 }
 await browser.close();

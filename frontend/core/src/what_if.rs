@@ -7,7 +7,6 @@
 //! ordinary script.
 
 mod lock;
-mod recipe;
 #[cfg(test)]
 mod released_links;
 pub mod rules;

@@ -20,13 +20,21 @@ addEventListener("prepare-for-offline", () => {
 // The build defines IS_DEV.
 const wasm = () => (IS_DEV ? fetchGzippedWasm("/app.wasm") : "/app.wasm");
 
+/** The home page's inline styles cover only its first paint. Its inspector and dialogs need the rest. */
+function loadStyles() {
+  if (location.pathname !== "/") return undefined;
+  const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: "/app.css" });
+  document.head.append(link);
+  return new Promise((resolve, reject) => Object.assign(link, { onload: resolve, onerror: reject }));
+}
+
 // Runs the app's `main`, which mounts the page.
-const hasStarted = await replaceBy(() => init({ module_or_path: wasm() }));
+const hasStarted = await replaceBy(() => Promise.all([init({ module_or_path: wasm() }), loadStyles()]));
 
 /** Downloads what the reader will need next. */
 async function downloadAhead() {
-  await prefetch(location.pathname === "/" ? "/lesson.chunk /app.css" : "/panels.chunk");
-  if (document.getElementById("dock")) await loadAhead();
+  await prefetch(location.pathname === "/" ? "/lesson.chunk" : "/panels.chunk");
+  if (document.getElementById("dock") && location.pathname !== "/") await loadAhead();
   // A room needs the network anyway, and its phones all share the venue's.
   if (!/^\/room\b/.test(location.pathname)) await keepOfflineCopy();
 }

@@ -15,17 +15,12 @@ if (!("popover" in HTMLElement.prototype)) import("/popover.js");
 // The program's buttons to copy a statement have their room from the beginning, where they can work.
 if (navigator.clipboard) document.documentElement.dataset.clipboard = "";
 
-// The program looks at what has been pressed when it starts (frontend/src/pages/home/scenario.rs).
+// Remembers the latest press on the home page's running system. shell.js repeats it once the wasm has loaded.
 addEventListener("click", ({ target }) => {
-  const button = target.closest?.("#shell .opening button");
-  const act = button?.closest("[data-state=now]");
-  if (act) {
-    act.dataset.state = "busy";
-    act.querySelector(".act-number").textContent = "…";
-  } else if (button?.ariaPressed === "false") {
-    for (const one of button.parentElement.children) one.ariaPressed = String(one === button);
-    for (const one of document.querySelectorAll("#shell .fence-switch .soft")) one.hidden = !one.hidden;
-  }
+  const button = target.closest?.("#shell .running button");
+  if (!button) return;
+  document.querySelector("#shell [data-pressed]")?.removeAttribute("data-pressed");
+  button.setAttribute("data-pressed", "");
 });
 
 /** Remembers a press on a lesson's Start button. shell.js repeats it once the wasm has loaded. */

@@ -25,14 +25,18 @@ const linkedSection = () => [...shell.querySelectorAll(".reading [id]")].find(({
 /** A lesson is played from its beginning; whoever reads further down is left there. */
 const isReading = () => page === "lesson" && (scrollY > 0 || linkedSection() !== undefined);
 
+/** The app's element that replaces one of the text's. */
+function counterpart(element) {
+  const name = (one) => `${one.getAttribute("aria-label")} ${one.textContent.trim()}`;
+  return [...document.querySelectorAll(element.localName)].find((one) => name(one) === name(element));
+}
+
 function makeWay() {
   const focused = shell.contains(document.activeElement) ? document.activeElement : null;
+  const pressed = shell.querySelector(".running [data-pressed]");
   shell.remove();
-  if (focused) {
-    const alike = [...document.querySelectorAll(focused.localName)];
-    const same = alike.find((one) => one.textContent === focused.textContent);
-    (same ?? document.getElementById("main")).focus({ preventScroll: true });
-  }
+  if (focused) (counterpart(focused) ?? document.getElementById("main")).focus({ preventScroll: true });
+  if (pressed) counterpart(pressed)?.click();
 }
 
 /** Presses the app's Start button. A lesson that resumes at a step has none. */

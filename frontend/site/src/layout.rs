@@ -9,7 +9,7 @@ use crate::navigation::{Outline, SECTIONS};
 /// Decides what a page loads, and how the app replaces the prerendered text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// Has its own smaller stylesheet. Only its opening scenario is interactive.
+    /// Has its own smaller stylesheet. Only its running system is interactive.
     Home,
     Lesson,
     /// An interactive page with little text.
@@ -71,7 +71,8 @@ impl Page {
     /// The wasm chunks that the page needs at startup. See `frontend/src/chunks.rs`.
     fn chunks(&self) -> &'static [&'static str] {
         match (self.kind, self.path.as_str()) {
-            (Kind::Home | Kind::Static, _) => &[],
+            (Kind::Static, _) => &[],
+            (Kind::Home, _) => &["running"],
             (Kind::Lesson, _) => &["lesson"],
             (_, path) if path.starts_with("challenges/") => &["challenge"],
             (_, "room") => &["room"],

@@ -1,6 +1,6 @@
 //! The reactive state behind every view of a lab: its log, the playback cursor and the mode.
 //!
-//! Requests come from elsewhere: [`crate::pages::home`] or a script in [`crate::session`].
+//! Requests come from elsewhere: [`crate::running`] or a script in [`crate::session`].
 //!
 //! Invariants: the log grows only by events from [`crate::client::live::log`], and only this module
 //! and its children move the cursor.

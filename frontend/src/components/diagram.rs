@@ -3,12 +3,14 @@
 //! [`drawing`] renders the [`Grid`] as one SVG, which is all that a still or an exported image needs.
 //! The controls are HTML and lie over it: the list of [`events`], and a button on each card.
 
+use frontend_core::layout::columns::Column;
 use frontend_core::layout::grid::{Grid, View};
 use frontend_core::narration;
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::wording::plain;
 use leptos::html::Figure;
 use leptos::prelude::*;
+use protocol::ids::NodeId;
 
 use crate::client::lab_view::clock::Time;
 use crate::components::inline_code::with_code;
@@ -40,6 +42,14 @@ impl Rows {
     /// Marks the rows of these events, and scrolls to the first.
     pub(crate) fn mark(self, events: Vec<usize>) {
         self.inspection.mark(events);
+    }
+
+    /// The nodes of each column, with its left edge and its width as percentages.
+    pub(crate) fn columns(self) -> Vec<(Vec<NodeId>, (f64, f64))> {
+        let grid = self.grid.read();
+        let percent = |px: f64| 100.0 * px / grid.view.width;
+        let span = |it: &Column| (percent(it.x - it.width / 2.0), percent(it.width));
+        grid.columns.iter().map(|column| (column.nodes.clone(), span(column))).collect()
     }
 
     /// The text of each marked row.

@@ -27,6 +27,8 @@ pub(crate) struct SharedScenario {
     pub(crate) variant: String,
     /// The number of steps to run on opening.
     pub(crate) step: usize,
+    /// The fragment of the run that generated the script. A link opens that run instead.
+    pub(crate) run: Option<String>,
 }
 
 /// A Share button that opens [`SharePanel`] in a dialog.
@@ -71,13 +73,16 @@ pub(crate) fn SharePanel(
     let fragment = Signal::derive(move || encoded.get().map(|encoded| encoded.text));
     let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
-        let Some(SharedScenario { script, variant, step }) =
+        let Some(SharedScenario { script, variant, step, run }) =
             scenario.map(|scenario| scenario.get())
         else {
             return;
         };
         spawn_local(async move {
-            let result = link::fragment(&script, &variant, step).await;
+            let result = match run {
+                Some(text) => Some(Fragment { text, excess: None }),
+                None => link::fragment(&script, &variant, step).await,
+            };
             has_failed.try_set(result.is_none());
             encoded.try_set(result);
         });

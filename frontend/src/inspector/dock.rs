@@ -168,8 +168,8 @@ fn open_call(inspector: LazyInspector, id: &str) {
     }
 }
 
-/// Opens the call behind a clicked arrow. Event delegation keeps the diagram, which is also on the
-/// home page, independent of the inspector.
+/// Opens the call behind a clicked arrow. Event delegation keeps the diagram independent
+/// of the inspector.
 fn listen_to_arrows(on_open: Callback<String>) {
     let listener = window_event_listener(leptos::ev::click, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());

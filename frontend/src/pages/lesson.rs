@@ -220,7 +220,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let mut script = (*session.script()).clone();
         script.title.clone_from(&title);
         let step = session.step.get().min(session.n_steps());
-        SharedScenario { script, variant: session.variant.get(), step }
+        SharedScenario { script, variant: session.variant.get(), step, run: None }
     });
     view! {
         <div

@@ -1,5 +1,5 @@
-//! The sandbox: ready scenarios with sliders, and scenarios of your own. Manual actions are recorded
-//! as a script, which can be edited, replayed and shared.
+//! The sandbox: the running system, ready scenarios with sliders, and scenarios of your own. Manual
+//! actions are recorded as a script, which can be edited, replayed and shared.
 //!
 //! Invariant: opening a scenario never modifies a saved scenario.
 
@@ -7,6 +7,7 @@ mod advice;
 mod builder;
 mod editor;
 mod library;
+mod opening;
 mod own;
 mod ready;
 mod reference;
@@ -44,6 +45,7 @@ use crate::session::LabError;
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
+use crate::sharing::run_link;
 
 use crate::sharing::initial_scenario::{self, InitialScenario};
 use builder::Builder;
@@ -71,14 +73,37 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     history::reload_on_traversal();
     let recording = RwSignal::new(None::<Recording>);
     let loaded = start_loading(initial_scenario::from_url());
-    move || match (recording.get(), loaded.get()) {
+    let dropped = dropped_file();
+    let fragment = window().location().hash().unwrap_or_default();
+    let opens_run = link::is_empty(&fragment) || run_link::in_fragment(&fragment).is_some();
+    let shows_run = Memo::new(move |_| opens_run && dropped.read().is_none());
+    let scripted = move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
         (None, None) => loading_view(),
         (None, Some(Err(problem))) => error_view(problem),
         (None, Some(Ok(opening))) => {
-            view! { <Sandbox opening=opening recording=recording /> }.into_any()
+            view! { <Sandbox opening=opening recording=recording dropped /> }.into_any()
         }
-    }
+    };
+    move || if shows_run.get() { untrack(opening::page) } else { scripted() }
+}
+
+type DroppedFile = RwSignal<Option<File>, LocalStorage>;
+
+/// The latest file that was dropped on the page.
+fn dropped_file() -> DroppedFile {
+    let dropped = RwSignal::new_local(None);
+    let listeners = [
+        window_event_listener(leptos::ev::dragover, |event| event.prevent_default()),
+        window_event_listener(leptos::ev::drop, move |event: DragEvent| {
+            event.prevent_default();
+            if let Some(file) = event.data_transfer().and_then(|data| data.files()?.get(0)) {
+                dropped.set(Some(file));
+            }
+        }),
+    ];
+    on_cleanup(move || listeners.into_iter().for_each(|listener| listener.remove()));
+    dropped
 }
 
 fn loading_view() -> AnyView {
@@ -106,12 +131,16 @@ fn error_view(problem: String) -> AnyView {
 }
 
 #[component]
-fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> impl IntoView {
+fn Sandbox(
+    opening: InitialScenario,
+    recording: RwSignal<Option<Recording>>,
+    dropped: DroppedFile,
+) -> impl IntoView {
     let sandbox = SandboxState::new(opening);
     let SandboxState { session, script, runtime, tab, ready, .. } = sandbox;
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
-        SharedScenario { script: script.get(), variant: session.variant.get(), step }
+        SharedScenario { script: script.get(), variant: session.variant.get(), step, run: None }
     });
     keep_url_in_step(shared, ready);
     let prediction = ready::predict(sandbox);
@@ -141,15 +170,7 @@ fn Sandbox(opening: InitialScenario, recording: RwSignal<Option<Recording>>) -> 
         action => handle_playback_key(session, action),
     });
     let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
-    let drop_listeners = [
-        window_event_listener(leptos::ev::dragover, |event| event.prevent_default()),
-        window_event_listener(leptos::ev::drop, move |event: DragEvent| {
-            event.prevent_default();
-            let files = event.data_transfer().and_then(|dropped| dropped.files());
-            files.and_then(|files| files.get(0)).into_iter().for_each(|file| on_file.run(file));
-        }),
-    ];
-    on_cleanup(move || drop_listeners.into_iter().for_each(|listener| listener.remove()));
+    Effect::new(move |_| dropped.get().map(|file| untrack(|| on_file.run(file))));
 
     let snapshot = session.snapshot();
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
@@ -226,7 +247,7 @@ fn title_of(script: &Script) -> String {
 fn keep_url_in_step(shared: Memo<SharedScenario>, ready: Memo<Option<Ready>>) {
     // Each run drops the timer of the one before.
     Effect::new(move |_: Option<Timeout>| {
-        let SharedScenario { script, variant, step } = shared.get();
+        let SharedScenario { script, variant, step, .. } = shared.get();
         let delay_ms = if ready.read_untracked().is_some() { URL_DELAY_MS } else { 0 };
         Timeout::new(delay_ms, move || {
             spawn_local(

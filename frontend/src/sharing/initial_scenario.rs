@@ -1,5 +1,6 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
+use frontend_core::running::Run;
 use frontend_core::what_if::Ready;
 use lessons::former_names;
 use lessons::script::{Script, parse};
@@ -8,6 +9,7 @@ use crate::browser::history::replace_url;
 use crate::browser::storage::scenarios;
 use crate::client::lesson;
 use crate::sharing::link::{self, Carrier, LinkTarget};
+use crate::sharing::run_link;
 
 /// The URL fragment of a scenario that is too long for a link, and is in the tab's storage instead.
 const IN_THIS_TAB: &str = "#this-tab";
@@ -49,6 +51,9 @@ pub(crate) async fn save_in_url(script: &Script, variant: &str, step: usize) {
 impl InitialScenario {
     /// Loads the scenario that a URL fragment specifies. An empty fragment selects the default.
     pub(crate) async fn from_fragment(fragment: &str, carrier: Carrier) -> Result<Self, String> {
+        if let Some(script) = generated_script(fragment) {
+            return script.map(Self::at_end);
+        }
         match link::read(fragment, carrier).await? {
             LinkTarget::Empty => Ok(Self::at_end(Ready::default().script()?)),
             LinkTarget::Scenario { text, variant, step } => {
@@ -88,6 +93,19 @@ impl InitialScenario {
         let variant = if is_known { variant.to_owned() } else { self.variant };
         let step = step.min(self.script.steps_of(&variant).count());
         Self { variant, step, ..self }
+    }
+}
+
+/// The script of a ready scenario, or of a run. On the sandbox's own page, `run=` opens the running
+/// system instead, so `edit=` asks for its script.
+fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
+    let of_run = |record: &str| Ok(Run::simulate(&record.parse()?)?.script());
+    let [(_, lock), .., (_, transfer)] = Ready::ALL;
+    match fragment.trim_start_matches('#').split_once('=')? {
+        ("ready", "lock") => Some(lock.script()),
+        ("ready", "transfer") => Some(transfer.script()),
+        ("edit", record) => Some(of_run(record)),
+        _ => run_link::in_fragment(fragment).map(of_run),
     }
 }
 

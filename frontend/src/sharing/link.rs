@@ -119,6 +119,11 @@ pub(crate) async fn read(fragment: &str, carrier: Carrier) -> Result<LinkTarget,
 pub(crate) const CONTENT: &str = "main";
 const PARAMS: [&str; 4] = ["lesson", "variant", "step", "deflate"];
 
+/// Whether a URL fragment names no scenario.
+pub(crate) fn is_empty(fragment: &str) -> bool {
+    ["", CONTENT].contains(&fragment.trim_start_matches('#'))
+}
+
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Parts {
     lesson: Option<String>,
@@ -131,7 +136,7 @@ impl Parts {
     fn read(fragment: &str, carrier: Carrier) -> Result<Self, String> {
         let mut parts = Self::default();
         let fragment = fragment.trim_start_matches('#');
-        if fragment.is_empty() || fragment == CONTENT {
+        if is_empty(fragment) {
             return Ok(parts);
         }
         for part in fragment.split('&') {

@@ -32,8 +32,8 @@ const SLOW_WORKER_TESTS: &[&str] = &[
 /// The browser tests in the quick tier: one journey through each main page.
 const JOURNEYS: &[Listed<'_>] = &[
     ("challenges.spec.mjs", "a learner breaks a challenge, sees it confirmed live, and fixes it"),
-    ("home.spec.mjs", "the paused holder destroys B's work, and the fence saves it"),
-    ("home.spec.mjs", "a crashed coordinator leaves money in doubt until it restarts (LIVE)"),
+    ("running.spec.mjs", "a pause loses a deposit, and fencing tokens reject the same stale write"),
+    ("running.spec.mjs", "a crashed coordinator leaves money in doubt until it restarts"),
     (
         "lessons.spec.mjs",
         "the paused holder overwrites what it has not seen, then a fence stops it",

@@ -22,6 +22,9 @@ pub struct Emphasis {
     pub row_labels: Vec<(Range<usize>, RowLabel)>,
     /// Whether the learner's moves replace timers. Alarms, clock jumps and durations are then hidden.
     pub hides_timers: bool,
+    /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
+    /// and the time between two rows means nothing.
+    pub is_paced: bool,
     /// Whether coordinator epochs are hidden.
     pub hides_epochs: bool,
     /// Whether fencing tokens and fences are hidden, because the lesson has yet to introduce them.

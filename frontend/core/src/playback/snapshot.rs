@@ -40,7 +40,7 @@ pub struct Snapshot {
     pub emphasis: Emphasis,
     pub(super) preset: Preset,
     /// The resources that get a compare-and-swap from the script, or that have rejected one.
-    pub(super) compared: Vec<NodeId>,
+    pub(crate) compared: Vec<NodeId>,
     /// The objects that have crashed and not restarted.
     pub(super) crashed: Vec<NodeId>,
     /// Whether a step or request has started. Earlier events are setup, and are not highlighted.

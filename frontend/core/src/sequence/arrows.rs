@@ -43,7 +43,7 @@ impl<'a> Context<'a, '_> {
             Fate::Lost(index, loss) => (index, End::Lost(loss)),
             // A message that has been released keeps its row until it arrives.
             Fate::Held | Fate::InTransit
-                if trip.number.is_some() || trip.is_delayed || trip.copy > 0 =>
+                if self.was_held(trip) || trip.is_delayed || trip.copy > 0 =>
             {
                 let end = trip
                     .number
@@ -71,6 +71,11 @@ impl<'a> Context<'a, '_> {
         };
         let departure = is_late.then(|| self.departure(trip, End::Late));
         departure.into_iter().chain([row]).chain(self.response(trip)).collect()
+    }
+
+    /// Whether the message was held in the network, and not just waiting for its turn to be sent.
+    fn was_held(&self, trip: &ShownTrip<'a>) -> bool {
+        trip.number.is_some() && !self.snapshot.emphasis.is_paced
     }
 
     fn arrow(&self, trip: &ShownTrip<'a>, part: Part, end: End) -> Arrow<'a> {
@@ -126,7 +131,7 @@ impl<'a> Context<'a, '_> {
         trip.is_delayed
             || matches!(trip.fate, Fate::Arrived(_))
                 && self.goes_down(trip.from, trip.born..arrival)
-            || trip.number.is_some()
+            || self.was_held(trip)
                 && trip.message.operation != "ack"
                 && (decides(trip.from)
                     || decides(&trip.message.to)
@@ -254,8 +259,7 @@ impl<'a> Context<'a, '_> {
     /// Whether the rows of `request` show `response` too: it came back undisturbed, says nothing new,
     /// and nothing happened to its recipient meanwhile.
     fn is_drawn_by(&self, response: &ShownTrip<'a>, request: &ShownTrip<'a>) -> bool {
-        let is_undisturbed =
-            response.number.is_none() && !response.is_delayed && response.copy == 0;
+        let is_undisturbed = !self.was_held(response) && !response.is_delayed && response.copy == 0;
         if !is_undisturbed || matches!(response.fate, Fate::Lost(..)) {
             return false;
         }

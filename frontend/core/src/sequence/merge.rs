@@ -30,7 +30,8 @@ pub(super) fn merged<'a>(
     put_restarts_first(&mut rows);
     let rows = join(rows, |earlier, row| step_of(earlier) == step_of(row), join_repeat, is_polling);
     let rows = join_inquiries(rows, step_of);
-    if snapshot.emphasis.hides_timers { rows } else { with_gaps(log, rows, step_of) }
+    let has_gaps = !snapshot.emphasis.hides_timers && !snapshot.emphasis.is_paced;
+    if has_gaps { with_gaps(log, rows, step_of) } else { rows }
 }
 
 /// Offers each row to the earlier ones, latest first, as long as it may look past those between.

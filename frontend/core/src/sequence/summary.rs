@@ -128,8 +128,10 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
     let n_rows = 1 + rows[1..].iter().take_while(|row| is_routine(row, coordinator)).count();
     let (own, later) = rows.split_at(n_rows);
     let continues = |row: &Row<'_>| row.nodes().contains(&coordinator) && row.client().is_none();
-    if !snapshot.object(coordinator).is_some_and(Object::is_finished) || later.iter().any(continues)
-    {
+    let is_whole = snapshot.object(coordinator).is_some_and(Object::is_finished)
+        && !later.iter().any(continues);
+    // In a paced run, the learner has already watched the vote row by row.
+    if !is_whole && !snapshot.emphasis.is_paced {
         return None;
     }
     let decision = own.iter().find_map(|row| match row.noted()?.kind {
@@ -152,6 +154,7 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
         false => format!("NO from {}", refusers.join(" and ")),
     };
     let route = format!(" from {} to {}", payers.join(" and "), payees.join(" and "));
+    let decision = if is_whole { decision } else { format!("{decision} logged") };
     let label = |route: &str| format!("transfer {}{route}, {votes}, {decision}", dollars(amount));
     Some((n_rows, [label(&route), label("")]))
 }

@@ -8,12 +8,12 @@ use protocol::object::rules;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
-use super::recipe::Recipe;
 use super::{Advice, Outcome, commands, damage, simulate};
 use crate::kinds::rule_info;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::transaction_of;
 use crate::playback::{Code, Playback};
+use crate::recipe::Recipe;
 use crate::wording::capitalize;
 
 mod adapt;

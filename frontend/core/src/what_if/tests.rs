@@ -5,10 +5,10 @@ use protocol::object::rules as rules_of;
 use protocol::rules::Preset;
 use strum::VariantArray as _;
 
-use super::recipe::Recipe;
 use super::rules::{self, Replay};
 use super::*;
 use crate::kinds::rule_info;
+use crate::recipe::Recipe;
 use crate::test_logs::COURSE;
 
 fn advice_for(script: &Script, variant: &str) -> Option<Advice<Replay>> {

@@ -100,7 +100,7 @@ pub(super) fn shrink(
             continue;
         };
         // A finished run at the top may scroll away, rather than make a later one shrink too.
-        if run.is_finished && run.rows.start == top {
+        if run.is_finished && run.rows.start == top && !snapshot.emphasis.is_paced {
             (top, n_story) = (run.rows.end, n_story - 1);
         }
         n_story -= last - first;

@@ -3,7 +3,7 @@
 use super::facts::Facts;
 use super::{Design, LockScenario, PAUSE_MAX_S, TTL_MAX_S};
 use crate::playback::Playback;
-use crate::what_if::recipe::Recipe;
+use crate::recipe::Guarantee;
 use crate::what_if::{Advice, Ready, simulate};
 
 /// The pause that is offered against a TTL is this much longer.
@@ -56,23 +56,8 @@ impl LockScenario {
 
     /// What this design guarantees beyond this run. It is recommended only if it survives a retry too.
     fn guarantee(self) -> Advice<Ready> {
-        let (choice, condition, recipe) = match self.design {
-            Design::RedisLock => return self.longer_pause(),
-            Design::Fencing => (
-                "Choose this if clients should take turns at slow work on one row.",
-                "tokens only rise, each holder claims before it reads, and every write checks its token",
-                Recipe::FencedRedisLock,
-            ),
-            Design::CompareAndSwap => (
-                "For one row, this is the smallest change.",
-                "versions never repeat, and every write checks its version",
-                Recipe::CompareAndSwap,
-            ),
-            Design::OneObject => (
-                "Choose this if the data can move into the object.",
-                "the object awaits no other service between its read and its write",
-                Recipe::OneObject,
-            ),
+        let Some(Guarantee { choice, condition, recipe }) = Guarantee::of(&self.program()) else {
+            return self.longer_pause();
         };
         let guarantee = format!("no pause can lose a write, provided that {condition}.");
         let advice = match self.unsafe_retry() {

@@ -36,7 +36,7 @@ impl LockScenario {
         script.finish()
     }
 
-    fn program(self) -> Program {
+    pub(super) fn program(self) -> Program {
         match self.design {
             Design::RedisLock => Program::locking(),
             Design::Fencing => Program::locking().fenced(),

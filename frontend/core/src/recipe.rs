@@ -1,14 +1,15 @@
-//! The recipes that the sandbox links, and the kind of damage that each prevents.
+//! The recipes that the sandbox links, the kind of damage that each prevents, and its guarantee.
 
 use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 
 use crate::playback::Playback;
+use crate::program::{Line, Program};
 
 /// In order of precedence, for a run with several kinds of damage: a wrong balance comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(test, derive(strum::VariantArray))]
-pub(super) enum Recipe {
+pub(crate) enum Recipe {
     CompareAndSwap,
     IdempotencyKeys,
     OneTransaction,
@@ -19,7 +20,7 @@ pub(super) enum Recipe {
 
 impl Recipe {
     /// The recipe that fits the damage in `log`, if there is any.
-    pub(super) fn for_damage(log: &Playback) -> Option<Self> {
+    pub(crate) fn for_damage(log: &Playback) -> Option<Self> {
         use Invariant::*;
         let has_redis = log.events().any(|it| it.node.object_kind() == Some(ObjectKind::Server));
         let fence = if has_redis { Self::FencedRedisLock } else { Self::FencedLease };
@@ -35,7 +36,7 @@ impl Recipe {
         recipes.min()
     }
 
-    pub(super) fn url(self) -> &'static str {
+    pub(crate) fn url(self) -> &'static str {
         match self {
             Self::CompareAndSwap => "/in-our-system#two-clients-update-one-row",
             Self::IdempotencyKeys | Self::OneTransaction => "/in-our-system#one-atomic-statement",
@@ -46,7 +47,7 @@ impl Recipe {
     }
 
     /// Names the fix, and says how it works.
-    pub(super) fn suggestion(self) -> &'static str {
+    pub(crate) fn suggestion(self) -> &'static str {
         match self {
             Self::CompareAndSwap => {
                 "To prevent a lost update, use compare-and-swap: each write carries the version that \
@@ -67,6 +68,43 @@ impl Recipe {
                 "To stop a former holder, use fencing tokens that never repeat: each write carries \
                  its token, and the database rejects older ones."
             }
+        }
+    }
+}
+
+/// The advice for a program in which no pause can lose a write.
+pub(crate) struct Guarantee {
+    /// When to choose it, as a sentence.
+    pub choice: &'static str,
+    /// Completes "provided that".
+    pub condition: &'static str,
+    pub recipe: Recipe,
+}
+
+impl Guarantee {
+    /// `None` if the program relies on its lock alone.
+    pub(crate) fn of(program: &Program) -> Option<Self> {
+        if program.position(Line::Add).is_some() {
+            Some(Self {
+                choice: "Choose this if the data can move into the object.",
+                condition: "the object awaits no other service between its read and its write",
+                recipe: Recipe::OneObject,
+            })
+        } else if program.sends_version {
+            Some(Self {
+                choice: "For one row, this is the smallest change.",
+                condition: "versions never repeat, and every write checks its version",
+                recipe: Recipe::CompareAndSwap,
+            })
+        } else if program.sends_token && program.position(Line::Claim).is_some() {
+            Some(Self {
+                choice: "Choose this if clients should take turns at slow work on one row.",
+                condition: "tokens only rise, each holder claims before it reads, and every write \
+                            checks its token",
+                recipe: Recipe::FencedRedisLock,
+            })
+        } else {
+            None
         }
     }
 }

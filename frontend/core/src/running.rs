@@ -1,0 +1,32 @@
+//! The two systems that run by themselves on the home page and in the sandbox.
+//!
+//! | Type | Job |
+//! |---|---|
+//! | [`System`] | The state after some [`Move`]s. It proposes the next one, and reaches a verdict. |
+//! | [`Run`] | Performs moves as script commands in a live or simulated lab, and keeps their [`Record`] |
+//! | [`Player`] | Turns the learner's presses into moves, and decides when the run stops |
+//! | [`Scene`] | Everything that the page shows beside the diagram |
+//!
+//! Invariant: the moves alone decide the outcome. Real time matters only when a lock expires or a vote
+//! times out, and both are moves.
+
+mod conditions;
+mod deposits;
+mod design;
+mod moves;
+mod player;
+mod record;
+mod run;
+pub mod scene;
+mod system;
+#[cfg(test)]
+mod tests;
+mod transfers;
+
+pub use design::{Design, Guard};
+pub use moves::{Actor, Gap, Move};
+pub use player::{Player, Press};
+pub use record::Record;
+pub use run::Run;
+pub use scene::Scene;
+pub use system::System;

@@ -1,0 +1,131 @@
+//! Which system runs, and with which fixes. A fix edits the program and the rules.
+
+use lessons::script::{Script, parse};
+use protocol::ids::ObjectKind;
+use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
+
+use super::moves::object;
+use super::transfers;
+use crate::playback::{Playback, Snapshot};
+use crate::program::{Line, Program};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Design {
+    /// Two clients keep depositing into one balance.
+    Deposits { guard: Guard, has_keys: bool },
+    /// Two accounts keep paying each other by two-phase commit.
+    Transfers,
+}
+
+/// What is meant to keep two deposits apart. Shared links contain the names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Guard {
+    /// A lock with a TTL, as in Redis. The clients ignore the lease's token.
+    Lock,
+    Watchdog,
+    Check,
+    Fencing,
+    CompareAndSwap,
+    OneObject,
+}
+
+impl Guard {
+    pub(super) fn title(self) -> &'static str {
+        match self {
+            Self::Lock => "A Redis-style lock",
+            Self::Watchdog => "A watchdog",
+            Self::Check => "Check before writing",
+            Self::Fencing => "Fencing tokens",
+            Self::CompareAndSwap => "Compare-and-swap",
+            Self::OneObject => "One Durable Object",
+        }
+    }
+
+    pub(super) fn program(self, has_keys: bool) -> Program {
+        let locking = Program::locking();
+        let program = match self {
+            Self::Lock => locking,
+            Self::Watchdog => Program { has_watchdog: true, ..locking },
+            Self::Check => locking.with(Line::Renew),
+            Self::Fencing => locking.fenced(),
+            Self::CompareAndSwap => Program { sends_version: true, ..locking },
+            Self::OneObject => Program::adding(),
+        };
+        Program { sends_key: has_keys, resends: has_keys, ..program }
+    }
+
+    fn setup(self, balance: i64) -> String {
+        if self == Self::OneObject {
+            return format!(
+                "shard ledger\nrules ledger repaired check_map_epoch=off\n\
+                 A apply ledger balance={balance}"
+            );
+        }
+        let fence = if self == Self::Fencing { "rules ledger guard=claimed" } else { "" };
+        format!(
+            "lease lock\nresource ledger\nrules lock repaired\n\
+             rules ledger repaired guard=none fence_reads=off\n\
+             A write ledger balance={balance} token=none\n{fence}"
+        )
+    }
+}
+
+impl Design {
+    pub const LOCK: Self = Self::Deposits { guard: Guard::Lock, has_keys: false };
+
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        let both = |guard| [false, true].map(|has_keys| Self::Deposits { guard, has_keys });
+        Guard::iter().flat_map(both).chain([Self::Transfers])
+    }
+
+    /// The same system without any fix.
+    pub fn unfixed(self) -> Self {
+        if self == Self::Transfers { self } else { Self::LOCK }
+    }
+
+    /// Its name in a record.
+    pub fn id(self) -> String {
+        let Self::Deposits { guard, has_keys } = self else { return "transfer".to_owned() };
+        format!("{}{}", <&str>::from(guard), if has_keys { "-keys" } else { "" })
+    }
+
+    pub fn title(self) -> String {
+        let Self::Deposits { guard, has_keys } = self else { return "Two-phase commit".to_owned() };
+        format!("{}{}", guard.title(), if has_keys { ", with keys" } else { "" })
+    }
+
+    /// The setup, and an empty step for the moves. `balance` is the ledger's, or Alice's.
+    pub(super) fn script(self, balance: i64) -> Script {
+        let setup = match self {
+            Self::Deposits { guard, .. } => format!("clients A B\n{}", guard.setup(balance)),
+            Self::Transfers => transfers::setup(balance),
+        };
+        let text =
+            format!("title \"{}\"\n{setup}\nstep experiment-program-1 \"The run\"", self.title());
+        parse(&text).expect("every design has a valid setup")
+    }
+
+    /// An empty log that knows the cast.
+    pub fn playback(self) -> Playback {
+        Playback::for_script(&self.script(0), "")
+    }
+
+    /// What the diagram draws after `cursor` events.
+    pub fn snapshot(self, log: &Playback, cursor: usize) -> Snapshot {
+        let mut snapshot = log.snapshot_at(cursor);
+        let emphasis = &mut snapshot.emphasis;
+        (emphasis.is_paced, emphasis.hides_epochs) = (true, true);
+        emphasis.scenario_start = log.steps_before(cursor).first().map_or(0, |step| step.start);
+        match self {
+            Self::Deposits { guard, .. } => {
+                emphasis.hides_tokens = guard != Guard::Fencing;
+                if guard == Guard::CompareAndSwap {
+                    snapshot.compared.push(object(ObjectKind::Resource, "ledger"));
+                }
+            }
+            Self::Transfers => transfers::show_latest(log, &mut snapshot),
+        }
+        snapshot
+    }
+}

@@ -1,0 +1,234 @@
+//! Turns the learner's presses into moves, and decides when a run stops.
+//!
+//! Invariant: a pressed fault comes before any other move.
+
+use std::collections::VecDeque;
+
+use super::moves::Cue;
+use super::system::Repeat;
+use super::{Design, Gap, Move, Record, System};
+
+/// What a control does.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Press {
+    Run,
+    Stop,
+    /// Makes one move.
+    Step,
+    Make(Move),
+    /// Selects or deselects a gap.
+    Toggle(Gap),
+    Replay(Plan),
+}
+
+/// A new run that begins by repeating the faults of another.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plan {
+    pub(super) design: Design,
+    pub(super) balance: i64,
+    pub(super) cues: Vec<Cue>,
+    /// The damage that the design is meant to fix.
+    pub(super) before: Option<String>,
+}
+
+impl Plan {
+    pub(super) fn new(design: Design, cues: Vec<Cue>) -> Self {
+        Self { design, balance: Record::new(design).balance, cues, before: None }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Motion {
+    /// The run has not begun, or has stopped at a verdict. Any press lets it go on.
+    #[default]
+    Waiting,
+    /// Like `Waiting`, because the learner has been away.
+    Unattended,
+    Running,
+    Stepping,
+    /// The learner has stopped the run, and a fault does not start it.
+    Stopped,
+}
+
+/// What the learner has asked for, and the run has yet to do.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Player {
+    motion: Motion,
+    /// A move stays here until it is done, so that its button can acknowledge the press.
+    pressed: VecDeque<Move>,
+    gaps: Vec<Gap>,
+    cues: VecDeque<Cue>,
+    before: Option<String>,
+}
+
+impl Player {
+    pub fn is_running(&self) -> bool {
+        self.motion == Motion::Running
+    }
+
+    pub fn is_unattended(&self) -> bool {
+        self.motion == Motion::Unattended
+    }
+
+    /// Whether the system makes another move by itself.
+    pub fn is_moving(&self) -> bool {
+        matches!(self.motion, Motion::Running | Motion::Stepping)
+    }
+
+    /// Whether the next move should not wait for the run's pace.
+    pub fn is_urgent(&self) -> bool {
+        !self.pressed.is_empty() || self.motion == Motion::Stepping
+    }
+
+    pub fn is_replaying(&self) -> bool {
+        !self.cues.is_empty()
+    }
+
+    /// Whether a press has yet to take effect.
+    pub fn is_pending(&self, press: &Press) -> bool {
+        match press {
+            Press::Make(pressed) => self.pressed.contains(pressed),
+            Press::Toggle(gap) => self.gaps.contains(gap),
+            _ => false,
+        }
+    }
+
+    /// The damage that this run's design is meant to fix.
+    pub fn before(&self) -> Option<&str> {
+        self.before.as_deref()
+    }
+
+    /// Returns the start of a new run, if the press needs one.
+    pub fn press(&mut self, press: Press, system: &System) -> Option<Record> {
+        let start = self.new_run(&press, system);
+        if start.is_some() {
+            *self = Self::default();
+        }
+        let is_pending = self.is_pending(&press);
+        match press {
+            Press::Run => self.motion = Motion::Running,
+            Press::Stop => self.stop(),
+            Press::Step => self.motion = Motion::Stepping,
+            Press::Make(_) if is_pending => {}
+            Press::Make(pressed) => {
+                self.pressed.push_back(pressed);
+                self.leave_replay();
+                if matches!(self.motion, Motion::Waiting | Motion::Unattended) {
+                    self.motion = Motion::Running;
+                }
+            }
+            Press::Toggle(gap) if is_pending => self.gaps.retain(|other| *other != gap),
+            Press::Toggle(gap) => {
+                self.gaps.retain(|other| other.actor != gap.actor);
+                self.gaps.push(gap);
+                self.leave_replay();
+                self.motion = Motion::Running;
+            }
+            Press::Replay(Plan { cues, before, .. }) => {
+                (self.cues, self.before, self.motion) = (cues.into(), before, Motion::Running);
+            }
+        }
+        start
+    }
+
+    /// The press that gets a run back to where it was, in a new lab.
+    pub fn retry(&self, system: &System) -> Press {
+        let mut plan = Plan { before: self.before.clone(), ..system.model().story() };
+        plan.cues.extend(&self.cues);
+        plan.cues.extend(self.pressed.iter().copied().map(Cue::Move));
+        Press::Replay(plan)
+    }
+
+    pub fn stop(&mut self) {
+        self.motion = Motion::Stopped;
+    }
+
+    /// Stops a run that the learner is not watching.
+    pub fn leave(&mut self) {
+        if self.is_moving() {
+            self.motion = Motion::Unattended;
+        }
+    }
+
+    /// The move to make now. Call [`Self::finish`] once it is done. An expiry or a timeout takes
+    /// time, and is returned again until it has happened.
+    pub fn next(&mut self, system: &System) -> Option<Move> {
+        while let Some(&pressed) = self.pressed.front() {
+            if system.allows(pressed) {
+                return Some(pressed);
+            }
+            self.pressed.pop_front();
+        }
+        if !self.is_moving() {
+            return None;
+        }
+        let model = system.model();
+        let mut halts = self.gaps.iter().filter_map(|gap| model.halt_at(*gap));
+        let halt = halts.find(|halt| system.allows(*halt));
+        let next = halt.or_else(|| self.next_cue(system)).or_else(|| model.next());
+        let next = next.filter(|_| !system.is_over());
+        if next.is_none() {
+            self.motion = Motion::Waiting;
+        }
+        next
+    }
+
+    /// Takes the state after the move `done`.
+    pub fn finish(&mut self, done: Move, system: &System) {
+        let model = system.model();
+        self.pressed.retain(|pressed| *pressed != done);
+        self.gaps.retain(|gap| !model.conditions().is_halted(gap.actor));
+        if done == Move::TimeOut {
+            self.cues.pop_front_if(|cue| *cue == Cue::Move(done));
+        }
+        if self.cues.iter().all(|cue| matches!(model.repeat(*cue), Repeat::Skip)) {
+            self.cues.clear();
+        }
+        let is_last = !self.is_replaying() && self.pressed.is_empty();
+        if system.is_over() {
+            *self = Self { before: self.before.take(), ..Self::default() };
+        } else if self.motion == Motion::Stepping {
+            self.motion = Motion::Stopped;
+        } else if self.is_running() && is_last && model.has_verdict() {
+            self.motion = Motion::Waiting;
+        }
+    }
+
+    fn new_run(&self, press: &Press, system: &System) -> Option<Record> {
+        let (model, start) = (system.model(), Record::new(system.record.design));
+        match press {
+            Press::Replay(plan) => {
+                Some(Record { balance: plan.balance, ..Record::new(plan.design) })
+            }
+            Press::Stop => None,
+            _ if system.is_over() => Some(start),
+            // Another gap is another try, unless it adds to a fault that is in effect.
+            Press::Toggle(gap) if !self.is_pending(press) => {
+                let conditions = model.conditions();
+                let has_ended = model.has_verdict() && conditions.is_clear();
+                (has_ended || conditions.is_halted(gap.actor)).then_some(start)
+            }
+            _ => None,
+        }
+    }
+
+    /// With a fault of its own, the run can no longer be compared with the earlier one.
+    fn leave_replay(&mut self) {
+        self.cues.clear();
+        self.before = None;
+    }
+
+    fn next_cue(&mut self, system: &System) -> Option<Move> {
+        while let Some(&cue) = self.cues.front() {
+            match system.model().repeat(cue) {
+                Repeat::After(first) if system.allows(first) => return Some(first),
+                Repeat::With(next) if system.allows(next) => {
+                    self.cues.pop_front();
+                    return Some(next);
+                }
+                _ => self.cues.pop_front(),
+            };
+        }
+        None
+    }
+}

@@ -1,0 +1,176 @@
+//! Performs a system's moves in a lab.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use lessons::client::Outcome;
+use lessons::driver::Driver;
+use lessons::runner::Runner;
+use lessons::script::{Command, Script, parse, parse_command};
+use lessons::sim_driver::{SimDriver, block_on};
+use protocol::rules::{Preset, RulesUpdate};
+use protocol::trace::{MessageId, TraceEvent, TraceKind};
+
+use super::record::OPENING_BALANCE;
+use super::system::Effect;
+use super::{Design, Move, Record, System, deposits, transfers};
+use crate::playback::Playback;
+
+/// A system in a live or simulated lab. After an error, the lab's state is unknown.
+pub struct Run<D> {
+    system: System,
+    runner: Runner<D>,
+    driver: Rc<D>,
+    /// The commands so far, and their assertions.
+    lines: Vec<String>,
+    /// The last event that the system has seen.
+    seq: u64,
+    /// The requests and messages that belong to this run.
+    sent: BTreeSet<MessageId>,
+}
+
+impl<D: Driver + 'static> Run<D> {
+    /// Sets up an empty lab, and performs the moves of `record`.
+    pub async fn start(record: &Record, driver: Rc<D>) -> Result<Self, String> {
+        let mut runner = Runner::new(record.design.script(record.balance), Rc::clone(&driver));
+        runner.run_step().await.map_err(|error| error.problem)?;
+        let system = System::at_start_of(record);
+        let mut run =
+            Self { system, runner, driver, lines: Vec::new(), seq: 0, sent: BTreeSet::new() };
+        run.read_log().await?;
+        for next in &record.moves {
+            run.perform(*next).await?;
+        }
+        Ok(run)
+    }
+
+    pub fn system(&self) -> &System {
+        &self.system
+    }
+
+    /// Whether the lab's `log` has events that the system has not seen.
+    pub fn is_behind(&self, log: &Playback) -> bool {
+        log.events().next_back().is_some_and(|last| last.seq > self.seq)
+    }
+
+    /// Records what has happened without a move, and returns whether the lock has expired.
+    pub async fn catch_up(&mut self) -> Result<bool, String> {
+        let has_expired = self.read_log().await?.iter().any(is_expiry);
+        if has_expired {
+            self.record_expiry();
+        }
+        Ok(has_expired)
+    }
+
+    pub async fn perform(&mut self, next: Move) -> Result<(), String> {
+        if !self.system.allows(next) {
+            let (number, id) = (self.system.record.moves.len() + 1, next.id());
+            return Err(format!("Move {number} of this run, “{id}”, is not possible there."));
+        }
+        let object = self.system.model().new_object(next);
+        if let Some(object) = object.filter(|it| !self.runner.script().cast.objects.contains(it)) {
+            self.runner.declare(object, RulesUpdate::default()).await?;
+        }
+        let (mut lines, mut outcome) = (Vec::new(), None);
+        for command in self.system.model().commands(next) {
+            outcome = self.execute(command, &mut lines).await?;
+        }
+        let events = self.read_log().await?;
+        // The lock can expire during any move. A replay must see it on the same side of a request.
+        let expiry = events.iter().position(is_expiry).filter(|_| next != Move::Expire);
+        let is_expiry_first = expiry.map(|index| {
+            events[index..].iter().any(|it| it.node == events[index].node && it.request.is_some())
+        });
+        if is_expiry_first == Some(true) {
+            self.record_expiry();
+        }
+        let effect = Effect { outcome: outcome.as_ref(), events: &events };
+        if let Some(command) = self.system.apply(next, effect) {
+            self.execute(command, &mut lines).await?;
+        }
+        self.lines.append(&mut lines);
+        if is_expiry_first == Some(false) {
+            self.record_expiry();
+        }
+        Ok(())
+    }
+
+    /// An ordinary script that repeats the run, and asserts each response.
+    pub fn script(&self) -> Script {
+        let Record { design, balance, .. } = self.system.record;
+        let head = Script { cast: self.runner.script().cast.clone(), ..design.script(balance) };
+        parse(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
+    }
+
+    fn record_expiry(&mut self) {
+        if self.system.allows(Move::Expire) {
+            self.lines.extend(self.system.model().commands(Move::Expire));
+            self.system.apply(Move::Expire, Effect::default());
+        }
+    }
+
+    async fn execute(
+        &mut self,
+        text: String,
+        lines: &mut Vec<String>,
+    ) -> Result<Option<Outcome>, String> {
+        let command = parse_command(&self.runner.script().cast, &text).map_err(|it| it.problem)?;
+        // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
+        let is_request = matches!(command, Command::Act { .. });
+        let report = self.runner.perform(command).await.map_err(|error| error.problem)?;
+        report.accepted().map_err(|error| error.problem)?;
+        let outcome = report.outcome.filter(|_| is_request);
+        lines.push(text);
+        lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
+        Ok(outcome)
+    }
+
+    async fn read_log(&mut self) -> Result<Vec<TraceEvent>, String> {
+        let events = self.driver.log_after(self.seq).await?;
+        for event in &events {
+            self.seq = event.seq;
+            let Some(id) = &event.request else { continue };
+            if let TraceKind::RequestSent { .. } | TraceKind::MessageSent { .. } = event.kind {
+                self.sent.insert(id.clone());
+            }
+            self.system.has_diverged |= event.record.is_some() && !self.sent.contains(id);
+        }
+        Ok(events)
+    }
+}
+
+fn is_expiry(event: &TraceEvent) -> bool {
+    matches!(event.kind, TraceKind::LeaseExpired { .. })
+}
+
+impl Run<SimDriver> {
+    /// Replays a record at once. Fails if one of its moves is not possible.
+    pub fn simulate(record: &Record) -> Result<Self, String> {
+        block_on(Self::start(record, Rc::new(SimDriver::new(1_000_000, Preset::Repaired))))
+    }
+
+    /// A round without faults, which ends with the balances that a new run opens with.
+    pub fn healthy_round(design: Design) -> Self {
+        let gain = match design {
+            Design::Deposits { .. } => deposits::AMOUNTS.iter().sum(),
+            Design::Transfers => transfers::AMOUNT,
+        };
+        let start = Record { balance: OPENING_BALANCE - gain, ..Record::new(design) };
+        let mut run = Self::simulate(&start).expect("a record without moves");
+        while run.system.model().balance_at_rest() != Some(OPENING_BALANCE) {
+            run.advance(run.system.model().next().expect("a healthy system keeps running"));
+        }
+        run
+    }
+
+    /// Performs a move that the system allows.
+    pub(super) fn advance(&mut self, next: Move) {
+        block_on(self.perform(next)).expect("the simulator can perform an allowed move");
+    }
+
+    pub fn playback(&self) -> Playback {
+        let mut log = self.system.record.design.playback();
+        self.driver.world().log().iter().for_each(|event| log.push(event.clone()));
+        log
+    }
+}

@@ -1,0 +1,123 @@
+//! What the two systems have in common.
+
+use lessons::client::Outcome;
+use protocol::ids::NodeId;
+use protocol::trace::TraceEvent;
+
+use super::conditions::Conditions;
+use super::deposits::Deposits;
+use super::moves::Cue;
+use super::player::Plan;
+use super::record::MOVES_MAX;
+use super::transfers::Transfers;
+use super::{Design, Gap, Move, Record};
+
+/// A system after the moves in its record.
+#[derive(Clone, Debug)]
+pub struct System {
+    pub record: Record,
+    pub(super) state: State,
+    /// Whether a request that no move sent has changed the lab.
+    pub(super) has_diverged: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum State {
+    Deposits(Box<Deposits>),
+    Transfers(Box<Transfers>),
+}
+
+/// What a move did.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Effect<'a> {
+    /// The response to its last request.
+    pub outcome: Option<&'a Outcome>,
+    pub events: &'a [TraceEvent],
+}
+
+/// How a system repeats a cue.
+pub(super) enum Repeat {
+    With(Move),
+    /// This move has to come first.
+    After(Move),
+    /// The cue makes no sense in this design.
+    Skip,
+}
+
+/// The rules of one system. It has no clock and does no I/O.
+pub(super) trait Model {
+    fn conditions(&self) -> &Conditions;
+    /// Whether the move is possible, apart from what [`Conditions::allows`] checks.
+    fn allows(&self, next: Move) -> bool;
+    /// What happens next if the learner does nothing.
+    fn next(&self) -> Option<Move>;
+    /// The next move, if the system has reached `gap`.
+    fn halt_at(&self, gap: Gap) -> Option<Move>;
+    fn repeat(&self, cue: Cue) -> Repeat;
+    /// The object that the move's commands may use for the first time.
+    fn new_object(&self, _next: Move) -> Option<NodeId> {
+        None
+    }
+    fn commands(&self, next: Move) -> Vec<String>;
+    /// Returns a command that the effect has made due.
+    fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String>;
+    /// Whether the latest move is a reason to stop.
+    fn has_verdict(&self) -> bool;
+    fn is_damaged(&self) -> bool;
+    /// The balance, if nothing is in progress and no fault is in effect.
+    fn balance_at_rest(&self) -> Option<i64>;
+    /// Repeats what has happened since the system was last at rest.
+    fn story(&self) -> Plan;
+}
+
+impl System {
+    /// The state before the first move of `record`.
+    pub fn at_start_of(record: &Record) -> Self {
+        let &Record { design, balance, .. } = record;
+        let state = match design {
+            Design::Deposits { guard, has_keys } => {
+                State::Deposits(Box::new(Deposits::new(guard, has_keys, balance)))
+            }
+            Design::Transfers => State::Transfers(Box::new(Transfers::new(balance))),
+        };
+        Self { record: Record { design, balance, moves: Vec::new() }, state, has_diverged: false }
+    }
+
+    pub(super) fn model(&self) -> &dyn Model {
+        match &self.state {
+            State::Deposits(deposits) => deposits.as_ref(),
+            State::Transfers(transfers) => transfers.as_ref(),
+        }
+    }
+
+    /// A lock can expire before and after the last move, so two places stay free.
+    pub(super) fn is_full(&self) -> bool {
+        self.record.moves.len() + 2 >= MOVES_MAX
+    }
+
+    /// Whether only a new run can follow.
+    pub fn is_over(&self) -> bool {
+        self.model().is_damaged() || self.has_diverged || self.is_full()
+    }
+
+    pub(super) fn allows(&self, next: Move) -> bool {
+        let model = self.model();
+        (next == Move::Expire || !self.is_over())
+            && model.conditions().allows(next)
+            && model.allows(next)
+    }
+
+    pub(super) fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String> {
+        self.record.moves.push(done);
+        match &mut self.state {
+            State::Deposits(deposits) => deposits.apply(done, effect),
+            State::Transfers(transfers) => transfers.apply(done, effect),
+        }
+    }
+
+    /// The record from which another lab can continue. It is empty if the system is at rest.
+    pub fn continuation(&self) -> Record {
+        let fresh = |balance| Record { balance, ..Record::new(self.record.design) };
+        self.model().balance_at_rest().map_or_else(|| self.record.clone(), fresh)
+    }
+}

@@ -1,0 +1,87 @@
+//! Plays the running systems through their controls, in the simulator.
+
+mod oracle;
+mod records;
+mod stories;
+mod walks;
+
+use std::rc::Rc;
+
+use lessons::driver::Driver as _;
+use lessons::sim_driver::{SimDriver, block_on};
+use protocol::rules::Preset;
+
+use super::scene::{Control, Report};
+use super::{Design, Player, Press, Record, Run};
+use crate::test_logs::START_MS;
+
+/// What the page does, on a virtual clock.
+struct Page {
+    player: Player,
+    run: Run<SimDriver>,
+    driver: Rc<SimDriver>,
+}
+
+impl Page {
+    fn open(design: Design) -> Self {
+        Self::start(&Record::new(design), Player::default())
+    }
+
+    fn start(record: &Record, player: Player) -> Self {
+        let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired).with_latency_ms(150));
+        let run = block_on(Run::start(record, Rc::clone(&driver))).unwrap();
+        Self { player, run, driver }
+    }
+
+    fn press(&mut self, press: Press) {
+        if let Some(record) = self.player.press(press, self.run.system()) {
+            *self = Self::start(&record, self.player.clone());
+        }
+    }
+
+    /// Makes the next move, and returns whether there was one.
+    fn beat(&mut self) -> bool {
+        let Some(next) = self.player.next(self.run.system()) else { return false };
+        let result = block_on(self.run.perform(next));
+        result.unwrap_or_else(|error| panic!("{}, {next:?}: {error}", self.run.system().record));
+        self.player.finish(next, self.run.system());
+        true
+    }
+
+    /// Lets time pass without a move.
+    fn wait(&mut self, ms: u64) {
+        let mut sleep = std::pin::pin!(self.driver.sleep(ms));
+        let context = &mut std::task::Context::from_waker(std::task::Waker::noop());
+        while sleep.as_mut().poll(context).is_pending() {
+            self.driver.idle();
+        }
+        block_on(self.run.catch_up()).unwrap();
+    }
+
+    fn report(&self) -> Report {
+        self.run.system().scene().report(&self.player)
+    }
+
+    /// The report's offers, the cards' controls, and the gaps.
+    fn controls(&self) -> [Vec<Control>; 3] {
+        let scene = self.run.system().scene();
+        let cards = scene.cards.into_iter().flat_map(|it| [it.main].into_iter().chain(it.more));
+        let gaps = scene.listing.lines.into_iter().flat_map(|line| line.gaps).map(|gap| gap.1);
+        [self.report().offers, cards.collect(), gaps.collect()]
+    }
+
+    /// Presses the control whose label starts with `label`, and lets the system run until it stops.
+    #[track_caller]
+    fn click(&mut self, label: &str) -> &mut Self {
+        let control = self.controls().concat().into_iter().find(|it| it.label.starts_with(label));
+        self.press(control.expect(label).press);
+        self.settle()
+    }
+
+    fn settle(&mut self) -> &mut Self {
+        while self.beat() {
+            oracle::check(self);
+        }
+        self
+    }
+}

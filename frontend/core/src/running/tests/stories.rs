@@ -1,0 +1,160 @@
+//! The questions that an engineer brings, each answered in a few clicks.
+
+use strum::IntoEnumIterator as _;
+
+use super::Page;
+use crate::layout::grid::{Grid, View};
+use crate::recipe::Guarantee;
+use crate::running::deposits::search::unlucky_run;
+use crate::running::scene::Rating;
+use crate::running::{Actor, Design, Gap, Guard, Move, Press, Run};
+
+/// The home page's diagram in a window of 1366×680.
+const LAPTOP: (f64, f64) = (804.0, 500.0);
+
+impl Page {
+    /// Also checks that the whole story is on a laptop's screen.
+    #[track_caller]
+    fn says(&mut self, expected: &str) -> &mut Self {
+        let report = self.report();
+        let text = format!("{} {} {}", report.headline, report.text, report.prompt);
+        assert!(text.contains(expected), "{}: {text}", self.run.system().record);
+        let log = self.run.playback();
+        let snapshot = self.run.system().record.design.snapshot(&log, log.len());
+        let view = View { width: LAPTOP.0, height: LAPTOP.1, ..View::default() };
+        let grid = Grid::new(&log, &snapshot, view);
+        let rows: Vec<_> = grid.entries.iter().map(|entry| entry.text.as_str()).collect();
+        assert_eq!(grid.first_slot, 0, "{rows:#?}");
+        self
+    }
+}
+
+fn lost_update() -> Page {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it writes").says("B has finished a deposit");
+    page.click("Resume A").says("B's $20 is lost: $105 instead of $125");
+    page
+}
+
+#[test]
+fn either_client_can_lose_the_others_deposit() {
+    lost_update().click("Pause B before it writes").click("Resume B").says("A's $5 is lost");
+}
+
+#[test]
+fn a_pause_before_the_read_is_only_lucky() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it reads").click("Resume A").says("only by luck");
+    assert_eq!(page.report().rating, Some((1, Rating::Lucky)));
+    page.click("Show the unlucky run").says("A kept going after its lock had expired");
+    page.click("Pause A before it releases").click("Resume A").says("This gap is safe");
+}
+
+#[test]
+fn a_design_has_a_guarantee_exactly_if_no_gap_does_harm() {
+    let harmful: [&[usize]; 6] = [&[1, 2], &[1, 2], &[3], &[], &[], &[]];
+    for (guard, expected) in Guard::iter().zip(harmful) {
+        let (design, program) = (Design::Deposits { guard, has_keys: false }, guard.program(false));
+        let gaps = (0..program.lines.len())
+            .filter(|&before| unlucky_run(design, Gap { actor: Actor::B, before }).is_some());
+        assert_eq!(gaps.collect::<Vec<_>>(), expected, "{guard:?}");
+        assert_eq!(Guarantee::of(&program).is_some(), expected.is_empty(), "{guard:?}");
+    }
+}
+
+#[test]
+fn a_watchdog_renews_the_lock_until_its_process_pauses() {
+    let mut page = lost_update();
+    page.click("A watchdog").says("it pauses with its process");
+    assert!(page.run.system().record.moves.contains(&Move::Renew(Actor::A)));
+    assert_eq!(page.player.before(), Some("B's $20 is lost: $105 instead of $125."));
+}
+
+#[test]
+fn a_check_survives_the_same_pause_and_offers_the_one_that_defeats_it() {
+    let mut page = lost_update();
+    page.click("Check before writing").says("its lock is gone").says("still unsafe");
+    page.click("Pause A before it writes").says("after its check had passed");
+}
+
+#[test]
+fn a_sound_fix_still_needs_keys_for_its_retries() {
+    for (fix, verdict) in [
+        ("Fencing tokens", "A has 1, but B has claimed 2"),
+        ("Compare-and-swap", "version has changed"),
+        ("One Durable Object", "Every deposit landed once: $125"),
+    ] {
+        let mut page = lost_update();
+        page.click(fix).says(verdict).says("Retries are still unsafe");
+        page.click("Lose a response").says("A's $5 landed twice");
+        page.click("Idempotency keys").says("recognizes A's retry");
+    }
+}
+
+#[test]
+fn a_client_whose_stale_token_is_rejected_starts_over() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Send a stale token").says("rejects A's stale write").press(Press::Run);
+    assert_eq!(page.settle().report().headline, "Every deposit landed once: $125.");
+}
+
+#[test]
+fn a_lock_that_expires_in_a_stopped_run_counts_as_a_pause() {
+    let mut page = Page::open(Design::LOCK);
+    page.press(Press::Step);
+    page.settle().wait(20_000);
+    assert_eq!(page.run.system().record.to_string(), "1.lock.100.A.expire");
+    assert!(page.run.system().scene().note.unwrap().contains("the same as a pause"));
+    page.press(Press::Run);
+    page.settle().says("only by luck");
+}
+
+#[test]
+fn a_press_comes_before_the_next_request_and_counts_once() {
+    let mut page = Page::open(Design::LOCK);
+    page.press(Press::Run);
+    page.beat();
+    let pause = Press::Make(Move::Halt(Actor::B));
+    (0..3).for_each(|_| page.press(pause.clone()));
+    assert!(page.player.is_pending(&pause));
+    assert_eq!(page.settle().run.system().record.to_string(), "1.lock.100.A.halt-B.A.A.A");
+}
+
+#[test]
+fn money_in_doubt_cannot_be_spent_until_the_coordinator_restarts() {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Crash the coordinator after the decision").says("$30 is stuck in doubt");
+    page.click("Try to spend $80").says("only $70 is available");
+    page.click("Restart the coordinator").says("Alice paid Bob $30");
+}
+
+#[test]
+fn giving_up_is_a_guess() {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Crash the coordinator before the decision").says("never returns");
+    page.click("Let Alice give up").click("Restart the coordinator").says("only by luck");
+    page.click("Show the unlucky run").says("$30 was created: the total is $230");
+    page.click("Wait for the coordinator").says("Alice paid Bob $30");
+}
+
+#[test]
+fn a_missing_vote_aborts_the_transfer_while_the_participant_is_still_down() {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Crash Bob before the votes").says("ABORT").says("missing at the timeout");
+    page.click("Restart Bob").says("no money moved");
+}
+
+#[test]
+fn a_participant_that_crashes_after_both_votes_commits_when_it_restarts() {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Crash Bob after the decision").says("The decision is COMMIT");
+    page.click("Restart Bob").says("committed after the restart");
+}
+
+#[test]
+fn every_design_has_a_healthy_round() {
+    for design in Design::all() {
+        let run = Run::healthy_round(design);
+        assert!(run.playback().violations().is_empty() && run.system().scene().verdict.is_none());
+    }
+}

@@ -1,0 +1,89 @@
+//! Presses any control at any point of every design.
+
+use std::collections::BTreeSet;
+
+use super::{Page, oracle};
+use crate::playback::Tone;
+use crate::running::deposits::search::unlucky_run;
+use crate::running::scene::Rating;
+use crate::running::{Actor, Design, Gap, Press, Record, Run};
+use crate::test_logs::random;
+use crate::{sequence, sweep, what_if};
+
+const N_TURNS: usize = 70;
+const WALKS_PER_DESIGN: u64 = 8;
+
+impl Page {
+    /// The record and its script repeat the run, and the diagram agrees with the report.
+    fn check_replays(&self) {
+        let system = self.run.system();
+        let record: Record = system.record.to_string().parse().unwrap();
+        let replay = Run::simulate(&record).unwrap_or_else(|error| panic!("{record}: {error}"));
+        assert_eq!(replay.system().record, system.record);
+        assert_eq!(replay.system().scene(), system.scene(), "{record}");
+        let script = self.run.script();
+        let scripted = what_if::simulate(&script).unwrap_or_else(|| panic!("{record}\n{script}"));
+        let log = self.run.playback();
+        assert_eq!(scripted.violations().len(), log.violations().len(), "{record}");
+
+        let snapshot = record.design.snapshot(&log, log.len());
+        let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);
+        let is_red = rows.iter().any(|row| row.tone == Tone::Harm);
+        match self.report().tone {
+            Tone::Harm => assert!(is_red, "{record}"),
+            Tone::Protection => assert!(!is_red && !snapshot.emphasis.has_harm(), "{record}"),
+            _ => {}
+        }
+    }
+
+    fn take_turn(&mut self, next: &impl Fn() -> u64) {
+        let controls = self.controls();
+        let pick = |kind: usize| {
+            let control = controls[kind].get(next() as usize % controls[kind].len().max(1));
+            control.map_or(Press::Run, |control| control.press.clone())
+        };
+        let is_moving = self.player.is_moving();
+        let press = match next() % if is_moving { 48 } else { 12 } {
+            0..=3 => pick(0),
+            4..=6 => pick(1),
+            7 | 8 => pick(2),
+            9 => Press::Step,
+            10 if is_moving => Press::Stop,
+            10 => Press::Run,
+            11 => return self.wait(next() % 8_000),
+            _ => return,
+        };
+        if self.player.clone().press(press.clone(), self.run.system()).is_some() {
+            self.check_replays();
+        }
+        self.press(press);
+    }
+}
+
+#[test]
+fn every_verdict_agrees_with_the_oracle_and_every_record_replays() {
+    let mut tones = BTreeSet::new();
+    // The transfers have one design, but as many states as several of the others.
+    let designs = Design::all().chain([Design::Transfers; 4]);
+    let walks = designs.flat_map(|design| (0..WALKS_PER_DESIGN).map(move |_| design));
+    for (design, seed) in sweep::cases(walks.zip(1..)) {
+        let (mut page, next) = (Page::open(design), random(seed));
+        for _ in 0..N_TURNS {
+            page.take_turn(&next);
+            page.beat();
+            oracle::check(&page);
+            let report = page.report();
+            tones.insert((design == Design::Transfers, report.tone.class()));
+            if let Some((before, Rating::Harmful)) = report.rating {
+                let gap = Gap { actor: Actor::A, before };
+                let design = page.run.system().record.design;
+                let found = unlucky_run(design, gap);
+                assert!(found.is_some(), "a safe gap did harm: {}", page.run.system().record);
+            }
+        }
+        page.check_replays();
+    }
+    if sweep::is_full() {
+        assert_eq!(tones.len(), 10, "each system must reach every kind of report: {tones:?}");
+    }
+}

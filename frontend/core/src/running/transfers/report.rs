@@ -1,0 +1,182 @@
+//! Says why the transfers have stopped, and what to try next.
+
+use protocol::transaction::Decision;
+
+use super::progress::Leg;
+use super::{AMOUNT, OVERSPEND, PARTICIPANTS, TOTAL, Transfers, Verdict};
+use crate::playback::Tone;
+use crate::running::moves::Cue;
+use crate::running::player::Plan;
+use crate::running::scene::{Control, Report};
+use crate::running::system::Model as _;
+use crate::running::{Actor, Design, Move, Press, System};
+use crate::wording::{decision_name, dollars, lost_or_created};
+
+/// The request, two PREPAREs and two votes.
+const MOVES_TO_DECISION: usize = 5;
+
+impl Transfers {
+    pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
+        let report = match verdict {
+            Verdict::Done(decision) => return self.done(decision),
+            Verdict::Split => return self.split(),
+            Verdict::Waiting => self.waiting(),
+            Verdict::Spent(spender) => {
+                let available = self.transfer.available(spender);
+                let headline = format!("{spender} can't spend {}.", dollars(available + OVERSPEND));
+                let text = format!(
+                    "{spender} votes no on the second transfer: only {} is available while {} is in \
+                     doubt.",
+                    dollars(available),
+                    dollars(AMOUNT)
+                );
+                Report::new(Tone::Warning, headline, text)
+            }
+            Verdict::GaveUp(participant) => Report::new(
+                Tone::Warning,
+                format!("{participant} gives up, and aborts alone."),
+                format!(
+                    "This heuristic decision is a guess, because {participant} can't see the \
+                     coordinator's log. Restart the coordinator to see the result."
+                ),
+            ),
+        };
+        Report { offers: [system.repairs(), self.probes(system)].concat(), ..report }
+    }
+
+    /// What a participant in doubt can try.
+    fn probes(&self, system: &System) -> Vec<Control> {
+        let Some(stuck) = self.transfer.with(Leg::InDoubt) else { return Vec::new() };
+        let amount = dollars(self.transfer.available(stuck) + OVERSPEND);
+        let spend = Control::new(format!("Try to spend {amount}"), Press::Make(Move::Spend(stuck)));
+        let all =
+            [(Move::Spend(stuck), spend), (Move::GiveUp(stuck), Control::of(Move::GiveUp(stuck)))];
+        all.into_iter().filter(|(probe, _)| system.allows(*probe)).map(|(_, it)| it).collect()
+    }
+
+    fn waiting(&self) -> Report {
+        let transfer = &self.transfer;
+        let stuck = transfer.with(Leg::InDoubt);
+        let headline = match stuck {
+            Some(_) => format!("{} is stuck in doubt.", dollars(AMOUNT)),
+            None => "No money is stuck.".to_owned(),
+        };
+        let tone = if stuck.is_some() { Tone::Warning } else { Tone::Fault };
+        let Some(decision) = transfer.decision.filter(|_| !self.is_coordinator_down()) else {
+            let text = match stuck {
+                Some(stuck) => format!(
+                    "{} voted yes, and can't safely commit or abort alone. If the coordinator never \
+                     returns, that lasts until an operator steps in.",
+                    if transfer.leg(stuck.peer()) == Leg::InDoubt {
+                        "Alice and Bob".to_owned()
+                    } else {
+                        stuck.to_string()
+                    }
+                ),
+                None => "The coordinator is down, but no participant is waiting for its decision. \
+                         Try a gap after PREPARE."
+                    .to_owned(),
+            };
+            return Report::new(tone, headline, text);
+        };
+        let unacked = PARTICIPANTS.into_iter().find(|it| !transfer.has_acked[it.index()]);
+        let absent = stuck.or(unacked).unwrap_or(Actor::Bob);
+        let name = decision_name(decision);
+        let text = format!(
+            "{} {absent} is out of reach, so the coordinator will resend {name} until {absent} \
+             acknowledges it.",
+            self.reason(decision)
+        );
+        Report::new(
+            tone,
+            format!("The decision is {name}, but {absent} hasn't confirmed it."),
+            text,
+        )
+    }
+
+    /// Why the coordinator decided as it did.
+    fn reason(&self, decision: Decision) -> &'static str {
+        match decision {
+            Decision::Commit => "Both yes votes had arrived.",
+            _ if self.transfer.has_lost_votes => {
+                "The coordinator restarted without a decision in its log."
+            }
+            _ if self.transfer.moves.contains(&Move::TimeOut) => {
+                "A vote was missing at the timeout."
+            }
+            _ => "A PREPARE failed, which counts as a no vote.",
+        }
+    }
+
+    fn done(&self, decision: Decision) -> Report {
+        let (transfer, payer) = (&self.transfer, self.transfer.payer());
+        if let Some(guesser) = transfer.with(Leg::GaveUp) {
+            let mut moves = vec![Move::Run(Actor::Coordinator); MOVES_TO_DECISION];
+            let coordinator = Actor::Coordinator;
+            moves.extend([
+                Move::Halt(coordinator),
+                Move::GiveUp(guesser),
+                Move::Recover(coordinator),
+            ]);
+            let plan = Plan::new(Design::Transfers, moves.into_iter().map(Cue::Move).collect());
+            let text = format!(
+                "The coordinator aborted too. But a crash just after COMMIT looks the same to {guesser}."
+            );
+            return Report {
+                offers: vec![Control::new("Show the unlucky run", Press::Replay(plan))],
+                ..Report::new(Tone::Warning, "No harm, but only by luck.", text)
+            };
+        }
+        let paid = format!("{payer} paid {} {}.", payer.peer(), dollars(AMOUNT));
+        let (headline, text) = match (decision, transfer.crashed_in_doubt) {
+            (Decision::Abort, _) => (
+                "The transfer aborted, and no money moved.".to_owned(),
+                self.reason(decision).to_owned(),
+            ),
+            (_, Some(crashed)) => (
+                paid,
+                format!(
+                    "{crashed} had stored the yes vote before the crash, and committed after the restart."
+                ),
+            ),
+            _ => (
+                paid,
+                "Once COMMIT is in the log, a fault can only delay it, provided that every node's \
+                 storage survives."
+                    .to_owned(),
+            ),
+        };
+        Report::new(Tone::Protection, headline, text)
+    }
+
+    fn split(&self) -> Report {
+        let total: i64 = self.transfer.balances.iter().sum();
+        let (headline, text) = match self.transfer.with(Leg::Told) {
+            Some(told) => (
+                format!(
+                    "{} was {}: the total is {} instead of {}.",
+                    dollars((total - TOTAL).abs()),
+                    lost_or_created(total - TOTAL),
+                    dollars(total),
+                    dollars(TOTAL)
+                ),
+                format!(
+                    "The log says COMMIT, so {told} committed. {} gave up, and aborted.",
+                    told.peer()
+                ),
+            ),
+            None => (
+                "A committed payment never happened.".to_owned(),
+                "The log says COMMIT, but both participants gave up and aborted.".to_owned(),
+            ),
+        };
+        let mut plan = Plan { before: Some(headline.clone()), ..self.story() };
+        plan.cues.retain(|cue| !matches!(cue, Cue::Move(Move::GiveUp(_))));
+        plan.cues.extend(self.conditions.repairs().map(Cue::Move));
+        Report {
+            prompt: "Replay your faults with a fix:",
+            offers: vec![Control::new("Wait for the coordinator", Press::Replay(plan))],
+            ..Report::new(Tone::Harm, headline, text)
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! The coordinator's code and the controls, and what the transfer is doing.
+
+use protocol::ids::ObjectKind;
+
+use super::progress::Message;
+use super::{AMOUNT, Action, Line, PARTICIPANTS, Transfers};
+use crate::playback::{Playback, Snapshot, Tone};
+use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
+use crate::running::{Actor, Design, Gap, Move, System};
+use crate::wording::{decision_name, dollars};
+
+/// The code of each [`Line`], and the gap above it.
+const CODE: [(&str, &str); 6] = [
+    ("log PREPARING", ""),
+    ("send PREPARE to both", "before PREPARE"),
+    ("wait for both votes", "before the votes"),
+    ("log COMMIT or ABORT", "before the decision"),
+    ("tell Alice, until ACK", "after the decision"),
+    ("tell Bob, until ACK", "after Alice is told"),
+];
+
+fn crash_at(actor: Actor, before: usize) -> Control {
+    Control::at(Gap { actor, before }, CODE[before].1)
+}
+
+fn listing() -> Listing {
+    let line = |before: usize| {
+        let actors: &[Actor] = match before {
+            _ if before == Line::Begin as usize => &[],
+            // The last vote and the decision are one step, so nothing else can come between them.
+            _ if before == Line::Decide as usize => &[Actor::Coordinator],
+            _ => &[Actor::Bob, Actor::Coordinator],
+        };
+        let gaps = actors.iter().map(|actor| (*actor, crash_at(*actor, before))).collect();
+        CodeLine { code: CODE[before].0.to_owned(), is_fix: false, gaps }
+    };
+    Listing {
+        title: "The coordinator".to_owned(),
+        action: "Crash here",
+        lines: (0..CODE.len()).map(line).collect(),
+        footnote: "COMMIT needs two yes votes before the timeout.",
+    }
+}
+
+impl Transfers {
+    pub(in crate::running) fn scene(&self, system: &System) -> Scene {
+        let is_healthy = self.conditions.is_clear() && !self.transfer.is_disturbed;
+        Scene {
+            design: Design::Transfers,
+            dare: "Can you freeze the money?",
+            description: "Alice and Bob keep paying each other $30, by two-phase commit: both \
+                          vote, and a coordinator decides.",
+            listing: listing(),
+            markers: vec![(Actor::Coordinator, self.line() as usize)],
+            cards: [Actor::Alice, Actor::Coordinator, Actor::Bob].map(|it| system.card(it)).into(),
+            activity: self.activity(system),
+            hint: is_healthy.then(|| crash_at(Actor::Coordinator, Line::TellAlice as usize)),
+            verdict: self.verdict.map(|verdict| self.report(verdict, system)),
+            note: None,
+        }
+    }
+
+    fn activity(&self, system: &System) -> Report {
+        let loses = |it: &Actor| self.conditions.has(Move::LoseResponse(*it));
+        let headline =
+            match (self.conditions.repairs().last(), PARTICIPANTS.into_iter().find(loses)) {
+                (Some(Move::Recover(actor)), _) => format!("{actor} is down."),
+                (Some(Move::Heal(actor)), _) => format!("{actor} is cut off."),
+                (_, Some(actor)) => format!("{actor}'s next response will be lost."),
+                _ if system.record.is_empty() => {
+                    let text = "Select a gap in the code to crash a node there. Or run the system, \
+                                and press Crash whenever you like.";
+                    return Report::new(Tone::Plain, "", text);
+                }
+                _ => return Report::new(Tone::Plain, "", self.next_step()),
+            };
+        Report { offers: system.repairs(), ..Report::new(Tone::Fault, headline, self.next_step()) }
+    }
+
+    fn next_step(&self) -> String {
+        let text = match (self.action(), self.transfer.decision) {
+            _ if self.is_coordinator_down() => "Its log survives, but it can't send or receive.",
+            (Some(Action::Begin), _) => {
+                let payer = self.upcoming().payer();
+                return format!("Next, {payer} pays {} {}.", payer.peer(), dollars(AMOUNT));
+            }
+            (_, Some(decision)) => {
+                let decision = decision_name(decision);
+                return format!(
+                    "The log says {decision}, and each participant must acknowledge it."
+                );
+            }
+            (Some(Action::Deliver(Message::Prepare, _)), _) => {
+                "The coordinator asks each participant to prepare."
+            }
+            (Some(Action::Alarm), _) => "The coordinator finds no decision in its log.",
+            (Some(_), _) => "A yes vote is a promise to wait for the decision.",
+            (None, _) => "A vote is missing, so the coordinator waits for its timeout.",
+        };
+        text.to_owned()
+    }
+}
+
+/// Draws only the latest transfer, so that the coordinator's card and its button stay in one place.
+pub(in crate::running) fn show_latest(log: &Playback, snapshot: &mut Snapshot) {
+    let all = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Transaction);
+    let mut earlier: Vec<_> = all.map(|object| object.node.clone()).collect();
+    let Some(position) = earlier.iter().rposition(|node| Actor::of(node).is_some()) else { return };
+    let shown = earlier.split_off(position);
+    snapshot.objects.retain(|object| !earlier.contains(&object.node));
+    let emphasis = &mut snapshot.emphasis;
+    if let Some(last) = (0..snapshot.cursor).rfind(|index| earlier.contains(&log.at(*index).node)) {
+        emphasis.scenario_start = last + 1;
+        emphasis.consequences.retain(|shown| shown.since.is_none_or(|since| since > last));
+    }
+    let names = ["the coordinator", "coordinator 2"].map(String::from);
+    emphasis.names.set_story(&shown.into_iter().zip(names).collect::<Vec<_>>());
+}

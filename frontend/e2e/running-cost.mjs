@@ -1,0 +1,23 @@
+// Measures what the running system costs after one press on Run. See docs/performance.md.
+
+import { test } from "node:test";
+
+import { serverForTests } from "../../worker/tests/support.mjs";
+import { watchLabs } from "./faults.mjs";
+import { browserForTests } from "./pages.mjs";
+import { RunningPage } from "./running-page.mjs";
+
+// Without an hourly limit, the Worker counts fewer calls.
+const holder = serverForTests({ LAB_REQUESTS_PER_HOUR: "10000" });
+const browser = browserForTests();
+
+for (const name of ["Lock", "Transfer"]) {
+  test(`the cost of ${name} until it stops by itself`, () =>
+    browser.visit({ baseURL: holder.server.url }, async (/** @type {import("playwright-core").Page} */ page) => {
+      const [system, labs] = [new RunningPage(page), watchLabs(page)];
+      await system.open();
+      await system.button(name).click();
+      await system.press("Run", "stopped by itself");
+      console.log(name, (await (await page.request.get(labs[0])).json()).usage);
+    }));
+}

@@ -1,0 +1,146 @@
+// The running system in real time. frontend/core/src/running/tests has its logic.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { watchLabs } from "./faults.mjs";
+import { assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
+import { RunningPage } from "./running-page.mjs";
+import { sandboxTab } from "./sandbox-page.mjs";
+
+const browser = browserForTests();
+const LAPTOP = { viewport: { width: 1366, height: 680 } };
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+const OVERTAKEN = "#run=1.lock.100.A.B.A.halt-A.expire.B.B.B.B";
+
+const visit = (options, run) => browser.visit(options, (page) => run(new RunningPage(page), page));
+
+const isOnScreen = async (locator) =>
+  locator.page().waitForFunction(
+    (element) => {
+      const { top, bottom } = element.getBoundingClientRect();
+      return top >= 0 && bottom <= innerHeight + 1;
+    },
+    await locator.elementHandle(),
+  );
+
+test("a pause loses a deposit, and fencing tokens reject the same stale write", () =>
+  visit(LAPTOP, async (system, page) => {
+    await system.open();
+    await system.press("Pause A before it writes", "B has finished a deposit");
+    await system.press("Resume A", "B's $20 is lost: $105 instead of $125");
+    assert.deepEqual((await rowsIn(system.diagram)).slice(-2), ["A to Ledger: write $105", "Ledger: B's $20 is lost"]);
+    await page.getByRole("region", { name: "Code" }).getByText("loses money").waitFor();
+    await system.press("Fencing tokens", "The ledger rejects A's stale write");
+    assert.match(await system.report.innerText(), /Before\s+B's \$20 is lost/);
+    assert.match(await system.badge.innerText(), /LIVE/);
+    await Promise.all([system.report, system.diagram].map(isOnScreen));
+    await page.getByRole("button", { name: /^A to Ledger: write/ }).click();
+    await page.getByRole("tabpanel", { name: "Requests" }).getByText("high_water_mark").first().waitFor();
+  }));
+
+test("a crashed coordinator leaves money in doubt until it restarts", () =>
+  visit(PHONE, async (system) => {
+    await system.open("/lab");
+    await system.button("Transfer").tap();
+    await system.button("Crash the coordinator after the decision").tap();
+    await system.says("$30 is stuck in doubt");
+    await Promise.all([system.report, system.diagram].map(isOnScreen));
+    await system.press("Try to spend $80", "only $70 is available");
+    await system.press("Restart the coordinator", "Alice paid Bob $30");
+    assert.match(await system.badge.innerText(), /LIVE/);
+  }));
+
+test("a missing vote aborts after a countdown, by keyboard", () =>
+  visit({}, async (system, page) => {
+    await system.open("/#run=1.transfer.100");
+    await system.button("More faults for Bob").press("Enter");
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    await system.button("More faults for Bob").and(page.locator(":focus")).waitFor();
+    await system.says(/ABORT in \d s/);
+    await system.says("A vote was missing at the timeout");
+  }));
+
+test("a press is acknowledged during a request, and a stopped run's lock still expires", () =>
+  visit({}, async (system, page) => {
+    await system.open();
+    const held = Promise.withResolvers();
+    await page.route("**/acquire", held.resolve);
+    await system.button("Step").click();
+    const acquire = await held.promise;
+    await system.button("Pause B").dblclick();
+    await system.button("Pause B").and(page.locator("[data-pressed]")).waitFor();
+    await acquire.continue();
+    await system.says("the same as a pause");
+    await page.waitForURL("/#run=1.lock.100.A.halt-B.expire");
+  }));
+
+test("a run's record serves a link, Undo, a reload and a script, without a lab", () =>
+  visit({}, async (system, page) => {
+    const labs = watchLabs(page);
+    await system.open(`/lab${OVERTAKEN}`);
+    await system.press("Resume A", "is lost");
+    await assertAccessibleInBothThemes(page, "a lost update");
+    await system.press("Undo", "B has finished a deposit");
+    await system.press("Resume A", "is lost");
+    await page.reload();
+    await system.says("is lost");
+    assert.match(await system.badge.innerText(), /SIMULATED/);
+    await system.button("Share").click();
+    const link = page.getByRole("dialog").getByRole("textbox").first();
+    await page.waitForFunction((input) => input.value === location.href, await link.elementHandle());
+    await page.keyboard.press("Escape");
+    await page.getByRole("link", { name: /^Scripts/ }).click();
+    await sandboxTab(page, "Script");
+    assert.match(await page.getByRole("tabpanel", { name: "Script" }).getByRole("textbox").inputValue(), /resume A/);
+    await page.goBack();
+    await system.says("is lost");
+    assert.deepEqual(labs, []);
+    await system.open("/#run=1.lock.100.jump");
+    await page.getByText("unknown move “jump”").waitFor();
+  }));
+
+test("an open page costs nothing, and a run stops without input and in a hidden tab", () =>
+  visit({}, async (system, page) => {
+    const requests = [];
+    page.on("request", (request) => request.url().includes("/api/") && requests.push(request.url()));
+    await page.clock.install();
+    await system.open("/#run=1.one-object.100");
+    await page.clock.runFor(10_000);
+    // Requests are reported in order, so any that a timer sent has been reported before this one.
+    await page.evaluate(() => fetch("/glossary.json").then((response) => response.text()));
+    assert.deepEqual(requests, []);
+    await system.button("Run").click();
+    await page.waitForURL(/\.A\.B/);
+    await page.clock.fastForward(21_000);
+    await system.says("stopped by itself");
+    await system.button("Run").click();
+    await system.button("Stop").waitFor();
+    await page.evaluate(() => Object.defineProperty(document, "hidden", { value: true }));
+    const before = page.url();
+    await system.says("stopped by itself");
+    assert.ok(page.url().length <= `${before}.A`.length, "only a move in progress finishes");
+  }));
+
+test("a lab that fails leads on to a new one, or to the simulator", () =>
+  visit({ networkErrors: [400] }, async (system, page) => {
+    const labs = watchLabs(page);
+    await page.route("**/read", (route) => route.fulfill({ status: 400 }));
+    await system.open();
+    await system.button("Pause A").click();
+    await system.button("Retry").click();
+    await system.press("Use the simulator", "B has finished a deposit");
+    assert.match(await system.badge.innerText(), /SIMULATED/);
+    assert.equal(labs.length, 2);
+  }));
+
+test("a request from outside ends the run, instead of falsifying its verdict", () =>
+  visit({}, async (system, page) => {
+    const labs = watchLabs(page);
+    await system.open();
+    await system.press("Pause A", "A is paused");
+    const data = { lease: "lock", token: 0, key: "balance", value: 7 };
+    await page.request.post(`${labs[0]}/resources/ledger/write`, { data });
+    await system.says("A request from outside changed the lab");
+  }));

@@ -1,0 +1,168 @@
+//! The running system, which the home page and the sandbox share.
+//!
+//! [`frontend_core::running`] has its logic and its text. Here, [`state`] takes the presses, [`engine`]
+//! runs the moves in real time, and the other modules render.
+
+mod cards;
+mod engine;
+mod listing;
+mod report;
+mod state;
+
+use frontend_core::playback::Snapshot;
+use frontend_core::running::{Design, Press, Record, Run};
+use leptos::prelude::*;
+
+use crate::browser::history::replace_url;
+use crate::browser::scroll;
+use crate::client::lab_view::CursorTarget;
+use crate::client::lab_view::clock::diagram_clock;
+use crate::components::badge::Badge;
+use crate::components::diagram::Diagram;
+use crate::components::icon::Icon;
+use crate::components::notice::Notices;
+use crate::components::share_dialog::{Share, SharedScenario};
+use crate::inspector::dock::{Dock, initial_pane};
+use crate::sharing::run_link;
+pub(crate) use state::Running;
+
+const BAR: &str = "running-bar";
+const SYSTEMS: [(&str, Design); 2] = [("Lock", Design::LOCK), ("Transfer", Design::Transfers)];
+
+/// Shows the run in the page's URL, and keeps that URL up to date.
+pub(crate) fn widget(running: Running) -> AnyView {
+    let lab_view = running.lab_view;
+    follow_url(running);
+    // The run sets the pace, so each event is shown as it arrives.
+    Effect::new(move |_| {
+        let n_events = lab_view.playback.read().len();
+        if lab_view.cursor_target.get_untracked() == CursorTarget::Newest {
+            lab_view.jump(n_events);
+        }
+        running.wake();
+    });
+    let snapshot = snapshot(running);
+    let on_seek = move |n_events: usize| {
+        running.player.update(|player| player.stop());
+        lab_view.jump(n_events);
+    };
+    let clock = diagram_clock(lab_view, snapshot, false.into());
+    let figure = view! {
+        <Diagram playback=lab_view.playback snapshot clock opens_requests=true>{cards::controls(running)}</Diagram>
+        <Dock lab_view snapshot pane=initial_pane() on_seek />
+    };
+    let scenario = Signal::derive(move || {
+        let record = running.record.get();
+        let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
+        SharedScenario { script, variant: String::new(), step: 1, run: Some(run_link::of(&record)) }
+    });
+    let title = Signal::derive(move || running.record.read().design.title());
+    let share = view! { <Share lab_view title scenario=Some(scenario) /> };
+    let on_simulate = Callback::new(move |()| running.use_simulator());
+    view! {
+        {layout(running, figure.into_any(), share.into_any())}
+        <Notices lab_view on_retry=move |()| running.retry() on_simulate />
+    }
+    .into_any()
+}
+
+/// The widget before the wasm has loaded. `in_each_size` renders its diagram.
+#[cfg(test)]
+pub(crate) fn still(in_each_size: impl Fn(&dyn Fn() -> String) -> String) -> String {
+    let running = Running::new();
+    let (playback, snapshot) = (running.lab_view.playback, snapshot(running));
+    let diagrams = in_each_size(&|| {
+        view! { <Diagram playback snapshot>{cards::controls(running)}</Diagram> }.to_html()
+    });
+    let figure = view! { <div class="running-stills" inner_html=diagrams></div> };
+    let share = view! {
+        <button class="pill share-button" type="button"><Icon name="share" /><span>"Share"</span></button>
+    };
+    layout(running, figure.into_any(), share.into_any()).to_html()
+}
+
+fn snapshot(running: Running) -> Memo<Snapshot> {
+    let lab_view = running.lab_view;
+    Memo::new(move |_| {
+        running.drawn.get().snapshot(&lab_view.playback.read(), lab_view.cursor.get())
+    })
+}
+
+fn follow_url(running: Running) {
+    let open = move || {
+        if let Some(text) = run_link::in_fragment(&window().location().hash().unwrap_or_default()) {
+            running.open_link(text);
+        }
+    };
+    open();
+    let listener = window_event_listener(leptos::ev::hashchange, move |_| open());
+    on_cleanup(move || listener.remove());
+    Effect::watch(
+        move || run_link::of(&running.record.read()),
+        |fragment, _, _| replace_url(&format!("#{fragment}")),
+        false,
+    );
+}
+
+fn layout(running: Running, figure: AnyView, share: AnyView) -> AnyView {
+    let scene = running.scene;
+    let system = Memo::new(move |_| scene.read().design.unfixed());
+    let choice = |(name, design): (&'static str, Design)| {
+        let is_open = move || (system.get() == design).to_string();
+        let open = move |_| running.switch_to(&Record::new(design));
+        view! { <button type="button" aria-pressed=is_open on:click=open>{name}</button> }
+    };
+    let sliders = move || {
+        if system.get() == Design::LOCK { "Use your own TTL" } else { "Use your own numbers" }
+    };
+    view! {
+        <div class="running">
+            <div class="running-intro">
+                <div class="running-systems plays">
+                    <div class="segments" role="group" aria-label="System">{SYSTEMS.map(choice)}</div>
+                    <a href=move || format!("/lab#ready={}", system.get().id())>{sliders}</a>
+                </div>
+                <h2 class="serif">{move || scene.read().dare}</h2>
+                <p>{move || scene.read().description}</p>
+            </div>
+            {listing::listing(running)}
+            {bar(running, share)}
+            <section class="running-figure" id="stage" aria-label="Diagram">{figure}</section>
+            {report::report(running)}
+        </div>
+    }
+    .into_any()
+}
+
+fn bar(running: Running, share: AnyView) -> AnyView {
+    let is_running = Memo::new(move |_| running.player.read().is_running());
+    let toggle =
+        move |_| running.press(if is_running.get_untracked() { Press::Stop } else { Press::Run });
+    let label = move || {
+        let (icon, label) = if is_running.get() { ("pause", "Stop") } else { ("play", "Run") };
+        view! { <Icon name=icon />{label} }
+    };
+    let reset =
+        move |_| running.switch_to(&Record::new(running.record.get_untracked().design.unfixed()));
+    view! {
+        <div class="running-bar plays" id=BAR role="group" aria-label="Run controls">
+            <button class="button primary" type="button" on:click=toggle>{label}</button>
+            <button class="button" type="button" on:click=move |_| running.press(Press::Step)>"Step"</button>
+            <Badge lab_view=running.lab_view />
+            <button class="pill" type="button" aria-disabled=move || (!running.can_undo()).to_string() on:click=move |_| running.undo()>
+                <Icon name="undo" />
+                <span>"Undo"</span>
+            </button>
+            <button class="pill" type="button" on:click=reset><Icon name="again" /><span>"Reset"</span></button>
+            {share}
+        </div>
+    }
+    .into_any()
+}
+
+/// On a phone, the diagram is below the code.
+fn reveal_diagram() {
+    if scroll::by_id("stage").is_some_and(|stage| !scroll::is_visible(&stage)) {
+        scroll::page_to(BAR);
+    }
+}

@@ -1,0 +1,142 @@
+//! Performs a run's moves in one lab, at a pace that a learner can follow.
+//!
+//! Invariant: it makes no move of its own in a hidden tab, or long after the last press.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use frontend_core::running::scene::VOTE_TIMEOUT_S;
+use frontend_core::running::{Move, Player, Record, Run};
+use futures_util::future::{AbortHandle, Abortable, select};
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+
+use super::Running;
+use crate::browser::clock::uptime_ms;
+use crate::client::lab_view::{LabError, Mode, PRESET};
+use crate::client::live::LabDriver;
+use crate::client::simulated;
+use crate::notify::Notify;
+
+/// The least time from one move to the next.
+const BEAT_MS: f64 = 700.0;
+/// A replay that the learner has asked for may take longer, because it ends by itself.
+const UNATTENDED_MS: f64 = 20_000.0;
+/// How often a wait for an expiry or a timeout looks at the clock.
+const TICK_MS: f64 = 250.0;
+
+pub(super) struct Engine {
+    running: Running,
+    task: AbortHandle,
+    changed: Notify,
+    pressed_at_ms: Cell<f64>,
+}
+
+impl Engine {
+    /// Sets up a lab with the moves of `record`, and continues from there.
+    pub(super) fn start(running: Running, record: Record, is_live: bool) -> Rc<Self> {
+        let (task, registration) = AbortHandle::new_pair();
+        let (changed, pressed_at_ms) = (Notify::default(), Cell::default());
+        let engine = Rc::new(Self { running, task, changed, pressed_at_ms });
+        let own = Rc::clone(&engine);
+        spawn_local(async move {
+            if let Ok(Err(cause)) = Abortable::new(own.run(&record, is_live), registration).await {
+                running.stop_engine();
+                running.player.update(Player::stop);
+                running.lab_view.detach(Mode::Recorded);
+                running.lab_view.lab_error.set(Some(LabError::Unavailable(cause)));
+            }
+        });
+        engine
+    }
+
+    pub(super) fn stop(&self) {
+        self.task.abort();
+    }
+
+    pub(super) fn note_press(&self) {
+        self.pressed_at_ms.set(uptime_ms());
+        self.wake();
+    }
+
+    pub(super) fn wake(&self) {
+        self.changed.notify_waiters();
+    }
+
+    /// Returns only if the lab fails.
+    async fn run(&self, record: &Record, is_live: bool) -> Result<(), String> {
+        let Running { lab_view, player, countdown_s, .. } = self.running;
+        let mut run = self.set_up(record, is_live).await?;
+        self.note_press();
+        let (mut due_ms, mut timeout_ms) = (0.0, None);
+        loop {
+            let is_behind = run.is_behind(&lab_view.playback.read_untracked());
+            if is_behind {
+                if run.catch_up().await? {
+                    player.update(|player| player.finish(Move::Expire, run.system()));
+                    due_ms = uptime_ms() + BEAT_MS;
+                }
+                self.running.system.set(run.system().clone());
+                continue;
+            }
+            let now_ms = uptime_ms();
+            if now_ms < due_ms && !player.read_untracked().is_urgent() {
+                self.sleep(due_ms - now_ms).await;
+                continue;
+            }
+            if self.is_unattended() {
+                player.update(Player::leave);
+            }
+            let next = player.write().next(run.system());
+            timeout_ms = (next == Some(Move::TimeOut))
+                .then(|| timeout_ms.unwrap_or(now_ms + VOTE_TIMEOUT_S as f64 * 1_000.0));
+            let left_ms = timeout_ms.map(|at_ms| at_ms - now_ms).filter(|ms| *ms > 0.0);
+            countdown_s.set(left_ms.map(|ms| (ms / 1_000.0).ceil() as u64));
+            match next {
+                None => _ = self.changed.notified().await,
+                // The lock service's own alarm expires the lock.
+                Some(next) if next == Move::Expire || left_ms.is_some() => {
+                    self.sleep(TICK_MS).await
+                }
+                Some(next) => {
+                    due_ms = now_ms + BEAT_MS;
+                    run.perform(next).await?;
+                    player.update(|player| player.finish(next, run.system()));
+                    self.running.system.set(run.system().clone());
+                }
+            }
+        }
+    }
+
+    async fn set_up(&self, record: &Record, is_live: bool) -> Result<Run<LabDriver>, String> {
+        let lab_view = self.running.lab_view;
+        let lab = if is_live { lab_view.create_lab(lab_view.generation()).await } else { None };
+        // This chunk has the simulator anyway, so it needs no download that could fail.
+        let (driver, mode) = lab.unwrap_or_else(|| {
+            lab_view.lab_error.set(None);
+            (Rc::new(LabDriver::simulated(simulated::lab, PRESET)), Mode::Simulated)
+        });
+        let connection = lab_view.connect(Rc::clone(&driver));
+        driver.set_fast_forward(true);
+        let run = Run::start(record, Rc::clone(&driver)).await?;
+        driver.set_fast_forward(false);
+        lab_view.replace_log(record.design.playback());
+        lab_view.show(connection, mode);
+        lab_view.jump(usize::MAX);
+        self.running.drawn.set(record.design);
+        Ok(run)
+    }
+
+    fn is_unattended(&self) -> bool {
+        if self.running.player.read_untracked().is_replaying() {
+            self.pressed_at_ms.set(uptime_ms());
+        }
+        document().hidden() || uptime_ms() - self.pressed_at_ms.get() > UNATTENDED_MS
+    }
+
+    /// A press or a new event ends the sleep.
+    async fn sleep(&self, ms: f64) {
+        select(TimeoutFuture::new(ms.ceil() as u32), self.changed.notified()).await;
+    }
+}

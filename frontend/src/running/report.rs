@@ -1,0 +1,74 @@
+//! The card that says what the system is doing or why it has stopped, and what to try next.
+
+use frontend_core::running::scene::{Control, Report};
+use leptos::prelude::*;
+
+use super::Running;
+use crate::browser::focus::focus_in_place;
+use crate::browser::scroll;
+use crate::client::lab_view::Mode;
+
+const CARD: &str = "running-report";
+
+pub(super) fn report(running: Running) -> AnyView {
+    let report = Memo::new(move |_| match running.lab_view.mode.get() {
+        Mode::Starting => Report { text: "Setting up a lab…".to_owned(), ..Report::default() },
+        _ => running.scene.read().report(&running.player.read()),
+    });
+    let before = Memo::new(move |_| running.player.read().before().map(str::to_owned));
+    let note = Memo::new(move |_| {
+        match running.player.read().is_unattended() {
+        true => Some("The run stopped by itself, so that it costs nothing while you're away. Press Run to go on.".to_owned()),
+        false => running.scene.read().note.clone(),
+    }
+    });
+    // On a phone, a long verdict ends below the screen.
+    let is_moving = Memo::new(move |_| running.player.read().is_moving());
+    let reveal = move |is_moving: &bool, _: Option<&bool>, _: Option<()>| {
+        let is_watched = scroll::by_id("stage").is_some_and(|stage| scroll::is_visible(&stage));
+        scroll::by_id(CARD)
+            .filter(|_| !is_moving && is_watched)
+            .into_iter()
+            .for_each(scroll::reveal_bottom);
+    };
+    Effect::watch(move || is_moving.get(), reveal, false);
+    let status = move || {
+        let Report { headline, text, recipe, .. } = report.get();
+        let now = before.read().is_some().then(|| view! { <span>"Now "</span> });
+        view! {
+            {before.get().map(|before| view! { <p class="running-outcome" data-tone="harm"><span>"Before "</span>{before}</p> })}
+            {(!headline.is_empty()).then(|| view! { <p class="running-outcome">{now}<b>{headline}</b></p> })}
+            <p>{text} {recipe.map(|url| view! { " " <a href=url>"See the recipe"</a> "." })}</p>
+        }
+    };
+    let countdown = move || {
+        let seconds = running.countdown_s.get()?;
+        Some(
+            view! { <p class="running-countdown" role="timer">{format!("ABORT in {seconds} s")}</p> },
+        )
+    };
+    let offers = Memo::new(move |_| report.with(|report| (report.prompt, report.offers.clone())));
+    let offer = move |Control { label, press }: Control| {
+        let choose = move |_| {
+            // This button will not be in the next report.
+            focus_in_place(CARD);
+            running.press(press.clone());
+        };
+        view! { <button class="button" type="button" data-single-press="" on:click=choose>{label}</button> }
+    };
+    let offers = move || {
+        let (prompt, offers) = offers.get();
+        (
+            (!prompt.is_empty()).then(|| view! { <span>{prompt}</span> }),
+            offers.into_iter().map(offer).collect_view(),
+        )
+    };
+    view! {
+        <section class="running-report plays" id=CARD aria-label="Outcome" tabindex="-1" data-tone=move || report.read().tone.class()>
+            <div role="status">{status} {move || note.get().map(|note| view! { <p class="soft">{note}</p> })}</div>
+            {countdown}
+            <div class="running-offers">{offers}</div>
+        </section>
+    }
+    .into_any()
+}

@@ -1,0 +1,161 @@
+//! The widget's reactive state, and what its controls do to it.
+//!
+//! Invariant: only a press creates a lab. Anything that is opened is simulated, and stands still.
+
+use std::rc::Rc;
+
+use frontend_core::playback::Playback;
+use frontend_core::running::{Design, Move, Player, Press, Record, Run, Scene, System};
+use leptos::prelude::*;
+
+use super::engine::Engine;
+use crate::client::lab_view::{LabError, LabView, Mode};
+
+/// Bounds the memory that Undo uses.
+const HISTORY_MAX: usize = 100;
+
+/// Cheap to copy.
+#[derive(Clone, Copy)]
+pub(crate) struct Running {
+    pub(crate) record: Memo<Record>,
+    pub(super) lab_view: LabView,
+    pub(super) system: RwSignal<System>,
+    pub(super) player: RwSignal<Player>,
+    pub(super) scene: Memo<Scene>,
+    /// The design of the log on screen, which stays there while the next lab is set up.
+    pub(super) drawn: RwSignal<Design>,
+    /// The seconds until the coordinator stops waiting for a vote.
+    pub(super) countdown_s: RwSignal<Option<u64>>,
+    /// The record before each of the learner's changes, oldest first.
+    history: RwSignal<Vec<Record>>,
+    prefers_simulator: StoredValue<bool>,
+    engine: StoredValue<Option<Rc<Engine>>, LocalStorage>,
+}
+
+impl Running {
+    pub(crate) fn new() -> Self {
+        let start = Record::new(Design::LOCK);
+        let system = RwSignal::new(System::at_start_of(&start));
+        let running = Self {
+            record: Memo::new(move |_| system.read().record.clone()),
+            lab_view: LabView::new(Playback::default()),
+            system,
+            player: RwSignal::default(),
+            scene: Memo::new(move |_| system.read().scene()),
+            drawn: RwSignal::new(start.design),
+            countdown_s: RwSignal::default(),
+            history: RwSignal::default(),
+            prefers_simulator: StoredValue::new(false),
+            engine: StoredValue::new_local(None),
+        };
+        running.open(&start);
+        on_cleanup(move || running.stop_engine());
+        running
+    }
+
+    pub(super) fn press(self, press: Press) {
+        let system = self.system.get_untracked();
+        let is_change = !matches!(press, Press::Run | Press::Stop | Press::Step);
+        let start = self.player.write().press(press, &system);
+        if is_change || start.is_some() {
+            self.remember();
+        }
+        self.lab_view.jump(usize::MAX);
+        match (start, self.engine.get_value()) {
+            (None, Some(engine)) => engine.note_press(),
+            (start, _) => self.launch(start.unwrap_or_else(|| system.continuation())),
+        }
+        super::reveal_diagram();
+    }
+
+    /// Whether the lab has yet to carry out this move, which the learner has pressed.
+    pub(super) fn is_pending(self, pressed: Move) -> bool {
+        self.player.read().is_pending(&Press::Make(pressed))
+    }
+
+    /// Repeats the faults so far in a new lab.
+    pub(super) fn retry(self) {
+        let press = self.player.read_untracked().retry(&self.system.read_untracked());
+        self.press(press);
+    }
+
+    pub(super) fn use_simulator(self) {
+        self.prefers_simulator.set_value(true);
+        self.stop_engine();
+        self.press(Press::Run);
+    }
+
+    pub(super) fn switch_to(self, record: &Record) {
+        self.remember();
+        self.open(record);
+    }
+
+    pub(super) fn open_link(self, text: &str) {
+        match text.parse() {
+            Ok(record) => self.open(&record),
+            Err(problem) => self.lab_view.lab_error.set(Some(LabError::Unreadable(problem))),
+        }
+    }
+
+    pub(super) fn can_undo(self) -> bool {
+        !self.history.read().is_empty()
+    }
+
+    pub(super) fn undo(self) {
+        let previous = self.history.write().pop();
+        previous.inspect(|record| self.open(record));
+    }
+
+    /// Lets the engine look at the log's new events.
+    pub(super) fn wake(self) {
+        self.engine.get_value().inspect(|engine| engine.wake());
+    }
+
+    pub(super) fn stop_engine(self) {
+        self.engine.try_update_value(Option::take).flatten().inspect(|engine| engine.stop());
+        self.countdown_s.try_set(None);
+    }
+
+    fn remember(self) {
+        let mut history = self.history.write();
+        history.push(self.record.get_untracked());
+        history.dedup();
+        if history.len() > HISTORY_MAX {
+            history.remove(0);
+        }
+    }
+
+    /// Shows the end of a record. Before its first move, that is a healthy round.
+    fn open(self, record: &Record) {
+        let run = match Run::simulate(record) {
+            Ok(run) => run,
+            Err(problem) => {
+                return self.lab_view.lab_error.set(Some(LabError::Unreadable(problem)));
+            }
+        };
+        let (log, mode) = match *record == Record::new(record.design) {
+            true => (Run::healthy_round(record.design).playback(), Mode::Ready),
+            false => (run.playback(), Mode::Simulated),
+        };
+        self.stop_engine();
+        self.lab_view.reset(log);
+        self.lab_view.mode.set(mode);
+        self.lab_view.jump(usize::MAX);
+        self.drawn.set(record.design);
+        self.system.set(run.system().clone());
+        self.player.set(Player::default());
+    }
+
+    /// A Durable Object can neither be rolled back nor skip time, so a run that has begun elsewhere
+    /// continues in the simulator.
+    fn launch(self, record: Record) {
+        self.stop_engine();
+        self.lab_view.detach(Mode::Starting);
+        self.lab_view.lab_error.set(None);
+        if record.is_empty() {
+            self.system.set(System::at_start_of(&record));
+        }
+        let is_live = record.is_empty() && !self.prefers_simulator.get_value();
+        self.engine.set_value(Some(Engine::start(self, record, is_live)));
+    }
+}
