@@ -2,14 +2,10 @@
 
 use lessons::client::Outcome;
 use lessons::script::duration_text;
-use protocol::fence::FenceReply;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::lease::LeaseReply;
-use protocol::object::Reply;
-use protocol::server::ServerReply;
-use protocol::shard::ShardReply;
 
 use super::{Line, Program};
+use crate::playback::Code;
 
 /// The objects that a program runs against.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,14 +59,8 @@ pub enum Response {
 
 impl From<&Outcome> for Response {
     fn from(outcome: &Outcome) -> Self {
-        use FenceReply::{Applied, Claimed, Duplicate, Value};
         match outcome {
-            Outcome::Reply(
-                Reply::Lease(LeaseReply::Granted { .. } | LeaseReply::Released)
-                | Reply::Server(ServerReply::Locked { .. } | ServerReply::Unlocked)
-                | Reply::Resource(Claimed { .. } | Value { .. } | Applied { .. } | Duplicate { .. })
-                | Reply::Shard(ShardReply::Applied { .. } | ShardReply::Duplicate { .. }),
-            ) => Self::Accepted,
+            Outcome::Reply(reply) if Code::decode(reply.outcome()).is_success() => Self::Accepted,
             Outcome::Reply(_) => Self::Rejected,
             _ => Self::Missing,
         }
@@ -113,10 +103,6 @@ impl Call {
 
     pub(crate) fn set_ttl(&mut self, ttl_ms: u64) {
         self.target.ttl_ms = ttl_ms;
-    }
-
-    pub fn amount(&self) -> i64 {
-        self.amount
     }
 
     /// The index of the next line.
