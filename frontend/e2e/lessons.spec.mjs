@@ -30,7 +30,9 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     // Bringing the verdict into sight has moved its own column and nothing else.
     assert.equal(await page.evaluate(() => document.querySelector(".lesson-page").scrollTop), 0);
     assert.match(await lesson.broken.innerText(), /✕ lost update/);
-    assert.match(await lesson.invariants(), /✕ lost update\n.*✕ stale write/s);
+    const invariants = await lesson.invariants();
+    assert.match(invariants, /✕ lost update\n/);
+    assert.doesNotMatch(invariants, /stale write|token/);
 
     // The same script, one rule changed, from where it matters.
     await lesson.startPartTwo();

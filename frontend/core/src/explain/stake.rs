@@ -141,10 +141,11 @@ pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) ->
         });
     }
     // These invariants compare tokens, so without any they hold even after a stale holder's write.
-    let has_tokens = snapshot
-        .objects
-        .iter()
-        .any(|object| matches!(object.kind, ObjectKind::Lease | ObjectKind::Apiserver));
+    let has_tokens = !snapshot.emphasis.hides_tokens
+        && snapshot
+            .objects
+            .iter()
+            .any(|object| matches!(object.kind, ObjectKind::Lease | ObjectKind::Apiserver));
     all.retain(|it| {
         has_tokens
             || it.status == Status::Violated

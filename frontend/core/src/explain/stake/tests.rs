@@ -80,3 +80,15 @@ fn the_list_says_what_was_checked() {
         assert!(lines.iter().any(|line| line == expected), "{name} {step}: {lines:?}");
     }
 }
+
+#[test]
+fn code_without_tokens_lists_no_invariant_that_compares_them() {
+    let lessons = scripted_lessons();
+    let lesson = lessons.iter().find(|it| it.name == "the-paused-holder unguarded").unwrap();
+    for snapshot in lesson.snapshots() {
+        let all = standings(&lesson.log, &snapshot, &[]);
+        assert!(all.iter().all(|it| it.invariant != Invariant::NoOlderEffect), "{all:?}");
+    }
+    let violated: Vec<_> = lesson.log.violations().iter().map(|it| it.invariant).collect();
+    assert_eq!(violated, [Invariant::NoLostUpdate]);
+}
