@@ -1,7 +1,7 @@
 //! The state from which experiments are planned.
 
 use lessons::focus::Focus;
-use lessons::script::{Declarations, Script};
+use lessons::script::{ClientCommand, Command, Declarations, Script};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
@@ -121,6 +121,20 @@ impl<'a> Lab<'a> {
     /// The program that the lesson shows, if it has this line.
     pub(super) fn listed_with(&self, line: Line) -> Option<&Program> {
         self.listed.as_ref().filter(|program| program.lines.contains(&line))
+    }
+
+    /// The commands of `client` in the script's steps that have yet to run.
+    pub(super) fn upcoming_commands(
+        &self,
+        client: &NodeId,
+    ) -> impl Iterator<Item = &ClientCommand> {
+        let has_run = |id: &str| self.log.steps().iter().any(|span| span.id == id);
+        let steps = self.script.steps_of(self.variant).filter(move |step| !has_run(&step.id));
+        let lines = steps.flat_map(|step| &step.lines).filter(|it| it.only.includes(self.variant));
+        lines.filter_map(move |line| match &line.command {
+            Command::Act { client: actor, act, .. } if actor.as_str() == client.name() => Some(act),
+            _ => None,
+        })
     }
 
     /// The last line of `program` that `client` has sent to one of `objects`, and the response. A

@@ -161,7 +161,7 @@ impl<'a> Situation<'a> {
         let writer = if self.is_held { &self.holder } else { &self.idle };
         let keeps_grant = self.is_held && ledger.admits(self.lease.token);
         let (amount, from) = match (ledger.is_listed(), ledger.unfinished_line(writer)) {
-            (true, Some(line)) if keeps_grant => (DEBIT, line),
+            (true, Some(line)) if keeps_grant => (ledger.unfinished_amount(writer), line),
             (false, _) if keeps_grant => (DEPOSIT, Line::Claim),
             _ => {
                 self.end_call(&mut experiment, writer);

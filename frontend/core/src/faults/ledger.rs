@@ -1,6 +1,6 @@
 //! The program with which a lock's holder updates a resource, and each client's place in it.
 
-use lessons::script::{Term, Value};
+use lessons::script::{ClientCommand, Term, Value};
 use protocol::fence::{FencedResource, Guard, Store};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
@@ -198,9 +198,32 @@ impl<'a> Ledger<'a> {
         })
     }
 
-    /// Continues the debit that `client` began before the experiment, from `line` through its write.
+    /// The amount of the call that `client` is in: that of its next scripted write, or else [`DEBIT`].
+    pub(super) fn unfinished_amount(&self, client: &NodeId) -> i64 {
+        let terms = self.lab.upcoming_commands(client).find_map(|command| match command {
+            ClientCommand::Write { resource, key, value, .. }
+                if resource.as_str() == self.node.name() && key.as_str() == self.key =>
+            {
+                Some(&value.terms[..])
+            }
+            _ => None,
+        });
+        match terms {
+            Some([(false, Term::Read(..)), (is_debit, Term::Number(amount))]) => {
+                if *is_debit {
+                    -amount
+                } else {
+                    *amount
+                }
+            }
+            _ => DEBIT,
+        }
+    }
+
+    /// Continues the call that `client` began before the experiment, from `line` through its write.
     pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, line: Line) {
-        let call = self.call(self.program(), client, DEBIT, line, &experiment.next_key());
+        let amount = self.unfinished_amount(client);
+        let call = self.call(self.program(), client, amount, line, &experiment.next_key());
         let call = experiment.add_call(call);
         experiment.give_turn(client, Turn::Attempt(call));
     }

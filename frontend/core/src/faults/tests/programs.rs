@@ -180,6 +180,23 @@ fn a_resumed_client_continues_its_call() {
 }
 
 #[test]
+fn a_resumed_client_writes_the_amount_of_its_next_scripted_write() {
+    let slug = "before-the-first-write";
+    for variant in ["strict", "claimed", "versions"] {
+        let mut run = lesson(slug, variant, "pause");
+        run.choose_at(focus_of(slug), Some("pause"), "Resume A").draws(&["A to Ledger: write $40"]);
+    }
+    let script = parse(
+        "clients A B\nlease orders\nresource ledger\nrules ledger published guard=none\n\
+         step one \"One\"\nA acquire orders ttl=1h\nA write ledger balance=100\n\
+         A read ledger balance\npause A\n\
+         step two \"Two\"\nB write ledger balance=1 token=none\nresume A\n\
+         A write ledger fees=2\nA write ledger balance=A.balance+7",
+    );
+    Run::at(&script.unwrap(), "", 1, 1).choose("Resume A").says("107");
+}
+
+#[test]
 fn a_client_resumes_at_any_line_under_any_lock() {
     for (lock, begun) in [
         ("lease orders", "A acquire orders ttl=1h"),
