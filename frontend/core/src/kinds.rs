@@ -4,8 +4,8 @@
 //! and list it in `dispatch!`; the compiler then reports the missing functions. A test checks that
 //! every event in the lessons' logs has a sentence.
 //!
-//! These are free functions rather than methods of a trait object, so that the home page's wasm
-//! bundle includes only the ones that it calls.
+//! These are free functions rather than methods of a trait object, so that each wasm
+//! chunk includes only the ones that it calls.
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;

@@ -8,12 +8,12 @@ use std::cell::RefCell;
 
 use frontend_core::requests::exchange::Received;
 use gloo_timers::callback::Timeout;
-use protocol::control::{Control, ControlCall, ControlKind, ControlReply};
+use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::{Reply, RequestBody};
 use protocol::room::RoomState;
-use protocol::rules::{Preset, RulesUpdate};
+use protocol::rules::Preset;
 use protocol::sim::Answer;
 use protocol::trace::TraceEvent;
 use serde::de::DeserializeOwned;
@@ -232,26 +232,10 @@ pub(crate) async fn control(
     to: &NodeId,
     control: &Control,
 ) -> Result<WithSeq<ControlReply>, ApiError> {
-    let response = send_control(lab, control.to_call(to)).await?;
+    let ControlCall { method, path, body } = control.to_call(to).map_err(malformed)?;
+    let response = call(method, &format!("/api/labs/{lab}{path}"), Some(body), TIMEOUT_MS).await?;
     let seq = numeric_header(&response, "fencepost-seq");
     Ok((json(response).await?, seq))
-}
-
-/// Like [`control`], but only for rules, which keeps the other commands out of the main wasm file.
-pub(crate) async fn set_rules(
-    lab: &str,
-    to: &NodeId,
-    update: &RulesUpdate,
-) -> Result<(), ApiError> {
-    send_control(lab, ControlKind::Rules.call(to, update)).await.map(drop)
-}
-
-async fn send_control(
-    lab: &str,
-    request: serde_json::Result<ControlCall>,
-) -> Result<Response, ApiError> {
-    let ControlCall { method, path, body } = request.map_err(malformed)?;
-    call(method, &format!("/api/labs/{lab}{path}"), Some(body), TIMEOUT_MS).await
 }
 
 /// Sends a request of the polling transport, and returns the response body.

@@ -15,7 +15,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::{Request, RequestBody};
-use protocol::rules::{Preset, RulesUpdate};
+use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
 use crate::client::api::{self, ApiError, LabStatus};
@@ -158,18 +158,6 @@ impl Driver for LabDriver {
             Self::Live(server) => server.control(to, control).await,
             Self::Simulated(lab) => {
                 lab.with_simulator(|simulator| simulator.control(to, control)).map_err(DriverError)
-            }
-        }
-    }
-
-    async fn set_rules(&self, to: &NodeId, update: RulesUpdate) -> Result<(), DriverError> {
-        match self {
-            Self::Live(server) => server.set_rules(to, &update).await,
-            // Bypasses `Self::control` to keep the other commands out of the main wasm file.
-            Self::Simulated(lab) => {
-                let set =
-                    lab.with_simulator(|simulator| simulator.control(to, &Control::Rules(update)));
-                set.map(drop).map_err(DriverError)
             }
         }
     }

@@ -11,7 +11,6 @@ use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::RequestBody;
-use protocol::rules::RulesUpdate;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
@@ -101,14 +100,6 @@ impl ServerLab {
         let recover = |events: Vec<TraceEvent>| lost_response::of_control(control, &events);
         let attempt = async || api::control(&self.lab, to, control).await;
         self.send_once(to, attempt, recover).await.map_err(|error| self.driver_error(error))
-    }
-
-    pub(super) async fn set_rules(
-        &self,
-        to: &NodeId,
-        update: &RulesUpdate,
-    ) -> Result<(), DriverError> {
-        self.send_idempotent(async || api::set_rules(&self.lab, to, update).await).await
     }
 
     pub(super) async fn report(&self, events: &[TraceEvent]) -> Result<(), DriverError> {

@@ -85,7 +85,7 @@ impl ControlKind {
     }
 
     /// Builds the request with this body. Unlike [`Control::to_call`], this does not link the
-    /// serializers of the other controls, which keeps the home page's wasm bundle small.
+    /// serializers of the other controls.
     ///
     /// # Errors
     /// Fails if the body cannot be serialized.
