@@ -115,6 +115,10 @@ pub(crate) fn sandbox() -> String {
     let sharing = |file, name| count(constant(&format!("frontend/src/sharing/{file}"), name));
     limits([
         (
+            "Moves in one run of the running system",
+            count(constant("frontend/core/src/running/record.rs", "MOVES_MAX")),
+        ),
+        (
             "Saved scenarios per browser",
             count(constant("frontend/src/browser/storage/scenarios.rs", "SCENARIOS_MAX")),
         ),
