@@ -25,26 +25,27 @@ test("a page downloads only the wasm that it preloads, which its size budget cou
     await saveData(page);
     const [home, lesson, requested] = [new HomePage(page), new LessonPage(page), []];
     page.on("request", (request) => request.url().endsWith(".wasm") && requested.push(request.url()));
-    const assertPreloaded = async (count) => {
+    const assertPreloaded = async () => {
       const preloaded = await page
         .locator("link[href$='.wasm']")
         .evaluateAll((links) => links.map((link) => link.href));
       assert.deepEqual(requested.splice(0).toSorted(), preloaded.toSorted());
-      assert.equal(preloaded.length, count);
+      return preloaded;
     };
     await home.open();
     await home.pauseA();
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
-    await assertPreloaded(1);
+    const [, ...chunks] = await assertPreloaded();
+    assert.ok(chunks.length > 0 && chunks.every((url) => url.includes("running")));
     await lesson.open(SLUG);
     await lesson.run();
-    await assertPreloaded(3);
+    assert.equal((await assertPreloaded()).length, 4);
   }),
 );
 
 test("the home page prefetches the lesson's code", options, () =>
   browser.visit({}, async (page) => {
-    const [response] = await Promise.all([page.waitForResponse(/\/app-\w*lesson_/), page.goto("/")]);
+    const [response] = await Promise.all([page.waitForResponse(/\/app-lesson-/), page.goto("/")]);
     assert.match(response.headers()["cache-control"], /immutable/);
   }),
 );

@@ -49,8 +49,9 @@ function offlineFiles() {
 }
 
 const total = (files) => sum(Object.values(parts(files)));
-const home = load("index.html");
 const lesson = load("lessons/the-paused-holder.html");
+// The home page's script adds the lessons' stylesheet.
+const home = load("index.html").add([...lesson].find((file) => file.endsWith(".css")));
 console.log(JSON.stringify({
   worker_gzip_bytes: sum(worker),
   first_load_gzip_bytes: total(home),
