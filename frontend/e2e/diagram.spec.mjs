@@ -4,13 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
-import {
-  LessonPage,
-  assertAccessible,
-  assertAccessibleInBothThemes,
-  browserForTests,
-  rowsIn,
-} from "./pages.mjs";
+import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { HOLDER, STALE_WRITE, publishedLesson } from "./published.mjs";
 import { isUncovered, visibleRows } from "./rows.mjs";
 

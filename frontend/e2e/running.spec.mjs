@@ -37,6 +37,7 @@ test("a pause loses a deposit, and fencing tokens reject the same stale write", 
     await Promise.all([system.report, system.diagram].map(isOnScreen));
     await page.getByRole("button", { name: /^A to Ledger: write/ }).click();
     await page.getByRole("tabpanel", { name: "Requests" }).getByText("high_water_mark").first().waitFor();
+    await system.press("Try another fix", "Compare-and-swap");
   }));
 
 test("a crashed coordinator leaves money in doubt until it restarts", () =>
@@ -46,7 +47,7 @@ test("a crashed coordinator leaves money in doubt until it restarts", () =>
     await system.button("Crash the coordinator after the decision").tap();
     await system.says("$30 is stuck in doubt");
     await Promise.all([system.report, system.diagram].map(isOnScreen));
-    await system.press("Try to spend $80", "only $70 is available");
+    await system.press("Let Bob spend $110", "only $100 is available");
     await system.press("Restart the coordinator", "Alice paid Bob $30");
     assert.match(await system.badge.innerText(), /LIVE/);
   }));

@@ -108,11 +108,11 @@ fn diagram(log: &Playback, snapshot: &Snapshot) -> String {
     view! { <Diagram playback snapshot /> }.to_html()
 }
 
-/// Like [`still`], for the first lesson's diagram.
+/// Like [`still`], for the first lesson's diagram. Without its controls, it is an image.
 fn anatomy_still(log: &Playback, n_events: usize) -> String {
     in_each_size(FRAMED, || {
         let anatomy = Signal::stored(Anatomy::of(log.events().take(n_events)));
-        view! { <AnatomyDiagram anatomy /> }.to_html()
+        view! { <AnatomyDiagram anatomy /> }.to_html().replace("role=\"group\"", "role=\"img\"")
     })
 }
 
@@ -130,7 +130,7 @@ fn in_size(size: StillSize, render: impl Fn() -> String) -> String {
     }))
 }
 
-/// Removes Leptos' hydration markers, and gives lesson 0's drawing the role of an image.
+/// Removes Leptos' hydration markers.
 fn without_markers(figure: &str) -> String {
-    figure.replace("<!>", "").replace("<!--<() />-->", "").replace("role=\"group\"", "role=\"img\"")
+    figure.replace("<!>", "").replace("<!--<() />-->", "")
 }

@@ -27,6 +27,8 @@ use crate::sharing::run_link;
 pub(crate) use state::Running;
 
 const BAR: &str = "running-bar";
+/// The dock opens the requests of the diagram with this ID.
+const FIGURE: &str = "stage";
 const SYSTEMS: [(&str, Design); 2] = [("Lock", Design::LOCK), ("Transfer", Design::Transfers)];
 
 /// Shows the run in the page's URL, and keeps that URL up to date.
@@ -127,7 +129,7 @@ fn layout(running: Running, figure: AnyView, share: AnyView) -> AnyView {
             </div>
             {listing::listing(running)}
             {bar(running, share)}
-            <section class="running-figure" id="stage" aria-label="Diagram">{figure}</section>
+            <section class="running-figure" id=FIGURE aria-label="Diagram">{figure}</section>
             {report::report(running)}
         </div>
     }
@@ -160,9 +162,13 @@ fn bar(running: Running, share: AnyView) -> AnyView {
     .into_any()
 }
 
-/// On a phone, the diagram is below the code.
+/// On a phone, the diagram and the report are below the code.
 fn reveal_diagram() {
-    if scroll::by_id("stage").is_some_and(|stage| !scroll::is_visible(&stage)) {
+    if !is_on_screen(FIGURE) || !is_on_screen(report::CARD) {
         scroll::page_to(BAR);
     }
+}
+
+fn is_on_screen(id: &str) -> bool {
+    scroll::by_id(id).is_some_and(|element| scroll::is_visible(&element))
 }

@@ -1,14 +1,16 @@
 //! The card that says what the system is doing or why it has stopped, and what to try next.
 
+use frontend_core::playback::Tone;
+use frontend_core::running::Design;
 use frontend_core::running::scene::{Control, Report};
 use leptos::prelude::*;
 
-use super::Running;
+use super::{FIGURE, Running, is_on_screen};
 use crate::browser::focus::focus_in_place;
 use crate::browser::scroll;
 use crate::client::lab_view::Mode;
 
-const CARD: &str = "running-report";
+pub(super) const CARD: &str = "running-report";
 
 pub(super) fn report(running: Running) -> AnyView {
     let report = Memo::new(move |_| match running.lab_view.mode.get() {
@@ -16,29 +18,22 @@ pub(super) fn report(running: Running) -> AnyView {
         _ => running.scene.read().report(&running.player.read()),
     });
     let before = Memo::new(move |_| running.player.read().before().map(str::to_owned));
-    let note = Memo::new(move |_| {
-        match running.player.read().is_unattended() {
-        true => Some("The run stopped by itself, so that it costs nothing while you're away. Press Run to go on.".to_owned()),
-        false => running.scene.read().note.clone(),
-    }
-    });
+    let note = Memo::new(move |_| note(running));
     // On a phone, a long verdict ends below the screen.
     let is_moving = Memo::new(move |_| running.player.read().is_moving());
     let reveal = move |is_moving: &bool, _: Option<&bool>, _: Option<()>| {
-        let is_watched = scroll::by_id("stage").is_some_and(|stage| scroll::is_visible(&stage));
-        scroll::by_id(CARD)
-            .filter(|_| !is_moving && is_watched)
-            .into_iter()
-            .for_each(scroll::reveal_bottom);
+        if let Some(card) = scroll::by_id(CARD).filter(|_| !is_moving && is_on_screen(FIGURE)) {
+            scroll::reveal_bottom(card);
+        }
     };
     Effect::watch(move || is_moving.get(), reveal, false);
     let status = move || {
-        let Report { headline, text, recipe, .. } = report.get();
+        let Report { headline, text, link, .. } = report.get();
         let now = before.read().is_some().then(|| view! { <span>"Now "</span> });
         view! {
             {before.get().map(|before| view! { <p class="running-outcome" data-tone="harm"><span>"Before "</span>{before}</p> })}
             {(!headline.is_empty()).then(|| view! { <p class="running-outcome">{now}<b>{headline}</b></p> })}
-            <p>{text} {recipe.map(|url| view! { " " <a href=url>"See the recipe"</a> "." })}</p>
+            <p>{text} {link.map(|(text, url)| view! { " " <a href=url>{text}</a> "." })}</p>
         }
     };
     let countdown = move || {
@@ -63,12 +58,45 @@ pub(super) fn report(running: Running) -> AnyView {
             offers.into_iter().map(offer).collect_view(),
         )
     };
+    let continuation = Memo::new(move |_| report.read().continuation.clone());
+    let has_survived = move || {
+        before.read().is_some()
+            && report.read().tone == Tone::Protection
+            && running.scene.read().design != Design::Transfers
+    };
+    let back_to_fixes = move |_| {
+        focus_in_place(CARD);
+        running.undo();
+    };
     view! {
         <section class="running-report plays" id=CARD aria-label="Outcome" tabindex="-1" data-tone=move || report.read().tone.class()>
             <div role="status">{status} {move || note.get().map(|note| view! { <p class="soft">{note}</p> })}</div>
             {countdown}
+            <div class="running-offers">
+                {move || continuation.get().map(offer)}
+                <Show when=has_survived>
+                    <button class="button" type="button" data-single-press="" on:click=back_to_fixes>"Try another fix"</button>
+                </Show>
+            </div>
             <div class="running-offers">{offers}</div>
         </section>
     }
     .into_any()
+}
+
+/// Explains what the page has done without being asked.
+fn note(running: Running) -> Option<String> {
+    let own = match running.lab_view.mode.get() {
+        _ if running.player.read().is_unattended() => {
+            "The run stopped by itself, so that it costs nothing while you're away. Press Run to go on."
+        }
+        _ if let Some(note) = &running.scene.read().note => return Some(note.clone()),
+        Mode::Ready => "Until your first press, the diagram shows a sample round.",
+        Mode::Simulated if running.lab_view.driver().is_none() => {
+            "Replayed in your browser. A new run is live again."
+        }
+        _ if running.system.read().is_over() => "Your next press starts a new run.",
+        _ => return None,
+    };
+    Some(own.to_owned())
 }

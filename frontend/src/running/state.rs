@@ -75,8 +75,8 @@ impl Running {
 
     /// Repeats the faults so far in a new lab.
     pub(super) fn retry(self) {
-        let press = self.player.read_untracked().retry(&self.system.read_untracked());
-        self.press(press);
+        let start = self.player.write().retry(&self.system.read_untracked());
+        self.launch(start);
     }
 
     pub(super) fn use_simulator(self) {

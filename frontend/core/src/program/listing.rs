@@ -22,7 +22,7 @@ impl Program {
                 when(self.sends_version, ", if v"),
             ),
             Line::Add => format!("ledger.add(n{key})"),
-            Line::Release => "lock.release()".to_owned(),
+            Line::Release => "lock.release() // only if mine".to_owned(),
         }
     }
 

@@ -5,7 +5,7 @@ use protocol::ids::ObjectKind;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::moves::object;
-use super::transfers;
+use super::{Actor, transfers};
 use crate::playback::{Playback, Snapshot};
 use crate::program::{Line, Program};
 
@@ -120,6 +120,8 @@ impl Design {
         match self {
             Self::Deposits { guard, .. } => {
                 emphasis.hides_tokens = guard != Guard::Fencing;
+                // The lock service rejects an acquire in every round, so that is no result to show.
+                emphasis.consequences.retain(|it| Actor::of(&it.node) != Some(Actor::Lock));
                 if guard == Guard::CompareAndSwap {
                     snapshot.compared.push(object(ObjectKind::Resource, "ledger"));
                 }

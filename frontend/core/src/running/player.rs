@@ -35,6 +35,10 @@ impl Plan {
     pub(super) fn new(design: Design, cues: Vec<Cue>) -> Self {
         Self { design, balance: Record::new(design).balance, cues, before: None }
     }
+
+    fn start(&self) -> Record {
+        Record { balance: self.balance, ..Record::new(self.design) }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -58,6 +62,8 @@ pub struct Player {
     pressed: VecDeque<Move>,
     gaps: Vec<Gap>,
     cues: VecDeque<Cue>,
+    /// The move that repeats the first cue. The cue stays until it is done, in case the lab fails.
+    repeating: Option<Move>,
     before: Option<String>,
 }
 
@@ -131,12 +137,13 @@ impl Player {
         start
     }
 
-    /// The press that gets a run back to where it was, in a new lab.
-    pub fn retry(&self, system: &System) -> Press {
-        let mut plan = Plan { before: self.before.clone(), ..system.model().story() };
-        plan.cues.extend(&self.cues);
-        plan.cues.extend(self.pressed.iter().copied().map(Cue::Move));
-        Press::Replay(plan)
+    /// Prepares to get a run back to where it was, and returns its start in a new lab.
+    pub fn retry(&mut self, system: &System) -> Record {
+        let story = system.model().story();
+        let pressed = self.pressed.drain(..).map(Cue::Move);
+        self.cues = story.cues.iter().copied().chain(self.cues.drain(..)).chain(pressed).collect();
+        (self.repeating, self.motion) = (None, Motion::Running);
+        story.start()
     }
 
     pub fn stop(&mut self) {
@@ -163,9 +170,14 @@ impl Player {
             return None;
         }
         let model = system.model();
-        let mut halts = self.gaps.iter().filter_map(|gap| model.halt_at(*gap));
-        let halt = halts.find(|halt| system.allows(*halt));
-        let next = halt.or_else(|| self.next_cue(system)).or_else(|| model.next());
+        let halts = self.gaps.iter().filter_map(|gap| model.halt_at(*gap));
+        // A new run begins with the client that is to pause, which keeps its story short.
+        let first = self.gaps.first().filter(|_| system.record.is_empty() && !self.is_replaying());
+        let mut for_gaps = halts.chain(first.map(|gap| Move::Run(gap.actor)));
+        let next = for_gaps
+            .find(|next| system.allows(*next))
+            .or_else(|| self.next_cue(system))
+            .or_else(|| model.next());
         let next = next.filter(|_| !system.is_over());
         if next.is_none() {
             self.motion = Motion::Waiting;
@@ -178,8 +190,8 @@ impl Player {
         let model = system.model();
         self.pressed.retain(|pressed| *pressed != done);
         self.gaps.retain(|gap| !model.conditions().is_halted(gap.actor));
-        if done == Move::TimeOut {
-            self.cues.pop_front_if(|cue| *cue == Cue::Move(done));
+        if self.repeating.take() == Some(done) {
+            self.cues.pop_front();
         }
         if self.cues.iter().all(|cue| matches!(model.repeat(*cue), Repeat::Skip)) {
             self.cues.clear();
@@ -197,9 +209,7 @@ impl Player {
     fn new_run(&self, press: &Press, system: &System) -> Option<Record> {
         let (model, start) = (system.model(), Record::new(system.record.design));
         match press {
-            Press::Replay(plan) => {
-                Some(Record { balance: plan.balance, ..Record::new(plan.design) })
-            }
+            Press::Replay(plan) => Some(plan.start()),
             Press::Stop => None,
             _ if system.is_over() => Some(start),
             // Another gap is another try, unless it adds to a fault that is in effect.
@@ -223,7 +233,7 @@ impl Player {
             match system.model().repeat(cue) {
                 Repeat::After(first) if system.allows(first) => return Some(first),
                 Repeat::With(next) if system.allows(next) => {
-                    self.cues.pop_front();
+                    self.repeating = Some(next);
                     return Some(next);
                 }
                 _ => self.cues.pop_front(),

@@ -65,8 +65,10 @@ pub struct Report {
     pub tone: Tone,
     pub headline: String,
     pub text: String,
-    /// The URL of the recipe for a sound design.
-    pub recipe: Option<&'static str>,
+    /// Where to read more: the link's text, and its URL.
+    pub link: Option<(&'static str, &'static str)>,
+    /// Finishes the work that a safeguard has interrupted.
+    pub continuation: Option<Control>,
     /// Introduces the offers.
     pub prompt: &'static str,
     pub offers: Vec<Control>,
@@ -164,8 +166,7 @@ impl System {
             let headline = "A request from outside changed the lab.";
             scene.verdict = Some(Report::new(Tone::Warning, headline, text));
         } else if self.is_full() && !self.model().is_damaged() {
-            let text =
-                format!("A run has at most {MOVES_MAX} moves. Your next press starts a new one.");
+            let text = format!("A run has at most {MOVES_MAX} moves.");
             scene.verdict = Some(Report::new(Tone::Plain, "This run is full.", text));
         }
         scene

@@ -67,14 +67,18 @@ impl Page {
         let scene = self.run.system().scene();
         let cards = scene.cards.into_iter().flat_map(|it| [it.main].into_iter().chain(it.more));
         let gaps = scene.listing.lines.into_iter().flat_map(|line| line.gaps).map(|gap| gap.1);
-        [self.report().offers, cards.collect(), gaps.collect()]
+        let Report { continuation, offers, .. } = self.report();
+        [continuation.into_iter().chain(offers).collect(), cards.collect(), gaps.collect()]
     }
 
-    /// Presses the control whose label starts with `label`, and lets the system run until it stops.
-    #[track_caller]
+    /// The control whose label starts with `label`.
+    fn control(&self, label: &str) -> Control {
+        self.controls().concat().into_iter().find(|it| it.label.starts_with(label)).expect(label)
+    }
+
+    /// Presses a control, and lets the system run until it stops.
     fn click(&mut self, label: &str) -> &mut Self {
-        let control = self.controls().concat().into_iter().find(|it| it.label.starts_with(label));
-        self.press(control.expect(label).press);
+        self.press(self.control(label).press);
         self.settle()
     }
 

@@ -254,8 +254,7 @@ impl Model for Transfers {
 
     fn repeat(&self, cue: Cue) -> Repeat {
         match cue {
-            Cue::Move(Move::TimeOut) => Repeat::After(Move::TimeOut),
-            Cue::Move(other) => Repeat::With(other),
+            Cue::Move(next) => Repeat::With(next),
             Cue::Line(..) => Repeat::Skip,
         }
     }

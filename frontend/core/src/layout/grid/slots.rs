@@ -73,7 +73,8 @@ pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
 }
 
 /// Replaces runs of slots with their summaries, oldest first, until those from the event `story` on
-/// fit. The latest step shrinks only if it does not fit by itself, and the latest row never does.
+/// fit. The latest step shrinks only if it does not fit by itself, and the latest row only in a paced
+/// run, whose report says what it did.
 pub(super) fn shrink(
     grid: &Grid,
     log: &Playback,
@@ -89,7 +90,8 @@ pub(super) fn shrink(
     for run in summary::all(all, snapshot) {
         let own = &all[run.rows.clone()];
         let is_latest = own[own.len() - 1].index >= latest;
-        if run.rows.end == all.len() || if is_latest { n_latest } else { n_story } <= grid.n_slots {
+        let must_stay = run.rows.end == all.len() && !snapshot.emphasis.is_paced;
+        if must_stay || if is_latest { n_latest } else { n_story } <= grid.n_slots {
             return;
         }
         let label = run.labels.into_iter().find(|label| rows::has_room_for_summary(grid, label));

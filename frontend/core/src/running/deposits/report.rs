@@ -116,14 +116,18 @@ impl Deposits {
             ),
             Safeguard::LockCheck => (
                 format!("{client}'s check finds that its lock is gone."),
-                format!("{client} skips its write, and will start over."),
+                format!("{client} skips its write."),
             ),
             Safeguard::Key => (
                 format!("The ledger recognizes {client}'s retry."),
                 "It stored the key together with the deposit, so that lands once.".to_owned(),
             ),
         };
-        self.with_advice(Report::new(Tone::Protection, headline, text))
+        let mut report = self.with_advice(Report::new(Tone::Protection, headline, text));
+        if safeguard != Safeguard::Key {
+            report.continuation = Some(Control::new(format!("Let {client} retry"), Press::Run));
+        }
+        report
     }
 
     fn survival(&self) -> Report {
@@ -132,13 +136,15 @@ impl Deposits {
             return self.with_advice(Report::new(Tone::Protection, headline, ""));
         };
         let Gap { actor, before } = gap;
-        let pause = format!("{actor} pauses {}", place(self.program.lines[before]));
+        let line = self.program.lines[before];
         match unlucky_run(self.design(), gap) {
             Some(plan) => {
-                let text = format!(
-                    "{headline} But if {pause} and its lock expires, the clients can overlap and \
-                     lose one."
-                );
+                let luck = match self.story.expired {
+                    None => "resumed before its lock expired",
+                    Some(_) => "went on without the lock, but the deposits happened not to overlap",
+                };
+                let text =
+                    format!("{actor} {luck}. A pause {} can also lose a deposit.", place(line));
                 Report {
                     offers: vec![Control::new("Show the unlucky run", Press::Replay(plan))],
                     rating: Some((before, Rating::Lucky)),
@@ -146,8 +152,13 @@ impl Deposits {
                 }
             }
             None => {
+                let condition = match line {
+                    Line::Release => ", provided that a release checks the lock's owner",
+                    _ => "",
+                };
                 let text = format!(
-                    "This gap is safe: if {pause}, no order of one deposit each loses money."
+                    "This gap is safe{condition}. With only this pause, two deposits survive in \
+                     every possible order."
                 );
                 self.with_advice(Report::new(Tone::Protection, headline, text))
             }
@@ -172,7 +183,7 @@ impl Deposits {
             return report;
         };
         report.text = format!("{} {}", report.text, guarantee.choice).trim_start().to_owned();
-        report.recipe = Some(guarantee.recipe.url());
+        report.link = Some(("See the recipe", guarantee.recipe.url()));
         if !self.program.sends_key {
             let plan = Plan::new(design, vec![Cue::Move(Move::LoseResponse(Actor::A))]);
             report.prompt = "Retries are still unsafe:";

@@ -1,6 +1,6 @@
 //! The clients' code and controls, and what they are doing.
 
-use super::{CLIENTS, Deposits};
+use super::{CLIENTS, Deposits, TTL_MS};
 use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::moves::Cue;
@@ -18,8 +18,8 @@ impl Deposits {
         };
         let lapse = |client: Actor| {
             format!(
-                "The run stood still, but the clock didn't, so {client}'s lock expired. To the lock \
-                 service, that is the same as a pause."
+                "{client}'s lock expired while the run was stopped or slow. To the lock service, that \
+                 is the same as a pause."
             )
         };
         Scene {
@@ -57,6 +57,7 @@ impl Deposits {
         };
         let ttl = match self.guard {
             Guard::OneObject => "no lock".to_owned(),
+            _ if self.ttl_ms > TTL_MS => "a longer TTL, for a slow connection".to_owned(),
             _ => format!("TTL {}", round_span(self.ttl_ms)),
         };
         Listing {
@@ -90,11 +91,15 @@ impl Deposits {
         let (headline, text) = match repair {
             Move::Recover(client) if client.is_client() => {
                 let text = match self.client(client).call.position() {
-                    _ if self.holder == Some(client) => "Its lock keeps counting down.",
+                    _ if self.holder == Some(client) => {
+                        "Wait for its lock to expire, and watch the other client."
+                    }
                     0 => "It holds no lock, and has read nothing.",
                     _ => "Its lock has expired, and it doesn't know.",
                 };
-                (format!("{client} is paused {}.", place(self.client(client).line())), text)
+                // An offer to resume would invite the learner to end the pause too early.
+                let headline = format!("{client} is paused {}.", place(self.client(client).line()));
+                return Report::new(Tone::Fault, headline, text);
             }
             Move::Recover(service) => {
                 (format!("{service} is down."), "Requests to it fail, but its storage survives.")

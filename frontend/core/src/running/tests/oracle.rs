@@ -89,6 +89,8 @@ fn deposits(world: &World, record: &Record, report: &Report) -> Vec<(&'static st
         ("balance stays", says(format!("at ${balance} "))),
         ("A kept going", has_expired("A")),
         ("B kept going", has_expired("B")),
+        ("A went on without", has_expired("A")),
+        ("B went on without", has_expired("B")),
         ("A's lock expired", has_expired("A")),
         ("B's lock expired", has_expired("B")),
         ("stale write", last == "write_refused"),

@@ -94,8 +94,8 @@ fn a_sound_fix_still_needs_keys_for_its_retries() {
 #[test]
 fn a_client_whose_stale_token_is_rejected_starts_over() {
     let mut page = Page::open(Design::LOCK);
-    page.click("Send a stale token").says("rejects A's stale write").press(Press::Run);
-    assert_eq!(page.settle().report().headline, "Every deposit landed once: $125.");
+    page.click("Send a stale token").says("rejects A's stale write");
+    assert_eq!(page.click("Let A retry").report().headline, "Every deposit landed once: $125.");
 }
 
 #[test]
@@ -106,7 +106,8 @@ fn a_lock_that_expires_in_a_stopped_run_counts_as_a_pause() {
     assert_eq!(page.run.system().record.to_string(), "1.lock.100.A.expire");
     assert!(page.run.system().scene().note.unwrap().contains("the same as a pause"));
     page.press(Press::Run);
-    page.settle().says("only by luck");
+    let log = page.settle().says("only by luck").run.playback();
+    assert_eq!(Design::LOCK.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");
 }
 
 #[test]
@@ -121,11 +122,29 @@ fn a_press_comes_before_the_next_request_and_counts_once() {
 }
 
 #[test]
+fn a_new_lab_finishes_what_was_pressed_wherever_the_old_one_failed() {
+    for (label, verdict) in
+        [("Send a stale", "stale write"), ("Pause A before it writes", "finished")]
+    {
+        for n_moves in 0..8 {
+            let mut page = Page::open(Design::LOCK);
+            page.press(page.control(label).press);
+            (0..n_moves).for_each(|_| assert!(page.beat()));
+            page.player.next(page.run.system());
+            let start = page.player.retry(page.run.system());
+            Page::start(&start, page.player).settle().says(verdict);
+        }
+    }
+}
+
+#[test]
 fn money_in_doubt_cannot_be_spent_until_the_coordinator_restarts() {
     let mut page = Page::open(Design::Transfers);
     page.click("Crash the coordinator after the decision").says("$30 is stuck in doubt");
-    page.click("Try to spend $80").says("only $70 is available");
+    page.click("Let Bob spend $110").says("only $100 is available");
     page.click("Restart the coordinator").says("Alice paid Bob $30");
+    page.click("Crash the coordinator before the decision");
+    page.click("Let Alice spend $80").says("only $70 is available");
 }
 
 #[test]

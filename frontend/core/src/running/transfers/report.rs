@@ -14,6 +14,8 @@ use crate::wording::{decision_name, dollars, lost_or_created};
 
 /// The request, two PREPAREs and two votes.
 const MOVES_TO_DECISION: usize = 5;
+const CONSENSUS: (&str, &str) =
+    ("See how consensus avoids the wait", "/lessons/where-consensus-is-the-answer");
 
 impl Transfers {
     pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
@@ -25,8 +27,8 @@ impl Transfers {
                 let available = self.transfer.available(spender);
                 let headline = format!("{spender} can't spend {}.", dollars(available + OVERSPEND));
                 let text = format!(
-                    "{spender} votes no on the second transfer: only {} is available while {} is in \
-                     doubt.",
+                    "This is a second transfer, with its own coordinator. {spender} votes no: only \
+                     {} is available while {} is in doubt.",
                     dollars(available),
                     dollars(AMOUNT)
                 );
@@ -36,8 +38,9 @@ impl Transfers {
                 Tone::Warning,
                 format!("{participant} gives up, and aborts alone."),
                 format!(
-                    "This heuristic decision is a guess, because {participant} can't see the \
-                     coordinator's log. Restart the coordinator to see the result."
+                    "App stands in for an operator, and forces ABORT. Such a heuristic decision is \
+                     a guess, because {participant} can't see the coordinator's log. Restart the \
+                     coordinator to see the result."
                 ),
             ),
         };
@@ -47,38 +50,44 @@ impl Transfers {
     /// What a participant in doubt can try.
     fn probes(&self, system: &System) -> Vec<Control> {
         let Some(stuck) = self.transfer.with(Leg::InDoubt) else { return Vec::new() };
-        let amount = dollars(self.transfer.available(stuck) + OVERSPEND);
-        let spend = Control::new(format!("Try to spend {amount}"), Press::Make(Move::Spend(stuck)));
+        // Only the participant that will end up with the money is worse off for the wait.
+        let payer = self.transfer.payer();
+        let owner =
+            if self.transfer.decision == Some(Decision::Commit) { payer.peer() } else { payer };
+        let label =
+            format!("Let {owner} spend {}", dollars(self.transfer.available(owner) + OVERSPEND));
+        let (spend, give_up) = (Move::Spend(owner), Move::GiveUp(stuck));
         let all =
-            [(Move::Spend(stuck), spend), (Move::GiveUp(stuck), Control::of(Move::GiveUp(stuck)))];
+            [(spend, Control::new(label, Press::Make(spend))), (give_up, Control::of(give_up))];
         all.into_iter().filter(|(probe, _)| system.allows(*probe)).map(|(_, it)| it).collect()
+    }
+
+    /// The coordinator is down.
+    fn without_coordinator(&self) -> Report {
+        let Some(stuck) = self.transfer.with(Leg::InDoubt) else {
+            let text = "The coordinator is down, but no participant is waiting for its decision. Try \
+                        a gap after PREPARE.";
+            return Report::new(Tone::Fault, "No money is stuck.", text);
+        };
+        let voters = match self.transfer.leg(stuck.peer()) {
+            Leg::InDoubt => "Alice and Bob".to_owned(),
+            _ => stuck.to_string(),
+        };
+        let text = format!(
+            "{voters} voted yes, and can't safely commit or abort alone. If the coordinator never \
+             returns, that lasts until an operator steps in."
+        );
+        let headline = format!("{} is stuck in doubt.", dollars(AMOUNT));
+        Report { link: Some(CONSENSUS), ..Report::new(Tone::Warning, headline, text) }
     }
 
     fn waiting(&self) -> Report {
         let transfer = &self.transfer;
-        let stuck = transfer.with(Leg::InDoubt);
-        let headline = match stuck {
-            Some(_) => format!("{} is stuck in doubt.", dollars(AMOUNT)),
-            None => "No money is stuck.".to_owned(),
-        };
-        let tone = if stuck.is_some() { Tone::Warning } else { Tone::Fault };
         let Some(decision) = transfer.decision.filter(|_| !self.is_coordinator_down()) else {
-            let text = match stuck {
-                Some(stuck) => format!(
-                    "{} voted yes, and can't safely commit or abort alone. If the coordinator never \
-                     returns, that lasts until an operator steps in.",
-                    if transfer.leg(stuck.peer()) == Leg::InDoubt {
-                        "Alice and Bob".to_owned()
-                    } else {
-                        stuck.to_string()
-                    }
-                ),
-                None => "The coordinator is down, but no participant is waiting for its decision. \
-                         Try a gap after PREPARE."
-                    .to_owned(),
-            };
-            return Report::new(tone, headline, text);
+            return self.without_coordinator();
         };
+        let stuck = transfer.with(Leg::InDoubt);
+        let tone = if stuck.is_some() { Tone::Warning } else { Tone::Fault };
         let unacked = PARTICIPANTS.into_iter().find(|it| !transfer.has_acked[it.index()]);
         let absent = stuck.or(unacked).unwrap_or(Actor::Bob);
         let name = decision_name(decision);
@@ -174,6 +183,7 @@ impl Transfers {
         plan.cues.retain(|cue| !matches!(cue, Cue::Move(Move::GiveUp(_))));
         plan.cues.extend(self.conditions.repairs().map(Cue::Move));
         Report {
+            link: Some(CONSENSUS),
             prompt: "Replay your faults with a fix:",
             offers: vec![Control::new("Wait for the coordinator", Press::Replay(plan))],
             ..Report::new(Tone::Harm, headline, text)

@@ -38,7 +38,7 @@ fn listing() -> Listing {
         title: "The coordinator".to_owned(),
         action: "Crash here",
         lines: (0..CODE.len()).map(line).collect(),
-        footnote: "COMMIT needs two yes votes before the timeout.",
+        footnote: "COMMIT needs two yes votes in time. Stop also stops that timeout.",
     }
 }
 

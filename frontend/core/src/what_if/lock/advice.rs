@@ -64,7 +64,9 @@ impl LockScenario {
             Some(retry) => Advice {
                 warning: Some("Retries are still unsafe."),
                 offers: vec![offer("Lose a successful write's response", retry)],
-                ..Advice::new(format!("A retry can apply an update twice. But {guarantee}"))
+                ..Advice::new(format!(
+                    "Use this fix together with idempotency keys. Even without them, {guarantee}"
+                ))
             },
             None => Advice::new(format!("{choice} One run is no proof, but {guarantee}")),
         };
