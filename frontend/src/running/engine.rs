@@ -3,11 +3,12 @@
 //! Invariant: it makes no move of its own in a hidden tab, or long after the last press.
 
 use std::cell::Cell;
+use std::pin::pin;
 use std::rc::Rc;
 
 use frontend_core::running::scene::VOTE_TIMEOUT_S;
 use frontend_core::running::{Move, Player, Record, Run};
-use futures_util::future::{AbortHandle, Abortable, select};
+use futures_util::future::{AbortHandle, Abortable, Either, select};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -21,7 +22,7 @@ use crate::notify::Notify;
 
 /// The least time from one move to the next.
 const BEAT_MS: f64 = 700.0;
-/// A replay that the learner has asked for may take longer, because it ends by itself.
+/// How long a run continues after the last press, or after the end of a replay.
 const UNATTENDED_MS: f64 = 20_000.0;
 /// How often a wait for an expiry or a timeout looks at the clock.
 const TICK_MS: f64 = 250.0;
@@ -94,7 +95,14 @@ impl Engine {
             let left_ms = timeout_ms.map(|at_ms| at_ms - now_ms).filter(|ms| *ms > 0.0);
             countdown_s.set(left_ms.map(|ms| (ms / 1_000.0).ceil() as u64));
             match next {
-                None => _ = self.changed.notified().await,
+                // A transfer's request can time out while the run is stopped.
+                None => {
+                    if let Either::Right((result, _)) =
+                        select(self.changed.notified(), pin!(run.listen())).await
+                    {
+                        result?;
+                    }
+                }
                 // The lock service's own alarm expires the lock.
                 Some(next) if next == Move::Expire || left_ms.is_some() => {
                     self.sleep(TICK_MS).await

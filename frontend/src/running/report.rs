@@ -62,7 +62,8 @@ pub(super) fn report(running: Running) -> AnyView {
     let has_survived = move || {
         before.read().is_some()
             && report.read().tone == Tone::Protection
-            && running.scene.read().design != Design::Transfers
+            // A duplicate and a split transfer each have only one fix.
+            && matches!(running.scene.read().design, Design::Deposits { has_keys: false, .. })
     };
     let back_to_fixes = move |_| {
         focus_in_place(CARD);

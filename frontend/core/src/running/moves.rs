@@ -82,7 +82,8 @@ pub(super) fn object(kind: ObjectKind, name: &str) -> NodeId {
 /// One step of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Move {
-    /// A client runs its next line, or a transfer takes its next step.
+    /// A client runs its next line, the coordinator's transfer takes its next step, or Bob votes before
+    /// Alice.
     Run(Actor),
     /// A client's watchdog renews its lock.
     Renew(Actor),

@@ -119,7 +119,11 @@ impl Player {
             Press::Make(pressed) => {
                 self.pressed.push_back(pressed);
                 self.leave_replay();
-                if matches!(self.motion, Motion::Waiting | Motion::Unattended) {
+                // A fault that is only armed leaves the learner time to end one that is in effect.
+                let is_armed = matches!(pressed, Move::LoseResponse(_))
+                    && start.is_none()
+                    && !system.repairs().is_empty();
+                if matches!(self.motion, Motion::Waiting | Motion::Unattended) && !is_armed {
                     self.motion = Motion::Running;
                 }
             }

@@ -62,6 +62,11 @@ impl<D: Driver + 'static> Run<D> {
         Ok(has_expired)
     }
 
+    /// Logs the response to an open request as soon as it arrives. It is cancel safe.
+    pub async fn listen(&mut self) -> Result<(), String> {
+        Ok(self.runner.listen().await?)
+    }
+
     pub async fn perform(&mut self, next: Move) -> Result<(), String> {
         if !self.system.allows(next) {
             let (number, id) = (self.system.record.moves.len() + 1, next.id());

@@ -23,7 +23,7 @@ pub struct Scene {
     /// A gap that shows the problem, while no fault has been injected.
     pub(super) hint: Option<Control>,
     pub verdict: Option<Report>,
-    /// Explains a lock that expired although its holder was not paused.
+    /// Explains what the run could be mistaken to show.
     pub note: Option<String>,
 }
 

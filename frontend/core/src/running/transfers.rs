@@ -204,6 +204,11 @@ impl Model for Transfers {
     fn allows(&self, next: Move) -> bool {
         let (transfer, is_participant) = (&self.transfer, |it| PARTICIPANTS.contains(&it));
         match next {
+            Move::Run(Actor::Bob) => {
+                self.action() == Some(Action::Deliver(Message::Vote, Actor::Alice))
+                    && self.conditions.is_reachable(Actor::Bob)
+                    && transfer.is_held(Message::Vote, Actor::Bob)
+            }
             Move::Run(_) | Move::TimeOut => self.next() == Some(next),
             Move::CrashUndecided => {
                 let arrives = |voter| !self.conditions.has(Move::LoseResponse(voter));
@@ -241,7 +246,16 @@ impl Model for Transfers {
 
     fn halt_at(&self, Gap { actor, before }: Gap) -> Option<Move> {
         if before == Line::Decide as usize {
-            return Some(Move::CrashUndecided);
+            // The last vote and the decision are one step, so a participant has to vote first.
+            return Some(match actor {
+                Actor::Coordinator => Move::CrashUndecided,
+                _ if self.transfer.is_voting()
+                    && self.transfer.moves.contains(&Move::Run(actor)) =>
+                {
+                    Move::Halt(actor)
+                }
+                _ => Move::Run(actor),
+            });
         }
         // These two lines take a move for each participant.
         let is_under_way = match self.line() {
@@ -273,7 +287,8 @@ impl Model for Transfers {
         let name = |actor: Actor| if actor == Actor::Coordinator { &tx } else { actor.id() };
         let step = || self.action().map(|it| self.commands_of(it, &transfer)).unwrap_or_default();
         match next {
-            Move::Run(_) => step(),
+            Move::Run(Actor::Coordinator) => step(),
+            Move::Run(voter) => self.commands_of(Action::Deliver(Message::Vote, voter), &transfer),
             Move::CrashUndecided => {
                 [vec![format!("crash {tx} at before_decision and stay down")], step()].concat()
             }

@@ -133,7 +133,15 @@ impl Deposits {
     fn survival(&self) -> Report {
         let headline = format!("Every deposit landed once: {}.", dollars(self.balance));
         let Some(gap) = self.only_pause() else {
-            return self.with_advice(Report::new(Tone::Protection, headline, ""));
+            let stale = self.story.expired.filter(|_| Guarantee::of(&self.program).is_none());
+            return self.with_advice(match stale {
+                Some(stale) => {
+                    let risk = "and this ledger would accept a former holder's write";
+                    let text = format!("{headline} But {stale}'s lock expired, {risk}.");
+                    Report::new(Tone::Warning, "No harm in this run.", text)
+                }
+                None => Report::new(Tone::Protection, headline, ""),
+            });
         };
         let Gap { actor, before } = gap;
         let line = self.program.lines[before];
@@ -157,8 +165,9 @@ impl Deposits {
                     _ => "",
                 };
                 let text = format!(
-                    "This gap is safe{condition}. With only this pause, two deposits survive in \
-                     every possible order."
+                    "Pausing {actor} {} is safe{condition}. With only this pause, two deposits \
+                     survive in every possible order.",
+                    place(line)
                 );
                 self.with_advice(Report::new(Tone::Protection, headline, text))
             }

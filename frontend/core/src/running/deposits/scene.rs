@@ -16,12 +16,6 @@ impl Deposits {
             card.more.extend(actor.is_client().then(|| self.stale_token(*actor)));
             card
         };
-        let lapse = |client: Actor| {
-            format!(
-                "{client}'s lock expired while the run was stopped or slow. To the lock service, that \
-                 is the same as a pause."
-            )
-        };
         Scene {
             design: self.design(),
             dare: "Can you make a deposit disappear?",
@@ -41,8 +35,21 @@ impl Deposits {
             activity: self.activity(system),
             hint: self.hint(),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
-            note: self.story.lapse.map(lapse),
+            note: self.note(),
         }
+    }
+
+    fn note(&self) -> Option<String> {
+        if self.story.cues.contains(&Cue::Move(Move::Halt(Actor::Lock))) {
+            let text = "This lock service keeps its locks in a crash. To crash one that loses them, \
+                        select “Use your own TTL”.";
+            return Some(text.to_owned());
+        }
+        Some(format!(
+            "{}'s lock expired while the run was stopped or slow. To the lock service, that is the \
+             same as a pause.",
+            self.story.lapse?
+        ))
     }
 
     fn listing(&self) -> Listing {
@@ -62,7 +69,7 @@ impl Deposits {
         };
         Listing {
             title: format!("{} · {ttl}", self.guard.title()),
-            action: "Pause here",
+            action: "Pause a client here",
             lines: self.program.lines.iter().enumerate().map(line).collect(),
             footnote: self.program.error_handling(),
         }

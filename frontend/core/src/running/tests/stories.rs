@@ -47,7 +47,7 @@ fn a_pause_before_the_read_is_only_lucky() {
     page.click("Pause A before it reads").click("Resume A").says("only by luck");
     assert_eq!(page.report().rating, Some((1, Rating::Lucky)));
     page.click("Show the unlucky run").says("A kept going after its lock had expired");
-    page.click("Pause A before it releases").click("Resume A").says("This gap is safe");
+    page.click("Pause A before it releases").click("Resume A").says("is safe, provided that");
 }
 
 #[test]
@@ -138,6 +138,20 @@ fn a_new_lab_finishes_what_was_pressed_wherever_the_old_one_failed() {
 }
 
 #[test]
+fn an_outage_that_happens_to_stop_a_stale_write_is_no_safeguard() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it writes").click("Crash the ledger").click("Resume A");
+    assert_eq!(page.click("Restart the ledger").report().headline, "No harm in this run.");
+}
+
+#[test]
+fn arming_a_lost_response_lets_no_client_run_during_a_pause() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it writes").click("Lose the response to A");
+    page.click("Resume A").says("B's $20 is lost");
+}
+
+#[test]
 fn money_in_doubt_cannot_be_spent_until_the_coordinator_restarts() {
     let mut page = Page::open(Design::Transfers);
     page.click("Crash the coordinator after the decision").says("$30 is stuck in doubt");
@@ -166,8 +180,10 @@ fn a_missing_vote_aborts_the_transfer_while_the_participant_is_still_down() {
 #[test]
 fn a_participant_that_crashes_after_both_votes_commits_when_it_restarts() {
     let mut page = Page::open(Design::Transfers);
-    page.click("Crash Bob after the decision").says("The decision is COMMIT");
-    page.click("Restart Bob").says("committed after the restart");
+    for gap in ["Crash Bob before the decision", "Crash Bob after the decision"] {
+        page.click(gap).says("The decision is COMMIT");
+        page.click("Restart Bob").says("committed after the restart");
+    }
 }
 
 #[test]

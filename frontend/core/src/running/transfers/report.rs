@@ -69,13 +69,14 @@ impl Transfers {
                         a gap after PREPARE.";
             return Report::new(Tone::Fault, "No money is stuck.", text);
         };
-        let voters = match self.transfer.leg(stuck.peer()) {
-            Leg::InDoubt => "Alice and Bob".to_owned(),
-            _ => stuck.to_string(),
+        let other = stuck.peer();
+        let (voters, aside) = match self.transfer.leg(other) {
+            Leg::InDoubt => ("Alice and Bob".to_owned(), String::new()),
+            _ => (stuck.to_string(), format!(" This version of the protocol never asks {other}.")),
         };
         let text = format!(
-            "{voters} voted yes, and can't safely commit or abort alone. If the coordinator never \
-             returns, that lasts until an operator steps in."
+            "{voters} voted yes, and can't safely commit or abort alone.{aside} If the coordinator \
+             never returns, the doubt lasts until an operator steps in."
         );
         let headline = format!("{} is stuck in doubt.", dollars(AMOUNT));
         Report { link: Some(CONSENSUS), ..Report::new(Tone::Warning, headline, text) }

@@ -25,20 +25,15 @@ fn crash_at(actor: Actor, before: usize) -> Control {
 
 fn listing() -> Listing {
     let line = |before: usize| {
-        let actors: &[Actor] = match before {
-            _ if before == Line::Begin as usize => &[],
-            // The last vote and the decision are one step, so nothing else can come between them.
-            _ if before == Line::Decide as usize => &[Actor::Coordinator],
-            _ => &[Actor::Bob, Actor::Coordinator],
-        };
-        let gaps = actors.iter().map(|actor| (*actor, crash_at(*actor, before))).collect();
+        let actors = [Actor::Bob, Actor::Coordinator].into_iter().filter(|_| before > 0);
+        let gaps = actors.map(|actor| (actor, crash_at(actor, before))).collect();
         CodeLine { code: CODE[before].0.to_owned(), is_fix: false, gaps }
     };
     Listing {
         title: "The coordinator".to_owned(),
-        action: "Crash here",
+        action: "Crash a node here",
         lines: (0..CODE.len()).map(line).collect(),
-        footnote: "COMMIT needs two yes votes in time. Stop also stops that timeout.",
+        footnote: "COMMIT needs two yes votes. Their timeout counts only while the system runs.",
     }
 }
 
