@@ -145,3 +145,14 @@ test("a request from outside ends the run, instead of falsifying its verdict", (
     await page.request.post(`${labs[0]}/resources/ledger/write`, { data });
     await system.says("A request from outside changed the lab");
   }));
+
+test("a script that is dropped on the running system opens in the sandbox", () =>
+  visit({}, async (system, page) => {
+    await system.open("/lab");
+    await page.evaluate(() => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File(['title "Mine"\nclients A'], "mine.txt"));
+      dispatchEvent(new DragEvent("drop", { dataTransfer }));
+    });
+    await page.getByRole("heading", { level: 1, name: "Mine" }).waitFor();
+  }));

@@ -24,10 +24,10 @@ class Workbench {
     this.unreadable = page.getByTestId("unreadable");
   }
 
-  async open(fragment = "") {
+  async open(fragment = "ready=lock") {
     // The same page with another fragment would stay.
     await this.page.goto("about:blank");
-    await this.page.goto(`/lab${fragment && `#${fragment}`}`);
+    await this.page.goto(`/lab#${fragment}`);
   }
 
   /** Types what happens next, and waits for what is said of it. */
@@ -148,7 +148,7 @@ test("a link of any release opens, and one that was cut or is of a later one say
       assert.match(await bench.unreadable.innerText(), says);
     }
     await page.getByRole("button", { name: "Start a new scenario" }).click();
-    await bench.title.waitFor();
+    await page.getByRole("heading", { level: 1, name: "Sandbox" }).waitFor();
   }));
 
 test("each lesson's scene is in a link that no chat cuts off", () =>
@@ -312,7 +312,7 @@ test("a newcomer finds help, a long enough lease, Share, and the page for their 
     await page.keyboard.press("Escape");
     await page.getByRole("main").getByRole("link", { name: "connect your client" }).click();
     await page.getByRole("main").getByRole("link", { name: "sandbox" }).click();
-    await bench.title.waitFor();
+    await page.getByRole("heading", { level: 1, name: "Sandbox" }).waitFor();
   }));
 
 test("a coordinator added to an empty scenario can be selected, and its menu stays open", () =>
