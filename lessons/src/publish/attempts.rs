@@ -61,8 +61,8 @@ mod tests {
         for (from, to, problem) in [
             ("stale-write-3", "stale-write-4", "stale-write-4 is not one of"),
             (
-                "  pause A",
-                "  [stale-write-3] rules ledger guard=at_least\n  pause A",
+                "  resume A",
+                "  resume A\n  [stale-write-3] A read ledger balance token=none",
                 "no_lost_update",
             ),
         ] {
