@@ -140,7 +140,7 @@ test("a request from outside ends the run, instead of falsifying its verdict", (
   visit({}, async (system, page) => {
     const labs = watchLabs(page);
     await system.open();
-    await system.press("Pause A", "A is paused");
+    await system.press("Pause A", /A is (still )?paused/);
     const data = { lease: "lock", token: 0, key: "balance", value: 7 };
     await page.request.post(`${labs[0]}/resources/ledger/write`, { data });
     await system.says("A request from outside changed the lab");

@@ -7,8 +7,6 @@
 //! ordinary script.
 
 mod lock;
-#[cfg(test)]
-mod released_links;
 pub mod rules;
 mod simulation;
 #[cfg(test)]

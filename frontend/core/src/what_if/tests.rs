@@ -1,3 +1,5 @@
+mod released_links;
+
 use lessons::scenarios::all_scenarios;
 use lessons::script::parse;
 use lessons::sim_driver::block_on;

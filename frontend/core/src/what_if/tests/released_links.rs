@@ -10,11 +10,11 @@ use miniz_oxide::inflate::decompress_to_vec_zlib;
 use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
 
-use super::lock::LockScenario;
-use super::lock::released::FINGERPRINTS;
-use super::{Ready, simulate};
 use crate::playback::Playback;
 use crate::sweep;
+use crate::what_if::lock::LockScenario;
+use crate::what_if::lock::released::FINGERPRINTS;
+use crate::what_if::{Ready, rules, simulate};
 
 /// Decodes a link's payload, which the page leaves to the browser's Compression Streams API.
 fn script_in(link: &str) -> Script {
@@ -47,7 +47,7 @@ fn balances(script: &Script, log: &Playback) -> Vec<i64> {
 fn summary(script: &Script) -> String {
     let log = simulate(script).unwrap_or_else(|| panic!("an assertion fails:\n{script}"));
     let ready = Ready::recognize(script);
-    let outcome = ready.map_or_else(|| super::rules::outcome(&log), |ready| ready.outcome(&log));
+    let outcome = ready.map_or_else(|| rules::outcome(&log), |ready| ready.outcome(&log));
     format!(
         "{}: {}, balances {:?}, {}",
         script.title,
@@ -59,7 +59,7 @@ fn summary(script: &Script) -> String {
 
 /// Each pinned summary, with its link.
 fn entries() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let entries = include_str!("released_links.txt").split("\n\n").skip(1);
+    let entries = include_str!("../released_links.txt").split("\n\n").skip(1);
     entries.map(|entry| entry.trim().split_once('\n').expect("a summary and a link"))
 }
 
