@@ -71,13 +71,18 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     });
     on_cleanup(move || handle.remove());
     history::reload_on_traversal();
-    let recording = RwSignal::new(None::<Recording>);
-    let loaded = start_loading(initial_scenario::from_url());
     let dropped = dropped_file();
     let fragment = window().location().hash().unwrap_or_default();
     let opens_run = link::is_empty(&fragment) || run_link::in_fragment(&fragment).is_some();
     let shows_run = Memo::new(move |_| opens_run && dropped.read().is_none());
-    let scripted = move || match (recording.get(), loaded.get()) {
+    move || if shows_run.get() { untrack(opening::page) } else { untrack(|| script_page(dropped)) }
+}
+
+/// Loads the script that the URL specifies.
+fn script_page(dropped: DroppedFile) -> AnyView {
+    let recording = RwSignal::new(None::<Recording>);
+    let loaded = start_loading(initial_scenario::from_url());
+    let content = move || match (recording.get(), loaded.get()) {
         (Some(events), _) => view! { <RecordingPage recording=events /> }.into_any(),
         (None, None) => loading_view(),
         (None, Some(Err(problem))) => error_view(problem),
@@ -85,7 +90,7 @@ pub(crate) fn SandboxPage() -> impl IntoView {
             view! { <Sandbox opening=opening recording=recording dropped /> }.into_any()
         }
     };
-    move || if shows_run.get() { untrack(opening::page) } else { scripted() }
+    content.into_any()
 }
 
 type DroppedFile = RwSignal<Option<File>, LocalStorage>;

@@ -100,7 +100,7 @@ impl InitialScenario {
 /// system instead, so `edit=` asks for its script.
 fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
     let of_run = |record: &str| Ok(Run::simulate(&record.parse()?)?.script());
-    let [(_, lock), .., (_, transfer)] = Ready::ALL;
+    let [(_, lock), (_, transfer)] = Ready::ALL;
     match fragment.trim_start_matches('#').split_once('=')? {
         ("ready", "lock") => Some(lock.script()),
         ("ready", "transfer") => Some(transfer.script()),

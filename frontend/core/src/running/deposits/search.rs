@@ -15,7 +15,7 @@ use crate::running::system::{Model as _, State};
 use crate::running::{Design, Gap, Move, Record, Run};
 
 thread_local! {
-    /// The report asks again whenever the page redraws.
+    /// Caches each search, because the report is rebuilt whenever the system's state changes.
     static RESULTS: RefCell<Vec<(Design, Gap, Option<Plan>)>> = RefCell::default();
 }
 
