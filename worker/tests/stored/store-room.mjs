@@ -62,6 +62,10 @@ if (host.room.presentation?.stop_started_at_ms) {
   host.send({ what_if: { visit: host.room.workshop.visit, command: "offer" } });
   await host.ask({ skip_stop: { index: 0, is_skipped: true } }, "room");
 }
+// An earlier build rejects these too.
+host.send({ replay: { visit: host.room.workshop?.visit, what_if: "stale-write-1" } });
+host.send({ blank: true });
+await host.until(({ room, refused }) => room.presentation?.is_blank ?? refused);
 attendee.send({ raise_hand: true });
 await host.until(({ room }) => room.hands.length === 1);
 

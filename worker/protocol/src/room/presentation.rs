@@ -58,6 +58,17 @@ pub enum PresentationRequest {
         /// The command.
         command: WhatIfCommand,
     },
+    /// Sets [`Presentation::replay`]. Hosts and the presenter only. Ignored from an earlier stop.
+    Replay {
+        /// The current [`Workshop::visit`](super::Workshop::visit).
+        visit: u32,
+        /// The what-if's ID. `None` returns to the lesson.
+        what_if: Option<Name>,
+    },
+    /// Sets [`Presentation::is_blank`]. Hosts and the presenter only.
+    Blank(bool),
+    /// Lowers an attendee's hand. Hosts and the presenter only.
+    LowerHand(AttendeeId),
 }
 
 /// What a remote asks of the presenter's lab, when someone in the room asks "What if…?".
@@ -87,7 +98,7 @@ pub enum PresentationReply {
 }
 
 /// The `presentation` field of a snapshot on a connection. Absent while it has its default value.
-/// Attendees receive only the projection.
+/// Attendees receive only the projection and the replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -110,6 +121,12 @@ pub struct Presentation {
     /// How many rounds have left the results, because of [`ROUNDS_MAX`](super::ROUNDS_MAX).
     #[serde(skip_serializing_if = "is_default")]
     pub n_dropped_rounds: u32,
+    /// The ID of the lesson's what-if that every screen shows, until the presenter moves on.
+    #[serde(skip_serializing_if = "is_default")]
+    pub replay: Option<Name>,
+    /// Whether the presenter's screen is black.
+    #[serde(skip_serializing_if = "is_default")]
+    pub is_blank: bool,
 }
 
 impl Presentation {

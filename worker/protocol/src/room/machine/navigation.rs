@@ -146,6 +146,7 @@ impl Room {
         self.record.navigation.visit += 1;
         self.record.presentation.projection = Default::default();
         self.record.presentation.what_if_command = None;
+        self.record.presentation.replay = None;
     }
 
     /// Opens the selected stop where the room left it.
@@ -195,6 +196,9 @@ impl Room {
     /// Moves within the current stop. With `reopens`, a revealed question starts a new round.
     pub(super) fn move_to(&mut self, bookmark: Bookmark, reopens: bool) {
         let topic = Topic::from(&bookmark.shown);
+        if self.record.shown.as_ref().is_none_or(|shown| Topic::from(shown) != topic) {
+            self.record.presentation.replay = None;
+        }
         self.resume_round(&topic);
         let current = self.record.poll.as_ref().map(|poll| &poll.question);
         match &bookmark.shown.question {

@@ -28,11 +28,33 @@ impl Room {
             PresentationRequest::SubmitWin { challenge, moves } => {
                 (None, self.submit_win(attendee, challenge, moves)?)
             }
-            PresentationRequest::GetWins(after) if is_host || is_presenter => {
+            PresentationRequest::GetWins(_)
+            | PresentationRequest::Replay { .. }
+            | PresentationRequest::Blank(_)
+            | PresentationRequest::LowerHand(_)
+                if !(is_host || is_presenter) =>
+            {
+                return Err(Refusal::NotLeading.into());
+            }
+            PresentationRequest::GetWins(after) => {
                 let wins = self.wins_after(after).iter().take(WINS_PER_REPLY);
                 (Some(PresentationReply::Wins(wins.cloned().collect())), None)
             }
-            PresentationRequest::GetWins(_) => return Err(Refusal::NotLeading.into()),
+            PresentationRequest::Replay { visit, .. } if visit != self.record.navigation.visit => {
+                (None, None)
+            }
+            PresentationRequest::Replay { what_if, .. } => {
+                self.record.presentation.replay = what_if;
+                (None, Some(self.announce()))
+            }
+            PresentationRequest::Blank(is_blank) => {
+                self.record.presentation.is_blank = is_blank;
+                (None, Some(self.announce()))
+            }
+            PresentationRequest::LowerHand(raised_by) => {
+                self.record.hands.retain(|other| *other != raised_by);
+                (None, Some(self.announce()))
+            }
             PresentationRequest::GetNotes => {
                 let notes = Notes {
                     title: self.plan.title.clone(),
@@ -49,9 +71,7 @@ impl Room {
             }
             PresentationRequest::SkipStop { index, is_skipped } => {
                 self.skip_stop(index, is_skipped)?;
-                self.record.seq += 1;
-                // The sender needs the snapshot too, which `Leaders` leaves out.
-                (None, Some(Recipients::All))
+                (None, Some(self.announce()))
             }
             PresentationRequest::WhatIf { visit, command } => {
                 let is_current = visit == self.record.navigation.visit;
@@ -67,7 +87,7 @@ impl Room {
             return all;
         }
         let projection = Projection { cue: None, what_if: None, ..all.projection };
-        Presentation { projection, ..Presentation::default() }
+        Presentation { projection, replay: all.replay, ..Presentation::default() }
     }
 
     /// Adds the stored wins, in order of [`Win::seq`], to a restored room.
@@ -79,6 +99,12 @@ impl Room {
     /// The wins after this [`Win::seq`], oldest first.
     pub fn wins_after(&self, seq: u32) -> &[Win] {
         &self.wins[self.wins.partition_point(|win| win.seq <= seq)..]
+    }
+
+    /// The sender needs the new snapshot too, which [`Recipients::Leaders`] leaves out.
+    fn announce(&mut self) -> Recipients {
+        self.record.seq += 1;
+        Recipients::All
     }
 
     fn project(&mut self, projection: Projection) -> Result<Option<Recipients>, RequestError> {

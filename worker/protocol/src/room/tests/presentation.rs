@@ -161,3 +161,29 @@ fn rounds_that_leave_the_results_are_counted() {
     go(&mut room, Target::Reset);
     assert_eq!(room.presentation(true), Presentation::default());
 }
+
+#[test]
+fn everyone_sees_a_what_if_until_the_presenter_moves_on() {
+    let mut room = started();
+    let replay = |visit| PresentationRequest::Replay { visit, what_if: Some(name("longer")) };
+    assert!(send(&mut room, 2, replay(1)).is_err());
+    assert_eq!(send(&mut room, 1, replay(0)), Ok(None), "an earlier stop");
+    assert_eq!(send(&mut room, 1, replay(1)), Ok(Some(Recipients::All)));
+    assert_eq!(room.presentation(false).replay, Some(name("longer")));
+    go(&mut room, Target::Next);
+    assert_eq!(room.presentation(true).replay, None);
+}
+
+#[test]
+fn only_moderators_blank_the_screen_and_lower_a_hand() {
+    let mut room = started();
+    for attendee in [2, 3] {
+        room.handle_message(attendee, false, ClientMessage::RaiseHand(true)).unwrap();
+    }
+    for request in [PresentationRequest::Blank(true), PresentationRequest::LowerHand(3)] {
+        assert!(send(&mut room, 2, request.clone()).is_err());
+        assert_eq!(send(&mut room, 1, request), Ok(Some(Recipients::All)));
+    }
+    assert!(room.presentation(true).is_blank && !room.presentation(false).is_blank);
+    assert_eq!(room.snapshot(&[]).state.hands, [2]);
+}
