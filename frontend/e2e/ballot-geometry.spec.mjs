@@ -155,8 +155,8 @@ for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
     browser.visit(PROJECTOR, async (page) => {
       await present(page, `challenge: ${slug}`);
       const panel = page.locator(".challenge-panel");
-      // The button has no effect while the model checker searches, or just after a vote.
-      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Voting \w+)$/ });
+      // The button doesn't advance during a search or an animation, or just after a vote.
+      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Skip to the result|Voting \w+)$/ });
       for (;;) {
         const label = await next.innerText();
         await panel.locator(".code-card-lines").first().waitFor();

@@ -85,7 +85,7 @@ test("the open page survives a moment in which the text has fewer pages", () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, `slide: Agenda\n${"| Line\n".repeat(50)}`);
     const nPages = await readAllPages(page, ".slide-lines span");
-    await page.setViewportSize({ width: 1280, height: 1400 });
+    await page.setViewportSize({ width: 1000, height: 1400 });
     await sees(page, "Page 2 of 2");
     // The scroll event follows in the next frame.
     await page.evaluate(() => new Promise(requestAnimationFrame));

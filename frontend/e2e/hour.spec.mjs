@@ -5,9 +5,21 @@ import { test } from "node:test";
 
 import { unreadableText } from "./geometry.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
-import { PHONE, PROJECTOR, createRoom, download, followCues, inView, openRemote, sees, vote } from "./presenting.mjs";
+import {
+  PHONE,
+  PROJECTOR,
+  createRoom,
+  download,
+  followCues,
+  inView,
+  openRemote,
+  sees,
+  shareServer,
+  vote,
+} from "./presenting.mjs";
 
 const browser = browserForTests();
+const HOST = "192.168.1.5:8787";
 
 async function presentHour(projector, remote, voter) {
   let [nPresses, nVotes] = [0, 0];
@@ -15,15 +27,14 @@ async function presentHour(projector, remote, voter) {
     nPresses += 1;
     assert.doesNotMatch(cue, /turns to page/);
     await sees(remote.getByTestId("script"), /(\S+ ){7}/);
-    // The previous vote has scrolled the remote down.
     if (cue.includes("closes voting")) await inView(remote.getByTestId("script").getByRole("heading"));
-    if (cue.includes("shows the answer")) await inView(remote.getByText("Correct:"));
-    await inView(projector.getByText(`Join at ${new URL(baseURL).host}/room`));
+    if (cue.includes("shows the answer")) await inView(remote.locator(".correct-answer"));
+    await inView(projector.getByText(`Join at ${HOST}/room`));
     const selfStudy = projector
       .locator("main :is(a:not(.invitation a), input[type=range], .sources)")
       .filter({ visible: true });
     assert.deepEqual(await selfStudy.allInnerTexts(), [], cue);
-    // The join screen has a small warning about the loopback URL.
+    // The join screen has a small count of attendees.
     if (nPresses > 1) assert.deepEqual(await projector.evaluate(unreadableText), [], cue);
     if (!cue.includes("closes voting")) continue;
     nVotes += 1;
@@ -54,6 +65,7 @@ async function checkNotes(phone, hasVoted) {
 
 test("the hour takes at most 80 presses and 10 votes, and everyone takes something home", (t) =>
   browser.visit(PROJECTOR, async (projector) => {
+    await shareServer(projector, `http://${HOST}`);
     const url = await createRoom(projector);
     await projector.getByRole("button", { name: /^60 minutes/ }).click();
     await sees(projector, "Each press of Next continues the plan");
@@ -66,7 +78,8 @@ test("the hour takes at most 80 presses and 10 votes, and everyone takes somethi
         const { nPresses, nVotes } = await presentHour(projector, remote, voter);
         t.diagnostic(`${nPresses} presses, ${nVotes} votes`);
         assert.ok(nPresses <= 80 && nVotes <= 10);
-        await inView(projector.getByTestId("course-link").getByText(new URL(baseURL).host));
+        await inView(projector.getByTestId("course-link").getByText(HOST));
+        assert.deepEqual(await projector.evaluate(unreadableText), []);
         await checkNotes(voter, true);
         await checkNotes(watcher, false);
         await watcher.goto(`${url}/notes`);

@@ -120,3 +120,28 @@ export async function pressNext(projector) {
     screen,
   );
 }
+
+export const CLOSING = "What to do at work";
+
+export async function startDemo(page) {
+  await page.goto("/room");
+  await button(page, "Start the 10-minute demo").dblclick();
+  await sees(page.locator("[data-presents]"), "Two failures in ten minutes");
+}
+
+/** Presses Next up to the screen that has `last`. Returns the text of each screen. */
+export async function pressUntil(page, last, check = async () => {}) {
+  const screens = [];
+  while (!screens.at(-1)?.includes(last)) {
+    assert.ok(screens.length < 20, "at most 20 presses");
+    await pressNext(page);
+    screens.push(await page.locator("[data-presents]").innerText());
+    await check();
+  }
+  return screens;
+}
+
+/** Makes the server report an address that other devices could open. */
+export async function shareServer(page, origin) {
+  await page.route("**/api/health", (route) => route.fulfill({ json: { addresses: [origin] } }));
+}

@@ -1,4 +1,4 @@
-// The remote's clock and what-ifs, and what a room shows on a venue's network.
+// The remote's clock and faults, and what a room shows on a venue's network.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -53,24 +53,34 @@ test("a delay carries over to the next stop, stays in view at the results, and i
     await sees(remote, "opens “Extra”");
   }));
 
-test("the remote injects a fault, says what happened, and returns to the open vote", () =>
+test("at a stop without what-ifs, the remote injects a fault, says what happened, and returns", () =>
   browser.visit(PROJECTOR, async (page) => {
-    await present(page, "lesson: the-coordinator-dies-short");
+    const script = [
+      "clients App",
+      "account alice bob",
+      "transaction tx-1",
+      "App open alice balance=100",
+      "App open bob balance=100",
+      'step crash "A crash"',
+      "crash tx-1 at after_decision and stay down",
+      "App run tx-1 alice-30 bob+30",
+    ];
+    await present(page, ["scenario: A transfer", ...script].join("\n| "));
     const [remote, lesson] = [await openRemote(page), new LessonPage(page)];
-    await pressUntilCue(page, remote, "closes voting");
-    await button(remote, "What if…").click();
+    await pressUntilCue(page, remote, "closing slide");
+    await button(remote, "Inject a fault").click();
     await remote.getByRole("button", { name: /^Restart the coordinator/ }).click();
     await sees(remote, /What happened: .*COMMIT/);
     await lesson.showsBalances({ alice: 70, bob: 130 });
-    await assertAccessible(remote, "a what-if");
+    await assertAccessible(remote, "a fault");
     await remote.reload();
     await button(remote, "Back to the talk").click();
     await lesson.showsBalances({ alice: 100, bob: 100 });
-    await Promise.all([button(remote, "Close voting").waitFor(), sees(page, "Voting is open")]);
+    await button(remote, "Next stop").waitFor();
 
     // The remote also follows a fault that is injected on the projector.
     await lesson.settled();
-    await page.keyboard.press("b");
+    await page.keyboard.press("i");
     await page.getByRole("button", { name: /^Partition Bob/ }).click();
     await sees(remote, /What happened: .*Bob/);
   }));
@@ -90,11 +100,11 @@ test("an attendee's notes have each question's setup and diagram, and their phon
       assert.doesNotMatch(await phone.getByRole("dialog").innerText(), /fencing token/, "a vote is still to come");
       await button(phone, "Close").click();
       await choose(page, "End workshop");
-      await sees(phone, "Part 2: B takes over");
+      await sees(phone, "With a fence: B deposits");
       const notes = await download(phone, "Download notes");
       assert.match(
         notes,
-        /just before it writes \$95[^]*What does the ledger do[^]*<svg[^]*Part 2[^]*<svg[^]*takeaways/,
+        /just before it writes \$95[^]*What does the ledger do[^]*<svg[^]*With a fence[^]*<svg[^]*takeaways/,
       );
     });
   }));

@@ -77,7 +77,7 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     await lesson.ask();
     await press("Close voting");
     await press("Show the answer");
-    await sees(remote, "starts Part 2");
+    await sees(remote, "starts the story again");
 
     const secret = await projector.evaluate((slot) => localStorage.getItem(slot), `fencepost.presenter.${code}`);
     const headers = { "fencepost-presenter-token": `${code}:${secret}` };

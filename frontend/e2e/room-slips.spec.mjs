@@ -62,11 +62,11 @@ test("a phone does not replay the steps that the projector fast-forwards through
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: the-paused-holder-short");
     const remote = await openRemote(page);
-    await pressUntilCue(page, remote, "starts Part 2");
+    await pressUntilCue(page, remote, "starts the story again");
     await browser.visit({ ...PHONE, reducedMotion: "no-preference" }, async (phone) => {
       await phone.clock.install();
       await phone.goto(page.url());
-      await sees(phone, "Choose the repair");
+      await sees(phone, "The fix: a fencing token");
       await stopTimers(phone);
       await page.keyboard.press("PageDown");
       await sees(phone, "Each grant of the lease now has");
@@ -129,4 +129,14 @@ test("a slow download for the previous stop does not blank the remote", () =>
     await (await request.response()).finished();
     await button(remote, "Drop the reply").click();
     await remote.getByTestId("script").getByRole("heading").filter({ hasNotText: "Introduction" }).waitFor();
+  }));
+
+test("a client that is waiting when the presenter reloads still gets its response", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "lesson: two-accounts-one-decision-short");
+    const remote = await openRemote(page);
+    await pressUntilCue(page, remote, "closes voting");
+    await page.reload();
+    await pressUntilCue(page, remote, "announce the decision");
+    await page.locator("#stage [aria-label*='to App: committed']").waitFor();
   }));

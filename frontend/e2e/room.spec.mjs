@@ -120,6 +120,7 @@ test("driving is handed over in two clicks, and led from another page", () =>
       const lab = await labOf(address);
       await page.getByTestId("room").getByText("1 raised hand").click();
       await assertAccessible(page, "the room's sheet");
+      page.once("dialog", (dialog) => dialog.accept());
       await page.getByRole("button", { name: /^Hand over to/ }).click();
       await other.getByTestId("next").waitFor();
       await page.getByTestId("follow-bar").waitFor();
@@ -141,7 +142,7 @@ test("whoever leads from a phone gets through both halves and on to the next les
     await drive();
     const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {
-      const next = leader.locator(".lead-buttons .primary");
+      const next = leader.locator(".lead-buttons .primary", { hasNotText: /^Voting/ });
       const title = () => page.locator(".prose h1").innerText();
       for (const wanted of ["Choose the repair", "B takes over", "The gap in the fence"]) {
         for (let presses = 0; presses < 40 && (await title()) !== wanted; presses += 1) {

@@ -6,34 +6,26 @@ import { test } from "node:test";
 import { OFFLINE } from "./errors.mjs";
 import { unreadableText } from "./geometry.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
-import { PHONE, PROJECTOR, button, choose, loadPlan, pressNext, sees } from "./presenting.mjs";
+import {
+  CLOSING,
+  PHONE,
+  PROJECTOR,
+  button,
+  choose,
+  loadPlan,
+  pressNext,
+  pressUntil,
+  sees,
+  startDemo,
+} from "./presenting.mjs";
 
 const browser = browserForTests();
-const CLOSING = "Now break it yourself";
 const CAPTIONS = [
   "A's $95 overwrites B's $120",
   "The ledger rejects A's stale write",
   "so her $30 stays reserved",
   "sends the logged COMMIT",
 ];
-
-async function startDemo(page) {
-  await page.goto("/room");
-  await button(page, "Start the 10-minute demo").dblclick();
-  await sees(page.locator("[data-presents]"), "Two failures in ten minutes");
-}
-
-/** Presses Next up to the screen that has `last`. Returns the text of each screen. */
-async function pressUntil(page, last, check = async () => {}) {
-  const screens = [];
-  while (!screens.at(-1)?.includes(last)) {
-    assert.ok(screens.length < 20, "at most 20 presses");
-    await pressNext(page);
-    screens.push(await page.locator("[data-presents]").innerText());
-    await check();
-  }
-  return screens;
-}
 
 test("one click starts the demo in full screen, and a clicker gives it live without a room", () =>
   browser.visit(PROJECTOR, async (page) => {
@@ -46,14 +38,18 @@ test("one click starts the demo in full screen, and a clicker gives it live with
       assert.deepEqual(await page.evaluate(unreadableText), []);
       stories.push((await page.locator("#stage .event .label").allTextContents()).join("\n"));
     };
-    const before = await pressUntil(page, "when INQUIRE fails too", readable);
-    assert.doesNotMatch(before.at(-1), /stuck|block/);
+    const before = await pressUntil(page, "What should she do?", readable);
+    assert.doesNotMatch(before.slice(-4).join(), /stuck|block/);
+    assert.match(
+      before.join(),
+      /− \$5 = \$95[^]*\+ \$20 = \$120[^]*with A's \$95[^]*The fix: a fencing token[^]*the \$30 moves/,
+    );
     await assertAccessible(page, "a show of hands");
     await page.reload();
     await sees(page, "Show of hands");
     const screens = [...before, ...(await pressUntil(page, CLOSING, readable))];
 
-    assert.equal(screens.length, 17);
+    assert.equal(screens.length, 19);
     for (const result of ["B's $20 is lost", "rejected: token 2 < 3"]) {
       const story = stories.find((rows) => rows.endsWith(result));
       assert.match(story, /read: \$100\npauses\n.*expires.*\nacquire.*\nread: \$100\nwrite \$120/);
@@ -64,7 +60,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
         /LIVE/,
         caption,
       );
-    assert.doesNotMatch(screens.join(), /Join at|have voted|attendee|Download notes/);
+    assert.doesNotMatch(screens.join(), /Join at|have voted|attendee|Download notes|127\.0\.0\.1/);
     assert.deepEqual(
       requests.filter((url) => url.includes("/api/rooms")),
       [],
@@ -107,12 +103,12 @@ test("any plan runs without devices, and every clicker key works behind a menu o
     assert.equal(await page.locator("dialog[open], .vote-bar").count(), 0);
 
     await pressUntil(page, "A has read $100");
-    await page.keyboard.press("b");
+    await page.keyboard.press("i");
     await page.getByTestId("faults").getByRole("button").first().click();
     await sees(page, "You are off the script");
     await new LessonPage(page).settled();
     await page.keyboard.press("PageUp");
-    await page.getByRole("heading", { name: "B writes under the lease" }).waitFor();
+    await page.getByRole("heading", { name: "A normal call" }).waitFor();
     await choose(page, "End talk");
     await sees(page, CLOSING);
 
@@ -131,7 +127,10 @@ test("the hour's script has every stop's time, every answer and the key diagrams
     await page.getByTestId("solution").waitFor();
     await page.waitForFunction(() => !document.querySelector("[aria-busy=true]"));
     const text = await page.getByRole("main").innerText();
-    assert.match(text, /minute 0 to 6[^]*Part 2: B takes over[^]*minute 55 to 60/i);
+    assert.match(
+      text,
+      /minute 0 to 6[^]*Likely questions[^]*TTL is much longer[^]*With a fence: B deposits[^]*minute 55 to 60/i,
+    );
     assert.equal(text.match(/Correct:/g).length, 7);
     assert.match(text, /Goal: Make the ledger lose[^]*if token < highest: reject[^]*Solution, one move per press/);
     for (const caption of [...CAPTIONS, "Both participants vote yes, and the coordinator logs COMMIT"]) {

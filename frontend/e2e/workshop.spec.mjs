@@ -242,7 +242,7 @@ test("the remote starts a plan, and replaces the schedule with the results when 
     });
     assert.ok(numberOffset < 10, "the number is on the first line of a wrapped title");
     await choose(remote, "End workshop");
-    await sees(remote, "The workshop has ended");
+    await sees(remote, "Closing slide");
     assert.equal(await remote.locator("[data-testid=schedule], .stop-list [aria-current]").count(), 0);
     assert.ok(await button(remote, "Next").isDisabled());
     assert.match(await download(remote, "Export results as CSV"), /number,lesson/);

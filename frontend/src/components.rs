@@ -18,6 +18,7 @@ pub mod transcript;
 
 pub(crate) mod access;
 pub(crate) mod badge;
+pub(crate) mod blank_screen;
 pub(crate) mod case_link;
 pub(crate) mod code_card;
 pub(crate) mod copy_button;

@@ -21,7 +21,6 @@ use crate::session::{Session, staging};
 #[component]
 pub(crate) fn Figure(
     session: Session,
-    chapters: Memo<Vec<String>>,
     newest: Memo<Snapshot>,
     /// The ID of the dock's open tab.
     pane: RwSignal<&'static str>,
@@ -40,9 +39,9 @@ pub(crate) fn Figure(
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {
-                    let step = session.step.get();
-                    let title = chapters.with(|titles| titles.get(step.checked_sub(1)?).cloned())?;
-                    Some(step_heading(session.part(), &title))
+                    let (script, variant) = (session.script(), session.variant.get());
+                    let step = script.steps_of(&variant).nth(session.step.get().checked_sub(1)?)?;
+                    Some(step_heading(session.outline().as_ref(), &script, &variant, step))
                 }}
             </h2>
         </section>

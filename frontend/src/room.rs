@@ -12,6 +12,7 @@ pub(crate) mod context;
 pub(crate) mod csv;
 pub(crate) mod endpoint;
 pub(crate) mod forecast;
+mod interruptions;
 pub(crate) mod invitation;
 mod keep_alive;
 pub(crate) mod lesson_hooks;

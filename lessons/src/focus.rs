@@ -11,6 +11,7 @@ use crate::lesson::SecondHalf;
 use crate::listing::Listing;
 use crate::picture::Picture;
 use crate::script::Script;
+use crate::talk::{Notes, WhatIf};
 
 /// The most invariants that the diagram shows while they hold.
 pub const INVARIANTS_MAX: usize = 3;
@@ -43,9 +44,12 @@ pub struct Focus {
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
+    /// The questions that a presenter can answer with one of the attempts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub what_ifs: Vec<WhatIf>,
 }
 
-/// A script with one step, and a variant for each repair that the learner can watch.
+/// A script with one step, and a variant for each repair or what-if that can be watched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Attempts {
@@ -76,6 +80,16 @@ impl Focus {
     /// A variant's step, counting from 1.
     pub fn step(&self, variant: &str, step: usize) -> Option<&StepFocus> {
         self.steps.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
+    }
+
+    /// The what-if with this ID.
+    pub fn what_if(&self, id: &str) -> Option<&WhatIf> {
+        self.what_ifs.iter().find(|what_if| what_if.id == id)
+    }
+
+    /// Whether a variant has the step with this ID.
+    pub fn has_step(&self, variant: &str, step: &str) -> bool {
+        self.steps.iter().any(|it| it.variant == variant && it.step == step)
     }
 
     /// The action of a step that runs as soon as it opens, because it has no question.
@@ -155,6 +169,15 @@ pub struct StepFocus {
     /// Whether every variant's map replaces the diagram, with nodes for the learner to crash.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub shows_crash_maps: bool,
+    /// Whether the step's text and code replace the diagram.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub is_slide: bool,
+    /// Whether the diagram doesn't call a participant stuck, because the next question asks that.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub hides_verdict: bool,
+    /// What the presenter of a short version says.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notes: Option<Notes>,
     /// What the step shows in front of its sequence diagram.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Picture>,
@@ -242,6 +265,9 @@ impl StepFocus {
                 shows_clocks: false,
                 shows_two_runs: false,
                 shows_crash_maps: false,
+                is_slide: false,
+                hides_verdict: false,
+                notes: None,
                 picture: None,
                 action: None,
                 listings: Vec::new(),

@@ -40,6 +40,7 @@ pub mod citation;
 pub mod claim;
 pub mod catalogue;
 pub mod path;
+pub mod talk;
 pub mod track;
 pub mod former_names;
 pub mod highlight;

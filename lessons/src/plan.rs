@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::estimate::Estimate;
+use crate::talk::Closing;
 
 /// The duration of the built-in plan for the demo.
 pub const DEMO_MINUTES: u32 = 10;
@@ -55,6 +56,9 @@ pub struct PresenterGuide {
     /// computes it.
     #[serde(default)]
     pub estimates: BTreeMap<String, Estimate>,
+    /// What each lesson adds to the closing slide, by the slug of the full lesson.
+    #[serde(default)]
+    pub closings: BTreeMap<String, Closing>,
 }
 
 /// A workshop's progress relative to its plan.

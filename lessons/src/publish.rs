@@ -27,6 +27,8 @@ mod question;
 mod recipes;
 mod short;
 mod simulate;
+mod talk;
+mod talk_text;
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -41,12 +43,13 @@ use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::path;
 use crate::plan::{Plan, PresenterGuide};
-use crate::script::{Script, Step, parse};
+use crate::script::{Script, Step, Variant, parse};
 
 pub use glossary::GlossaryEntry;
 use markdown::Renderer;
 use page::Page;
 pub use simulate::run_at_reading_pace;
+use talk_text::Kind;
 
 /// The files of one lesson.
 #[derive(Clone, Copy, Debug)]
@@ -189,17 +192,8 @@ impl Course {
         for (source, lesson) in sources.iter().zip(&lessons) {
             let in_lesson = |problem| Problems(vec![format!("{}: {problem}", source.slug)]);
             let page = Page::parse(source.markdown).map_err(in_lesson)?;
-            let mut full = focus::read(lesson, &page).map_err(in_lesson)?;
-            full.attempts = attempts::read(lesson, &page)
-                .map_err(|problem| in_lesson(format!("attempts: {problem}")))?;
-            add_to_guide(&mut guide, lesson, &full, &page.notes).map_err(in_lesson)?;
-            for (version, text) in &page.short_versions {
-                let (mut short, focus) = short::read(*version, text, lesson, &full)
-                    .map_err(|problem| in_lesson(format!("## {}: {problem}", version.name())))?;
-                let estimate = add_to_guide(&mut guide, &short, &focus, &text.notes);
-                short.entry.minutes = estimate.map_err(in_lesson)?.minutes();
-                short_versions.push((short, focus));
-            }
+            let (full, versions) = present(lesson, &page, &mut guide).map_err(in_lesson)?;
+            short_versions.extend(versions);
             focus.push(full);
             safeguards.insert(source.slug.to_owned(), page.safeguards);
         }
@@ -250,6 +244,31 @@ impl Course {
         files.push(("presenter-guide.json".to_owned(), json(&self.presenter_guide)?));
         Ok(files)
     }
+}
+
+/// Returns a lesson's focus and its short versions, and adds them all to the `guide`.
+fn present(
+    lesson: &Lesson,
+    page: &Page,
+    guide: &mut PresenterGuide,
+) -> Result<(Focus, Vec<(Lesson, Focus)>), String> {
+    let mut full = focus::read(lesson, page)?;
+    full.attempts =
+        attempts::read(lesson, page).map_err(|problem| format!("attempts: {problem}"))?;
+    full.what_ifs = talk::what_ifs(page, &full)?;
+    guide.closings.extend(talk::closing(page, &full)?.map(|it| (lesson.entry.slug.clone(), it)));
+    add_to_guide(guide, lesson, &full, &page.notes)?;
+    let mut versions = Vec::new();
+    for text in page.talk.sections() {
+        let Kind::Short(version) = text.kind else { continue };
+        let (mut short, focus) = short::read(text, page, lesson, &full)
+            .map_err(|problem| format!("## {}: {problem}", version.name()))?;
+        short.entry.slug = version.slug(&lesson.entry.slug);
+        short.entry.minutes = add_to_guide(guide, &short, &focus, text.part("notes"))?.minutes();
+        versions.push((short, focus));
+    }
+    talk::check_screens(page, &versions.iter().map(|(_, focus)| focus).collect::<Vec<_>>())?;
+    Ok((full, versions))
 }
 
 /// Adds a lesson's notes and the time that it takes in a room. Returns that estimate.
@@ -367,16 +386,10 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         available: true,
         in_an_hour: path::number(source.slug).is_some(),
     };
-    let mut variants = Vec::new();
-    for variant in &script.variants {
-        let text = page.variants.get(&variant.id).map_or("", String::as_str);
-        let (id, title) = (variant.id.clone(), variant.title.clone());
-        variants.push(VariantProse { id, title, html: renderer.text_html(text), live_seconds: 0 });
-    }
     Lesson {
         then: front_matter.then.clone(),
         steps: script.steps.iter().map(|step| step_prose(step, page, renderer)).collect(),
-        variants,
+        variants: variant_prose(script, page, renderer),
         intro_html: renderer.text_html(&page.intro),
         debrief_html: renderer.text_html(&page.debrief)
             + &fix::section_html(&page.fix, entry.is_story(), renderer),
@@ -388,6 +401,14 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         script: source.script.to_owned(),
         measure: measure.map(|(_, text)| (*text).to_owned()),
     }
+}
+
+fn variant_prose(script: &Script, page: &Page, renderer: &mut Renderer) -> Vec<VariantProse> {
+    let prose = |Variant { id, title }| {
+        let html = renderer.text_html(page.variants.get(&id).map_or("", String::as_str));
+        VariantProse { id, title, html, live_seconds: 0 }
+    };
+    script.variants.iter().cloned().map(prose).collect()
 }
 
 fn step_prose(step: &Step, page: &Page, renderer: &mut Renderer) -> StepProse {

@@ -1,4 +1,4 @@
-//! A lesson's short versions, for workshops: its key steps, one or two votes and one takeaway screen.
+//! A lesson's short versions, for workshops: its key steps, up to two votes and one takeaway screen.
 //!
 //! Each is published like any lesson, under the full lesson's slug with a suffix.
 

@@ -376,25 +376,36 @@ impl ScriptedLesson {
 
 /// Every variant of every lesson that has the usual diagram, in course order.
 pub fn scripted_lessons() -> Vec<ScriptedLesson> {
+    let all = COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.shows_anatomy);
+    all.flat_map(|(lesson, focus)| scripted(&lesson.entry.slug, &lesson.script, &focus.steps))
+        .collect()
+}
+
+/// The same for what a talk can show: the short versions and their what-ifs.
+pub fn scripted_talks() -> Vec<ScriptedLesson> {
     let mut all = Vec::new();
-    for (lesson, focus) in
-        COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.shows_anatomy)
-    {
-        let script = script::parse(&lesson.script).expect("a script");
-        for variant in script.variants.iter().map(|variant| &variant.id) {
-            let mut log = Playback::for_script(&script, variant);
-            run_at_reading_pace(&script, variant)
-                .expect("it runs")
-                .into_iter()
-                .for_each(|event| log.push(event));
-            let steps =
-                focus.steps.iter().filter(|step| step.variant == *variant).cloned().collect();
-            all.push(ScriptedLesson {
-                name: format!("{} {variant}", lesson.entry.slug),
-                log,
-                steps,
-            });
-        }
+    for (lesson, focus) in &COURSE.short_versions {
+        all.extend(scripted(&lesson.entry.slug, &lesson.script, &focus.steps));
+        let attempts = focus
+            .attempts
+            .iter()
+            .flat_map(|it| scripted(&lesson.entry.slug, &it.script, &it.steps));
+        all.extend(attempts.filter(|run| focus.what_if(&run.steps[0].variant).is_some()));
+    }
+    all
+}
+
+fn scripted(slug: &str, script: &str, steps: &[StepFocus]) -> Vec<ScriptedLesson> {
+    let mut all = Vec::new();
+    let script = script::parse(script).expect("a script");
+    for variant in script.variants.iter().map(|variant| &variant.id) {
+        let mut log = Playback::for_script(&script, variant);
+        run_at_reading_pace(&script, variant)
+            .expect("it runs")
+            .into_iter()
+            .for_each(|event| log.push(event));
+        let steps = steps.iter().filter(|step| step.variant == *variant).cloned().collect();
+        all.push(ScriptedLesson { name: format!("{slug} {variant}"), log, steps });
     }
     all
 }

@@ -3,10 +3,12 @@
 import init, { loadAhead } from "./app.js";
 import { prefetch } from "./fetch_chunk.js";
 import { fetchGzippedWasm } from "./gzipped_wasm.js";
+import { followPresenting } from "./presenting.js";
 import { replaceBy } from "./shell.js";
 import { followTranslations } from "./translation.js";
 
 followTranslations();
+followPresenting();
 
 /** Downloads the whole site for offline use. */
 const keepOfflineCopy = () => navigator.serviceWorker?.register("/offline.js").catch(() => {});

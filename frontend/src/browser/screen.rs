@@ -55,9 +55,13 @@ fn send_wrapper<T: 'static>(value: T) -> SendWrapper<T> {
 /// Whether the screen is too narrow for more than one column.
 pub(crate) fn narrow_screen() -> RwSignal<bool> {
     let is_narrow = || {
-        let query = "(max-width: 60rem)";
-        let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
-        media.is_some_and(|query| query.matches())
+        // Present mode scales the breakpoints.
+        let scale = document().document_element().and_then(|root| {
+            let style = web_sys::HtmlElement::style(root.unchecked_ref());
+            style.get_property_value("--window-scale").ok()?.parse().ok()
+        });
+        let query = format!("(max-width: {}rem)", 60.0 * scale.unwrap_or(1.0));
+        window().match_media(&query).ok().flatten().is_some_and(|query| query.matches())
     };
     let narrow = RwSignal::new(is_narrow());
     let handle = window_event_listener(leptos::ev::resize, move |_| {
@@ -68,4 +72,21 @@ pub(crate) fn narrow_screen() -> RwSignal<bool> {
     });
     on_cleanup(move || handle.remove());
     narrow
+}
+
+/// Who looks at this window during a talk.
+#[derive(Clone, Copy)]
+pub(crate) enum Viewer {
+    Audience,
+    Speaker,
+}
+
+/// `site/scripts/presenting.js` then keeps the screen awake, and scales an audience's window.
+pub(crate) fn set_viewer(viewer: Option<Viewer>) {
+    let name = match viewer {
+        Some(Viewer::Audience) => "audience",
+        Some(Viewer::Speaker) => "speaker",
+        None => "",
+    };
+    _ = document().document_element().map(|root| root.set_attribute("data-window", name));
 }

@@ -21,22 +21,25 @@ pub(crate) enum KeyAction {
     Compare,
     InjectFaults,
     Present,
+    Blank,
+    SpeakerWindow,
     ShowShortcuts,
     Close,
 }
 
 /// The rows of the shortcuts dialog: keys and a description.
-const SHORTCUTS: [(&[&str], &str); 12] = [
+const SHORTCUTS: [(&[&str], &str); 13] = [
     (&["→", "Page Down"], "Run or replay the next step"),
     (&["←", "Page Up"], "Go back one step"),
     (&["Shift →", "Shift ←"], "Next or previous event"),
-    (&["Space", "."], "Play or pause (works with presentation remotes)"),
+    (&["Space"], "Play or pause"),
     (&["Home", "End"], "Jump to the first or latest event"),
     (&["1 – 9"], "Jump to a step, or select an answer"),
     (&["A"], "Focus the diagram: Tab moves between nodes, Enter opens a menu"),
-    (&["B"], "Inject faults and send requests"),
+    (&["I"], "Inject faults and send requests"),
     (&["C"], "Compare two variants"),
     (&["P"], "Presentation mode: diagram, caption and question only"),
+    (&["B", "."], "While presenting: blank the screen"),
     (&["Ctrl K", "Cmd K"], "Search lessons, glossary and docs"),
     (&["?", "Esc"], "Show these shortcuts; close the open panel"),
 ];
@@ -47,6 +50,12 @@ const SCROLL_SLACK: i32 = 4;
 /// Maps a key press to an action. Returns `None` if the key is unbound or the focused control
 /// should handle it.
 pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
+    let action = bound_action(event)?;
+    // Nothing happens behind a black screen.
+    Some(if query(".blank-screen").is_some() { KeyAction::Blank } else { action })
+}
+
+fn bound_action(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     if event.ctrl_key() || event.meta_key() || event.alt_key() || event.default_prevented() {
         return None;
     }
@@ -57,13 +66,15 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
     let key = latin_key(&event.key(), &event.code(), event.shift_key()).to_owned();
     let is_in_overlay = is_inside("dialog, [popover]");
     let is_presenting = query("[data-presents]").is_some()
-        || (!is_in_overlay && query("[data-role=drives]").is_some());
+        || (!is_in_overlay && query("[data-role=drives], [data-window=speaker]").is_some());
     if let Some(action) = clicker_action(&key, is_inside).filter(|_| !event.shift_key())
         && is_presenting
     {
-        event.prevent_default();
         close_overlay();
         // A button that is held down would run through a vote.
+        if event.repeat() {
+            event.prevent_default();
+        }
         return (!event.repeat()).then_some(action);
     }
     // A dialog or menu handles Escape natively, and the panels behind it must stay open.
@@ -107,7 +118,8 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
         "End" if !scrolls => KeyAction::Last,
         "a" | "A" => KeyAction::FocusDiagram,
         "c" | "C" => KeyAction::Compare,
-        "b" | "B" => KeyAction::InjectFaults,
+        "i" | "I" | "b" | "B" => KeyAction::InjectFaults,
+        "s" | "S" => KeyAction::SpeakerWindow,
         "p" | "P" => KeyAction::Present,
         "?" => KeyAction::ShowShortcuts,
         digit => KeyAction::Chapter(digit.parse().ok().filter(|n| (1..=9).contains(n))?),
@@ -119,11 +131,13 @@ pub(crate) fn action_for(event: &web_sys::KeyboardEvent) -> Option<KeyAction> {
 fn clicker_action(key: &str, is_inside: impl Fn(&str) -> bool) -> Option<KeyAction> {
     match key {
         _ if is_inside("textarea") => None,
+        "b" | "B" | "." if !is_inside("input:not([type=radio]), select") => Some(KeyAction::Blank),
         // Outside a room, Next does not page through a text, so these keys scroll it.
         _ if is_inside(".prose, main:has(.debrief)") && !is_inside("[data-role=drives]") => None,
         "PageDown" => Some(KeyAction::Next),
         "PageUp" => Some(KeyAction::Back),
         _ if is_inside("input, select") => None,
+        " " if !is_inside("button, a, summary") => Some(KeyAction::Next),
         "ArrowRight" => Some(KeyAction::Next),
         "ArrowLeft" => Some(KeyAction::Back),
         _ => None,
@@ -161,10 +175,23 @@ fn latin_key<'a>(key: &'a str, code: &'a str, has_shift: bool) -> &'a str {
     }
 }
 
-/// Calls `on_action` for each shortcut until the calling component is unmounted.
+/// Calls `on_action` for each shortcut until the calling component is unmounted. It leaves out those
+/// that belong to the whole window, which have [their own listeners](listen_for).
 pub(crate) fn listen(on_action: impl Fn(KeyAction) + 'static) {
+    listen_if(|action| !matches!(action, KeyAction::Blank | KeyAction::SpeakerWindow), on_action);
+}
+
+/// Like [`listen`], for one shortcut.
+pub(crate) fn listen_for(wanted: KeyAction, on_action: impl Fn() + 'static) {
+    listen_if(move |action| action == wanted, move |_| on_action());
+}
+
+fn listen_if(
+    is_wanted: impl Fn(KeyAction) -> bool + 'static,
+    on_action: impl Fn(KeyAction) + 'static,
+) {
     let handle = window_event_listener(leptos::ev::keydown, move |event| {
-        if let Some(action) = action_for(&event) {
+        if let Some(action) = action_for(&event).filter(|action| is_wanted(*action)) {
             if action != KeyAction::Close {
                 event.prevent_default();
             }

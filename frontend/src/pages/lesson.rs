@@ -13,6 +13,7 @@ mod phone;
 mod prose;
 mod repaired;
 mod two_runs;
+pub(super) mod what_if;
 pub(super) mod next;
 mod experiments;
 
@@ -35,6 +36,7 @@ use crate::browser::screen::narrow_screen;
 use crate::browser::tab_title::set_title;
 use crate::client::lesson::load_with_focus;
 use crate::components::badge::Badge;
+use crate::components::blank_screen::blank_screen;
 use crate::components::keys::{self, KeyAction, KeySheet};
 use crate::components::notice::session_notices;
 use crate::components::off_script_notice::off_script_notice;
@@ -219,12 +221,23 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     };
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
     let aside = Aside::track(session, focus.clone(), tray);
+    let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
     let can_pin = room.is_none() && !focus.shows_anatomy;
     // A remote injects faults without opening the tray.
-    let shows_fault = move || room.is_some() && session.is_off_script();
-    let is_review = Memo::new(move |_| {
-        focus.step(&session.variant.read(), session.step.get()).is_some_and(|open| open.is_review)
-    });
+    let is_interrupted = move || is_what_if.get() || (room.is_some() && session.is_off_script());
+    let open_step =
+        Memo::new(move |_| focus.step(&session.variant.read(), session.step.get()).cloned());
+    let is_review =
+        Memo::new(move |_| open_step.read().as_ref().is_some_and(|open| open.is_review));
+    let shows_text = move || !tray.get() && !is_interrupted();
+    let is_slide =
+        move || shows_text() && open_step.read().as_ref().is_some_and(|open| open.is_slide);
+    let text = Arc::clone(&lesson);
+    // A room stores whether its presenter's screen is black.
+    let is_blank = RwSignal::new(false);
+    let blank = presenter_room
+        .is_none()
+        .then(|| blank_screen(is_blank.into(), Callback::new(move |it| is_blank.set(it))));
     let is_reviewing = move || is_review.get() && session.waits_for_answer(session.step.get());
     let cited = Arc::clone(&lesson);
     let sources =
@@ -234,11 +247,10 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let (aside, focus) = (aside.get(), focus.clone());
         // A repair's run replaces this context, which outlives its view.
         provide_context(focus.clone());
-        untrack(|| {
-            match aside {
+        untrack(|| match aside {
             Some(aside) => aside.view(session, focus),
-            None => view! { <Figure session chapters newest pane sources /> {code::code(session, focus)} }.into_any(),
-        }
+            None => view! { <Figure session newest pane sources /> {code::code(session, focus)} }
+                .into_any(),
         })
     };
     let heading = Signal::stored(lesson.entry.title.clone());
@@ -286,14 +298,16 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 data-pinned=move || (can_pin && !is_outside_steps(session) && !is_review.get()).then_some("")
                 data-pane=move || pane.get()
                 data-page=move || match session.page() {
-                    _ if shows_fault() => None,
+                    _ if is_interrupted() => None,
                     Page::Step if is_reviewing() => Some("review"),
                     _ => None,
                 }
-                data-words=move || (is_outside_steps(session) && !tray.get() && !shows_fault()).then_some("")
+                data-words=move || (is_slide() || (is_outside_steps(session) && shows_text())).then_some("")
+                data-slide=move || is_slide().then_some("")
+                data-what-if=move || is_what_if.get().then_some("")
                 tabindex="-1"
             >
-                <Prose session=session lesson=lesson.clone() pane=pane narrow=narrow />
+                <Show when=move || !is_what_if.get()><Prose session lesson=text.clone() pane narrow /></Show>
                 {figure_and_code}
                 {phone::divider(session)}
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
@@ -316,6 +330,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                         .into_any()
                 }
             }}
+            {move || presenter_room.filter(|_| is_what_if.get()).map(|room| (room.hooks.replay_bar)(room))}
+            {blank}
             // A goal announces its own moves.
             <Show when=move || !session.awaits_goal(session.step.get())>
                 <LiveSentence playback=session.playback cursor=session.cursor />

@@ -7,7 +7,9 @@ mod answer_key;
 mod challenge;
 mod course;
 mod closed;
+mod closing;
 mod credentials;
+mod current_stop;
 mod dialogs;
 mod entrance;
 mod frame;
@@ -22,15 +24,19 @@ mod scenario;
 mod schedule;
 mod screens;
 mod script;
+mod speaker_window;
 mod stop;
 mod stop_form;
 mod talk;
+mod what_ifs;
 
 use leptos::prelude::*;
 use protocol::room::ClientMessage;
 
 use crate::browser::tab_title::set_title;
 use crate::client::api;
+use crate::components::blank_screen::blank_screen;
+use crate::components::keys::{self, KeyAction};
 use crate::loading::start_loading;
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
@@ -127,6 +133,7 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
             visit,
             script_name,
             projection: RwSignal::new(connection.presentation.get_untracked().projection),
+            is_replaying: RwSignal::new(false),
             verdict: RwSignal::new(None),
             missing_diagram: RwSignal::new(None),
             clients,
@@ -136,11 +143,17 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
         clients.set(Vec::new());
         untrack(|| match current {
             Some(current) => stop::screen(room, current),
-            None if workshop.has_ended => stop::closing(room),
+            None if workshop.has_ended => closing::screen(room),
             None => lobby::screen(room),
         })
     };
+    if speaker_window::is_available(connection) {
+        keys::listen_for(KeyAction::SpeakerWindow, move || speaker_window::open(connection));
+    }
+    let is_blank = Memo::new(move |_| connection.is_blank());
+    let set_blank = Callback::new(move |is_blank| connection.set_blank(is_blank));
     view! {
+        <Show when=move || connection.is_presenter()>{blank_screen(is_blank.into(), set_blank)}</Show>
         <For each=move || [screen_key.get()] key=|key| *key children=screen />
         <Dialogs connection clients />
     }

@@ -218,7 +218,7 @@ fn Sandbox(
                     {panel("script", view! { <Editor sandbox /> }.into_any())}
                     {panel("open", view! { <Library sandbox on_file /> }.into_any())}
                 </section>
-                <Figure session=session chapters=titles newest=newest pane />
+                <Figure session=session newest=newest pane />
                 <Details session snapshot newest pane />
             </main>
             <div class="lesson-notices">
@@ -230,7 +230,7 @@ fn Sandbox(
                 <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
             </Show>
             <LiveSentence playback=session.playback cursor=session.cursor />
-            <KeySheet open=keys_open without=&["C", "P"] />
+            <KeySheet open=keys_open without=&["B", "C", "P"] />
         </div>
     }
 }

@@ -1,5 +1,7 @@
 //! The URLs at which other devices can reach this server, and their QR codes.
 
+use std::net::Ipv4Addr;
+
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
@@ -50,6 +52,12 @@ impl Addresses {
         Signal::derive(move || Some(format!("{}{path}", self.best()?)))
     }
 
+    /// The URL of `path` for an audience, unless only this computer could open it.
+    pub(crate) fn public_url(self, path: String) -> Signal<Option<String>> {
+        let url = self.url(path);
+        Memo::new(move |_| url.get().filter(|_| !self.is_private())).into()
+    }
+
     fn best(self) -> Option<String> {
         let reachable = self.reachable.get()?;
         let chosen = self.chosen.get().filter(|chosen| reachable.contains(chosen));
@@ -57,7 +65,7 @@ impl Addresses {
     }
 
     /// Whether only this computer can reach the server.
-    pub(crate) fn is_private(self) -> bool {
+    fn is_private(self) -> bool {
         self.reachable.read().as_ref().is_some_and(Vec::is_empty)
     }
 
@@ -65,8 +73,8 @@ impl Addresses {
     pub(crate) fn qr(self, path: String) -> AnyView {
         // Disposing of this view cancels the timer.
         StoredValue::new_local(Interval::new(REFRESH_MS, move || self.refresh()));
-        let url = self.url(path);
-        (move || qr(&url.get().filter(|_| !self.is_private())?)).into_any()
+        let url = self.public_url(path);
+        (move || qr(&url.get()?)).into_any()
     }
 
     /// What the presenter can do if phones can't connect: choose another address, or share the server.
@@ -108,7 +116,9 @@ fn origin() -> String {
 
 fn is_on_localhost() -> bool {
     let host = window().location().hostname().unwrap_or_default();
-    matches!(host.as_str(), "localhost" | "127.0.0.1" | "0.0.0.0" | "[::1]")
+    matches!(host.as_str(), "localhost" | "0.0.0.0" | "[::1]")
+        || host.ends_with(".localhost")
+        || host.parse().is_ok_and(|address: Ipv4Addr| address.is_loopback())
 }
 
 /// A URL without the parts that a browser adds by itself.

@@ -95,6 +95,8 @@ pub(crate) struct RoomConnection {
     pub(crate) has_devices: bool,
     /// Whether a talk has lost the network, and runs in the simulator.
     pub(crate) is_offline: RwSignal<bool>,
+    /// Whether this page has opened a speaker window.
+    pub(crate) has_speaker_window: RwSignal<bool>,
     pub(crate) addresses: Addresses,
     /// This attendee's session. Set again on every reconnect.
     pub(crate) session: RwSignal<Option<Joined>>,
@@ -133,6 +135,7 @@ impl RoomConnection {
             identity,
             has_devices: true,
             is_offline: RwSignal::new(false),
+            has_speaker_window: RwSignal::new(false),
             addresses: Addresses::new(),
             session: RwSignal::new(None),
             link: RwSignal::new(ConnectionState::Connecting),

@@ -58,6 +58,8 @@ pub(crate) struct InRoom {
     pub(crate) script_name: StoredValue<Option<Name>>,
     /// What the presenter's page tells the room about this screen.
     pub(crate) projection: RwSignal<Projection>,
+    /// Whether the what-if that is shown is still playing.
+    pub(crate) is_replaying: RwSignal<bool>,
     /// How this attendee's vote was graded.
     pub(crate) verdict: RwSignal<Option<&'static str>>,
     /// Why this attendee's page cannot show the presenter's diagram.
@@ -73,6 +75,7 @@ pub(crate) struct LessonHooks {
     pub(crate) intercept_back: fn(InRoom, Session) -> bool,
     /// The label of Next at a question.
     pub(crate) ask_label: fn(InRoom) -> &'static str,
+    pub(crate) replay_bar: fn(InRoom) -> AnyView,
     pub(crate) open_lesson: fn(InRoom, slug: &str),
     pub(crate) menu: fn(InRoom) -> AnyView,
     pub(crate) notices: fn(InRoom) -> AnyView,

@@ -4,7 +4,9 @@ use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use protocol::room::presentation::{Presentation, PresentationReply};
-use protocol::room::{Acknowledgment, JoinRequest, Reply, RoomState, ServerMessage, Workshop};
+use protocol::room::{
+    Acknowledgment, JoinRequest, Press, Reply, RoomState, ServerMessage, Workshop,
+};
 use serde::Deserialize;
 
 use super::connection::{CloseReason, RoomConnection};
@@ -60,7 +62,12 @@ impl RoomConnection {
         self.state.set(Some(state));
     }
 
-    pub(super) fn apply_reply(self, reply: Reply) {
+    pub(super) fn apply_press(self, press: Press) {
+        let n = self.press.get_untracked().map_or(0, |(n, _)| n);
+        self.press.set(Some((n + 1, press)));
+    }
+
+    fn apply_reply(self, reply: Reply) {
         match reply {
             Reply::Counted(ballot) => self.settle(ballot, true),
             Reply::NotCounted(ballot) => self.settle(ballot, false),
@@ -98,7 +105,7 @@ impl RoomEndpoint {
     }
 
     fn on_server_message(&self, message: ServerMessage, text: &str) {
-        let RoomConnection { session: seated, error: refusal, press, client_command: act, .. } =
+        let RoomConnection { session: seated, error: refusal, client_command: act, .. } =
             self.connection;
         if matches!(message, ServerMessage::Press(_) | ServerMessage::Act { .. }) {
             self.connection.transmit(&Acknowledgment::Received);
@@ -116,10 +123,7 @@ impl RoomEndpoint {
                     self.connection.apply_snapshot(*now, room);
                 }
             }
-            ServerMessage::Press(pressed) => {
-                let n = press.get_untracked().map_or(0, |(n, _)| n);
-                press.set(Some((n + 1, pressed)));
-            }
+            ServerMessage::Press(press) => self.connection.apply_press(press),
             ServerMessage::Act { client, line } => {
                 let n = act.with_untracked(|act| act.as_ref().map_or(0, |(n, ..)| *n));
                 act.set(Some((n + 1, client, line)));

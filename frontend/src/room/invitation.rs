@@ -14,7 +14,7 @@ pub(crate) fn Invitation(connection: RoomConnection) -> impl IntoView {
             {addresses.qr(path.clone())}
             <div>
                 <p class="room-code mono">{code.to_uppercase()}</p>
-                <p class="soft">{addresses.url(path)}</p>
+                <p class="soft">{addresses.public_url(path)}</p>
                 {addresses.help()}
             </div>
         </div>

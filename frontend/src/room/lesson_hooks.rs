@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::advance::Advance;
 use super::attendee_bar::AttendeeBar;
 use super::context::{InRoom, LessonHooks};
-use super::menu::{RoomMenu, next_stop};
+use super::menu::{RoomMenu, next_stop, replay_bar};
 use super::notices::{RoomNotices, missing_diagram};
 use super::paging::PageNumber;
 use super::vote::lesson_vote;
@@ -25,4 +25,5 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),
     vote: lesson_vote,
     next_stop,
+    replay_bar,
 };

@@ -3,6 +3,7 @@
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
+use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 use protocol::room::{Round, Topic};
 
@@ -66,6 +67,15 @@ impl Material {
 
     pub(crate) fn lesson_with_focus(&self, slug: &str) -> Option<&(Lesson, Focus)> {
         self.lessons.iter().find(|(lesson, _)| lesson.entry.slug == slug)
+    }
+
+    pub(crate) fn lessons(&self) -> &[(Lesson, Focus)] {
+        &self.lessons
+    }
+
+    /// The what-if with this ID, and the focus of its lesson.
+    pub(crate) fn what_if(&self, id: &str) -> Option<(&Focus, &WhatIf)> {
+        self.lessons.iter().find_map(|(_, focus)| Some((focus, focus.what_if(id)?)))
     }
 
     pub(crate) fn challenge(&self, slug: &str) -> Option<&Challenge> {

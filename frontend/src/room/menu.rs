@@ -30,8 +30,11 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
     };
     // For latecomers. Only Present mode shows it.
     let join_url = untrack(|| connection.is_presenter()).then(|| {
-        let url = connection.addresses.url("/room".to_owned());
-        view! { <p class="join-url">"Join at " <b>{move || url.get().map(|url| for_typing(&url))}</b></p> }
+        let url = connection.addresses.public_url("/room".to_owned());
+        move || {
+            url.get()
+                .map(|url| view! { <p class="join-url">"Join at " <b>{for_typing(&url)}</b></p> })
+        }
     });
     view! {
         {join_url}
@@ -56,4 +59,14 @@ pub(crate) fn next_stop(room: InRoom, id: &'static str) -> AnyView {
     (room.role == Role::Presenter)
         .then(|| view! { <button id=id class="button primary large" type="button" on:click=go>"Next stop"</button> })
         .into_any()
+}
+
+/// Takes the place of the presenter's Back and Next during a what-if.
+pub(crate) fn replay_bar(room: InRoom) -> AnyView {
+    view! {
+        <footer class="transport room-bar" aria-label="Presenter controls">
+            <button class="button primary" type="button" on:click=move |_| room.connection.set_replay(None)>"Back to the talk"</button>
+        </footer>
+    }
+    .into_any()
 }

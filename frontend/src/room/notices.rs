@@ -13,6 +13,9 @@ use super::widgets::{button, count};
 use crate::client::reconnect::ConnectionState;
 use crate::components::polling_notice::PollingNotice;
 
+pub(crate) const TALK_GONE: &str =
+    "The talk's window is not responding. If you have closed it, open the talk again, and press S.";
+
 #[component]
 pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
     let solo = use_context::<InRoom>().filter(|room| room.role == Role::Solo);
@@ -42,7 +45,9 @@ pub(crate) fn RoomNotices(connection: RoomConnection) -> impl IntoView {
         if connection.link.get() == ConnectionState::Paused {
             return None;
         }
-        let (text, action) = if !connection.is_connected() {
+        let (text, action) = if !connection.is_connected() && !connection.has_devices {
+            (TALK_GONE.to_owned(), None)
+        } else if !connection.is_connected() {
             let effect =
                 if connection.is_presenter() { " Attendees can't follow this screen." } else { "" };
             (format!("Not connected to the room.{effect} Reconnecting…"), None)

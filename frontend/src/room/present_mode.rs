@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use super::context::{InRoom, Role};
 use super::storage::Scope;
+use crate::browser::screen::{Viewer, set_viewer};
 use crate::components::icon::Icon;
 
 const SETTING: &str = "present";
@@ -11,7 +12,10 @@ const SETTING: &str = "present";
 /// Whether Present mode is on. Changes are saved.
 pub(crate) fn present_mode() -> RwSignal<bool> {
     let is_on = RwSignal::new(Scope::Tab.load(SETTING).unwrap_or(false));
-    Effect::new(move |_| Scope::Tab.save(SETTING, &is_on.get()));
+    Effect::new(move |_| {
+        Scope::Tab.save(SETTING, &is_on.get());
+        set_viewer(is_on.get().then_some(Viewer::Audience));
+    });
     is_on
 }
 

@@ -1,10 +1,10 @@
 //! The presenter role: runs the lesson and publishes its position to the room.
 
 mod fallback;
+mod faults;
 mod next_press;
-mod what_if;
 
-use frontend_core::playback::Client;
+use frontend_core::playback::{Activity, Client};
 use frontend_core::session::machine::{Intent, Press as NextPress, Runtime};
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
@@ -33,7 +33,9 @@ impl InRoom {
         let is_offline = self.connection.is_offline.get_untracked();
         let runtime = if is_offline { Runtime::Simulator } else { Runtime::Live };
         session.open(record.unwrap_or_default(), runtime, Intent::Look);
+        let replay = Memo::new(move |_| self.connection.replay());
         let track_text = move || {
+            replay.track();
             session.step.track();
             session.variant.track();
         };
@@ -59,10 +61,11 @@ impl InRoom {
             Press::Back => session.back(),
             Press::Next => on_next.run(()),
         });
+        self.finish_skipped_steps(session);
         self.handle_client_commands(session);
-        match self.connection.has_devices {
-            true => what_if::serve(self, session),
-            false => fallback::watch_network(self.connection, session),
+        faults::serve(self, session);
+        if !self.connection.has_devices {
+            fallback::watch_network(self.connection, session);
         }
     }
 
@@ -102,6 +105,11 @@ impl InRoom {
         });
         // After a short wait, report the position without a lab, so that attendees leave the old one.
         let (is_overdue, has_reported) = (sustained(awaits_lab), StoredValue::new(false));
+        // A reload would lose the response, so such a lab can't be resumed either.
+        let is_waiting = Memo::new(move |_| {
+            let clients = session.playback.with(|log| log.snapshot_at(log.len()).clients);
+            clients.iter().any(|client| matches!(client.activity, Activity::Waiting { .. }))
+        });
         let bookmark = Memo::new(move |_| {
             let (lab, view) = match session.mode.get() {
                 _ if awaits_lab.get() && !is_overdue.get() => return None,
@@ -129,7 +137,7 @@ impl InRoom {
                 view,
                 question: question.cloned(),
             };
-            Some(Bookmark { shown, lab, is_running: session.stepping.get() })
+            Some(Bookmark { shown, lab, is_running: session.stepping.get() || is_waiting.get() })
         });
         Effect::new(move |_| {
             // Resend after every reconnect.
@@ -152,7 +160,7 @@ impl InRoom {
     /// Handles Back where it doesn't open the previous step: it turns a page, reopens a vote,
     /// or opens the previous stop. Returns false elsewhere.
     pub(crate) fn intercept_back(self, session: Session) -> bool {
-        if paging::turn(Press::Back) {
+        if self.press_in_replay(Press::Back) || paging::turn(Press::Back) {
             return true;
         }
         if untrack(|| self.back_reopens(session)) {
@@ -185,6 +193,22 @@ impl InRoom {
         }
     }
 
+    /// If a step is skipped while it is still running, the rest of it appears without an animation.
+    fn finish_skipped_steps(self, session: Session) {
+        let n_skips = Memo::new(move |_| self.projection.read().n_skips);
+        let is_skipping = RwSignal::new(false);
+        Effect::watch(move || n_skips.get(), move |_, _, _| is_skipping.set(true), false);
+        Effect::new(move |_| {
+            if is_skipping.get() {
+                session.playback.track();
+                untrack(|| session.skip());
+                if !session.is_busy() {
+                    is_skipping.set(false);
+                }
+            }
+        });
+    }
+
     /// Runs an attendee's commands, but only for the client that they control.
     fn handle_client_commands(self, session: Session) {
         let act = self.connection.client_command;
@@ -204,6 +228,9 @@ impl InRoom {
     /// Handles Next in a long text, and at a question, which the presenter does not answer: the
     /// first press closes voting and the second runs the step. Returns false if the session decides.
     pub(crate) fn intercept_next(self, session: Session) -> bool {
+        if self.press_in_replay(Press::Next) {
+            return true;
+        }
         match untrack(|| session.next_press()) {
             NextPress::Restore(_) => return false,
             // A clicker cannot reach the button in the error's notice.

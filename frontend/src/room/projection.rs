@@ -12,6 +12,10 @@ const DEBOUNCE_MS: u32 = 80;
 /// A scenario's step can have a title of any length.
 const EFFECT_CHARS_MAX: usize = 250;
 
+/// The cue during an animation.
+pub(crate) const FINISH_LABEL: &str = "Skip to the result";
+pub(crate) const FINISH_EFFECT: &str = "only skips to the end of this animation";
+
 /// `effect` completes the sentence "The next press …".
 pub(crate) fn cue(label: &str, effect: &str, back_reopens: bool) -> Cue {
     let effect: String = effect.chars().take(EFFECT_CHARS_MAX).collect();
@@ -29,8 +33,8 @@ impl InRoom {
         let projection = Memo::new(move |_| {
             let turn = |(page, n)| cue("Next", &format!("turns to page {page} of {n}"), false);
             let mut projection = self.projection.get();
-            projection.cue =
-                Some(pages.and_then(PageNumber::next).map_or_else(|| next.get(), turn));
+            let own = || pages.and_then(PageNumber::next).map_or_else(|| next.get(), turn);
+            projection.cue = Some(self.replay_cue().unwrap_or_else(own));
             projection
         });
         // Replacing the timer cancels it, and so does leaving the screen.

@@ -3,14 +3,17 @@
 //! The room's state machine runs in this tab instead of in a Durable Object. The presenter's pages
 //! send it the same messages, so a talk has no player of its own, and needs no server.
 
+pub(crate) mod speaker;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
 use protocol::room::plan::Plan;
+use protocol::room::presentation::Presentation;
 use protocol::room::{
-    AttendeeId, Incoming, Joined, Recipients, Request, Response, Room, RoomRecord, Round, Snapshot,
-    name_of,
+    AttendeeId, Incoming, Joined, Recipients, Request, Room, RoomRecord, RoomState, Round,
+    ServerMessage, Snapshot, Workshop, name_of,
 };
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::spawn_local;
@@ -20,6 +23,7 @@ use super::endpoint::WorkshopField;
 use super::storage::{Identity, Scope};
 use crate::browser::clock::Clock;
 use crate::client::reconnect::ConnectionState;
+use speaker::Peer;
 
 /// The room's only member.
 const PRESENTER: AttendeeId = 1;
@@ -57,58 +61,96 @@ fn new_room(plan: Plan) -> Room {
     room
 }
 
+/// A host's connection without a socket.
+fn local_connection(code: &str, identity: Identity, seat: AttendeeId) -> RoomConnection {
+    let connection =
+        RoomConnection { has_devices: false, ..RoomConnection::new(code, identity, None) };
+    let (secret, name) = (String::new(), name_of(seat));
+    connection.session.set(Some(Joined { seat, secret, name, leads: true, answer: None }));
+    connection
+}
+
 /// Continues this tab's talk, or else starts one with `plan`.
 pub(crate) fn open(code: &str, plan: Plan) -> RoomConnection {
     let saved: Option<Saved> = Scope::Tab.load(&slot(code));
     let room = saved.map_or_else(|| new_room(plan), Saved::into_room);
-    let connection = RoomConnection::new(code, Identity::Presenter, None);
-    let connection = RoomConnection { has_devices: false, ..connection };
-    let (secret, name) = (String::new(), name_of(PRESENTER));
-    connection.session.set(Some(Joined {
-        seat: PRESENTER,
-        secret,
-        name,
-        leads: true,
-        answer: None,
-    }));
+    let connection = local_connection(code, Identity::Presenter, PRESENTER);
     connection.link.set(ConnectionState::Open);
-    connection.plan.set(room.plan().clone());
-    connection.plan_version.set_value(room.backstage(&[]).plan_version);
-    publish(connection, &room);
-    let room = Rc::new(RefCell::new(room));
+    Update::of(&room).apply(connection);
+    let talk = Rc::new(RefCell::new(Talk { room, connection, speaker: None }));
+    let served = Rc::clone(&talk);
+    speaker::serve(move |peer, request| {
+        let talk = &mut *served.borrow_mut();
+        talk.speaker = Some(peer.clone());
+        match request {
+            Some(request) => talk.deliver(request).unwrap_or_else(|problem| peer.reject(problem)),
+            None => peer.update(Update::of(&talk.room)),
+        }
+    });
     connection.sender.set_value(Some(Box::new(move |text| {
         let Ok(message) = Incoming::parse(text) else { return false };
-        let room = Rc::clone(&room);
+        let talk = Rc::clone(&talk);
         // As over a socket, the response arrives after the sender has finished.
-        spawn_local(async move { deliver(connection, &mut room.borrow_mut(), message) });
+        spawn_local(async move {
+            if let Err(problem) = talk.borrow_mut().deliver(message) {
+                connection.error.set(Some(problem));
+            }
+        });
         true
     })));
     connection.track_round_changes();
     connection
 }
 
-fn deliver(connection: RoomConnection, room: &mut Room, message: Incoming) {
-    match room.receive(PRESENTER, true, message, Clock::local().now_ms()) {
-        Ok((response, recipients)) => {
-            room.take_changes();
-            Scope::Tab.save(&slot(&connection.code.read_value()), &Saved::of(room));
-            if let Some(Response::Request(reply)) = response {
-                connection.apply_reply(reply);
-            }
-            if recipients == Some(Recipients::All) {
-                publish(connection, room);
-            }
+struct Talk {
+    room: Room,
+    connection: RoomConnection,
+    speaker: Option<Peer>,
+}
+
+impl Talk {
+    /// A talk asks for nothing but its plan, so an [`Update`] stands for every response.
+    fn deliver(&mut self, message: Incoming) -> Result<(), String> {
+        let Self { room, connection, speaker } = self;
+        let outcome = room.receive(PRESENTER, true, message, Clock::local().now_ms());
+        let (_, recipients) = outcome.map_err(|rejection| rejection.to_string())?;
+        room.take_changes();
+        Scope::Tab.save(&slot(&connection.code.read_value()), &Saved::of(room));
+        match recipients {
+            Some(Recipients::Driver(ServerMessage::Press(press))) => connection.apply_press(press),
+            Some(_) => Update::of(room).apply(*connection),
+            None => {}
         }
-        Err(rejection) => connection.error.set(Some(rejection.to_string())),
+        speaker.iter().for_each(|speaker| speaker.update(Update::of(room)));
+        Ok(())
     }
 }
 
-fn publish(connection: RoomConnection, room: &Room) {
-    let present = [(PRESENTER, true)];
-    let Snapshot { state, mut workshop } = room.snapshot(&present);
-    workshop.backstage = Some(room.backstage(&present));
-    connection
-        .apply_snapshot(state, WorkshopField { workshop, presentation: room.presentation(true) });
+/// All that either window knows of the room.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Update {
+    state: RoomState,
+    workshop: Workshop,
+    presentation: Presentation,
+    plan: Plan,
+}
+
+impl Update {
+    fn of(room: &Room) -> Self {
+        let present = [(PRESENTER, true)];
+        let Snapshot { state, mut workshop } = room.snapshot(&present);
+        workshop.backstage = Some(room.backstage(&present));
+        Self { state, workshop, presentation: room.presentation(true), plan: room.plan().clone() }
+    }
+
+    fn apply(self, connection: RoomConnection) {
+        let Self { state, workshop, presentation, plan } = self;
+        connection.apply_snapshot(state, WorkshopField { workshop, presentation });
+        connection.plan_version.set_value(untrack(|| connection.backstage()).plan_version);
+        if *connection.plan.read_untracked() != plan {
+            connection.plan.set(plan);
+        }
+    }
 }
 
 #[cfg(test)]

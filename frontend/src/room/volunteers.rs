@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use protocol::ids::Label;
+use protocol::room::presentation::PresentationRequest;
 use protocol::room::{AttendeeId, ClientMessage, name_of};
 
 use super::connection::RoomConnection;
@@ -27,10 +28,19 @@ pub(crate) fn Volunteers(
             let label = format!("Let {name} control client {client}");
             command(connection, &label, ClientMessage::GivePart { client, seat: Some(hand) })
         };
-        let hand_over =
-            command(connection, &format!("Hand over to {name}"), ClientMessage::Drive(hand));
+        let lower = button(&format!("Lower {name}'s hand"), move || {
+            connection.send(&PresentationRequest::LowerHand(hand))
+        });
+        let warning = format!(
+            "Make {name} the presenter? Their device will control the room until you take the role back."
+        );
+        let hand_over = button(&format!("Hand over to {name}"), move || {
+            if window().confirm_with_message(&warning) == Ok(true) {
+                send(connection, &ClientMessage::Drive(hand));
+            }
+        });
         let assignments = clients.get().into_iter().map(assign).collect_view();
-        view! { <div class="room-actions">{hand_over} {assignments}</div> }
+        view! { <div class="room-actions">{lower} {assignments} {hand_over}</div> }
     };
     let revoke = move |(client, holder): (Label, AttendeeId)| {
         let label = format!("Take client {client} back from {}", name_of(holder));
@@ -69,8 +79,10 @@ pub(super) fn take_back(connection: RoomConnection) -> AnyView {
 }
 
 fn command(connection: RoomConnection, label: &str, message: ClientMessage) -> AnyView {
-    button(label, move || {
-        connection.send(&message);
-        connection.panel.set(None);
-    })
+    button(label, move || send(connection, &message))
+}
+
+fn send(connection: RoomConnection, message: &ClientMessage) {
+    connection.send(message);
+    connection.panel.set(None);
 }

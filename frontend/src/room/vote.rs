@@ -70,6 +70,7 @@ pub(crate) fn custom_vote(
 struct Card {
     connection: RoomConnection,
     poll: Memo<Option<Poll>>,
+    is_in_lesson: bool,
     is_open: Memo<bool>,
     solution: Memo<Solution>,
     /// The answer that is selected but not submitted.
@@ -81,6 +82,7 @@ struct Card {
 impl Card {
     /// With an `id`, the card ignores a poll on another question.
     fn new(connection: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
+        let is_in_lesson = id.is_some();
         let poll = Memo::new(move |_| {
             connection
                 .poll()
@@ -102,7 +104,7 @@ impl Card {
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
         });
         let counted = Memo::new(move |_| connection.own_vote());
-        Self { connection, poll, is_open, solution, picked, pending, counted }
+        Self { connection, poll, is_in_lesson, is_open, solution, picked, pending, counted }
     }
 
     fn can_vote(self) -> bool {
@@ -120,6 +122,18 @@ impl Card {
         tentative.filter(|_| self.is_open.get()).or(self.counted.get())
     }
 
+    /// The wrong answer to explain: an attendee's own, or the room's favorite on the projector.
+    fn explained_mistake(self) -> Option<usize> {
+        let Solution::Revealed(correct) = self.solution.get() else { return None };
+        if !self.connection.is_presenter() {
+            return self.counted.get().filter(|own| *own != correct);
+        }
+        let split = self.poll.get()?.split?;
+        // A show of hands has no totals, and a lesson lists its most tempting mistake first.
+        let is_assumed = !self.connection.has_devices && self.is_in_lesson;
+        most_popular_wrong(&split, correct).filter(|it| split[*it] > 0 || is_assumed)
+    }
+
     fn heading(self) -> &'static str {
         match (self.solution.get(), self.counted.get()) {
             (Solution::Ungraded, _) => "Not graded: the run diverged from the script",
@@ -134,7 +148,7 @@ impl Card {
     fn status(self) -> String {
         let status = match (self.unsent(), self.pending.get(), self.counted.get()) {
             _ if !self.is_open.get() => self.heading(),
-            _ if !self.connection.has_devices => "Show of hands",
+            _ if !self.connection.has_devices => "Show of hands, or a letter in the chat",
             _ if self.connection.is_presenter() => return turnout(self.connection),
             (Some(_), ..) => "Your choice is not submitted yet.",
             (_, Some(_), _) if self.connection.is_connected() => "Sending your vote…",
@@ -161,7 +175,12 @@ impl Card {
             _ => "answered",
         };
         let can_revote = Memo::new(move |_| connection.is_presenter() && connection.can_revote());
-        let explanations: Vec<_> = answers.iter().map(|answer| self.explanation(answer)).collect();
+        let mut explanations: Vec<_> = lettered(answers.clone()).collect();
+        explanations.sort_by_key(|(_, answer)| Some(answer.index) != correct);
+        let explanations: Vec<_> = explanations
+            .into_iter()
+            .map(|(letter, answer)| self.explanation(letter, answer))
+            .collect();
         // Collapsed, because on a projector the tip would give the answer away.
         let tip = move || {
             let correct = correct.or(connection.backstage().correct.map(usize::from))?;
@@ -197,7 +216,7 @@ impl Card {
     fn row(self, letter: char, Answer { index, html, .. }: Answer) -> AnyView {
         let state = move || match self.solution.get() {
             Solution::Revealed(correct) if correct == index => "right",
-            Solution::Revealed(_) if self.counted.get() == Some(index) => "wrong",
+            _ if self.explained_mistake() == Some(index) => "wrong",
             Solution::Revealed(_) => "other",
             _ => "open",
         };
@@ -224,6 +243,7 @@ impl Card {
                 <b class="answer-letter">{letter.to_string()}</b>
                 <span>
                     {move || (state() == "right").then(|| view! { <b role="img" aria-label="Correct answer:">"✓ "</b> })}
+                    {move || (state() == "wrong").then(|| view! { <b role="img" aria-label="Wrong answer:">"✕ "</b> })}
                     <span dir="auto" inner_html=html></span>
                     {bars}
                 </span>
@@ -232,20 +252,26 @@ impl Card {
         .into_any()
     }
 
-    /// Explains the correct answer and the attendee's own, below the results.
-    fn explanation(self, answer: &Answer) -> AnyView {
-        let (index, html) = (answer.index, answer.explanation_html.clone());
+    /// Explains the correct answer and one wrong answer, below the results.
+    fn explanation(self, letter: char, answer: Answer) -> AnyView {
+        let (index, html) = (answer.index, answer.explanation_html);
         (move || {
             let subject = match self.solution.get() {
                 _ if html.is_empty() => return None,
-                Solution::Revealed(correct) if correct == index => "Why:",
-                Solution::Revealed(_) if self.counted.get() == Some(index) => "About your choice:",
-                _ => return None,
+                Solution::Revealed(correct) if correct == index => "Why:".to_owned(),
+                _ if self.explained_mistake() != Some(index) => return None,
+                _ if self.connection.is_presenter() => format!("Why not {letter}:"),
+                _ => "About your choice:".to_owned(),
             };
             Some(view! { <div class="explanation"><b>{subject}</b><div inner_html=html.clone()></div></div> })
         })
         .into_any()
     }
+}
+
+/// The index of the wrong answer with the most votes. A tie goes to the first.
+pub(crate) fn most_popular_wrong(split: &[u32], correct: usize) -> Option<usize> {
+    (0..split.len()).rev().filter(|index| *index != correct).max_by_key(|index| split[*index])
 }
 
 /// Counts the votes, and names the last few attendees who have not voted.

@@ -1,6 +1,9 @@
 //! Small views that room screens share.
 
+use gloo_timers::callback::Interval;
 use leptos::prelude::*;
+
+use crate::browser::clock::Clock;
 
 pub(crate) fn button(label: &str, on_click: impl Fn() + 'static) -> AnyView {
     let label = label.to_owned();
@@ -36,4 +39,16 @@ pub(crate) fn quoted(text: &str) -> String {
         true => format!("“\u{2068}{text}\u{2069}”"),
         false => format!("“{text}”"),
     }
+}
+
+/// The Unix time in milliseconds, updated every second until the calling view is disposed of.
+pub(crate) fn ticking_clock() -> ReadSignal<u64> {
+    let (now_ms, set_now_ms) = signal(Clock::local().now_ms());
+    StoredValue::new_local(Interval::new(1_000, move || set_now_ms.set(Clock::local().now_ms())));
+    now_ms
+}
+
+/// `4:05`
+pub(crate) fn minutes_and_seconds(ms: u64) -> String {
+    format!("{}:{:02}", ms / 60_000, ms / 1_000 % 60)
 }

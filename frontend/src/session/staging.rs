@@ -86,7 +86,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
             snapshot.emphasis.show_scripted_damage(step);
         }
         // Whether a participant in doubt is stuck can be the very question.
-        if session.waits_for_answer(step.get()) && !session.is_off_script() {
+        let open = step.get().checked_sub(1).and_then(|index| scripted.get(index));
+        let is_asked =
+            session.waits_for_answer(step.get()) || open.is_some_and(|it| it.hides_verdict);
+        if is_asked && !session.is_off_script() {
             snapshot.emphasis.consequences.retain(|consequence| !consequence.is_stuck());
         }
         snapshot

@@ -1,6 +1,7 @@
-//! Builds the runs of a question's repairs, from `attempts/SLUG.txt` and `## attempts`.
+//! Builds the runs of repairs and what-ifs, from `attempts/SLUG.txt` and `## attempts`.
 
 use super::page::Page;
+use super::talk_text::Kind;
 use super::{focus, maps, simulate};
 use crate::focus::Attempts;
 use crate::lesson::Lesson;
@@ -42,15 +43,20 @@ pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Option<Attempts>, Str
 
 fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
-    let repairs: Vec<_> = questions
+    let what_ifs = page.talk.sections().iter().filter_map(|section| match &section.kind {
+        Kind::WhatIf(id) => Some(id.clone()),
+        _ => None,
+    });
+    let ids: Vec<_> = questions
         .filter(|question| question.is_repair())
         .flat_map(|question| {
             (0..question.options.len()).map(|index| Attempts::variant(&question.id, index))
         })
+        .chain(what_ifs)
         .collect();
     let script = parse(text).map_err(|error| error.to_string())?;
-    if let Some(variant) = script.variants.iter().find(|it| !repairs.contains(&it.id)) {
-        return Err(format!("variant {} is not one of {}", variant.id, repairs.join(", ")));
+    if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
+        return Err(format!("variant {} is not one of {}", variant.id, ids.join(", ")));
     }
     let problems = simulate::problems("script", text);
     if !problems.is_empty() {
@@ -59,7 +65,7 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     // A repair runs on the map of the design that has just failed.
     let lesson_script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
-    let maps: Vec<_> = repairs.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
+    let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
     let mut steps = focus::steps(text, &page.attempts, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;

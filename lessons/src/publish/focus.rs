@@ -106,6 +106,8 @@ fn apply_to(
         ("code", _) => step.listings = directive.words(),
         ("no-tokens", "") => step.hides_tokens = true,
         ("no-timers", "") => step.hides_timers = true,
+        ("no-verdict", "") => step.hides_verdict = true,
+        ("slide", "") => step.is_slide = true,
         ("clocks", "") => step.shows_clocks = true,
         ("two-runs", "") => step.shows_two_runs = true,
         ("crash-maps", "") => step.shows_crash_maps = true,

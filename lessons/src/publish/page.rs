@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use super::directive::Directive;
 use super::front_matter::{self, Fields, list};
 use super::question;
+use super::talk_text::TalkText;
 use crate::catalogue::Part;
 use crate::checklist;
 use crate::lesson::SecondHalf;
-use crate::short::Version;
 
 /// The front matter.
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ pub(super) struct Page {
     pub(super) safeguards: Vec<String>,
     /// The presenter's notes.
     pub(super) notes: String,
-    pub(super) short_versions: BTreeMap<Version, ShortText>,
+    pub(super) talk: TalkText,
 }
 
 /// One step's prose and questions.
@@ -69,15 +69,6 @@ pub(super) struct GoalText {
     pub(super) won: String,
 }
 
-/// One of the lesson's short versions.
-#[derive(Clone, Debug, Default)]
-pub(super) struct ShortText {
-    pub(super) directives: Vec<Directive>,
-    pub(super) introduction: String,
-    pub(super) takeaways: String,
-    pub(super) notes: String,
-}
-
 /// The section that the parser is in.
 enum Section {
     Intro,
@@ -95,10 +86,7 @@ enum Section {
     Attempts,
     Safeguards,
     Notes,
-    Short(Version),
-    ShortIntroduction(Version),
-    ShortTakeaways(Version),
-    ShortNotes(Version),
+    Talk,
 }
 
 impl Page {
@@ -119,7 +107,7 @@ impl Page {
             attempts: Vec::new(),
             safeguards: Vec::new(),
             notes: String::new(),
-            short_versions: BTreeMap::new(),
+            talk: TalkText::default(),
         };
         let mut section = Section::Intro;
         for line in body.lines() {
@@ -142,17 +130,9 @@ impl Page {
         self.goals.entry(id.to_owned()).or_default()
     }
 
-    fn short(&mut self, version: Version) -> &mut ShortText {
-        self.short_versions.entry(version).or_default()
-    }
-
     fn start_section(&mut self, section: &Section, heading: &str) -> Result<Section, String> {
         use Section::*;
         let words: Vec<_> = heading.split_whitespace().collect();
-        let short = match section {
-            Short(it) | ShortIntroduction(it) | ShortTakeaways(it) | ShortNotes(it) => Some(*it),
-            _ => None,
-        };
         Ok(match (words.as_slice(), section) {
             (["variant", id], _) => Variant((*id).to_owned()),
             (["step", id], _) => {
@@ -182,8 +162,6 @@ impl Page {
             (["safeguards"], _) => Safeguards,
             (["attempts"], _) => Attempts,
             (["notes"], _) => Notes,
-            (["short"], _) => Short(Version::Short),
-            (["demo"], _) => Short(Version::Demo),
             (["#", "in", id], Step(step) | StepIn(step, _) | Question(step)) => {
                 StepIn(step.clone(), (*id).to_owned())
             }
@@ -194,9 +172,8 @@ impl Page {
                 self.step(step).questions.push(question::Question::new(id, kind));
                 Question(step.clone())
             }
-            (["#", "introduction"], _) if let Some(it) = short => ShortIntroduction(it),
-            (["#", "takeaways"], _) if let Some(it) = short => ShortTakeaways(it),
-            (["#", "notes"], _) if let Some(it) = short => ShortNotes(it),
+            (["#", part @ ..], Talk) if self.talk.start_part(part) => Talk,
+            _ if self.talk.start_section(&words)? => Talk,
             _ => return Err(format!("##{heading}: see docs/writing-a-lesson.md for the headings")),
         })
     }
@@ -213,7 +190,7 @@ impl Page {
             }
             Section::Map => self.map.get_or_insert_default().1.push(directive),
             Section::Attempts => self.attempts.push(directive),
-            Section::Short(version) => self.short(*version).directives.push(directive),
+            Section::Talk => self.talk.add_directive(directive),
             _ => {
                 return Err(format!(
                     "put @{} in the introduction, or below `## step`, `## goal`, `## map`, `## attempts` or `## short`",
@@ -241,14 +218,8 @@ impl Page {
             Section::Debrief => &mut self.debrief,
             Section::Fix => &mut self.fix,
             Section::Notes => &mut self.notes,
-            Section::ShortIntroduction(version) => &mut self.short(*version).introduction,
-            Section::ShortTakeaways(version) => &mut self.short(*version).takeaways,
-            Section::ShortNotes(version) => &mut self.short(*version).notes,
-            Section::Sources
-            | Section::Safeguards
-            | Section::Attempts
-            | Section::Map
-            | Section::Short(_)
+            Section::Talk => return self.talk.add_line(line),
+            Section::Sources | Section::Safeguards | Section::Attempts | Section::Map
                 if line.is_empty() =>
             {
                 return Ok(());
@@ -266,7 +237,6 @@ impl Page {
             Section::Attempts | Section::Map => {
                 return Err(format!("{line}: this section takes only directives"));
             }
-            Section::Short(_) => return Err(format!("{line}: put this below `### introduction`")),
         };
         text.extend([line, "\n"]);
         Ok(())

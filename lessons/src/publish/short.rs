@@ -1,117 +1,121 @@
 //! Derives a lesson's short version from its `## short` or `## demo` section.
 
-use std::collections::BTreeMap;
+mod screens;
 
 use protocol::ids::NodeId;
 
 use super::markdown::Renderer;
-use super::page::ShortText;
-use super::{SOURCES, check, estimates};
+use super::page::Page;
+use super::talk_text::Section;
+use super::{SOURCES, check, estimates, step_prose, variant_prose};
 use crate::focus::Focus;
-use crate::lesson::{Lesson, VariantHtml};
+use crate::lesson::{Lesson, SecondHalf, VariantHtml};
 use crate::script::{Command, Script, VariantFilter, parse};
-use crate::short::Version;
+
+const VOTES_MAX: usize = 2;
 
 #[derive(Default)]
 struct Selection {
-    /// The steps to keep, by variant.
-    steps: BTreeMap<String, Vec<String>>,
+    /// Each part's variant, with the steps to keep.
+    steps: Vec<(String, Vec<String>)>,
     /// The questions to keep.
     votes: Vec<String>,
-    /// New titles, by step.
-    titles: BTreeMap<String, String>,
 }
 
 pub(super) fn read(
-    version: Version,
-    text: &ShortText,
+    text: &Section,
+    page: &Page,
     full: &Lesson,
-    focus: &Focus,
+    full_focus: &Focus,
 ) -> Result<(Lesson, Focus), String> {
-    if [&text.introduction, &text.takeaways, &text.notes].iter().any(|it| it.trim().is_empty()) {
+    if ["introduction", "takeaways", "notes"].iter().any(|part| text.part(part).is_empty()) {
         return Err("add ### introduction, ### takeaways and ### notes".to_owned());
     }
     let selection = Selection::read(text)?;
-    let mut focus = Focus {
-        ending: None,
-        more_endings: Vec::new(),
-        goals: Vec::new(),
-        attempts: None,
-        ..focus.clone()
+    let mut script = selection.script(text, page, full)?;
+    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let mut lesson = Lesson {
+        intro_html: renderer.text_html(text.part("introduction")),
+        debrief_html: renderer.text_html(text.part("takeaways")),
+        steps: script.steps.iter().map(|step| step_prose(step, page, &mut renderer)).collect(),
+        variants: variant_prose(&script, page, &mut renderer),
+        then: selection.part_two(full),
+        paper: Vec::new(),
+        cases: Vec::new(),
+        sources: Vec::new(),
+        measure: None,
+        ..full.clone()
     };
-    focus.steps.retain(|step| selection.keeps(&step.variant, &step.step));
-    let mut lesson = selection.apply(text, full, &focus)?;
-    lesson.entry.slug = version.slug(&full.entry.slug);
+    selection.drop_questions(&mut script, &mut lesson);
+    screens::reword(page, &mut script, &mut lesson)?;
+    lesson.script = script.to_string();
+
+    let mut problems = renderer.problems;
+    problems.extend(check::behavior(&script, &mut lesson));
+    let texts = [&lesson.intro_html, &lesson.debrief_html];
+    if texts.iter().any(|html| estimates::pages(html).n_screens > 1) {
+        problems.push("shorten the introduction and the takeaways to one page each".to_owned());
+    }
+    if !problems.is_empty() {
+        return Err(problems.join("\n"));
+    }
+    let mut focus = screens::focus(page, &script, &lesson)?;
+    (focus.attempts, focus.what_ifs) = (full_focus.attempts.clone(), full_focus.what_ifs.clone());
+    remove_unused_nodes(&mut script, &focus);
+    lesson.script = script.to_string();
     Ok((lesson, focus))
 }
 
 impl Selection {
-    fn read(text: &ShortText) -> Result<Self, String> {
+    fn read(text: &Section) -> Result<Self, String> {
         let mut selection = Self::default();
         for directive in &text.directives {
             match (directive.name.as_str(), directive.only.0.as_slice()) {
-                ("steps", [variant]) => {
-                    _ = selection.steps.insert(variant.clone(), directive.words())
-                }
+                ("steps", [variant]) => selection.steps.push((variant.clone(), directive.words())),
                 ("votes", []) => selection.votes.extend(directive.words()),
-                ("title", []) => {
-                    let (step, title) = directive.pair()?;
-                    selection.titles.insert(step.to_owned(), title.to_owned());
-                }
-                (name, _) => {
-                    return Err(format!("@{name}: use @steps [VARIANT], @votes or @title"));
-                }
+                (name, _) => return Err(format!("@{name}: use @steps [VARIANT] or @votes")),
             }
         }
         Ok(selection)
     }
 
     fn keeps(&self, variant: &str, step: &str) -> bool {
-        self.steps.get(variant).is_some_and(|steps| steps.iter().any(|kept| kept == step))
+        self.steps.iter().any(|(own, steps)| own == variant && steps.iter().any(|it| it == step))
     }
 
-    fn apply(&self, text: &ShortText, full: &Lesson, focus: &Focus) -> Result<Lesson, String> {
-        let mut script = parse(&full.script).map_err(|error| error.to_string())?;
+    /// Part 2 starts where the full lesson's does, or else at its first step.
+    fn part_two(&self, full: &Lesson) -> Option<SecondHalf> {
+        let (variant, steps) = self.steps.get(1)?;
+        let start = SecondHalf { variant: variant.clone(), from: steps.first()?.clone() };
+        full.then.clone().filter(|then| self.keeps(&then.variant, &then.from)).or(Some(start))
+    }
+
+    /// The selected steps of the version's own script, or else of the lesson's.
+    fn script(&self, text: &Section, page: &Page, full: &Lesson) -> Result<Script, String> {
+        let extended = || {
+            // A part can end with a step that the full lesson lacks.
+            let last_steps = self.steps.iter().filter_map(|(_, steps)| steps.last());
+            let added = last_steps.filter(|id| full.step(id).is_none()).filter_map(|id| {
+                let commands = page.talk.screen(id)?.script().unwrap_or_default();
+                Some(format!("\nstep {id} \"{id}\"{commands}\n"))
+            });
+            full.script.clone() + &added.collect::<String>()
+        };
+        let source = text.script().map_or_else(extended, str::to_owned);
+        let mut script = parse(&source).map_err(|error| error.to_string())?;
         self.cut(&mut script);
         self.check_names(&script)?;
-        remove_unused_nodes(&mut script, focus);
-        let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
-        let mut lesson = Lesson {
-            intro_html: renderer.text_html(&text.introduction),
-            debrief_html: renderer.text_html(&text.takeaways),
-            then: full.then.clone().filter(|then| self.keeps(&then.variant, &then.from)),
-            paper: Vec::new(),
-            cases: Vec::new(),
-            sources: Vec::new(),
-            measure: None,
-            ..full.clone()
-        };
-        lesson.variants.retain(|variant| self.steps.contains_key(&variant.id));
-        lesson.steps.retain(|prose| script.steps.iter().any(|step| step.id == prose.id));
-        self.edit_steps(&mut script, &mut lesson);
-        lesson.script = script.to_string();
-
-        let mut problems = renderer.problems;
-        problems.extend(check::behavior(&script, &mut lesson));
-        let texts = [&lesson.intro_html, &lesson.debrief_html];
-        if texts.iter().any(|html| estimates::pages(html).n_screens > 1) {
-            problems.push("shorten the introduction and the takeaways to one page each".to_owned());
-        }
-        if problems.is_empty() { Ok(lesson) } else { Err(problems.join("\n")) }
+        Ok(script)
     }
 
     /// Removes the other steps and variants.
     fn cut(&self, script: &mut Script) {
-        // Returns whether the filtered line still applies to a variant.
-        let narrow = |VariantFilter(variants): &mut VariantFilter| {
-            let is_for_all = variants.is_empty();
-            variants.retain(|variant| self.steps.contains_key(variant));
-            is_for_all || !variants.is_empty()
-        };
-        script.variants.retain(|variant| self.steps.contains_key(&variant.id));
+        let variants: Vec<_> = self.steps.iter().map(|(variant, _)| variant.clone()).collect();
+        let narrow = |filter: &mut VariantFilter| screens::narrow(filter, &variants);
+        script.variants.retain(|variant| variants.contains(&variant.id));
         script.machines.retain_mut(|machine| narrow(&mut machine.only));
         script.steps.retain_mut(|step| {
-            let kept = self.steps.keys().filter(|variant| self.keeps(variant, &step.id));
+            let kept = variants.iter().filter(|variant| self.keeps(variant, &step.id));
             step.only.0 = kept.filter(|variant| step.only.includes(variant)).cloned().collect();
             step.predicts.retain_mut(|question| narrow(&mut question.only));
             !step.only.0.is_empty()
@@ -132,24 +136,17 @@ impl Selection {
                 return Err(format!("the script has no variant {variant} with steps {steps:?}"));
             }
         }
-        let is_step = |id: &String| script.steps.iter().any(|step| step.id == *id);
-        if let Some(id) = self.titles.keys().find(|id| !is_step(id)) {
-            return Err(format!("step {id} has a title, but is not kept"));
-        }
         let questions = || script.steps.iter().flat_map(|step| &step.predicts);
         match self.votes.iter().find(|id| questions().all(|question| question.id != **id)) {
             Some(id) => Err(format!("no kept step asks {id}")),
-            None if (1..=2).contains(&self.votes.len()) => Ok(()),
-            None => Err(format!("keep one or two votes, not {}", self.votes.len())),
+            None if self.votes.len() <= VOTES_MAX => Ok(()),
+            None => Err(format!("keep at most {VOTES_MAX} votes, not {}", self.votes.len())),
         }
     }
 
-    /// Applies the new titles, and replaces each other question with its answer's explanation.
-    fn edit_steps(&self, script: &mut Script, lesson: &mut Lesson) {
+    /// Replaces each other question with its answer's explanation.
+    fn drop_questions(&self, script: &mut Script, lesson: &mut Lesson) {
         for (step, prose) in script.steps.iter_mut().zip(&mut lesson.steps) {
-            if let Some(title) = self.titles.get(&step.id) {
-                (step.title, prose.title) = (title.clone(), title.clone());
-            }
             let text_of = |variant: &String| {
                 let dropped = step.prediction(variant).filter(|it| !self.votes.contains(&it.id));
                 let right = dropped.and_then(|question| {
@@ -185,9 +182,9 @@ mod tests {
     fn shorten(section: &str) -> Result<Lesson, String> {
         let full = crate::publish::lesson(&SOURCES[2]).unwrap();
         let (rest, _) = SOURCES[2].markdown.split_once("## short").unwrap();
-        let page = crate::publish::page::Page::parse(&format!("{rest}{section}"))?;
+        let page = Page::parse(&format!("{rest}{section}"))?;
         let focus = crate::publish::focus::read(&full, &page).unwrap();
-        Ok(read(Version::Short, &page.short_versions[&Version::Short], &full, &focus)?.0)
+        Ok(read(&page.talk.sections()[0], &page, &full, &focus)?.0)
     }
 
     #[test]
@@ -204,11 +201,10 @@ mod tests {
     fn invalid_selections_are_rejected() {
         for (from, to, problem) in [
             ("@votes", "@vote", "use @steps"),
-            (" pause", " typo", "no variant strict with steps"),
+            (" pause", " typo", "no variant unguarded with steps"),
             ("[strict]", "[typo]", "no variant typo"),
             ("@votes wakes", "@votes typo", "no kept step asks typo"),
-            ("@votes wakes", "", "one or two votes"),
-            ("@votes", "@title typo: Typo\n@votes", "step typo has a title"),
+            ("@votes wakes", "@votes wakes wakes wakes", "at most 2 votes"),
             ("works ", "", "B.balance is not known yet"),
             ("Ask.", "", "add ### introduction"),
             ("Bye.", &"Bye. ".repeat(200), "one page each"),

@@ -92,9 +92,10 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     let entries = course.lessons.iter().map(|lesson| &lesson.entry);
-    let path: Vec<_> = entries.filter(|entry| entry.in_an_hour).map(|entry| &entry.slug).collect();
-    // The code reviews, which end the path, give way to joining and to questions from the room.
-    assert_eq!(taught.collect::<Vec<_>>(), path[..path.len() - 1]);
+    let path: Vec<_> =
+        entries.filter(|entry| entry.in_an_hour).map(|entry| entry.slug.as_str()).collect();
+    // The code reviews, which end the path, give way to joining, to the map and to questions.
+    assert_eq!(taught.collect::<Vec<_>>(), [&path[..path.len() - 1], &["blast-radius"]].concat());
     let n_votes: u32 = slugs.map(|slug| course.presenter_guide.estimates[slug].n_votes).sum();
     assert!((1..=10).contains(&n_votes), "{n_votes}");
 }
@@ -110,9 +111,9 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
         let seconds = estimate.seconds(plan.is_timed_for_devices());
         assert!(seconds <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
     }
-    // Seven steps, the introduction and the takeaways.
+    // Eight steps, the introduction and the takeaways.
     let estimate = guide.estimates["the-paused-holder-short"];
-    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (9, 2, 10));
+    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (10, 2, 10));
 }
 
 #[test]
@@ -244,4 +245,16 @@ fn the_redis_recipe_opens_with_the_fenced_function_and_its_write() {
     let blocks = section.lines().filter_map(|line| line.strip_prefix("```")).step_by(2);
     let first: Vec<_> = blocks.take(2).collect();
     assert_eq!(first, ["recipe redis-lock.mjs#adjustWithRedis", "recipe adjust.mjs#fencedWrite"]);
+}
+
+#[test]
+fn what_ifs_have_unique_ids_and_spoil_only_stops_that_exist() {
+    let course = publish::Course::load().unwrap();
+    let all: Vec<_> = course.focus.iter().flat_map(|it| &it.what_ifs).collect();
+    for what_if in &all {
+        assert_eq!(all.iter().filter(|it| it.id == what_if.id).count(), 1, "{}", what_if.id);
+    }
+    for slug in all.iter().flat_map(|it| &it.spoils) {
+        assert!(course.presenter_guide.estimates.contains_key(slug), "{slug}");
+    }
 }

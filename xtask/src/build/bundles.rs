@@ -49,8 +49,14 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
     ("boot_player.js", "player.js", NODE),
 ];
 /// The scripts that the boot scripts import.
-const IMPORTS: [&str; 5] =
-    ["shell.js", "gzipped_wasm.js", "translation.js", "fetch_chunk.js", "read_chunk.js"];
+const IMPORTS: [&str; 6] = [
+    "shell.js",
+    "gzipped_wasm.js",
+    "translation.js",
+    "presenting.js",
+    "fetch_chunk.js",
+    "read_chunk.js",
+];
 
 /// Cargo's output, before it is turned into bundles.
 pub(crate) struct Compiled {

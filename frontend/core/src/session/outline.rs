@@ -13,7 +13,7 @@
 //! Any other variant has one part, and its takeaways follow its last step.
 
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script::Script;
+use lessons::script::{Script, Step};
 
 /// The kind of page that is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,11 +42,17 @@ pub enum Part {
     Two,
 }
 
-/// A step's heading where no step counter names the part. Part 2 repeats titles from Part 1.
-pub fn step_heading(part: Option<Part>, title: &str) -> String {
-    match part {
-        Some(Part::Two) => format!("Part 2: {title}"),
-        _ => title.to_owned(),
+/// A step's heading where no step counter names the part. If Part 2 repeats a step, it says what differs.
+pub fn step_heading(
+    outline: Option<&Outline>,
+    script: &Script,
+    variant: &str,
+    step: &Step,
+) -> String {
+    let is_repeat = outline.is_some_and(|it| it.second == variant && step.only.includes(&it.first));
+    match script.variants.iter().find(|it| is_repeat && it.id == variant) {
+        Some(variant) => format!("{}: {}", variant.title, step.title),
+        None => step.title.clone(),
     }
 }
 

@@ -202,6 +202,16 @@ impl Game {
         });
     }
 
+    /// Whether the diagram is in an animation.
+    pub(crate) fn is_playing(self) -> bool {
+        self.lab.view.is_playing()
+    }
+
+    /// Jumps to the end of the animation.
+    pub(crate) fn skip(self) {
+        self.lab.view.skip();
+    }
+
     pub(crate) fn undo(self) {
         self.change(&|place| _ = place.moves_mut().pop());
     }

@@ -4,6 +4,7 @@ use std::slice;
 
 use frontend_core::playback::{Playback, Snapshot};
 use lessons::focus::StepFocus;
+use protocol::object::Operation;
 use protocol::trace::TraceKind;
 use search::challenge::View;
 
@@ -16,6 +17,7 @@ pub(crate) fn stage(
 ) -> Snapshot {
     let step = step.and_then(|step| view.replay.steps.get(step));
     log.stage(&mut staged, step.map(|step| step.id.as_str()), &[]);
+    staged.emphasis.scenario_start = opening_write_end(log).unwrap_or(0);
     staged.hide_timers();
     staged.emphasis.hides_epochs = !view.has_epochs;
     staged.emphasis.has_no_operator = true;
@@ -27,6 +29,17 @@ pub(crate) fn stage(
         staged.emphasis.show_damage(node, label);
     }
     staged
+}
+
+/// The end of the write that gives a ledger its balance. It would look like a move without a lease.
+fn opening_write_end(log: &Playback) -> Option<usize> {
+    let setup = || log.events().take_while(|event| event.kind.step().is_none());
+    let is_write = setup().find_map(|event| match &event.kind {
+        TraceKind::RequestSent { operation, .. } => Some(operation == Operation::Write.as_str()),
+        _ => None,
+    })?;
+    let reply = setup().position(|event| matches!(event.kind, TraceKind::ReplyReceived { .. }))?;
+    is_write.then_some(reply + 1)
 }
 
 /// Our participants never decide alone, so a wrong fix's script has a client send them a heuristic

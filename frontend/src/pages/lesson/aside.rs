@@ -2,8 +2,10 @@
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
+use lessons::talk::WhatIf;
 
-use super::{attempt, crash_maps, repaired, two_runs};
+use super::{attempt, crash_maps, repaired, two_runs, what_if};
+use crate::room::context::InRoom;
 use crate::session::Session;
 
 #[derive(Clone, PartialEq, Eq)]
@@ -12,6 +14,7 @@ pub(super) enum Aside {
     Repair(String),
     /// The right repair, which the step after this one runs.
     Repaired(usize),
+    WhatIf(WhatIf),
     TwoRuns,
     CrashMaps,
 }
@@ -23,7 +26,11 @@ impl Aside {
         focus: Focus,
         tray: RwSignal<bool>,
     ) -> Memo<Option<Self>> {
+        let room = use_context::<InRoom>();
         Memo::new(move |_| {
+            if let Some(shown) = room.and_then(|room| what_if::shown(room, &focus)) {
+                return Some(Self::WhatIf(shown));
+            }
             let step = session.step.get();
             if tray.get() {
                 return None;
@@ -46,9 +53,10 @@ impl Aside {
 
     pub(super) fn view(self, session: Session, focus: Focus) -> AnyView {
         match self {
-            Self::Repair(variant) => attempt::figure_and_code(focus, &variant).into_any(),
+            Self::Repair(variant) => attempt::repair(focus, &variant).into_any(),
             Self::Repaired(step) => repaired::figure(session, &focus, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), focus),
+            Self::WhatIf(shown) => what_if::screen(focus, shown).into_any(),
             Self::TwoRuns => two_runs::figure(),
         }
     }

@@ -1,4 +1,4 @@
-//! The run of a repair, in the simulator. It takes the place of the lesson's diagram and code.
+//! A simulated repair or what-if, which takes the place of the lesson's diagram and code.
 
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
@@ -14,7 +14,7 @@ use crate::session::Session;
 use crate::session::staging::{Staged, staged};
 
 /// The learner knows the story, so it plays faster than a step.
-const PACE: f64 = 0.25;
+const REPAIR_PACE: f64 = 0.25;
 
 /// The variant of the attempts' script that runs an option, if our objects can run it.
 pub(super) fn variant(focus: &Focus, question: &str, option: usize) -> Option<String> {
@@ -22,32 +22,53 @@ pub(super) fn variant(focus: &Focus, question: &str, option: usize) -> Option<St
     focus.attempts.as_ref()?.steps.iter().any(|step| step.variant == variant).then_some(variant)
 }
 
-pub(super) fn figure_and_code(mut focus: Focus, variant: &str) -> Option<AnyView> {
-    let attempts = focus.attempts.take()?;
-    focus.steps = attempts.steps;
-    provide_context(focus.clone());
-    let session = Session::new(Role::Learner, parse(&attempts.script).ok()?);
-    session.open(Record::after(variant, 1), Runtime::Simulator, Intent::Look);
-    let has_run = Memo::new(move |_| session.n_run.get() == 1 && !session.is_busy());
-    Effect::new(move |_| {
-        if has_run.get() {
-            session.replay_step();
-            session.pace.set(PACE);
+pub(super) fn repair(focus: Focus, variant: &str) -> Option<AnyView> {
+    Some(Run::start(focus, variant, REPAIR_PACE)?.view(None))
+}
+
+pub(super) struct Run {
+    pub(super) session: Session,
+    pub(super) is_playing: Memo<bool>,
+    staged: Staged,
+    focus: Focus,
+}
+
+impl Run {
+    pub(super) fn start(mut focus: Focus, variant: &str, pace: f64) -> Option<Self> {
+        let attempts = focus.attempts.take()?;
+        focus.steps = attempts.steps;
+        provide_context(focus.clone());
+        let session = Session::new(Role::Learner, parse(&attempts.script).ok()?);
+        session.open(Record::after(variant, 1), Runtime::Simulator, Intent::Look);
+        let has_run = Memo::new(move |_| session.n_run.get() == 1 && !session.is_busy());
+        Effect::new(move |_| {
+            if has_run.get() {
+                session.replay_step();
+                session.pace.set(pace);
+            }
+        });
+        let staged = staged(session, session.step.into(), session.cursor.into());
+        let is_playing = Memo::new(move |_| {
+            staged.caption.read().is_none() && session.lab_error.read().is_none()
+        });
+        Some(Self { session, is_playing, staged, focus })
+    }
+
+    /// The diagram and the code. A what-if has a `question`, which Present mode shows above them.
+    pub(super) fn view(self, question: Option<String>) -> AnyView {
+        let Self { session, is_playing, staged: Staged { snapshot, caption, .. }, focus } = self;
+        let subject = if question.is_some() { "what-if" } else { "repair" };
+        let caption = Signal::derive(move || match session.lab_error.get() {
+            Some(_) => Some(SIMULATOR_FAILED.to_owned()),
+            None => caption.get().or(Some(format!("Running this {subject}…"))),
+        });
+        view! {
+            <section class="figure attempt" id="stage" aria-label=format!("Simulated run of the {subject}") aria-busy=move || is_playing.get().to_string()>
+                <Diagram playback=session.playback snapshot caption picture=picture::plain() />
+                {question.map(|question| view! { <h2 class="presented serif">{question}</h2> })}
+            </section>
+            {code(session, focus)}
         }
-    });
-    let Staged { snapshot, caption, .. } =
-        staged(session, session.step.into(), session.cursor.into());
-    let is_running =
-        move || (caption.read().is_none() && session.lab_error.read().is_none()).to_string();
-    let caption = Signal::derive(move || match session.lab_error.get() {
-        Some(_) => Some(SIMULATOR_FAILED.to_owned()),
-        None => caption.get().or(Some("Running this repair…".to_owned())),
-    });
-    let view = view! {
-        <section class="figure attempt" id="stage" aria-label="Simulated run of the repair" aria-busy=is_running>
-            <Diagram playback=session.playback snapshot caption picture=picture::plain() />
-        </section>
-        {code(session, focus)}
-    };
-    Some(view.into_any())
+        .into_any()
+    }
 }

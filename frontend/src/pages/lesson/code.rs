@@ -22,8 +22,9 @@ pub(super) fn code(session: Session, focus: Focus) -> AnyView {
     // The setup and earlier scenarios ran other code.
     let start = Memo::new(move |_| {
         let (focus, variant) = (focus.read_value(), session.variant.get());
-        let is_start =
-            |step: &usize| focus.step(&variant, *step).is_some_and(|it| it.starts_scenario);
+        let is_start = |step: &usize| {
+            focus.step(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide)
+        };
         session.end_of_step((1..=session.step.get()).rfind(is_start).unwrap_or(1) - 1)
     });
     let is_new = move || {

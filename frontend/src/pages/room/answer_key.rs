@@ -26,3 +26,14 @@ pub(super) fn answer_key(question: Question, totals: Signal<Option<Vec<u32>>>) -
     }
     .into_any()
 }
+
+/// The correct answer in one line.
+pub(super) fn correct_answer(Question { answers, correct, .. }: Question) -> Option<AnyView> {
+    let (letter, answer) = lettered(answers).find(|(_, answer)| Some(answer.index) == correct)?;
+    let line = view! {
+        <p class="correct-answer">
+            <b>"Answer"</b> <b class="answer-letter">{letter.to_string()}</b> <span dir="auto" inner_html=answer.html></span>
+        </p>
+    };
+    Some(line.into_any())
+}

@@ -72,7 +72,7 @@ fn page(room: InRoom, game: Game) -> AnyView {
     let slots = Slots {
         toolbar: view! {
             <RoomMenu connection />
-            {is_presenter.then(|| view! { <PresentButton is_on=presents /> })}
+            {(is_presenter || presents.get_untracked()).then(|| view! { <PresentButton is_on=presents /> })}
         }
         .into_any(),
         notices: view! { <RoomNotices connection /><PollingNotice /> }.into_any(),

@@ -6,6 +6,7 @@ use protocol::room::{ATTENDEES_MAX, POLLING_ATTENDEES_MAX};
 
 use crate::client::reconnect::ConnectionState;
 use crate::room::connection::{CloseReason, RoomConnection};
+use crate::room::notices::TALK_GONE;
 use crate::room::widgets::button;
 
 /// Shows `page` from the first room state until the connection closes permanently.
@@ -15,9 +16,10 @@ pub(super) fn unless_closed(
 ) -> AnyView {
     let status = Memo::new(move |_| (connection.closed.get(), connection.state.read().is_some()));
     let warning = move || {
-        (connection.link.get() == ConnectionState::Lost).then_some(
-            "The room is not responding. Check your connection. This page keeps retrying.",
-        )
+        (connection.link.get() == ConnectionState::Lost).then_some(match connection.has_devices {
+            true => "The room is not responding. Check your connection. This page keeps retrying.",
+            false => TALK_GONE,
+        })
     };
     (move || match status.get() {
         (Some(reason), _) => explain(connection, reason),

@@ -7,20 +7,23 @@ use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::script::{self, Script, Step};
+use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
+use super::key_diagram::diagram_after;
+use super::screens::{self, Screen, opening_script};
+use super::{challenge, closing, lobby, what_ifs};
 use crate::chunks::lazy_view;
 use crate::client::lesson;
-use crate::loading::load_latest;
+use crate::loading::{Loading, load_latest};
 use crate::pages::challenge::load as load_challenge;
-use crate::pages::room::challenge;
-use crate::pages::room::screens::{self, JOIN_SCRIPT, Screen, closing_script};
 use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
 use crate::room::forecast;
+use crate::room::material::Material;
 use crate::room::position::variant_id;
 use crate::room::question::Question;
-use crate::room::widgets::{button, plain_text};
+use crate::room::widgets::{button, plain_text, prose};
 
 #[derive(Clone, PartialEq, Eq)]
 enum Source {
@@ -50,6 +53,11 @@ pub(super) struct CurrentStop {
     pub(super) position: Memo<Option<(String, usize)>>,
     /// The screens of a lesson or a scenario.
     screens: Memo<Option<Vec<Screen>>>,
+    /// The what-if on the projector.
+    pub(super) what_if: Memo<Option<WhatIf>>,
+    has_ended: Memo<bool>,
+    /// The plan's lessons, once it has ended.
+    presented: Loading<Material>,
 }
 
 impl CurrentStop {
@@ -90,7 +98,26 @@ impl CurrentStop {
             }
             _ => script.read().as_ref().map(screens::of_scenario),
         });
-        Self { connection, stop, source, retry, script, position, screens }
+        let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
+        let presented = closing::material(connection);
+        let what_if = Memo::new(move |_| match &*source.read() {
+            Some(Ok(Source::Lesson(_, focus))) => {
+                focus.what_if(connection.replay()?.as_str()).cloned()
+            }
+            _ => Some(presented.read().as_ref()?.what_if(connection.replay()?.as_str())?.1.clone()),
+        });
+        Self {
+            connection,
+            stop,
+            source,
+            retry,
+            script,
+            position,
+            screens,
+            what_if,
+            has_ended,
+            presented,
+        }
     }
 
     pub(super) fn title(self) -> String {
@@ -99,8 +126,9 @@ impl CurrentStop {
             (Some(Ok(Source::Challenge(it))), _) => format!("Challenge: {}", it.summary.title),
             (_, Some(Stop { content: Content::Question(_), .. })) => "Question".to_owned(),
             (_, Some(stop)) => stop.title,
-            _ if self.connection.workshop.read().has_ended => "The workshop has ended".to_owned(),
-            _ => "Join screen".to_owned(),
+            _ if self.connection.workshop.read().has_ended => "Closing slide".to_owned(),
+            _ if self.connection.has_devices => "Join screen".to_owned(),
+            _ => "Title slide".to_owned(),
         }
     }
 
@@ -134,6 +162,53 @@ impl CurrentStop {
         Some(read(all, screens::index_at(all, &variant, step)?))
     }
 
+    pub(super) fn screen_number(self) -> Option<String> {
+        self.with_screens(|all, index| screens::number(index, all))
+    }
+
+    /// Whether the stop is past its introduction, and its screens have notes of their own.
+    pub(super) fn has_screen_notes(self) -> bool {
+        self.with_screens(|all, index| index > 0 && all.iter().any(|it| it.notes.is_some()))
+            .unwrap_or(false)
+    }
+
+    /// The what-ifs that the audience's screens have raised so far, latest first, and in groups with
+    /// a heading. `None` if the stop has none at all.
+    pub(super) fn what_ifs(self) -> Option<Vec<(String, Vec<WhatIf>)>> {
+        if let Some(material) = &*self.presented.read() {
+            return Some(what_ifs::of_lessons(material)).filter(|groups| !groups.is_empty());
+        }
+        let (plan, skipped) =
+            (self.connection.plan.read(), self.connection.presentation.read().skipped.clone());
+        let next = self.connection.workshop.read().position.map_or(0, |index| index + 1);
+        let later =
+            plan.stops.iter().enumerate().skip(next).filter(|(index, _)| !skipped.contains(index));
+        let later: Vec<_> = later.map(|(_, stop)| stop.clone()).collect();
+        self.with_screens(|all, index| {
+            let group = |(heading, is_current): (&str, bool)| {
+                let seen = all[..=index].iter().rev();
+                let part = seen.filter(|it| (it.variant == all[index].variant) == is_current);
+                (
+                    heading.to_owned(),
+                    part.flat_map(|screen| what_ifs::unspoiling(screen, &later)).collect(),
+                )
+            };
+            let groups = [("Likely questions", true), ("About the first run", false)].map(group);
+            all.iter().any(|it| !it.what_ifs.is_empty()).then(|| groups.into())
+        })?
+    }
+
+    /// A simulation of the diagram that the projector's step ends with.
+    pub(super) fn preview(self) -> Option<AnyView> {
+        let Source::Lesson(lesson, focus) = self.source.get()?.ok()? else { return None };
+        let screen = self.with_screens(|all, index| all[index].clone())?;
+        let is_shown = screen.is_drawn
+            && screen.question.is_none()
+            && !focus.shows_anatomy
+            && self.what_if.read().is_none();
+        is_shown.then(|| untrack(|| diagram_after(&lesson.script, &focus, &screen)))
+    }
+
     /// The share of this stop that is still to come, without and with the open screen.
     pub(super) fn share_left(self) -> RangeInclusive<f64> {
         let progress = match &*self.source.read() {
@@ -148,9 +223,17 @@ impl CurrentStop {
 
     pub(super) fn text(self) -> Option<AnyView> {
         let connection = self.connection;
+        if let Some(WhatIf { question, answer_html, .. }) = self.what_if.get() {
+            return Some(view! { <h3>{question}</h3> {prose(&answer_html)} }.into_any());
+        }
         let Some(stop) = self.stop.get() else {
-            let has_ended = connection.workshop.read().has_ended;
-            return Some(plain_text(if has_ended { closing_script(true) } else { JOIN_SCRIPT }));
+            if self.has_ended.get() {
+                return Some(closing::on_remote(connection));
+            }
+            let slide = (!connection.has_devices).then(|| lobby::title_slide(connection));
+            return Some(
+                view! { {plain_text(opening_script(connection.has_devices))} {slide} }.into_any(),
+            );
         };
         Some(match (stop.content, self.source.get()) {
             (Content::Slide(text), _) => plain_text(&text),
@@ -163,7 +246,10 @@ impl CurrentStop {
                 let retry = button("Try again", move || self.retry.notify());
                 view! { <p role="alert">{problem}</p> {retry} }.into_any()
             }
-            _ => self.with_screens(|all, index| all[index].text())?,
+            _ => self.with_screens(|all, index| match all[index].revealed_html() {
+                Some(html) if connection.workshop.read().is_revealed => all[index].with_text(html),
+                _ => all[index].script(),
+            })?,
         })
     }
 }

@@ -7,6 +7,7 @@ use protocol::room::plan::{Choices, Content, Stop};
 
 use super::course::with_course;
 use super::credentials::PRESENT;
+use super::current_stop::CurrentStop;
 use super::lobby::{lesson_list, script_link};
 use super::notes::current_notes;
 use super::plan_editor::{Editor, plan_editor};
@@ -14,6 +15,7 @@ use super::presenter_notes::presenter_notes;
 use super::results::{download_on_arrival, export_button};
 use super::schedule::stop_list;
 use super::stop_form::{StopForm, discard_draft};
+use super::{speaker_window, what_ifs};
 use crate::browser::scroll;
 use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
@@ -117,11 +119,22 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             {open("Change lesson", Panel::Lessons)}
         }
     };
+    // A remote has these on its page.
+    let speaker_aids = move || {
+        (connection.identity != Identity::Remote).then(|| {
+            let stop = CurrentStop::new(connection);
+            view! {
+                {speaker_window::offer(connection)}
+                {what_ifs::list(connection, stop)}
+                {presenter_notes(connection, stop)}
+            }
+        })
+    };
     if !connection.has_devices {
         return view! {
+            {speaker_aids()}
             {stop_list(connection)}
             <div class="room-actions">{interruptions()}</div>
-            {presenter_notes(connection, true)}
             <div class="room-actions">
                 {open("Edit plan", Panel::Plan)}
                 {script_link(connection)}
@@ -129,7 +142,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
                 {go("End talk", Target::End)}
                 <a class="button" href="/room">"Leave"</a>
             </div>
-            {connection.addresses.help()}
+            <Show when=move || connection.workshop.read().has_ended>{connection.addresses.help()}</Show>
         }
         .into_any();
     }
@@ -150,7 +163,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
                 {go("Show the join screen", Target::Lobby)}
                 {go("End workshop", Target::End)}
             </div>
-            {(connection.identity != Identity::Remote).then(|| presenter_notes(connection, true))}
+            {speaker_aids()}
             <Volunteers connection clients />
         </Show>
         <Show when=move || connection.is_host()>

@@ -95,7 +95,7 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
                         "Start the 10-minute demo"
                     </button>
                     <p class="soft">
-                        "Full screen, from a clicker. The audience needs no phones. "
+                        "On a projector or a video call. The audience needs no phones. "
                         <a href=script::built_in_url(DEMO_MINUTES)>"Read its script"</a> ", or "
                         <a href=format!("/room/{TALK}")>"present another plan"</a> " this way."
                     </p>

@@ -8,6 +8,7 @@ use crate::components::keys::{self, KeyAction};
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
 use crate::room::advance::Advance;
+use crate::room::attendee_bar::RaiseHandButton;
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
@@ -60,7 +61,15 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
         false => paging::follow_presenter(connection),
     }
     paging::scroll_with_arrow_keys();
-    on_press(room, presents, Callback::new(move |pressed| press(connection, pressed)));
+    on_press(
+        room,
+        presents,
+        Callback::new(move |pressed| {
+            if !room.press_in_replay(pressed) {
+                press(connection, pressed);
+            }
+        }),
+    );
     // People are still joining during an opening slide.
     let is_opening =
         connection.workshop.with_untracked(|now| now.position == Some(0) && !now.is_aside);
@@ -78,6 +87,9 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
             <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div>{join_code}</main>
             <div class="lesson-notices"><RoomNotices connection /><PollingNotice /></div>
             {is_presenter.then(|| bar(connection))}
+            {(kind == "slide" && !is_presenter).then(|| view! {
+                <footer class="transport room-bar" aria-label="Room"><RaiseHandButton connection /></footer>
+            })}
         </div>
     }
     .into_any()

@@ -1,4 +1,4 @@
-//! A still of a script after one of its steps, for a plan's script and an attendee's notes.
+//! A still of a script after one of its steps, for printed notes and the speaker window.
 
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::session::machine::{Intent, Role, Runtime};
@@ -16,11 +16,13 @@ use crate::session::staging::{Staged, staged};
 
 /// The diagram after `screen` of the script `text`, if it is a key diagram.
 pub(super) fn key_diagram(text: &str, focus: &Focus, screen: &Screen) -> Option<AnyView> {
-    screen.has_key_diagram.then(|| {
-        let (text, focus, variant, step) =
-            (text.to_owned(), focus.clone(), screen.variant.clone(), screen.step);
-        view! { <Simulated text focus variant step /> }.into_any()
-    })
+    screen.has_key_diagram.then(|| diagram_after(text, focus, screen))
+}
+
+pub(super) fn diagram_after(text: &str, focus: &Focus, screen: &Screen) -> AnyView {
+    let (text, focus, variant, step) =
+        (text.to_owned(), focus.clone(), screen.variant.clone(), screen.step);
+    view! { <Simulated text focus variant step /> }.into_any()
 }
 
 #[component]

@@ -7,7 +7,7 @@ use super::course::{Course, with_course};
 use super::frame::frame;
 use super::plan_editor::{BuiltInPlans, Editor};
 use super::schedule::summary;
-use super::script;
+use super::{script, speaker_window, stop};
 use crate::room::connection::{Panel, RoomConnection};
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
@@ -38,6 +38,10 @@ fn choices(connection: RoomConnection) -> AnyView {
         "" => "A talk without phones".to_owned(),
         title => title.to_owned(),
     };
+    let opening = match connection.has_devices {
+        true => view! { <Invitation connection /> }.into_any(),
+        false => title_slide(connection),
+    };
     let is_host = connection.is_host();
     let setup = with_course(move |course| {
         view! {
@@ -50,10 +54,21 @@ fn choices(connection: RoomConnection) -> AnyView {
     view! {
         {connection.has_devices.then(|| view! { <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p> })}
         <h1 class="serif">{title}</h1>
-        {connection.has_devices.then(|| view! { <Invitation connection /> })}
+        {opening}
+        <Show when=move || !connection.has_speaker_window.get()>{speaker_window::offer(connection)}</Show>
         <div class="room-setup" data-ready=move || (connection.workshop.read().n_stops > 0).then_some("")>{setup}</div>
     }
     .into_any()
+}
+
+/// The text below the title of a built-in talk.
+pub(super) fn title_slide(connection: RoomConnection) -> AnyView {
+    with_course(move |course| {
+        (move || {
+            Some(stop::slide(course.guide.read_value().slides.get(&connection.plan.read().title)?))
+        })
+        .into_any()
+    })
 }
 
 /// Summarizes the room's plan, or offers the built-in ones.

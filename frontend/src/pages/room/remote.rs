@@ -1,42 +1,54 @@
-//! `/room/{code}/lead`: the presenter's remote. It shows what the projector must not.
+//! `/room/{code}/lead`: the presenter's remote, on a phone or in a speaker window. It shows what the
+//! audience must not see.
 
 mod clock;
-mod stop;
-mod what_if;
+mod controls;
+mod faults;
 
 use leptos::prelude::*;
-use protocol::room::{ClientMessage, Press, SoloAttendee, name_of};
+use protocol::ids::Label;
+use protocol::room::{SoloAttendee, name_of};
 
-use super::answer_key::answer_key;
+use super::answer_key::{answer_key, correct_answer};
 use super::closed::{message, unless_closed};
 use super::course::with_course;
 use super::credentials::{reload_on_forget, reload_on_presenter_link, tab_key};
+use super::current_stop::CurrentStop;
 use super::dialogs::Dialogs;
 use super::lobby::plan_choice;
 use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
-use super::results;
 use super::schedule::stop_list;
+use super::{DEMO, TALK, results, talk, what_ifs};
+use crate::browser::screen::{Viewer, set_viewer};
 use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::polling_notice::PollingNotice;
 use crate::components::toolbar::Toolbar;
-use crate::room::advance::Advance;
 use crate::room::connection::RoomConnection;
 use crate::room::forecast::Forecast;
 use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::storage::{self, Identity};
+use crate::room::talk::speaker;
 use crate::room::volunteers::Volunteers;
 use crate::room::vote::{tip, turnout, vote_again};
-use stop::CurrentStop;
-
-/// The ID of the element with the presenter's notes and the answers' reasons.
-const DISCUSSION: &str = "discussion";
 
 #[component]
 pub(crate) fn RemotePage(code: String) -> impl IntoView {
-    set_title("Presenter remote");
+    set_title("Speaker notes (don't share)");
+    if [DEMO, TALK].contains(&code.as_str()) {
+        return match speaker::connect(&code) {
+            Some(connection) => {
+Effect::new(move |_| talk::preload(&connection.plan.read()));
+unless_closed(connection, move || remote(connection))
+}
+            None => message(
+                "This window has no talk",
+                view! { <p>"Open " <a href=format!("/room/{code}")>"the talk"</a> ", and press S there."</p> }.into_any(),
+            ),
+        };
+    }
     reload_on_presenter_link();
     let key = tab_key(&code).or_else(|| storage::saved_key(&code));
     if key.is_some() {
@@ -55,69 +67,87 @@ pub(crate) fn RemotePage(code: String) -> impl IntoView {
 }
 
 fn remote(connection: RoomConnection) -> AnyView {
+    set_viewer(Some(Viewer::Speaker));
+    controls::listen_to_clicker(connection);
     let stop = CurrentStop::new(connection);
     let clients =
         Memo::new(move |_| stop.script.get().map(|script| script.cast.clients).unwrap_or_default());
-    let question = Memo::new(move |_| stop.question());
+    let question = Memo::new(move |_| stop.question().filter(|_| stop.what_if.read().is_none()));
     let pending_vote =
         Memo::new(move |_| Some(question.get().filter(|_| !stop.shows_verdict())?.correct));
-    let is_discussing = move || pending_vote.read().is_some() && !connection.is_voting_open();
     let forecast = clock::forecast(connection, stop);
-    let what_if = Memo::new(move |_| connection.presentation.get().projection.what_if);
-    let is_what_if = Memo::new(move |_| what_if.read().is_some());
+    let faults = Memo::new(move |_| connection.presentation.get().projection.what_if);
+    let shows_faults = Memo::new(move |_| faults.read().is_some());
     let screen = Memo::new(move |_| {
         let attempt = connection.presentation.read().projection.attempt.clone();
-        let place = (connection.workshop.read().visit, stop.position.get(), attempt);
-        (is_discussing() && !is_what_if.get(), place, what_if.get().map(|it| it.is_running))
+        let place =
+            (connection.workshop.with(|now| (now.visit, now.is_revealed)), stop.position.get());
+        (place, attempt, connection.replay(), faults.get().map(|it| it.is_running))
     });
-    // Each screen starts at its text, and moves on to the notes and the answers when voting closes.
-    Effect::new(move |_| match screen.get() {
-        (true, ..) => scroll::page_to(DISCUSSION),
-        (false, ..) => window().scroll_to_with_x_and_y(0.0, 0.0),
+    Effect::new(move |_| {
+        screen.track();
+        window().scroll_to_with_x_and_y(0.0, 0.0);
     });
-    let fenced = move || {
-        let n = connection.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
-        (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
+    // A phone has no room for a preview, and need not download the simulator.
+    let is_wide =
+        window().match_media("(width >= 48rem)").ok().flatten().is_some_and(|it| it.matches());
+    let has_what_ifs = Memo::new(move |_| stop.what_ifs().is_some());
+    let can_inject = move || {
+        stop.position.read().is_some()
+            && !has_what_ifs.get()
+            && !shows_faults.get()
+            && !controls::is_unreachable(connection)
     };
-    let presenter = move || Some(format!("Presenter: {} · ", name_of(connection.presenter()?)));
-    let can_ask =
-        move || stop.position.read().is_some() && !is_what_if.get() && !is_unreachable(connection);
-    let totals = Signal::derive(move || connection.poll()?.split);
-    let controls = move || match is_what_if.get() {
-        true => what_if::return_button(connection),
+    let totals =
+        Signal::derive(move || connection.poll().filter(|_| connection.has_devices)?.split);
+    let controls = move || match shows_faults.get() {
+        true => faults::return_button(connection),
         false => {
-            let status = move || pending_vote.get().map(|it| vote_status(connection, it, forecast));
-            view! { {status} {buttons(connection)} }.into_any()
+            let status = move || {
+                pending_vote
+                    .get()
+                    .filter(|_| connection.has_devices)
+                    .map(|it| vote_status(connection, it, forecast))
+            };
+            view! { {status} {controls::buttons(connection)} }.into_any()
         }
     };
     view! {
-        <Toolbar><RoomMenu connection /></Toolbar>
+        <Toolbar crumb=view! { <p class="crumb"><b>"Speaker notes"</b></p> }.into_any()><RoomMenu connection /></Toolbar>
         <main id="main" class="lead-page" tabindex="-1">
             <div class="lead-clock">
+                {clock::elapsed(connection)}
                 {clock::finish_time(connection, forecast)}
-                <Show when=can_ask>{what_if::open_button(connection)}</Show>
+                <Show when=move || has_what_ifs.get()>
+                    <button class="button lead-jump" type="button" on:click=|_| scroll::page_to(what_ifs::LIST)>"What if…"</button>
+                </Show>
+                <Show when=can_inject>{faults::open_button(connection)}</Show>
                 {clock::skip_button(connection, forecast)}
             </div>
-            <h1 class="serif">{move || stop.title()}</h1>
-            <Show when=move || is_what_if.get()>
-                {what_if::panel(connection, Signal::derive(move || what_if.get().unwrap_or_default()))}
-            </Show>
-            <div hidden=is_what_if>
-                <h2 class="sr-only">"Script"</h2>
-                <div class="lead-script" data-testid="script">{move || stop.text()}</div>
-                <div id=DISCUSSION>
-                    {presenter_notes(connection, false)}
+            <div class="lead-notes">
+                <header><h1 class="serif">{move || stop.title()}</h1> <span class="soft">{move || stop.screen_number()}</span></header>
+                <Show when=move || shows_faults.get()>
+                    {faults::panel(connection, Signal::derive(move || faults.get().unwrap_or_default()))}
+                </Show>
+                <div hidden=shows_faults>
+                    <h2 class="sr-only">"Script"</h2>
+                    {move || correct_answer(question.get()?)}
+                    <div class="lead-script" data-testid="script">{move || stop.text()}</div>
+                    {presenter_notes(connection, stop)}
+                    {is_wide.then_some(move || stop.preview())}
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
+                <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
+                <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
+                    {with_course(move |course| plan_choice(Editor::new(connection, course)))}
+                </Show>
             </div>
-            <Show when=move || connection.workshop.read().has_ended>{results::summary(connection)}</Show>
-            <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
-                {with_course(move |course| plan_choice(Editor::new(connection, course)))}
-            </Show>
-            <Volunteers connection clients />
-            {move || solo_attendees(connection, stop)}
-            {stop_list(connection)}
-            <p class="soft">{presenter} {move || connection.head_count()} {fenced}</p>
+            <div class="lead-side">
+                {what_ifs::list(connection, stop)}
+                {connection.has_devices.then(|| attendees(connection, stop, clients))}
+                <h2 class="eyebrow room-heading" hidden=move || connection.plan.read().stops.is_empty()>"Stops"</h2>
+                {stop_list(connection)}
+            </div>
             <div class="lead-buttons">
                 <RoomNotices connection />
                 <PollingNotice />
@@ -125,6 +155,20 @@ fn remote(connection: RoomConnection) -> AnyView {
             </div>
         </main>
         <Dialogs connection clients />
+    }
+    .into_any()
+}
+
+fn attendees(connection: RoomConnection, stop: CurrentStop, clients: Memo<Vec<Label>>) -> AnyView {
+    let fenced = move || {
+        let n = connection.state.with(|state| state.as_ref().map_or(0, |state| state.n_fenced));
+        (n > 0).then(|| format!(" · messages ignored from stale connections: {n}"))
+    };
+    let presenter = move || Some(format!("Presenter: {} · ", name_of(connection.presenter()?)));
+    view! {
+        <Volunteers connection clients />
+        {move || solo_attendees(connection, stop)}
+        <p class="soft">{presenter} {move || connection.head_count()} {fenced}</p>
     }
     .into_any()
 }
@@ -148,31 +192,6 @@ fn vote_status(
             <p role="status">{text}</p>
             {move || can_revote.get().then(|| vote_again(connection))}
         </div>
-    }
-    .into_any()
-}
-
-fn is_unreachable(connection: RoomConnection) -> bool {
-    !connection.is_connected() || connection.is_presenter_away()
-}
-
-/// Back and Next, as the presenter's page describes them.
-fn buttons(connection: RoomConnection) -> AnyView {
-    let press = move |press| move |_| connection.send(&ClientMessage::Press(press));
-    let is_unreachable = move || is_unreachable(connection);
-    let cannot_advance =
-        move || is_unreachable() || Advance::without_script(connection) == Advance::Nothing;
-    let cue = Memo::new(move |_| connection.presentation.read().projection.cue.clone());
-    let reopens = move || cue.get().is_some_and(|cue| cue.back_reopens);
-    view! {
-        <p class="lead-cue" data-testid="cue">
-            {move || Some(cue.get().filter(|_| !cannot_advance())?.effect)}
-            {move || (reopens() && !is_unreachable()).then_some(" Back reopens voting.")}
-        </p>
-        <button class="button" type="button" disabled=is_unreachable on:click=press(Press::Back)>"Back"</button>
-        <button class="button primary" type="button" disabled=cannot_advance on:click=press(Press::Next)>
-            {move || cue.get().map_or("Next".to_owned(), |cue| cue.label)}
-        </button>
     }
     .into_any()
 }

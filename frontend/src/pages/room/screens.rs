@@ -9,24 +9,25 @@ use lessons::html::plain_text;
 use lessons::lesson::Lesson;
 use lessons::listing::Listing;
 use lessons::script::{self, Script};
+use lessons::talk::{Notes, WhatIf};
 
 use crate::components::code_card::code_card;
 use crate::room::question::Question;
 use crate::room::widgets::prose;
 
-/// What to say before the first stop.
-pub(super) const JOIN_SCRIPT: &str = "Ask attendees to scan the QR code on the projector. They \
-    need no account, and vote under an assigned name. Press Start on time, because that starts the \
-    clock. Latecomers can still join.";
-
-/// What to say after the last stop.
-pub(super) fn closing_script(has_devices: bool) -> &'static str {
+/// What to do before the first stop.
+pub(super) fn opening_script(has_devices: bool) -> &'static str {
     match has_devices {
         true => {
-            "Read out the hardest question, which the remote lists, and repeat its answer. Ask \
-             everyone to select Download notes. The link opens the full course."
+            "Ask attendees to scan the QR code on the projector. They need no account, and vote \
+             under an assigned name. Press Start on time, because that starts the clock. Latecomers \
+             can still join."
         }
-        false => "The link opens the full course, in which anyone can cause these failures.",
+        false => {
+            "Share or project the talk's window, and keep the speaker window to yourself. Your \
+             clicker works in both, and B blanks the screen. On a call, have the audience vote by \
+             typing a letter in the chat. Start also starts the clock."
+        }
     }
 }
 
@@ -41,9 +42,12 @@ pub(super) struct Screen {
     /// The code beside the diagram, if it differs from the previous screen's.
     listings: Vec<Listing>,
     pub(super) question: Option<Question>,
+    pub(super) notes: Option<Notes>,
+    /// The questions that this screen raises.
+    pub(super) what_ifs: Vec<WhatIf>,
     pub(super) estimate: Estimate,
     /// Whether the step runs any command.
-    is_drawn: bool,
+    pub(super) is_drawn: bool,
     /// Whether the diagram after this step is printed.
     pub(super) has_key_diagram: bool,
 }
@@ -58,6 +62,8 @@ impl Screen {
             html: html.to_owned(),
             listings: Vec::new(),
             question: None,
+            notes: None,
+            what_ifs: Vec::new(),
             estimate: Estimate::text(&plain_text(html)),
             is_drawn: false,
             has_key_diagram: false,
@@ -66,19 +72,35 @@ impl Screen {
 
     /// The heading, the text and the code.
     pub(super) fn text(&self) -> AnyView {
-        let card = |Listing { title, lines, .. }: &Listing| {
-            let lines = lines.iter().map(|line| {
-                view! { <li class:fix=line.is_fix><span class="code" inner_html=line.html.clone()></span></li> }
-            });
-            code_card(title.clone(), None, ().into_any(), lines.collect_view().into_any())
-        };
+        self.with_text(&self.html)
+    }
+
+    /// The same, but with the presenter's notes if the screen has any.
+    pub(super) fn script(&self) -> AnyView {
+        self.with_text(self.notes.as_ref().map_or(&self.html, |notes| &notes.html))
+    }
+
+    /// What to say once the answer is revealed.
+    pub(super) fn revealed_html(&self) -> Option<&str> {
+        let notes = self.notes.as_ref().filter(|_| self.question.is_some())?;
+        Some(notes.revealed_html.as_str()).filter(|html| !html.is_empty())
+    }
+
+    pub(super) fn with_text(&self, html: &str) -> AnyView {
         view! {
             <h3>{self.heading.clone()}</h3>
-            {prose(&self.html)}
-            {self.listings.iter().map(card).collect_view()}
+            {prose(html)}
+            {self.listings.iter().map(listing).collect_view()}
         }
         .into_any()
     }
+}
+
+pub(super) fn listing(Listing { title, lines, .. }: &Listing) -> AnyView {
+    let lines = lines.iter().map(|line| {
+        view! { <li class:fix=line.is_fix><span class="code" inner_html=line.html.clone()></span></li> }
+    });
+    code_card(title.clone(), None, ().into_any(), lines.collect_view().into_any())
 }
 
 /// A scenario's introduction and steps.
@@ -118,8 +140,7 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
                 let listings: Vec<_> =
                     focus.listings_at(variant, step).into_iter().cloned().collect();
                 let is_new = std::mem::replace(&mut shown, listings.clone()) != listings;
-                let part = outline.as_ref().and_then(|outline| outline.part(variant));
-                let screen = step_screen(lesson, focus, &script, variant, part, step)?;
+                let screen = step_screen(lesson, focus, &script, variant, outline.as_ref(), step)?;
                 Some(Screen { listings: if is_new { listings } else { Vec::new() }, ..screen })
             }
             Page::Takeaways => text("Key takeaways", &lesson.debrief_html),
@@ -133,7 +154,7 @@ fn step_screen(
     focus: &Focus,
     script: &Script,
     variant: &str,
-    part: Option<Part>,
+    outline: Option<&Outline>,
     number: usize,
 ) -> Option<Screen> {
     let step = script.steps_of(variant).nth(number - 1)?;
@@ -141,12 +162,32 @@ fn step_screen(
     let lead_in = lesson.lead_in(variant, &step.id).unwrap_or_default();
     let html = [lead_in, &prose.html, prose.in_variant(variant).unwrap_or_default()].concat();
     let question = step.prediction(variant).and_then(|asked| prose.prediction(&asked.id));
-    let is_review = focus.step(variant, number).is_some_and(|step| step.is_review);
+    let own = focus.step(variant, number);
+    let is_review = own.is_some_and(|step| step.is_review);
+    let mut notes = own.and_then(|step| step.notes.clone());
+    if let Some(notes) = notes.as_mut().filter(|_| own.is_some_and(|step| step.is_slide)) {
+        notes.html.insert_str(0, &html);
+    }
+    let is_raised = |WhatIf { from, .. }: &&WhatIf| match from
+        .iter()
+        .find(|(variant, step)| focus.has_step(variant, step))
+    {
+        Some((own_variant, own_step)) => own_variant == variant && *own_step == step.id,
+        None => from.is_empty() && number == 1 && variant == script.default_variant(),
+    };
     Some(Screen {
+        notes,
+        what_ifs: focus.what_ifs.iter().filter(is_raised).cloned().collect(),
         question: question.map(Question::from_prediction),
         estimate: Estimate::step(question.is_some(), is_review),
         is_drawn: step.lines.iter().any(|line| line.only.includes(variant)),
-        ..Screen::new(variant, number, Page::Step, &step_heading(part, &prose.title), &html)
+        ..Screen::new(
+            variant,
+            number,
+            Page::Step,
+            &step_heading(outline, script, variant, step),
+            &html,
+        )
     })
 }
 
@@ -156,6 +197,11 @@ pub(super) fn index_at(screens: &[Screen], variant: &str, step: usize) -> Option
     screens.iter().position(|screen| {
         screen.variant == variant && (screen.step >= step || screen.page == Page::Takeaways)
     })
+}
+
+/// How the remote and the printed script refer to the screen at `index`.
+pub(super) fn number(index: usize, screens: &[Screen]) -> String {
+    format!("Screen {} of {}", index + 1, screens.len())
 }
 
 /// The key diagrams are the latest one at each question, and the last one.
@@ -205,7 +251,20 @@ mod tests {
         let drawn = screens.iter().filter(|screen| screen.has_key_diagram);
         let drawn: Vec<_> = drawn.map(|screen| (screen.variant.as_str(), screen.step)).collect();
         assert_eq!(drawn, [("unguarded", 4), ("strict", 4)]);
-        assert_eq!(screens[6].heading, "Part 2: B takes over");
-        assert!(screens[7].heading.starts_with("Part 2: "), "{}", screens[7].heading);
+        assert_eq!(screens[7].heading, "With a fence: B deposits $20");
+    }
+
+    #[test]
+    fn every_step_of_the_demo_and_the_hour_has_its_own_notes() {
+        let plans = COURSE.plans.iter().filter(|plan| [10, 60].contains(&plan.minutes));
+        let slugs: Vec<_> =
+            plans.flat_map(|it| &it.stops).filter_map(|it| it.lesson.as_deref()).collect();
+        for (slug, screens) in all().filter(|(slug, _)| slugs.contains(slug)) {
+            for screen in screens.iter().filter(|screen| screen.page == Page::Step) {
+                assert!(screen.notes.is_some(), "{slug}: {}", screen.heading);
+                assert_eq!(screen.revealed_html().is_some(), screen.question.is_some(), "{slug}");
+            }
+            assert!(screens.iter().any(|screen| !screen.what_ifs.is_empty()), "{slug}");
+        }
     }
 }

@@ -15,14 +15,14 @@ use super::course::{Course, with_course};
 use super::key_diagram::key_diagram;
 use super::presenter_notes::notes_of;
 use super::schedule::summary;
-use super::screens::{self, JOIN_SCRIPT, Screen, closing_script};
-use super::{TALK, challenge};
+use super::screens::{self, Screen, opening_script};
+use super::{TALK, challenge, closing, what_ifs};
 use crate::browser::tab_title::set_title;
 use crate::chunks::lazy_view;
 use crate::loading::start_loading;
 use crate::room::material::Material;
 use crate::room::question::Question;
-use crate::room::widgets::{button, plain_text};
+use crate::room::widgets::{button, plain_text, prose};
 
 const NO_DEVICES: &str = "no-devices";
 const DAMAGED: &str =
@@ -103,7 +103,7 @@ impl Writer<'_> {
         let mut minute = 0;
         let stops = plan.stops.iter().zip(1..).map(|(stop, number)| {
             minute += stop.minutes;
-            self.stop(stop, number, minute)
+            self.stop(stop, number, minute, &plan.stops[number..])
         });
         let stops: Vec<_> = stops.collect();
         let voting = match self.has_devices {
@@ -118,15 +118,17 @@ impl Writer<'_> {
                 "In a lesson, each small heading is one screen. Press Next to open it, and talk while \
                  it plays. A press during an animation only skips to its end. " {voting}
             </p>
-            {self.has_devices.then(|| view! { <h2 class="serif">"Before you start"</h2> {plain_text(JOIN_SCRIPT)} })}
+            <h2 class="serif">"Before you start"</h2>
+            {plain_text(opening_script(self.has_devices))}
+            {self.guide.slides.get(&plan.title).map(|text| plain_text(text))}
             {stops}
             <h2 class="serif">"Closing slide"</h2>
-            {plain_text(closing_script(self.has_devices))}
+            {closing::in_print(plan, self.guide, self.has_devices)}
         }
         .into_any()
     }
 
-    fn stop(&self, stop: &Stop, number: usize, until_minute: u32) -> AnyView {
+    fn stop(&self, stop: &Stop, number: usize, until_minute: u32, later: &[Stop]) -> AnyView {
         let optional = if stop.is_optional { " · skip it if you are late" } else { "" };
         let time =
             format!("Stop {number} · minute {} to {until_minute}", until_minute - stop.minutes);
@@ -139,13 +141,13 @@ impl Writer<'_> {
             <section>
                 <header><p class="eyebrow">{time} {optional}</p><h2 class="serif">{stop.title.clone()}</h2></header>
                 {notes}
-                {self.content(stop)}
+                {self.content(stop, later)}
             </section>
         }
         .into_any()
     }
 
-    fn content(&self, stop: &Stop) -> AnyView {
+    fn content(&self, stop: &Stop, later: &[Stop]) -> AnyView {
         match &stop.content {
             Content::Slide(text) => plain_text(text),
             Content::Question(choices) => {
@@ -156,14 +158,14 @@ impl Writer<'_> {
                     .into_any()
             }
             Content::Scenario(text) => match script::parse(text) {
-                Ok(script) => all(&screens::of_scenario(&script), text, &Focus::default()),
+                Ok(script) => all(&screens::of_scenario(&script), text, &Focus::default(), later),
                 Err(error) => plain_text(&format!("The scenario's script is invalid: {error}.")),
             },
-            Content::Lesson(slug) => self.lesson(slug.as_str()),
+            Content::Lesson(slug) => self.lesson(slug.as_str(), later),
         }
     }
 
-    fn lesson(&self, slug: &str) -> AnyView {
+    fn lesson(&self, slug: &str, later: &[Stop]) -> AnyView {
         if let Some(text) = self.material.challenge(slug).cloned() {
             let has_devices = self.has_devices;
             return lazy_view!(
@@ -175,17 +177,24 @@ impl Writer<'_> {
         }
         match self.material.lesson_with_focus(slug) {
             Some((lesson, focus)) => {
-                all(&screens::of_lesson(lesson, focus, None), &lesson.script, focus)
+                all(&screens::of_lesson(lesson, focus, None), &lesson.script, focus, later)
             }
             None => plain_text("The course no longer has this lesson."),
         }
     }
 }
 
-fn all(screens: &[Screen], script: &str, focus: &Focus) -> AnyView {
-    let one = |screen: &Screen| {
+fn all(screens: &[Screen], script: &str, focus: &Focus, later: &[Stop]) -> AnyView {
+    let one = |(index, screen): (usize, &Screen)| {
         let question = screen.question.clone().map(|it| answer_key(it, Signal::default()));
-        view! { {screen.text()} {question} {key_diagram(script, focus, screen)} }
+        view! {
+            <p class="eyebrow screen-number">{screens::number(index, screens)}</p>
+            {screen.script()}
+            {question}
+            {key_diagram(script, focus, screen)}
+            {screen.revealed_html().map(prose)}
+            {what_ifs::in_print(&what_ifs::unspoiling(screen, later))}
+        }
     };
-    screens.iter().map(one).collect_view().into_any()
+    screens.iter().enumerate().map(one).collect_view().into_any()
 }

@@ -1,4 +1,4 @@
-//! The screen for each kind of stop, and the closing screen.
+//! The screen for each kind of stop.
 
 use leptos::prelude::*;
 use lessons::article::{Article, Section};
@@ -6,20 +6,18 @@ use protocol::ids::Name;
 use protocol::room::plan::{Choices, Content, Stop};
 
 use super::frame::{frame, unavailable};
-use super::notes::current_notes;
-use super::{challenge, closed, results, scenario};
+use super::{challenge, closed, scenario};
 use crate::chunks::lazy_view;
 use crate::client::api;
 use crate::client::lesson;
 use crate::components::experiment;
 use crate::loading::{load_into, start_loading};
 use crate::pages::lesson::LessonPlayer;
-use crate::room::addresses::for_typing;
 use crate::room::catalog::{is_challenge, kind};
-use crate::room::context::{InRoom, Role};
+use crate::room::context::InRoom;
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};
-use crate::room::widgets::{button, plain_text};
+use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView {
     let kind = kind(&content);
@@ -40,7 +38,7 @@ pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView
 }
 
 /// Each paragraph and each line is an element, so that a page can break between them.
-fn slide(text: &str) -> AnyView {
+pub(super) fn slide(text: &str) -> AnyView {
     let lines: Vec<_> = text.lines().collect();
     let paragraphs = lines.split(|line| line.trim().is_empty()).filter(|lines| !lines.is_empty());
     let line = |line: &&str| view! { <span dir="auto">{format!("{line}\n")}</span> };
@@ -113,30 +111,4 @@ fn article(slug: Name) -> AnyView {
         }
     })
     .into_any()
-}
-
-pub(super) fn closing(room: InRoom) -> AnyView {
-    let connection = room.connection;
-    let takeaway = match room.role {
-        Role::Presenter => {
-            let url = connection.addresses.url("/".to_owned());
-            let reminder = "Select Download notes on your device before you leave.";
-            view! {
-                {connection.has_devices.then(|| plain_text(reminder))}
-                <div class="invitation" data-testid="course-link">
-                    {connection.addresses.qr("/".to_owned())}
-                    <p class="slide-text">
-                        "Continue with the full course:\n"
-                        <a href=url target="_blank">{move || url.get().map(|url| for_typing(&url))}</a>
-                    </p>
-                </div>
-                {(connection.is_host() && connection.has_devices).then(|| results::summary(connection))}
-            }
-            .into_any()
-        }
-        _ => current_notes(connection),
-    };
-    let title =
-        if connection.has_devices { "The workshop has ended" } else { "Now break it yourself" };
-    frame(room, "closing", view! { <h1 class="serif">{title}</h1> {takeaway} }.into_any())
 }

@@ -3,7 +3,6 @@
 use futures_util::future::{join_all, join3};
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;
-use protocol::room::Target;
 use protocol::room::plan::{Content, Plan};
 use wasm_bindgen_futures::spawn_local;
 
@@ -35,7 +34,6 @@ pub(super) fn demo_page() -> AnyView {
         let connection = talk::open(DEMO, plan.unwrap_or_default());
         if connection.workshop.read().visit == 0 {
             keep_presenting();
-            connection.go(Target::Next);
         }
         present(connection)
     })
@@ -49,7 +47,7 @@ fn present(connection: RoomConnection) -> AnyView {
 }
 
 /// Downloads everything that the plan's stops need. A stop that lacks a file says so when it opens.
-fn preload(plan: &Plan) {
+pub(super) fn preload(plan: &Plan) {
     let files = plan.stops.iter().filter_map(|stop| match &stop.content {
         Content::Lesson(slug) => Some(lesson_file(slug.as_str())),
         Content::Article(slug) => Some(format!("/articles/{slug}.json")),

@@ -1,12 +1,13 @@
 //! Describes what Next does in a lesson or a scenario.
 
 use frontend_core::session::machine::Press;
-use frontend_core::session::outline::{Page, Part};
+use frontend_core::session::outline::{Page, Part, step_heading};
 use leptos::prelude::*;
 use protocol::room::plan::Content;
 
 use crate::room::advance::Advance;
 use crate::room::context::InRoom;
+use crate::room::projection::{FINISH_EFFECT, FINISH_LABEL};
 use crate::room::widgets::quoted;
 use crate::session::Session;
 
@@ -32,7 +33,7 @@ pub(super) fn describe(room: InRoom, session: Session) -> (&'static str, String)
                 return (advance.label(), advance.effect(connection));
             }
         },
-        Press::Wait | Press::Skip => (label, "only skips the animation, because a step is running"),
+        Press::Wait | Press::Skip => (FINISH_LABEL, FINISH_EFFECT),
         Press::Run if session.awaits_manual_delivery(session.step.get()) => {
             (label, "releases the held message and plays this step")
         }
@@ -51,9 +52,9 @@ fn part_two(session: Session) -> Option<String> {
     let (outline, script) = (session.outline()?, session.script());
     let variant = outline.variant(Part::Two);
     let step = script.steps_of(variant).nth(outline.n_shared)?;
-    let rerun = if outline.n_shared > 0 { ", reruns the earlier steps" } else { "" };
     let action = if step.prediction(variant).is_some() { "opens a vote on" } else { "plays" };
-    Some(format!("starts Part 2{rerun} and {action} {}", quoted(&step.title)))
+    let heading = step_heading(Some(&outline), &script, variant, step);
+    Some(format!("starts the story again, and {action} {}", quoted(&heading)))
 }
 
 fn opening(session: Session, step: usize) -> String {

@@ -11,6 +11,8 @@ use crate::browser::storage;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::{next, paper};
+use crate::room::catalog::without_subtitle;
+use crate::room::context::InRoom;
 use crate::session::Session;
 
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
@@ -21,10 +23,15 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let offers_variants = lesson.then.is_none() && !entry.is_story()
         || !storage::finished(&entry.slug).is_empty()
         || *session.variant.read_untracked() != session.script().default_variant();
+    // A room has its own order, and a subtitle can give away the answer of its vote.
+    let (place, title) = match use_context::<InRoom>() {
+        Some(_) => (None, without_subtitle(&entry.title)),
+        None => (Some(entry.place()), entry.title.as_str()),
+    };
     view! {
         <div class="introduction">
-            <p class="eyebrow">{entry.place()}</p>
-            <h1 class="serif">{entry.title.clone()}</h1>
+            {place.map(|place| view! { <p class="eyebrow">{place}</p> })}
+            <h1 class="serif">{title.to_owned()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>
             {offers_variants.then(|| view! { <VariantSwitch session=session lesson=lesson.clone() /> })}
             <button

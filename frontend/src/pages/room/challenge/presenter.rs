@@ -1,6 +1,7 @@
 //! The presenter's side of a challenge: what Next and Back do, and what the room is told.
 
 use leptos::prelude::*;
+use lessons::estimate::Estimate;
 use protocol::room::{self, Bookmark, PresenterPosition, Press, Request, Target};
 
 use super::standings::standings;
@@ -10,10 +11,12 @@ use crate::pages::room::frame::on_press;
 use crate::room::advance::Advance;
 use crate::room::connection::RoomConnection;
 use crate::room::context::InRoom;
-use crate::room::projection::cue;
+use crate::room::forecast::MINUTE_MS;
+use crate::room::projection::{FINISH_EFFECT, FINISH_LABEL, cue};
 use crate::room::question::letter;
 use crate::room::storage::Scope;
-use crate::room::widgets::count;
+use crate::room::vote;
+use crate::room::widgets::{count, minutes_and_seconds, ticking_clock};
 
 /// Resumes the attempt and keeps the room informed. Returns the text that replaces the score.
 pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<String>> {
@@ -46,8 +49,22 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
         }
     });
     let standings = standings(connection, game.slug());
+    let now_ms = ticking_clock();
+    let time_left = move || {
+        let is_planned = connection.workshop.read().stop.as_ref()?.minutes > 0;
+        let started_at_ms =
+            connection.presentation.read().stop_started_at_ms.filter(|_| is_planned)?;
+        let allowed_ms = u64::from(Estimate::CHALLENGE.activity_minutes) * MINUTE_MS;
+        let left_ms = allowed_ms.saturating_sub(now_ms.get().saturating_sub(started_at_ms));
+        game.place
+            .read()
+            .attack
+            .is_empty()
+            .then(|| format!(" · {} left", minutes_and_seconds(left_ms)))
+    };
     Signal::derive(move || match connection.has_devices {
-        true => votes_for_fix(connection, game).or_else(|| Some(standings.get())),
+        true => votes_for_fix(connection, game)
+            .or_else(|| Some(standings.get() + &time_left().unwrap_or_default())),
         false => Some(String::new()),
     })
 }
@@ -74,11 +91,10 @@ fn votes_for_fix(connection: RoomConnection, game: Game) -> Option<String> {
     Some(format!("Fix {} got {} of {total}", letter(index), poll.split?.get(index)?))
 }
 
-/// The index of the wrong fix with the most votes. A tie goes to the first.
 fn most_popular_wrong(connection: RoomConnection, game: Game) -> usize {
-    let split = connection.poll().and_then(|poll| poll.split).unwrap_or_default();
-    let wrong = (0..game.fixes().len()).rev().filter(|index| *index != right_fix(game));
-    wrong.max_by_key(|index| split.get(*index).copied()).unwrap_or(0)
+    let split = connection.poll().and_then(|poll| poll.split);
+    let split = split.unwrap_or_else(|| vec![0; game.fixes().len()]);
+    vote::most_popular_wrong(&split, right_fix(game)).unwrap_or(0)
 }
 
 fn right_fix(game: Game) -> usize {
@@ -95,6 +111,8 @@ fn check_fix(game: Game, index: usize) {
 enum Action {
     /// The model checker is still searching.
     Wait,
+    /// Jump to the end of an animation that the next screen would replace.
+    Finish,
     Play(String),
     /// Return to the last state that has a win.
     Rewind(usize),
@@ -109,6 +127,7 @@ impl Action {
         match game.screen.get() {
             // A failed model checker must not strand a presenter who only has a clicker.
             _ if game.has_checker_failed() => Self::Room(Advance::NextStop),
+            Screen::Attack if game.view.read().is_won && game.is_playing() => Self::Finish,
             Screen::Attack if game.view.read().is_won => Self::OpenVote,
             Screen::Attack => game.advice().map_or(Self::Wait, |advice| {
                 let next = advice.win.and_then(|win| win.into_iter().next());
@@ -124,6 +143,7 @@ impl Action {
             },
             Screen::Verdict(fix) | Screen::Retry(fix) => match game.holds(&fix) {
                 None => Self::Wait,
+                Some(_) if game.is_playing() => Self::Finish,
                 Some(false) => Self::Check(right_fix(game)),
                 Some(true) => Self::Room(Advance::NextStop),
             },
@@ -133,6 +153,7 @@ impl Action {
     fn label(&self) -> &'static str {
         match self {
             Self::Wait | Self::Rewind(_) => "Next",
+            Self::Finish => FINISH_LABEL,
             Self::Play(_) => "Next move",
             Self::OpenVote => "Vote on the fix",
             Self::Check(_) => "Check a fix",
@@ -144,6 +165,7 @@ impl Action {
     fn effect(&self, connection: RoomConnection, game: Game) -> String {
         match self {
             Self::Wait => "takes effect when the model checker has finished".to_owned(),
+            Self::Finish => FINISH_EFFECT.to_owned(),
             Self::Play(_) => match game.place.read().attack.len() {
                 0 => "starts to give away the solution".to_owned(),
                 n_moves => format!("plays move {}", n_moves + 1),
@@ -175,6 +197,7 @@ pub(super) fn controls(room: InRoom, game: Game, presents: RwSignal<bool>) -> An
         }
         match action.get() {
             Action::Wait => return,
+            Action::Finish => game.skip(),
             Action::Play(id) => game.play(&id),
             Action::Rewind(n_moves) => game.rewind(n_moves),
             Action::OpenVote => game.show(Screen::Fixes),
@@ -192,7 +215,7 @@ pub(super) fn controls(room: InRoom, game: Game, presents: RwSignal<bool>) -> An
     on_press(room, presents, Callback::new(press));
     view! {
         <button class="button" type="button" data-testid="back" on:click=move |_| press(Press::Back)>"Back"</button>
-        <button class="button primary" type="button" data-testid="next" on:click=move |_| press(Press::Next)>
+        <button class="button primary" type="button" data-testid="next" data-walking=move || (action.get() == Action::Finish).then_some("") on:click=move |_| press(Press::Next)>
             {move || action.read().label()}
         </button>
     }

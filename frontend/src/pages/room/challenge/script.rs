@@ -30,8 +30,8 @@ pub(in crate::pages::room) fn on_remote(
         let right_fix = find_fix(challenge, &challenge.right_fix)
             .map(|(letter, fix)| with_code(&format!("The right fix is {letter}: {}.", fix.title)));
         view! {
-            <p role="status"><b>{standings(connection, challenge.summary.slug.clone())}</b></p>
-            <div hidden=move || !played.read().is_empty()>{task(challenge, true)}</div>
+            <p role="status" hidden=!connection.has_devices><b>{standings(connection, challenge.summary.slug.clone())}</b></p>
+            <div hidden=move || !played.read().is_empty()>{task(challenge, connection.has_devices)}</div>
             {solution(challenge, Solution::new(&challenge.summary.slug, played))}
             <p class="soft"><b>"Don't say this before the vote. "</b> {right_fix}</p>
         }
@@ -95,7 +95,7 @@ fn verdict(challenge: &Challenge, id: &str) -> Option<AnyView> {
     let result = if id == challenge.right_fix { "holds" } else { "fails" };
     let text = view! {
         <h3>{with_code(&format!("Fix {letter} {result}: {}", fix.title))}</h3>
-        <p class="soft">"The projector plays an attack on the changed code. Let it finish."</p>
+        <p class="soft">"The projector plays an attack on the changed code."</p>
         {prose(&fix.explanation_html)}
     };
     Some(text.into_any())

@@ -1,26 +1,20 @@
-//! The expected finish time, and the stop to skip in order to finish on time.
+//! The time spent, the expected finish time, and the stop to skip in order to finish on time.
 
-use gloo_timers::callback::Interval;
 use leptos::prelude::*;
 
-use super::stop::CurrentStop;
-use crate::browser::clock::{Clock, time_of_day};
+use crate::browser::clock::time_of_day;
+use crate::pages::room::current_stop::CurrentStop;
 use crate::pages::room::schedule::{current_stop, set_skipped};
 use crate::room::connection::RoomConnection;
 use crate::room::forecast::{Forecast, Progress};
-use crate::room::widgets::{button, quoted};
-
-const TICK_MS: u32 = 5_000;
+use crate::room::widgets::{button, minutes_and_seconds, quoted, ticking_clock};
 
 /// `None` without a plan, and after the workshop has ended.
 pub(super) fn forecast(connection: RoomConnection, stop: CurrentStop) -> Memo<Option<Forecast>> {
-    let tick = Trigger::new();
-    // Disposing of the remote cancels the timer.
-    StoredValue::new_local(Interval::new(TICK_MS, move || tick.notify()));
+    let now_ms = ticking_clock();
     Memo::new(move |_| {
-        tick.track();
         let (plan, presentation) = (connection.plan.read(), connection.presentation.read());
-        let now_ms = Clock::local().now_ms();
+        let now_ms = now_ms.get();
         let progress = Progress {
             stops: &plan.stops,
             skipped: &presentation.skipped,
@@ -31,6 +25,17 @@ pub(super) fn forecast(connection: RoomConnection, stop: CurrentStop) -> Memo<Op
         };
         progress.forecast(now_ms).filter(|_| !connection.workshop.read().has_ended)
     })
+}
+
+pub(super) fn elapsed(connection: RoomConnection) -> AnyView {
+    let now_ms = ticking_clock();
+    let timer = move || {
+        let spent_ms = now_ms.get().saturating_sub(connection.backstage().started_at_ms?);
+        Some(
+            view! { <b role="timer" aria-label="Time since the start">{minutes_and_seconds(spent_ms)}</b> },
+        )
+    };
+    timer.into_any()
 }
 
 pub(super) fn finish_time(connection: RoomConnection, forecast: Memo<Option<Forecast>>) -> AnyView {

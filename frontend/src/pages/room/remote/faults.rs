@@ -1,4 +1,4 @@
-//! Answers a "What if…?" from the room: injects a fault on the projector, and says what happened.
+//! At a stop without what-ifs, injects a fault on the projector, and says what happened.
 
 use leptos::prelude::*;
 use protocol::room::presentation::{Fault, PresentationRequest, WhatIf, WhatIfCommand};
@@ -14,7 +14,7 @@ fn send(connection: RoomConnection, command: WhatIfCommand) {
 }
 
 pub(super) fn open_button(connection: RoomConnection) -> AnyView {
-    button("What if…", move || send(connection, WhatIfCommand::Offer))
+    button("Inject a fault", move || send(connection, WhatIfCommand::Offer))
 }
 
 /// Takes the place of Back and Next.
@@ -41,7 +41,7 @@ pub(super) fn panel(connection: RoomConnection, what_if: Signal<WhatIf>) -> AnyV
         _ => "Choose a fault. Going back to the talk undoes it.".into_any(),
     };
     view! {
-        <section class="lead-what-if" aria-label="What if">
+        <section class="lead-what-if" aria-label="Faults">
             <p role="status">{status}</p>
             <div class="fault-list"><div>{move || faults.get().into_iter().map(entry).collect_view()}</div></div>
         </section>

@@ -4,7 +4,7 @@ use lessons::script::parse;
 
 use super::*;
 use crate::explain::why;
-use crate::test_logs::{play, shortest_win};
+use crate::test_logs::{play, scripted_talks, shortest_win};
 
 fn read(log: &Playback, snapshot: &Snapshot, frame: (f64, f64), reading: Reading) -> Grid {
     Grid::new(log, snapshot, View { reading, ..view(frame) })
@@ -31,6 +31,23 @@ fn the_lost_update_and_its_fenced_replay_fit_whole() {
             assert_in_order(&rows, &["A to Ledger: read: $100", "A: pauses", "A: resumes", result]);
         }
     }
+}
+
+#[test]
+fn a_projector_shows_all_the_rows_of_each_step_and_what_if() {
+    // The drawing beside the widest code at 1280×720, before it is enlarged.
+    // A review has no title above its diagram.
+    let frame = |is_review| (600.0, if is_review { 445.0 } else { 412.0 });
+    let mut cut_off = Vec::new();
+    for run in scripted_talks() {
+        for (step, snapshot) in run.steps.iter().zip(run.snapshots()) {
+            let grid = Grid::new(&run.log, &snapshot, view(frame(step.is_review)));
+            if step.picture.is_none() && grid.above().iter().any(|entry| entry.is_in_step) {
+                cut_off.push(format!("{} {}", run.name, step.step));
+            }
+        }
+    }
+    assert!(cut_off.is_empty(), "{cut_off:#?}");
 }
 
 #[test]

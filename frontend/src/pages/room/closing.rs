@@ -1,0 +1,176 @@
+//! The screen after the last stop: what to do at work, and where to continue.
+
+use leptos::prelude::*;
+use lessons::focus::Focus;
+use lessons::plan::PresenterGuide;
+use lessons::short::full_slug;
+use lessons::talk::{Closing, WhatIf};
+use protocol::room::plan::{Content, Plan};
+
+use super::course::with_course;
+use super::frame::{frame, on_press};
+use super::notes::current_notes;
+use super::results;
+use super::screens::listing;
+use crate::components::toolbar::Toolbar;
+use crate::loading::{Loading, load_latest};
+use crate::pages::lesson::what_if;
+use crate::room::addresses::for_typing;
+use crate::room::connection::RoomConnection;
+use crate::room::context::{InRoom, Role};
+use crate::room::material::Material;
+use crate::room::menu::{RoomMenu, replay_bar};
+use crate::room::present_mode::{PresentButton, present_mode};
+use crate::room::widgets::{plain_text, prose};
+
+const ENDED: &str = "The workshop has ended";
+
+/// The plan's lessons, while the room is at its closing slide. Their what-ifs answer the last questions.
+pub(super) fn material(connection: RoomConnection) -> Loading<Material> {
+    let material = Loading::new(None);
+    let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
+    Effect::new(move |_| {
+        // Retry after every reconnect.
+        connection.session.track();
+        material.set(None);
+        let stops = connection.plan.get().stops;
+        if has_ended.get() {
+            load_latest(
+                material,
+                async move { Material::for_stops(&stops).await.unwrap_or_default() },
+            );
+        }
+    });
+    material
+}
+
+pub(super) fn screen(room: InRoom) -> AnyView {
+    let material = material(room.connection);
+    let shown = Memo::new(move |_| {
+        let id = room.connection.replay().filter(|_| room.role == Role::Presenter)?;
+        material
+            .read()
+            .as_ref()?
+            .what_if(id.as_str())
+            .map(|(focus, it)| (focus.clone(), it.clone()))
+    });
+    (move || match shown.get() {
+        Some((focus, shown)) => untrack(|| replay(room, focus, shown)),
+        None => untrack(|| last_page(room)),
+    })
+    .into_any()
+}
+
+fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
+    let presents = present_mode();
+    room.project(None, Signal::default());
+    on_press(room, presents, Callback::new(move |press| _ = room.press_in_replay(press)));
+    view! {
+        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
+            <Toolbar crumb=view! { <p class="crumb"><b>"A simulated replay"</b></p> }.into_any()>
+                <RoomMenu connection=room.connection />
+                <PresentButton is_on=presents />
+            </Toolbar>
+            <main id="main" class="lesson" data-what-if="" tabindex="-1">{what_if::screen(focus, shown)}</main>
+            {replay_bar(room)}
+        </div>
+    }
+    .into_any()
+}
+
+fn last_page(room: InRoom) -> AnyView {
+    let connection = room.connection;
+    let body = match room.role {
+        Role::Presenter => view! {
+            {with_course(move |course| (move || slide(connection, &course.guide.read_value())).into_any())}
+            {(connection.is_host() && connection.has_devices).then(|| results::summary(connection))}
+        }
+        .into_any(),
+        _ => view! { <h1 class="serif">{ENDED}</h1> {current_notes(connection)} }.into_any(),
+    };
+    frame(room, "closing", body)
+}
+
+/// What the plan's lessons advise, apart from the stops that `is_skipped`.
+fn closings<'a>(
+    plan: &Plan,
+    guide: &'a PresenterGuide,
+    is_skipped: impl Fn(usize) -> bool,
+) -> Vec<&'a Closing> {
+    let mut all = Vec::new();
+    for (index, stop) in plan.stops.iter().enumerate() {
+        if let Content::Lesson(slug) = &stop.content
+            && let Some(closing) = guide.closings.get(full_slug(slug.as_str()))
+            && !is_skipped(index)
+            && !all.contains(&closing)
+        {
+            all.push(closing);
+        }
+    }
+    all
+}
+
+fn presented(connection: RoomConnection, guide: &PresenterGuide) -> Vec<&Closing> {
+    closings(&connection.plan.read(), guide, |index| {
+        connection.presentation.read_untracked().skipped.contains(&index)
+    })
+}
+
+fn advice(closings: &[&Closing]) -> AnyView {
+    prose(&closings.iter().map(|it| it.advice_html.as_str()).collect::<String>())
+}
+
+/// The function as the last lesson has left it.
+fn code(closings: &[&Closing]) -> Option<AnyView> {
+    let last = closings.iter().rfind(|it| !it.listings.is_empty())?;
+    Some(last.listings.iter().map(listing).collect_view().into_any())
+}
+
+fn slide(connection: RoomConnection, guide: &PresenterGuide) -> AnyView {
+    let closings = presented(connection, guide);
+    let title = if closings.is_empty() { "Thank you" } else { "What to do at work" };
+    let url = connection.addresses.public_url("/".to_owned());
+    let link = move || {
+        url.get().map(|url| view! { <p>"Take the full course at " <a href=url.clone() target="_blank">{for_typing(&url)}</a></p> })
+    };
+    view! {
+        <div class="closing">
+            <div>
+                <h1 class="serif">{title}</h1>
+                {advice(&closings)}
+                <div class="invitation" data-testid="course-link">
+                    {connection.addresses.qr("/".to_owned())}
+                    <div>
+                        {connection.has_devices.then(|| view! { <p>{ENDED} ". Select Download notes on your device."</p> })}
+                        {link}
+                    </div>
+                </div>
+            </div>
+            {code(&closings).map(|cards| view! { <div class="lesson-code">{cards}</div> })}
+        </div>
+    }
+    .into_any()
+}
+
+fn script(closings: &[&Closing], has_devices: bool) -> AnyView {
+    let code = code(closings);
+    let lines = [
+        (!closings.is_empty(), "Ask everyone to choose one of these for this week."),
+        (code.is_some(), "The code is the finished function, with its last repair in green."),
+        (has_devices, "Ask everyone to select Download notes, and repeat the hardest question."),
+        (true, "Take questions. Every what-if is available here."),
+    ];
+    let lines = lines.into_iter().filter(|(applies, _)| *applies).map(|(_, line)| plain_text(line));
+    view! { {advice(closings)} {code} {lines.collect_view()} }.into_any()
+}
+
+pub(super) fn on_remote(connection: RoomConnection) -> AnyView {
+    with_course(move |course| {
+        (move || script(&presented(connection, &course.guide.read_value()), connection.has_devices))
+            .into_any()
+    })
+}
+
+pub(super) fn in_print(plan: &Plan, guide: &PresenterGuide, has_devices: bool) -> AnyView {
+    script(&closings(plan, guide, |_| false), has_devices)
+}

@@ -1,0 +1,100 @@
+//! The questions that audiences ask, each with a button that replays the story to answer it.
+
+use leptos::prelude::*;
+use lessons::short::full_slug;
+use lessons::talk::WhatIf;
+use protocol::room::plan::{Content, Stop};
+
+use super::current_stop::CurrentStop;
+use super::screens::Screen;
+use crate::room::catalog::without_subtitle;
+use crate::room::connection::RoomConnection;
+use crate::room::material::Material;
+use crate::room::widgets::prose;
+
+/// The ID of the list's element.
+pub(super) const LIST: &str = "what-ifs";
+
+/// A screen's what-ifs, without those that give away one of the `later` stops.
+pub(super) fn unspoiling(screen: &Screen, later: &[Stop]) -> Vec<WhatIf> {
+    let is_later = |spoiled: &String| {
+        later.iter().any(|stop| matches!(&stop.content, Content::Lesson(slug) if full_slug(slug.as_str()) == spoiled))
+    };
+    screen.what_ifs.iter().filter(|it| !it.spoils.iter().any(is_later)).cloned().collect()
+}
+
+/// Each lesson's title and what-ifs, if it has any.
+pub(super) fn of_lessons(material: &Material) -> Vec<(String, Vec<WhatIf>)> {
+    let lessons = material.lessons().iter().filter(|(_, focus)| !focus.what_ifs.is_empty());
+    lessons
+        .map(|(lesson, focus)| {
+            (without_subtitle(&lesson.entry.title).to_owned(), focus.what_ifs.clone())
+        })
+        .collect()
+}
+
+pub(super) fn list(connection: RoomConnection, stop: CurrentStop) -> AnyView {
+    let offered = Memo::new(move |_| stop.what_ifs());
+    let is_voting = Memo::new(move |_| connection.is_voting_open() || connection.can_revote());
+    let entry = move |WhatIf { id, question, .. }| {
+        let id = StoredValue::new(id.try_into().ok());
+        let run = move |_| {
+            connection.set_replay(id.get_value());
+            connection.panel.set(None);
+        };
+        let is_shown = move || (connection.replay() == id.get_value()).then_some("true");
+        view! { <button class="button" type="button" aria-current=is_shown on:click=run>{question}</button> }
+    };
+    let group = move |(heading, all): (String, Vec<WhatIf>)| {
+        (!all.is_empty()).then(|| view! { <h2 class="eyebrow">{heading}</h2> {all.into_iter().map(entry).collect_view()} })
+    };
+    let wait = |reason: &'static str| {
+        view! { <h2 class="eyebrow">"Likely questions"</h2> <p class="soft">{reason}</p> }
+            .into_any()
+    };
+    let content = move || {
+        let groups = offered.get()?;
+        Some(match groups.iter().all(|(_, all)| all.is_empty()) {
+            _ if is_voting.get() => wait("What-ifs wait until you have shown the answer."),
+            true => wait("What-ifs appear here as soon as they would give nothing away."),
+            false => groups.into_iter().map(group).collect_view().into_any(),
+        })
+    };
+    view! { <div id=LIST class="what-ifs">{content}</div> }.into_any()
+}
+
+pub(super) fn in_print(what_ifs: &[WhatIf]) -> Option<AnyView> {
+    let entry =
+        |it: &WhatIf| view! { <p><b>{it.question.clone()}</b></p> {prose(&it.answer_html)} };
+    (!what_ifs.is_empty()).then(|| {
+        view! {
+            <div class="schedule">
+                <p class="eyebrow">"Likely questions, which the speaker window can replay"</p>
+                {what_ifs.iter().map(entry).collect_view()}
+            </div>
+        }
+        .into_any()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use frontend_core::test_logs::COURSE;
+
+    use super::*;
+    use crate::pages::room::screens::of_lesson;
+
+    #[test]
+    fn a_what_if_is_withheld_while_the_stop_that_it_solves_is_still_to_come() {
+        let (lesson, focus) = &COURSE.short_versions[0];
+        let offers_gap = |later: &str| {
+            let later = [Stop::new("", Content::Lesson(later.try_into().unwrap()))];
+            of_lesson(lesson, focus, None)
+                .iter()
+                .flat_map(|it| unspoiling(it, &later))
+                .any(|it| it.id == "a-first-fenced")
+        };
+        assert!(offers_gap("lost-replies-short"));
+        assert!(!offers_gap("get-past-the-fence") && !offers_gap("before-the-first-write-short"));
+    }
+}

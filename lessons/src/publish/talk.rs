@@ -1,0 +1,100 @@
+//! Builds a lesson's what-ifs and closing advice, and checks that each of its screens is shown.
+
+use super::markdown::Renderer;
+use super::page::Page;
+use super::talk_text::{Kind, Section};
+use crate::focus::Focus;
+use crate::talk::{Closing, WhatIf};
+
+/// A link would lead the presenter out of the talk, so this knows no lessons to link to.
+pub(super) fn html(text: &str) -> Result<String, String> {
+    let mut renderer = Renderer::new(Vec::new());
+    let html = renderer.html(text);
+    if renderer.problems.is_empty() { Ok(html) } else { Err(renderer.problems.join("\n")) }
+}
+
+pub(super) fn what_ifs(page: &Page, focus: &Focus) -> Result<Vec<WhatIf>, String> {
+    let read = |section: &Section| {
+        let Kind::WhatIf(id) = &section.kind else { return None };
+        Some(what_if(id, section, focus).map_err(|problem| format!("what-if {id}: {problem}")))
+    };
+    page.talk.sections().iter().filter_map(read).collect()
+}
+
+fn what_if(id: &str, section: &Section, focus: &Focus) -> Result<WhatIf, String> {
+    if focus.attempts.iter().flat_map(|it| &it.steps).all(|step| step.variant != id) {
+        return Err("add this variant to the lesson's script in lessons/attempts".to_owned());
+    }
+    if section.title.is_empty() || section.text().is_empty() {
+        return Err("add the question after a colon, and its answer below".to_owned());
+    }
+    let (mut from, mut spoils) = (Vec::new(), Vec::new());
+    for directive in &section.directives {
+        match (directive.name.as_str(), directive.words().as_slice()) {
+            ("from", [variant, step]) if focus.has_step(variant, step) => {
+                from.push((variant.clone(), step.clone()))
+            }
+            ("from", _) => return Err("@from takes a variant and one of its steps".to_owned()),
+            ("spoils", slugs) => spoils.extend_from_slice(slugs),
+            _ => return Err("this section takes only @from and @spoils".to_owned()),
+        }
+    }
+    let (id, question) = (id.to_owned(), section.title.clone());
+    Ok(WhatIf { id, question, answer_html: html(section.text())?, from, spoils })
+}
+
+pub(super) fn closing(page: &Page, focus: &Focus) -> Result<Option<Closing>, String> {
+    let Some(section) = page.talk.section(&Kind::Closing) else { return Ok(None) };
+    let listing = |id: &String| {
+        let found = focus.listings.iter().find(|listing| listing.id == *id);
+        found.cloned().ok_or_else(|| format!("closing: add `## code {id}: Title`"))
+    };
+    let listings = match section.directives.as_slice() {
+        [] => Vec::new(),
+        [code] if code.name == "code" => {
+            code.words().iter().map(listing).collect::<Result<_, _>>()?
+        }
+        _ => return Err("closing: this section takes only @code".to_owned()),
+    };
+    Ok(Some(Closing { advice_html: html(section.text())?, listings }))
+}
+
+/// `versions` has the focus of each of the lesson's short versions.
+pub(super) fn check_screens(page: &Page, versions: &[&Focus]) -> Result<(), String> {
+    for section in page.talk.sections() {
+        let Kind::Screen(step) = &section.kind else { continue };
+        if versions.iter().flat_map(|focus| &focus.steps).all(|it| it.step != *step) {
+            return Err(format!("screen {step}: no short version has this step"));
+        }
+        let filters = section.directives.iter().flat_map(|directive| &directive.only.0);
+        let mut named = filters.map(String::as_str).chain(section.variants());
+        if let Some(variant) = named.find(|id| versions.iter().all(|it| !it.has_step(id, step))) {
+            return Err(format!("screen {step}: no short version shows it in variant {variant}"));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::publish::{SOURCES, lesson, present};
+
+    #[test]
+    fn text_that_no_talk_could_show_is_rejected() {
+        let full = lesson(&SOURCES[2]).unwrap();
+        for (from, to, problem) in [
+            ("## screen pause", "## screen typo", "no short version has this step"),
+            ("## screen pause", "## screen works", "appears twice"),
+            ("### revealed", "### in typo", "in variant typo"),
+            ("### revealed", "### takeaways", "for the headings"),
+            ("## what-if stale-write-1", "## what-if typo", "add this variant"),
+            ("@from strict wakes", "@from strict repair", "one of its steps"),
+            ("@from strict wakes", "@code plain", "takes only @from"),
+        ] {
+            let page = super::Page::parse(&SOURCES[2].markdown.replace(from, to));
+            let found = page.and_then(|page| present(&full, &page, &mut Default::default()));
+            let found = found.map(drop).unwrap_err();
+            assert!(found.contains(problem), "{problem}: {found}");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! What a lesson gives its presenter: notes on each screen, likely questions, and closing advice.
+
+use serde::{Deserialize, Serialize};
+
+use crate::listing::Listing;
+
+/// What to say at one step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Notes {
+    /// For the step itself, or for its vote.
+    pub html: String,
+    /// For after the answer has been revealed. May be empty.
+    pub revealed_html: String,
+}
+
+/// A question that audiences ask, which a replay of the story answers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct WhatIf {
+    /// The replay's variant in the script of the lesson's [`Attempts`](crate::focus::Attempts).
+    pub id: String,
+    /// Such as `What if the TTL is longer?`
+    pub question: String,
+    /// What the presenter says.
+    pub answer_html: String,
+    /// Steps that can raise the question, each with its variant. The first that a version of the lesson
+    /// has does so. If this is empty, its first step does.
+    pub from: Vec<(String, String)>,
+    /// The lessons and challenges whose answer the replay gives away, by slug.
+    pub spoils: Vec<String>,
+}
+
+/// What a lesson adds to a plan's closing slide.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Closing {
+    /// What to do at work.
+    pub advice_html: String,
+    /// The finished function, if the lesson has one.
+    pub listings: Vec<Listing>,
+}
