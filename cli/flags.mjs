@@ -27,7 +27,7 @@ export function parseBucket(text) {
  */
 export function parseBudget(text, flag) {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= BUDGET_MAX) return text;
-  refuse(`Invalid --${flag} "${text}". Use a whole number of requests per day, from 1 to ${BUDGET_MAX}.`);
+  refuse(`Invalid --${flag} "${text}". Use a whole number from 1 to ${BUDGET_MAX}.`);
 }
 
 /**

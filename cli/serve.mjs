@@ -10,12 +10,16 @@ import { checkGuestBudget, parseBudget, parsePublicUrl, takeAccessCode } from ".
 import { refuse } from "./refuse.mjs";
 import { addresses } from "./serve/addresses.mjs";
 import { withCompressedAssets } from "./serve/compression.mjs";
+import { recordControls } from "./serve/controls.mjs";
 import { openDataFolder } from "./serve/data.mjs";
 import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
 import { siteWorker } from "./serve/site.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
 
 const here = import.meta.dirname;
+
+/** @param {string} budget */
+const inMeasures = (budget) => `${Number(budget).toLocaleString("en-US")} requests, rows written or seconds of active time`;
 
 async function freePort() {
   const probe = createServer().listen(0);
@@ -91,11 +95,13 @@ export async function serve(args) {
   const loopback = chosen === 0 ? undefined : `http://127.0.0.1:${chosen}`;
   const origin = vars.PUBLIC_URL ?? (args.host ? addresses(chosen)[0] : undefined) ?? loopback;
   const { port, url } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
+  const warnings = recordControls(args.data, vars);
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (vars.ACCESS_CODE) console.log(`New ${vars.GUEST_BUDGET ? "rooms" : "labs and rooms"} need the access code. For an invitation link, enter it at ${url}/status`);
-  if (vars.DAILY_BUDGET) console.log(`The daily budget is ${Number(vars.DAILY_BUDGET).toLocaleString("en-US")} requests. It resets at 00:00 UTC.`);
-  if (vars.GUEST_BUDGET) console.log(`Visitors without the code can make ${Number(vars.GUEST_BUDGET).toLocaleString("en-US")} requests a day.`);
+  if (vars.DAILY_BUDGET) console.log(`The daily budget is ${inMeasures(vars.DAILY_BUDGET)}, whichever comes first. It resets at 00:00 UTC.`);
+  if (vars.GUEST_BUDGET) console.log(`Visitors without the code can use ${inMeasures(vars.GUEST_BUDGET)} a day.`);
   if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
+  for (const warning of warnings) console.error(`\n${warning}`);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   // On Ctrl+C, Miniflare stops the runtime and exits.
 }

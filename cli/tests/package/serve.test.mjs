@@ -13,6 +13,7 @@ test("serve applies its flags, reports one version everywhere, and rejects bad i
   const server = await computer.serve(
     `--data labs --access-code ${CODE} --budget 500 --public-url https://lab.example.test/`.split(" "),
   );
+  assert.match((await server.until(/^The daily budget.*/))[0], /500 requests, rows written or seconds of active time/);
   assert.equal((await createLab(server)).status, 401);
   assert.equal((await createLab(server, CODE)).status, 201);
   assert.equal((await request(server, "/api/usage")).budget, 500);
@@ -39,7 +40,7 @@ test("serve applies its flags, reports one version everywhere, and rejects bad i
   }
 });
 
-test("a data folder has one runtime at most, and is usable after any kill", LIMIT, async (t) => {
+test("a data folder has one runtime at most, survives any kill, and notices a dropped code", LIMIT, async (t) => {
   const computer = new Computer(t);
   const data = join(computer.home, ".fencepost");
   const race = await Promise.allSettled([computer.serve(), computer.serve()]);
@@ -49,7 +50,7 @@ test("a data folder has one runtime at most, and is usable after any kill", LIMI
 
   // Only the launcher is killed. Its runtime must stop too.
   first.child.kill("SIGKILL");
-  const second = await computer.serve();
+  const second = await computer.serve([], { FENCEPOST_ACCESS_CODE: CODE });
 
   // All processes are killed, and the recorded ID is in use again, as after a container's restart.
   await stop(second, "SIGKILL");
@@ -57,6 +58,7 @@ test("a data folder has one runtime at most, and is usable after any kill", LIMI
   const third = await computer.serve();
   assert.equal((await request(third, `/api/labs/${lab}`)).status, 200);
   await stop(third);
+  assert.match(await third.stderr, /Warning: .* runs without:\n {2}an access code/);
 
   // An idle runtime that has no launcher, and so no lock file.
   const orphan = await start({ persist: data, dist: null });

@@ -96,14 +96,14 @@ export class Computer {
       for (let line; !(line = await lines.next()).done;) if (pattern.test(line.value)) return pattern.exec(line.value);
       throw new Error(await stderr);
     }
-    return { child, until };
+    return { child, until, stderr };
   }
 
   /** Starts a server on a free port, and waits for its URL. */
   async serve(args = [], env = {}) {
-    const { child, until } = this.start(["--port", "0", "--no-open", ...args], env);
+    const { child, until, stderr } = this.start(["--port", "0", "--no-open", ...args], env);
     const [, url] = await until(SERVING);
-    return { url, child };
+    return { url, child, until, stderr };
   }
 }
 
