@@ -97,6 +97,17 @@ test("a firewall's response stops a retrying client and exits 3", LIMIT, async (
   assert.equal(code, 3);
 });
 
+test("a spent guest budget names the access code's variable and exits 3", LIMIT, async (t) => {
+  const problem = JSON.stringify({ type: "urn:fencepost:problem:used-up", reason: "guest-budget" });
+  const server = await mockServer(
+    t,
+    ({ url }, response) => url === "/api/labs" && response.writeHead(429).end(problem),
+  );
+  const { code, output } = await trial(t, server, "count", ["true"]).result;
+  assert.match(output, /reached its guest budget.* Set FENCEPOST_ACCESS_CODE/);
+  assert.equal(code, 3);
+});
+
 test("the replay command reproduces the case, its options and its arguments", LIMIT, async (t) => {
   const server = await mockServer(t);
   const client = ["printf", "[%s]", "a b", "it's", "$HOME", "", "*"];

@@ -84,11 +84,17 @@ export function respond(client, { status, headers, body }) {
  */
 export function checkResponse(server, { status, headers, body }) {
   if (status < 300 && !isHtml(headers)) return;
-  const { type, kind, title, detail, message } = objectIn(body);
+  const { type, kind, reason, title, detail, message } = objectIn(body);
   if (kind !== "Status" && !String(type).startsWith("urn:fencepost:problem:")) {
     const excerpt = JSON.stringify(body.toString().slice(0, 200));
     throw new Error(
       `${server} returned HTTP ${status} with a body that is not from the Fencepost API: ${excerpt}. Check for a proxy or firewall in front of it.`,
+    );
+  }
+  // The server's own advice names an HTTP header, which a user of the CLI cannot set.
+  if (reason === "guest-budget") {
+    throw new Error(
+      `${server} has reached its guest budget, which resets at 00:00 UTC. Set FENCEPOST_ACCESS_CODE to the code from its owner.`,
     );
   }
   if (status === 500 || type === "urn:fencepost:problem:used-up") {
