@@ -31,7 +31,7 @@ each to N. For forty learners on the one-hour path, --budget 50000 is enough.
 ${SECRECY}`;
 
 const ACCESS_CODE = { value: "CODE", help: "Require this code to create a lab or room" };
-const BUDGET = { value: "N", help: "Stop new labs and rooms after N requests in a UTC day" };
+const BUDGET = { value: "N", help: "Stop new labs and rooms once a UTC day's usage is N" };
 const GUEST_BUDGET = { value: "N", help: "Let visitors without the code use N of the budget" };
 const JUNIT = { value: "FILE", help: "Write a JUnit XML report" };
 
@@ -103,7 +103,7 @@ export const COMMANDS = {
   },
   deploy: {
     summary: "Deploy to your Cloudflare account, or upgrade",
-    details: `An upgrade keeps the labs, and every setting that you don't name.\n--no-logs also turns off traces.\n\n${USAGE_CONTROLS}`,
+    details: `In a terminal, a first deployment asks who the site is for, then generates an\naccess code and chooses budgets. A code or --no-access-code skips all that.\n\nAn upgrade keeps the labs, and every setting that you don't name.\n--no-logs also turns off traces.\n\n${USAGE_CONTROLS}`,
     options: {
       name: { value: "NAME", help: "Name of the Worker (default: yours, or fencepost)" },
       domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },

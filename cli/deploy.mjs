@@ -2,12 +2,13 @@
 //
 // Invariant: `plan` only reads, and it rejects a name or domain that belongs to anything else.
 
-import { renderUnicodeCompact } from "uqr";
-
 import { about } from "./about.mjs";
 import { Account, bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
+import { announce } from "./deploy/announce.mjs";
 import { EMAIL_ADVICE, EMAIL_UNVERIFIED } from "./deploy/api.mjs";
 import { checkTemporaryLimit, prepareAssets } from "./deploy/assets.mjs";
+import { chooseProtection } from "./deploy/audience.mjs";
+import { describeBudgets } from "./deploy/budgets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
 import { NO_SUBDOMAIN, chooseSubdomain } from "./deploy/subdomain.mjs";
@@ -48,19 +49,15 @@ export async function deploy(flags) {
   if (planned.needsSubdomain && account instanceof Account) await chooseSubdomain(account).catch(failUnchanged);
   // The pages contain their URL, so the subdomain must exist first.
   const config = await withAssets(account, planned).catch(failWith("Deployment failed."));
+  // A secret cannot be read back, and the command can fail or be killed once the upload has set it.
+  if (planned.generatedCode)
+    console.log(`\nYour new access code is ${planned.generatedCode}\nSave it now. Cloudflare cannot show it again.\n`);
   const targets = await publish(account, planned, config).catch(failWith("Deployment failed."));
+  const reminder = planned.generatedCode ? " Keep the access code above: another deploy will not print it." : "";
   const url = await finish(account, planned, targets).catch(
-    failWith("The new version is deployed, but a later step failed."),
+    failWith(`The new version is deployed, but a later step failed.${reminder}`),
   );
-
-  console.log(`\n${renderUnicodeCompact(url)}\n\nFencepost is on ${url}`);
-  if (planned.newDomain) console.log("A new domain can take a few minutes to get its certificate.");
-  if (planned.settings.hasAccessCode) console.log(`For an invitation link, enter the access code at ${url}/status`);
-  if (flags.temporary) {
-    console.log(
-      "This deployment will be deleted within the hour unless you open the claim URL above. Anyone with that URL can claim the account.",
-    );
-  }
+  announce(url, planned, flags.temporary);
 }
 
 /**
@@ -71,7 +68,7 @@ export async function deploy(flags) {
 async function dryRun(name, changes, isTemporary) {
   const account = isTemporary ? undefined : await currentAccount();
   if (!account) console.log("Not logged in to Cloudflare, so this dry run assumes an empty account.");
-  const planned = await plan(account, name, changes);
+  const planned = await plan(account, name, changes, { isDryRun: true });
   console.log(`Would ${planned.worker ? "upgrade" : "create"} deployment "${planned.name}".\n${planned.summary}`);
   if (planned.needsSubdomain) console.log(`${NO_SUBDOMAIN} In a terminal, deploy would ask you to choose one.`);
   const { isOk } = upload(await withAssets(account, planned), undefined, ["--dry-run"]);
@@ -82,9 +79,9 @@ async function dryRun(name, changes, isTemporary) {
 /**
  * @param {Account | TemporaryAccount | undefined} account
  * @param {string | undefined} requestedName
- * @param {Changes} changes
+ * @param {Changes} requested
  */
-async function plan(account, requestedName, changes) {
+async function plan(account, requestedName, requested, { isDryRun = false } = {}) {
   const name = requestedName ?? (account instanceof Account ? await existingName(account) : DEFAULT_NAME);
   const worker = account && (await findDeployment(account, name));
   const databases = (await account?.databases()) ?? [];
@@ -97,6 +94,8 @@ async function plan(account, requestedName, changes) {
   }
   const current = settingsOf(worker);
   rejectDowngrade(name, current.vars.FENCEPOST_RELEASE);
+  const chosen = worker ? undefined : await chooseProtection(requested, isDryRun);
+  const changes = chosen ?? requested;
   const settings = applyChanges(current, changes);
   const newDomain = settings.domains.find((domain) => !current.domains.includes(domain));
   const config = wranglerConfig(name, settings, database);
@@ -104,9 +103,11 @@ async function plan(account, requestedName, changes) {
     config.account_id = account.id;
     if (newDomain) await account.zoneFor(newDomain);
   }
-  const summary = describe(worker && current, settings, changes);
+  const summary = describe(worker && current, settings, changes) + (chosen ? `\n${describeBudgets(chosen)}` : "");
   const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
-  return { name, worker, changes, settings, newDomain, needsSubdomain, config, summary };
+  // A code that the user supplied is never printed.
+  const generatedCode = chosen?.accessCode;
+  return { name, worker, changes, generatedCode, settings, newDomain, needsSubdomain, config, summary };
 }
 
 /**

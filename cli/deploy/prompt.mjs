@@ -1,13 +1,22 @@
-import { createInterface } from "node:readline/promises";
+import { createInterface } from "node:readline";
 
-/** @param {string} question */
+import { refuse } from "../refuse.mjs";
+
+/**
+ * Reads one line. Ctrl+C or Ctrl+D ends the command, so ask before changing anything.
+ *
+ * @param {string} question
+ */
 export async function prompt(question) {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
-  try {
-    return (await terminal.question(question)).trim();
-  } finally {
-    terminal.close();
-  }
+  /** @type {string | undefined} */
+  const answer = await new Promise((resolve) => {
+    terminal.once("close", () => resolve(undefined)).question(question, resolve);
+  });
+  terminal.close();
+  if (answer !== undefined) return answer.trim();
+  console.log();
+  refuse("Canceled. Nothing was changed.");
 }
 
 /**

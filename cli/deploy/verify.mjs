@@ -127,13 +127,16 @@ async function smokeTest(url, { needsCode, code }) {
       console.log(`Smoke test skipped: ${detail} Set FENCEPOST_ACCESS_CODE and deploy again.`);
       return;
     }
-    console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
-    return;
+    if (!(await probe(`${url}/api/usage`)).guest_budget) {
+      console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
+      return;
+    }
   }
   const headers = accessHeaders(code);
-  const { lab, type, detail } = await probe(`${url}/api/labs`, { method: "POST", headers });
+  const { lab, type, reason, detail } = await probe(`${url}/api/labs`, { method: "POST", headers });
   if (type === "urn:fencepost:problem:used-up") {
-    console.log(`Smoke test skipped: ${detail}`);
+    const guestAdvice = `the guest budget is used up. Enter the access code at ${url}/status and run the self-test.`;
+    console.log(`Smoke test skipped: ${reason === "guest-budget" ? guestAdvice : detail}`);
     return;
   }
   if (!lab) throw new Error(`Could not create a lab on ${url}: ${detail}`);

@@ -78,6 +78,17 @@ test("a kept access code that is misconfigured is reported", async (t) => {
   assert.match((await verify(url)).stdout, /The secret is blank\. Set FENCEPOST_ACCESS_CODE/);
 });
 
+test("a guest's smoke test is skipped once the guest budget is used up", async (t) => {
+  const problem = { type: "urn:fencepost:problem:used-up", reason: "guest-budget", detail: "Send a header." };
+  const { url } = await listen(t, (request, response) => {
+    if (request.url === "/api/labs") response.writeHead(429).end(JSON.stringify(problem));
+    else response.end(request.url === "/api/usage" ? '{"guest_budget":500}' : HEALTH);
+  });
+  const { stdout, code } = await verify(url);
+  assert.equal(code, 0);
+  assert.match(stdout, /skipped: the guest budget is used up\. Enter the access code at/);
+});
+
 test("a smoke test that keeps failing is repeated, and then fails with its cause and the URL", async (t) => {
   let attempts = 0;
   const { url } = await listen(t, (request, response) => {

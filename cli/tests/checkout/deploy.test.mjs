@@ -23,6 +23,7 @@ test("a checkout deploys with settings or with Wrangler's flags, and removes bot
 
   const guarded = await xtask.run("deploy --name class --budget 50000");
   assert.match(guarded.stdout, /Creating deployment "class"[^]*Daily budget +50000[^]*Smoke test passed/);
+  assert.match(guarded.stderr, /this site is open[^]*\n {2}cargo xtask deploy --name class\n/);
 
   const plain = await xtask.run("deploy --name plain --minify");
   assert.match(plain.stdout, /warning: plain `wrangler deploy`/);

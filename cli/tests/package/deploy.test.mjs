@@ -18,6 +18,12 @@ async function setUp(t) {
   return { cloudflare, computer: new Computer(t, cloudflare.env) };
 }
 
+/** Runs the computer's later commands in a terminal, in which the user gives these answers. */
+function answer(computer, ...answers) {
+  computer.launcher = [process.execPath, "--import", import.meta.resolve("../terminal.mjs"), computer.launcher.at(-1)];
+  Object.assign(computer.env, { CI: undefined, KEYS: JSON.stringify(answers.map((line) => `${line}\n`)) });
+}
+
 function addReleased(cloudflare, name) {
   cloudflare.addDatabase("fencepost");
   cloudflare.workers.set(name, structuredClone(released));
@@ -58,6 +64,8 @@ test(
   LIMIT,
   async (t) => {
     const { cloudflare, computer } = await setUp(t);
+    // Neither a first deployment with a code nor an upgrade asks a question.
+    answer(computer);
     const env = { FENCEPOST_ACCESS_CODE: CODE, CLOUDFLARE_ACCOUNT_ID: "" };
     const created = await computer.run(
       "deploy --name class --domain Lab.example.test --budget 50000 --guest-budget 20000 --bucket files --no-logs",
@@ -83,10 +91,7 @@ test(
       'oauth_token = "mock-login"\nexpiration_time = "2999-01-01T00:00:00Z"\n',
     );
     cloudflare.workers.get("class").hasWorkersDev = false;
-    assert.match(
-      (await other.run("deploy")).stdout,
-      /Upgrading deployment "class"[^]*Smoke test skipped: it needs the access code/,
-    );
+    assert.match((await other.run("deploy")).stdout, /Upgrading deployment "class"[^]*Smoke test passed/);
     assert.deepEqual(settings(cloudflare, "class"), expected);
     assert.equal(cloudflare.workers.get("class").hasWorkersDev, false);
     assert.deepEqual(filesContaining(other, "mock-login"), ["default.toml"]);
@@ -172,7 +177,8 @@ test(
     const { stdout, stderr } = await computer.run("deploy");
     assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);
     assert.match(stdout, /last changed outside this command\. Its settings are kept/);
-    assert.equal(stderr, "", "Wrangler does not warn that it overrides the dashboard");
+    // This is the only warning: Wrangler does not say that it overrides the dashboard.
+    assert.match(stderr, /^\nWarning: this site is open.*\n.*\n.* deploy --name fencepost --budget 80000\n$/);
     const upgraded = cloudflare.workers.get("fencepost");
     for (const [field, value] of Object.entries(dashboard)) assert.deepEqual(upgraded[field], value, field);
     assert.deepEqual(upgraded.code_update_strategy, { mode: "immediate" });
@@ -309,7 +315,10 @@ test("invalid settings and credentials are rejected before any upload", LIMIT, a
 
 test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
+  answer(computer, "yes", "1");
   const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
+  assert.match(stdout, /#access=\w+\n[^]* deploy --name fencepost --temporary\n$/);
+  assert.equal((await createLab(await cloudflare.runtime("fencepost"))).status, 401);
   assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
   assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
   const files = Object.keys(cloudflare.assets.manifests.get("fencepost")).length;
@@ -337,17 +346,18 @@ test("a new account's first deployment survives an unverified email address and 
   await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/);
   assert.deepEqual(cloudflare.writes, []);
 
-  const terminal = `
-    import { PassThrough } from "node:stream";
-    const [stdin, answers] = [Object.assign(new PassThrough(), { isTTY: true }), ["taken", "chosen"]];
-    Object.defineProperty(process, "stdin", { value: stdin });
-    stdin.on("resume", () => stdin.write(answers.shift() + "\\n"));`;
-  computer.launcher.splice(1, 0, `--import=data:text/javascript,${encodeURIComponent(terminal)}`);
+  answer(computer);
+  await computer.failsInOneLine("deploy", /Canceled\. Nothing was changed/);
+  assert.deepEqual(cloudflare.writes, []);
+
+  answer(computer, "2", "taken", "chosen");
   // Both the subdomain and the upload need the email address.
   cloudflare.isEmailVerified = false;
   for (cloudflare.subdomain of ["ours", undefined]) {
     assert.doesNotMatch(await computer.fails("deploy", /requires a verified email address/), /CLOUDFLARE_API_TOKEN to/);
   }
+
+  assert.match(computer.output, /Your new access code is/, "printed before the upload, so that no failure loses it");
 
   cloudflare.isEmailVerified = true;
   const missing = { status: 404, body: "<h1>No Worker</h1>" };
@@ -363,6 +373,14 @@ test("a new account's first deployment survives an unverified email address and 
   assert.deepEqual(cloudflare.placeholders, []);
   assert.match(stdout, /"taken" is unavailable[^]*Retrying for a minute[^]*Smoke test passed/);
   assert.match(stdout, /Fencepost is on https:\/\/fencepost\.chosen\.workers\.dev/);
+  const { code, budget, guests } = settings(cloudflare, "fencepost");
+  assert.deepEqual([budget, guests], ["80000", "30000"]);
+  assert.match(
+    stdout,
+    new RegExp(`40 invited learners[^]*code is ${code}\n[^]*workers.dev/#access=${code}\n[^]*lost code`),
+  );
+  assert.deepEqual(filesContaining(computer, code), []);
+  assert.doesNotMatch(computer.output, /this site is open/);
   const home = await (await fetch(await cloudflare.site(t, "fencepost"))).text();
   assert.match(home, /"og:image" content="https:\/\/fencepost\.chosen\.workers\.dev\//);
 });

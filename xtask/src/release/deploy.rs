@@ -65,7 +65,9 @@ fn are_shared(args: &[String]) -> bool {
 pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
     build::build(project, Profile::Release)?;
     let cli = package::assemble(project, Profile::Release)?.join("fencepost.mjs");
-    run("the deployment", project.command("node").arg(cli).arg("deploy").args(args))
+    let mut command = project.command("node");
+    command.env("FENCEPOST_CALLED_AS", "cargo xtask");
+    run("the deployment", command.arg(cli).arg("deploy").args(args))
 }
 
 pub(crate) fn with_wrangler(project: &Project, args: &[String]) -> Result<()> {

@@ -1,0 +1,77 @@
+// The question of a first `deploy`, and the budgets that it chooses. package/deploy.test.mjs uploads the result.
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { test } from "node:test";
+
+import { chooseBudgets, describeBudgets } from "../deploy/budgets.mjs";
+
+function choose({ changes = {}, keys = [], isDryRun = false, setup = "" }) {
+  const script = `
+    import { chooseProtection } from ${JSON.stringify(import.meta.resolve("../deploy/audience.mjs"))};
+    ${setup};
+    const result = await chooseProtection(${JSON.stringify(changes)}, ${isDryRun}).catch(({ message }) => message);
+    console.error(JSON.stringify(result ?? null));`;
+  const args = ["--import", import.meta.resolve("./terminal.mjs"), "--input-type=module", "--eval", script];
+  const env = { KEYS: JSON.stringify(keys) };
+  const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
+  return { stdout, result: JSON.parse(stderr) };
+}
+
+test("each answer gets a new code, only the public gets a guest budget, and a wrong answer is asked again", () => {
+  const invited = choose({ keys: ["\n", "12\n", " 1\n"] });
+  assert.equal(invited.stdout.match(/not one of the choices/g).length, 2);
+  assert.deepEqual([invited.result.budget, invited.result.guestBudget], ["80000", undefined]);
+  const { result } = choose({ keys: ["2\n"] });
+  assert.deepEqual([result.budget, result.guestBudget], ["80000", "30000"]);
+  assert.match(result.accessCode, /^[0-9a-f]{24}$/);
+  assert.notEqual(result.accessCode, invited.result.accessCode);
+});
+
+test("Ctrl+C, Ctrl+D and the end of input cancel", () => {
+  for (const keys of [["\x03"], ["\x04"], []]) assert.equal(choose({ keys }).result, "Canceled. Nothing was changed.");
+});
+
+test("a script, a given code and --no-access-code get no question and no defaults", () => {
+  for (const options of [
+    { setup: "process.stdin.isTTY = false" },
+    { setup: "process.stdout.isTTY = false" },
+    { setup: "process.env.CI = 'true'" },
+    { changes: { accessCode: "open-sesame" } },
+    { changes: { accessCode: null } },
+  ]) {
+    assert.deepEqual(choose(options), { stdout: "", result: null });
+  }
+});
+
+test("a dry run and the guest budget's flags get a code without a question", () => {
+  for (const options of [{ isDryRun: true }, { changes: { guestBudget: "500" } }, { changes: { guestBudget: null } }]) {
+    const { result } = choose(options);
+    assert.ok(result.accessCode);
+    assert.deepEqual([result.budget, result.guestBudget], ["80000", options.changes?.guestBudget]);
+  }
+});
+
+test("a given budget is kept, and the other is chosen to fit", () => {
+  for (const [budget, guestBudget] of [
+    ["8000", "3000"],
+    ["2", "1"],
+    ["500000", "30000"],
+    [null, "30000"],
+  ]) {
+    assert.deepEqual(chooseBudgets({ budget }, true), { budget, guestBudget });
+  }
+  assert.throws(() => chooseBudgets({ guestBudget: "80000" }, true), /add a higher --budget/);
+});
+
+test("budgets are stated in learners and visitors", () => {
+  for (const [budgets, expected] of [
+    [{ budget: "80000" }, /about 64 invited learners.*\nBeyond.*$/],
+    [{ budget: "80000", guestBudget: "30000" }, /about 40 invited learners.*\n.*about 180 visitors/],
+    [{ budget: "500", guestBudget: "200" }, /less than one invited learner .*\n.*about 1 visitor /],
+    [{ budget: null }, /^Invited learners have no daily budget\.$/],
+    [{ budget: "500000" }, /quota of 100000 would run out first/],
+  ]) {
+    assert.match(describeBudgets(budgets), expected);
+  }
+});
