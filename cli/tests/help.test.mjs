@@ -10,7 +10,16 @@ import { parseArguments } from "../arguments.mjs";
 import { COMMANDS } from "../commands.mjs";
 
 const CLI = join(import.meta.dirname, "../fencepost.mjs");
-const MANUAL = readFileSync(join(import.meta.dirname, "../../docs/cli.md"), "utf8");
+
+/** The flags in the manual's tables. Those of `deploy` have their own page. */
+function documentedFlags(name) {
+  const page = name === "deploy" ? "deployment.md" : "cli.md";
+  const rows = readFileSync(join(import.meta.dirname, "../../docs", page), "utf8").match(/^\| `--.*/gm);
+  return rows
+    .map((row) => row.split("|").slice(1, 3).join())
+    .filter((cells) => name === "deploy" || cells.includes(`\`${name}\``))
+    .flatMap((cells) => cells.match(/--[a-z-]+/g));
+}
 
 const run = (...args) =>
   spawnSync(process.execPath, [CLI, ...args], { encoding: "utf8", env: { FENCEPOST_CALLED_AS: "npx ./cli.tgz" } });
@@ -26,11 +35,7 @@ for (const name of Object.keys(COMMANDS)) {
   test(`${name} --help shows the options that the manual gives it, and an example that parses`, () => {
     const { stdout, status } = run(name, "--help");
     assert.equal(status, 0);
-    const documented = MANUAL.split("\n")
-      .map((row) => row.split("|"))
-      .filter(([, flags, commands]) => flags?.startsWith(" `--") && commands.includes(`\`${name}\``))
-      .flatMap(([, flags]) => flags.match(/--[a-z-]+/g));
-    assert.deepEqual((stdout.match(/(?<=^ {2})--[a-z-]+/gm) ?? []).toSorted(), documented.toSorted());
+    assert.deepEqual((stdout.match(/(?<=^ {2})--[a-z-]+/gm) ?? []).toSorted(), documentedFlags(name).toSorted());
     const [, example] = new RegExp(`^Example:\n {2}npx \\./cli\\.tgz ${name} (.+)$`, "m").exec(stdout);
     assert.doesNotThrow(() => parseArguments(name, example.split(" ")));
     for (const line of stdout.split("\n")) assert.ok(line.length <= 80, line);
