@@ -87,7 +87,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
             <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div>{join_code}</main>
             <div class="lesson-notices"><RoomNotices connection /><PollingNotice /></div>
             {is_presenter.then(|| bar(connection))}
-            {(kind == "slide" && !is_presenter).then(|| view! {
+            {(matches!(kind, "slide" | "closing") && !is_presenter).then(|| view! {
                 <footer class="transport room-bar" aria-label="Room"><RaiseHandButton connection /></footer>
             })}
         </div>

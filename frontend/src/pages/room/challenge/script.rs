@@ -78,7 +78,7 @@ fn task(challenge: &Challenge, has_devices: bool) -> AnyView {
 }
 
 fn solution(challenge: &Challenge, solution: Solution) -> AnyView {
-    view! { <h3>"Solution, one move per press"</h3> {solution.moves()} {prose(&challenge.explanation_html)} }
+    view! { <h3>"Solution, one move per press"</h3> {solution.moves()} <p class="soft">"Explain this after the vote:"</p> {prose(&challenge.explanation_html)} }
         .into_any()
 }
 
