@@ -9,7 +9,7 @@ use protocol::ids::MAX_SAFE_INTEGER;
 use serde_json::json;
 
 use crate::runtime::call_error::{
-    CallError, WRITE_FAILED, WRITE_NO_SPACE, WRITE_OVER_QUOTA, WRITE_OVER_SPENDING_CAP,
+    self, CallError, WRITE_FAILED, WRITE_NO_SPACE, WRITE_OVER_QUOTA, WRITE_OVER_SPENDING_CAP,
     quota_reset_ms,
 };
 
@@ -69,6 +69,8 @@ pub(crate) enum Problem {
     Interrupted,
     /// The platform reports that the Durable Object is overloaded.
     Overloaded,
+    /// The account has looked up too many Durable Objects, so the request was not delivered.
+    Throttled,
     /// The disk or the database is full.
     StorageFull,
     /// Storage failed for another reason.
@@ -112,6 +114,9 @@ impl Problem {
             CallError::Interrupted | CallError::Overloaded | CallError::StorageFailed
         ) {
             worker::console_warn!("a request was interrupted: {error}");
+        }
+        if call_error::is_lookup_refused(error) {
+            return Self::Throttled;
         }
         Self::from_call_error(cause)
             .unwrap_or_else(|| Self::Internal(format!("an object did not respond: {error}")))
@@ -299,6 +304,14 @@ impl Problem {
                  server's log and its free disk space."
                     .to_owned(),
             ),
+            Self::Throttled => (
+                503,
+                "interrupted",
+                "Account throttled",
+                "Cloudflare is limiting this account's calls to Durable Objects. The request was \
+                 not delivered. Retry with exponential backoff."
+                    .to_owned(),
+            ),
             Self::Overloaded => (
                 503,
                 "interrupted",
@@ -395,6 +408,7 @@ impl Problem {
             Self::GuestBudget { .. } => body["reason"] = json!("guest-budget"),
             Self::RateLimited { until_ms: NEVER_MS } => body["reason"] = json!("guest-lab"),
             Self::Overloaded => body["reason"] = json!("overloaded"),
+            Self::Throttled => body["reason"] = json!("throttled"),
             Self::SpendingLimit => body["reason"] = json!("spending-limit"),
             _ => {}
         }

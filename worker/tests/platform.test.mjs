@@ -159,6 +159,20 @@ test("an object that has too much to do is not asked again", async () => {
   assert.equal(answer.body.reason, "overloaded");
 });
 
+test("the account's limits ask for backoff, and only a refused lookup is known to be undelivered", async () => {
+  const lookups = "Your account is generating too much load on Durable Objects.";
+  for (const [error, reason] of [
+    [{ message: lookups }, "throttled"],
+    [{ message: lookups, remote: true }, undefined],
+    [{ message: "Your account is doing too many concurrent storage operations." }, undefined],
+  ]) {
+    await trouble({ calls: [{ ...error, overloaded: true }] });
+    const answer = await lab.call("GET", "");
+    assertProblem(answer, 503);
+    assert.equal(answer.body.reason, reason);
+  }
+});
+
 test("what a coordinator has sent arrives, even if it crashes before that", async () => {
   for (const account of ["a", "b"]) await lab.ask(`accounts/${account}/open`, { balance: 100 });
   await lab.control("transaction/t", "crash", { at: "after_nth_ack", n: 1, stay_down: true });

@@ -14,6 +14,7 @@ use crate::http::routes::{
 };
 use crate::lab::instance::LabObject;
 use crate::lab::log::object_node;
+use crate::lab::rate_limit::guest_usage_left;
 use crate::problem::Problem;
 use crate::rpc::lab::{LabCall, LabReply};
 use crate::runtime::clock::now_ms;
@@ -155,6 +156,7 @@ impl LabObject {
                 "preset": metadata.preset,
                 "delivery": metadata.delivery,
                 "objects": objects,
+                "guest_usage_left": guest_usage_left(stored),
                 "usage": {
                     "events": stored.log.last_seq,
                     "requests": metadata.used.requests,

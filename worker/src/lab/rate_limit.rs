@@ -52,6 +52,11 @@ impl LabObject {
 
 /// Objects enforce a guest's limit as they do the hourly one, so it is a rate limit that never resets.
 pub(super) fn guest_limit(stored: &StoredLab) -> Option<u64> {
-    let is_reached = stored.metadata.used.against_budget() >= GUEST_LAB_USAGE_MAX;
-    (stored.metadata.audience == Audience::Guests && is_reached).then_some(NEVER_MS)
+    (guest_usage_left(stored) == Some(0)).then_some(NEVER_MS)
+}
+
+/// `None` unless this is a guest's lab.
+pub(super) fn guest_usage_left(stored: &StoredLab) -> Option<u64> {
+    let left = GUEST_LAB_USAGE_MAX.saturating_sub(stored.metadata.used.against_budget());
+    (stored.metadata.audience == Audience::Guests).then_some(left)
 }

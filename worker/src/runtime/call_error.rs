@@ -34,8 +34,10 @@ const STORAGE_FAILURES: [&str; 5] =
     [WRITE_FAILED, "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_CORRUPT"];
 /// The runtime logs the cause of its own failures, including a full disk, and throws only this.
 const UNDISCLOSED: &str = "internal error; reference";
-/// Overload errors. They are matched by text because their flags are undocumented.
-const OVERLOADED: [&str; 2] = ["generating too much load", "too many concurrent"];
+/// Limits of the whole account, which call for backoff. They are matched by text because their flags are
+/// undocumented. See <https://developers.cloudflare.com/durable-objects/observability/troubleshooting/>.
+const ACCOUNT_LIMITS: [&str; 2] = [LOOKUP_LIMIT, "too many concurrent"];
+const LOOKUP_LIMIT: &str = "generating too much load";
 /// For a few seconds after a deploy, an object may run a release that lacks the RPC method.
 const MISSING_METHOD: &str = "does not implement the method";
 const DAY_MS: u64 = 86_400_000;
@@ -45,7 +47,7 @@ const DAY_MS: u64 = 86_400_000;
 pub(crate) enum CallError {
     /// An injected crash aborted it.
     Crashed,
-    /// A reset with no known cause, or a lost connection.
+    /// A reset with no known cause, a limit of the account, or a lost connection.
     Interrupted,
     /// It has more requests than it can handle. A retry would add to them.
     Overloaded,
@@ -80,7 +82,10 @@ impl From<&Error> for CallError {
         if STORAGE_FAILURES.iter().any(|phrase| text.contains(phrase)) {
             return Self::StorageFailed;
         }
-        if has_flag(error, "overloaded") || OVERLOADED.iter().any(|phrase| text.contains(phrase)) {
+        if ACCOUNT_LIMITS.iter().any(|phrase| text.contains(phrase)) {
+            return Self::Interrupted;
+        }
+        if has_flag(error, "overloaded") {
             return Self::Overloaded;
         }
         if is_older_release(error)
@@ -98,6 +103,12 @@ impl From<&Error> for CallError {
 pub(crate) fn is_retryable(error: &Error) -> bool {
     CallError::from(error) == CallError::Interrupted
         && (has_flag(error, "retryable") || is_older_release(error))
+}
+
+/// Whether the platform refused to look up the called object, which therefore never got the request.
+/// A `remote` error comes from one of that object's own calls.
+pub(crate) fn is_lookup_refused(error: &Error) -> bool {
+    error.to_string().contains(LOOKUP_LIMIT) && !has_flag(error, "remote")
 }
 
 fn is_older_release(error: &Error) -> bool {

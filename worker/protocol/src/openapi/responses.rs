@@ -65,6 +65,8 @@ pub(super) struct About {
     /// The lab's Durable Objects.
     objects: Vec<ObjectName>,
     usage: Usage,
+    /// In a guest's lab, what is left of its lifetime limit. Otherwise `null`.
+    guest_usage_left: Option<u64>,
     /// The sequence number of the latest event.
     last_seq: u64,
 }
@@ -269,7 +271,8 @@ pub(super) struct Problem {
     detail: String,
     /// For an injected fault: `down`, `unreachable`, `crashed` or `lost`. For `used-up`: `budget`,
     /// `guest-budget`, `spending-limit`, or absent for Cloudflare's quota. For `quota`: `guest-lab`,
-    /// or absent. For `access-code`: `missing` or `incorrect`. For `interrupted`: `overloaded`, or absent.
+    /// or absent. For `access-code`: `missing` or `incorrect`. For `interrupted`: `overloaded`,
+    /// `throttled`, or absent.
     reason: Option<String>,
     /// For a rate limit, quota or budget: when it resets, in Unix ms.
     until_ms: Option<u64>,
