@@ -81,6 +81,20 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
   }),
 );
 
+test("a part that fails to load offline says so, and loads when the connection is back", options, () =>
+  browser.visit({ networkErrors: ["ERR_FAILED", "ERR_INTERNET_DISCONNECTED", "chunk"] }, async (page, context) => {
+    const [lesson, allow] = [new LessonPage(page), await block(page, "steps")];
+    await lesson.open(SLUG);
+    await lesson.run();
+    await context.setOffline(true);
+    await lesson.next.click();
+    await page.getByText("Your connection is down").first().waitFor();
+    await allow();
+    await context.setOffline(false);
+    await page.getByRole("group", { name: "Your moves" }).waitFor();
+  }),
+);
+
 test("a page whose chunk failed loads on retry, even if the first response is a 404", options, () =>
   browser.visit({ networkErrors: ["ERR_FAILED", "chunk", 404] }, async (page) => {
     const allow = await block(page, "tools");

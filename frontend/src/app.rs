@@ -82,6 +82,7 @@ fn tool_page(path: &str) -> AnyView {
 /// would otherwise be spread over dozens of files, which compress worse than one.
 fn keep_lesson_in_one_file() {
     drop(black_box([
+        load!(steps, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(panels, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(simulator, lesson_page => fn(&str) -> AnyView).boxed_local(),
         load!(challenge, lesson_page => fn(&str) -> AnyView).boxed_local(),

@@ -6,7 +6,8 @@
 //! | Chunk | Contents |
 //! |---|---|
 //! | `running` | the home page's running system |
-//! | `lesson` | the lesson page |
+//! | `lesson` | the lesson page, as far as a first step needs it |
+//! | `steps` | a lesson's goals, questions, pictures and simulated repairs |
 //! | `panels` | the dock's tabs, faults and manual commands, rejection cards, dialogs, exports and closing pages |
 //! | `simulator` | the simulator, and the experiments in prose |
 //! | `challenge` | challenges, on their own page and in a room |
@@ -71,6 +72,12 @@ pub async fn load_ahead() {
     let _ = load!(panels, || {} => fn()).await;
 }
 
+/// Does the same for a lesson's later steps.
+#[wasm_bindgen::prelude::wasm_bindgen(js_name = loadSteps)]
+pub async fn load_steps() {
+    let _ = load!(steps, || {} => fn()).await;
+}
+
 pub(crate) type Render = Box<dyn Fn() -> AnyView>;
 type Loader = Rc<dyn Fn() -> LocalBoxFuture<'static, Result<Render, LoadError>>>;
 
@@ -84,20 +91,29 @@ pub(crate) fn when_loaded(loader: Loader) -> AnyView {
         });
     };
     start();
-    let retry = move |_| {
-        state.set(None);
-        start();
+    let retry = move || {
+        if matches!(*state.read_untracked(), Some(Err(_))) {
+            state.set(None);
+            start();
+        }
     };
-    let content = move || match &*state.read() {
+    let listener = window_event_listener(leptos::ev::online, move |_| retry());
+    on_cleanup(move || listener.remove());
+    let content = move || {
+        match &*state.read() {
         None => view! { <p class="chunk-status" aria-busy="true">"Loading…"</p> }.into_any(),
         Some(Ok(render)) => untrack(render),
         Some(Err(_)) => view! {
             <p class="chunk-status" role="alert" data-testid="chunk-failed">
-                "Part of this page failed to load. If trying again doesn't help, reload the page. "
-                <button class="button small" type="button" on:click=retry>"Try again"</button>
+                {match window().navigator().on_line() {
+                    true => "Part of this page failed to load. If trying again doesn't help, reload the page. ",
+                    false => "Your connection is down. This part will load when it is back. ",
+                }}
+                <button class="button small" type="button" on:click=move |_| retry()>"Try again"</button>
             </p>
         }
         .into_any(),
+    }
     };
     content.into_any()
 }

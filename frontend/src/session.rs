@@ -56,6 +56,7 @@ pub(crate) struct Session {
     pub(crate) picked: RwSignal<Option<usize>>,
     /// The ID and the board of the goal that was last played in the lab on screen.
     played: RwSignal<Option<(String, Board)>>,
+    games: RwSignal<Option<goal::Games>>,
     script: Memo<Arc<Script>>,
     log_state: Memo<LogState>,
     machine: RwSignal<Machine>,
@@ -146,6 +147,7 @@ impl Session {
             divergence,
             picked: RwSignal::new(None),
             played: RwSignal::new(None),
+            games: RwSignal::new(None),
             script,
             log_state,
             machine,

@@ -1,6 +1,6 @@
 // Starts the wasm. esbuild bundles this with wasm-bindgen's output, because the Content Security
 // Policy forbids inline scripts.
-import init, { loadAhead } from "./app.js";
+import init, { loadAhead, loadSteps } from "./app.js";
 import { prefetch } from "./fetch_chunk.js";
 import { fetchGzippedWasm } from "./gzipped_wasm.js";
 import { followPresenting } from "./presenting.js";
@@ -35,6 +35,7 @@ const hasStarted = await replaceBy(() => Promise.all([init({ module_or_path: was
 
 /** Downloads what the reader will need next. */
 async function downloadAhead() {
+  if (location.pathname.startsWith("/lessons/")) await loadSteps();
   await prefetch(location.pathname === "/" ? "/lesson.chunk" : "/panels.chunk");
   if (document.getElementById("dock") && location.pathname !== "/") await loadAhead();
   // A room needs the network anyway, and its phones all share the venue's.

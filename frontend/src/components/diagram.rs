@@ -34,8 +34,8 @@ use selection::Selection;
 
 /// Renders a step's picture at a width and a height. A page passes this in, so that pages without
 /// pictures don't download their code.
-pub(crate) type DrawPicture =
-    Callback<(Signal<Playback>, Signal<Snapshot>, Signal<(f64, f64)>), AnyView>;
+pub(crate) type DrawPicture = Callback<PictureInputs, AnyView>;
+pub(crate) type PictureInputs = (Signal<Playback>, Signal<Snapshot>, Signal<(f64, f64)>);
 
 /// Context that lets a diagram's children point at its rows.
 #[derive(Clone, Copy)]

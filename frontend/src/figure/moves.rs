@@ -6,6 +6,7 @@ use leptos::prelude::*;
 
 use crate::browser::focus::{focus_in_place, is_lost};
 use crate::browser::scroll::after_paint;
+use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
 use crate::components::playback_bar::NEXT_BUTTON;
 use crate::session::Session;
@@ -14,6 +15,13 @@ use crate::session::Session;
 const FIRST_MOVE: &str = "first-move";
 
 pub(super) fn bar(session: Session) -> AnyView {
+    let is_goal = Memo::new(move |_| session.goal(session.step.get()).is_some());
+    (move || is_goal.get().then(|| lazy_view!(steps, |session: Session| loaded_bar(session))))
+        .into_any()
+}
+
+fn loaded_bar(session: Session) -> AnyView {
+    session.enable_games();
     let board = session.board();
     let standing = Memo::new(move |_| {
         let standing = board.read().as_ref()?.standing;

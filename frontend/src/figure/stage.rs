@@ -6,9 +6,10 @@ use leptos::prelude::*;
 use lessons::runner::delivery;
 
 use super::{actions, anatomy, is_outside_steps, moves};
+use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
-use crate::components::diagram::Diagram;
 use crate::components::diagram::held::{Deliveries, command};
+use crate::components::diagram::{Diagram, PictureInputs};
 use crate::components::icon::Icon;
 use crate::components::picture;
 use crate::components::stake::{Stake, Why};
@@ -21,7 +22,7 @@ const PICTURE_PACE: f64 = 0.3;
 
 pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, why: Why) -> AnyView {
     if anatomy::is_selected() {
-        let diagram = anatomy::diagram(session);
+        let diagram = lazy_view!(steps, |session: Session| anatomy::diagram(session));
         return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
             .into_any();
     }
@@ -34,6 +35,11 @@ pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, wh
     // Workshop attendees get a read-only diagram.
     let can_act = use_context::<InRoom>().is_none_or(|room| room.role != Role::Attendee);
     let deliveries = can_act.then(|| deliveries(session));
+    let picture = Callback::new(move |inputs| {
+        lazy_view!(steps, |session: Session, inputs: PictureInputs| {
+            picture::with_buttons(move |drawing| moves::on_map(session, drawing)).run(inputs)
+        })
+    });
     view! {
         <Diagram
             playback=session.playback
@@ -41,7 +47,7 @@ pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, wh
             clock=diagram_clock(*session, snapshot, is_frozen.into())
             selection=can_act.then(|| actions::selection(session, newest))
             deliveries
-            picture=picture::with_buttons(move |drawing| moves::on_map(session, drawing))
+            picture
             opens_requests=true
             caption
         >

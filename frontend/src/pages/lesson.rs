@@ -34,6 +34,7 @@ use web_sys::UrlSearchParams;
 use crate::browser::history::replace_url;
 use crate::browser::screen::narrow_screen;
 use crate::browser::tab_title::set_title;
+use crate::chunks::lazy_view;
 use crate::client::lesson::load_with_focus;
 use crate::components::badge::Badge;
 use crate::components::blank_screen::blank_screen;
@@ -248,7 +249,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         // A repair's run replaces this context, which outlives its view.
         provide_context(focus.clone());
         untrack(|| match aside {
-            Some(aside) => aside.view(session, focus),
+            Some(aside) => lazy_view!(steps, |aside: Aside, session: Session, focus: Focus| aside
+                .view(session, focus)),
             None => view! { <Figure session newest pane sources /> {code::code(session, focus)} }
                 .into_any(),
         })

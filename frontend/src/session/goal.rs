@@ -2,6 +2,7 @@
 
 use frontend_core::goal::{Board, Choice, Game, Lab};
 use frontend_core::session::machine::Input;
+use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use lessons::goal::Goal;
 use lessons::runner::Runner;
@@ -12,7 +13,34 @@ use crate::client::live::LabDriver;
 /// A move answers a press, so it plays much faster than a step.
 const MOVE_PACE: f64 = 0.2;
 
+/// A goal's ID, and its game in progress.
+pub(super) type Playing = Option<(String, Game)>;
+type Played<'a> = LocalBoxFuture<'a, Result<(String, Board), String>>;
+
+/// The code of the games. Calling through pointers keeps it in the chunk that shows their moves.
+#[derive(Clone, Copy)]
+pub(super) struct Games {
+    first_board: fn(goal: &str) -> Option<Board>,
+    pub(super) run_move: for<'a> fn(
+        Session,
+        &'a mut Playing,
+        &'a Choice,
+        &'a mut Runner<LabDriver>,
+        &'a LabDriver,
+    ) -> Played<'a>,
+}
+
 impl Session {
+    /// Until this is called, a goal has no board, and so no moves.
+    pub(crate) fn enable_games(self) {
+        self.games.set(Some(Games {
+            first_board: |goal| Some(Game::new(goal)?.board()),
+            run_move: |session, game, choice, runner, driver| {
+                Box::pin(session.run_move(game, choice, runner, driver))
+            },
+        }));
+    }
+
     /// The goal that a step is, if any.
     pub(crate) fn goal(self, step: usize) -> Option<Goal> {
         let variant = self.variant.get();
@@ -39,7 +67,7 @@ impl Session {
             match (self.played.get().filter(|(goal, _)| *goal == id), shown) {
                 (Some(_), Some(Some(shown))) if self.is_playing() => Some(shown.clone()),
                 (Some((_, board)), _) => Some(board),
-                (None, _) => Some(Game::new(&id)?.board()),
+                (None, _) => (self.games.get()?.first_board)(&id),
             }
         })
     }
@@ -53,9 +81,9 @@ impl Session {
     }
 
     /// Runs a move. Without a `game`, it first starts the next step's.
-    pub(super) async fn run_move(
+    async fn run_move(
         self,
-        game: &mut Option<(String, Game)>,
+        game: &mut Playing,
         choice: &Choice,
         runner: &mut Runner<LabDriver>,
         driver: &LabDriver,

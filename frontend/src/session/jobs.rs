@@ -215,7 +215,12 @@ impl Session {
                 }
                 Job::Move { choice, is_first } => {
                     game.take_if(|_| is_first);
-                    let result = self.run_move(&mut game, &choice, &mut runner, driver).await;
+                    let result = match self.games.get_untracked() {
+                        Some(games) => {
+                            (games.run_move)(self, &mut game, &choice, &mut runner, driver).await
+                        }
+                        None => Err("The goal has not loaded yet.".to_owned()),
+                    };
                     end_job(driver).await?;
                     if let Ok(played) = &result {
                         self.played.set(Some(played.clone()));

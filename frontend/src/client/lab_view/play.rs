@@ -194,10 +194,11 @@ fn display_ms(log: &Playback, index: usize) -> f64 {
         TraceKind::Noted { .. } if !is_text(&event.kind) => 0.0,
         // A message is animated when it is delivered or held.
         TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0.0,
-        TraceKind::RequestSent { .. }
-        | TraceKind::ReplyReceived { .. }
-        | TraceKind::MessageDelivered { .. } => MESSAGE_MS,
-        TraceKind::AlarmFired { .. } | TraceKind::BeliefGained { .. } => OTHER_MS / 2.0,
+        TraceKind::RequestSent { .. } | TraceKind::MessageDelivered { .. } => MESSAGE_MS,
+        // An ordinary response shares the row of its request, so there is no arrow to wait for.
+        TraceKind::ReplyReceived { .. }
+        | TraceKind::AlarmFired { .. }
+        | TraceKind::BeliefGained { .. } => OTHER_MS / 2.0,
         _ if event.decided_by.is_some() => DECISION_MS,
         _ => OTHER_MS,
     }

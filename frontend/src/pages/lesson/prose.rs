@@ -5,10 +5,12 @@ use std::sync::Arc;
 use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
 use lessons::focus::Focus;
+use lessons::goal::Goal;
 use lessons::lesson::{Lesson, Prediction, VariantProse};
 use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
+use crate::chunks::lazy_view;
 use crate::components::prediction::{Grading, PredictionCard, Repairs};
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
@@ -124,7 +126,16 @@ fn step_page(
         let prediction = predictions.iter().find(|prediction| prediction.id == id)?;
         Some(untrack(|| match use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
             Some(room) => (room.hooks.vote)(room, prediction, outcome, narrow),
-            None => question_card(session, step, prediction.clone(), outcome, narrow),
+            None => {
+                let prediction = prediction.clone();
+                lazy_view!(steps, |session: Session,
+                                   step: usize,
+                                   prediction: Prediction,
+                                   outcome: Memo<Option<Grading>>,
+                                   narrow: RwSignal<bool>| {
+                    question_card(session, step, prediction, outcome, narrow)
+                })
+            }
         }))
     };
     let (number, n_total) = untrack(|| session.numbering(step));
@@ -132,6 +143,11 @@ fn step_page(
     let part = untrack(|| session.part()).filter(|_| !lesson.entry.is_story()).map(|part| {
         let name = if part == Part::One { " · Part 1: " } else { " · Part 2: " };
         view! { {name} {paper::variant_title(lesson, variant)} }
+    });
+    let goal = untrack(|| session.goal(step)).map(|goal| {
+        lazy_view!(steps, |session: Session, step: usize, goal: Goal, narrow: RwSignal<bool>| {
+            goal::card(session, step, goal, narrow)
+        })
     });
     let own = prose.in_variant(variant).unwrap_or_default();
     let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), &prose.html, own].concat();
@@ -144,7 +160,7 @@ fn step_page(
             {(!lesson.entry.in_an_hour).then(|| view! { <TtlNotice session step /> })}
         </div>
         {question}
-        {untrack(|| Some(goal::card(session, step, session.goal(step)?, narrow)))}
+        {goal}
     }
     .into_any()
 }

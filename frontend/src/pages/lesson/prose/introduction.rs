@@ -8,6 +8,7 @@ use lessons::lesson::Lesson;
 
 use super::{is_attendee, selectable_variants};
 use crate::browser::storage;
+use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
 use crate::pages::lesson::crash_points::{self, CrashPoints};
 use crate::pages::lesson::{next, paper};
@@ -23,6 +24,13 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let offers_variants = lesson.then.is_none() && !entry.is_story()
         || !storage::finished(&entry.slug).is_empty()
         || *session.variant.read_untracked() != session.script().default_variant();
+    let variants = offers_variants.then(|| {
+        let lesson = Arc::clone(lesson);
+        lazy_view!(
+            steps,
+            |session: Session, lesson: Arc<Lesson>| view! { <VariantSwitch session lesson /> }
+        )
+    });
     // A room has its own order, and a subtitle can give away the answer of its vote.
     let (place, title) = match use_context::<InRoom>() {
         Some(_) => (None, without_subtitle(&entry.title)),
@@ -33,7 +41,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
             {place.map(|place| view! { <p class="eyebrow">{place}</p> })}
             <h1 class="serif">{title.to_owned()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>
-            {offers_variants.then(|| view! { <VariantSwitch session=session lesson=lesson.clone() /> })}
+            {variants}
             <button
                 class="button primary large"
                 type="button"
