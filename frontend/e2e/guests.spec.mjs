@@ -15,19 +15,41 @@ const browser = browserForTests();
 const visit = (act) => browser.visit({ baseURL: holder.server.url, networkErrors: [401, 429] }, act);
 const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
 
+test("an outdated access code is forgotten, and its owner continues as a guest", () =>
+  visit(async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-fence");
+    await page.evaluate(() => localStorage.setItem("fencepost.access", '"last-years-code"'));
+    await lesson.run();
+    await Promise.all([badge(page, "live"), page.getByText("Your access code is out of date").waitFor()]);
+    assert.equal(await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.access"))), null);
+  }));
+
 test("a guest who uses up a lab and the guest budget continues in the simulator, and the owner opens a room", () =>
   visit(async (guest) => {
     const [lesson, labs] = [new LessonPage(guest), watchLabs(guest)];
     await lesson.open("the-fence");
     await lesson.run();
     await badge(guest, "live");
+    const own = await guest.context().newPage();
+    await own.goto(labs[0].replace("/api", ""));
+    await own.getByText(/at most [\d,]+ more requests/).waitFor();
     let status = 200;
     while (status === 200) {
-      const response = await holder.server.fetch(`${labs[0]}/events?limit=1`);
+      const response = await holder.server.fetch(`${labs[0]}/leases/own/acquire`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ holder: "me", ttl_ms: 60_000 }),
+      });
       await response.arrayBuffer();
       status = response.status;
     }
     assert.equal(status, 429);
+    await own.getByText("This guest lab is full").waitFor();
+    await own.reload();
+    await own.getByRole("link", { name: "Create a lab" }).waitFor();
+    await own.getByText(/^(\d{3}) of \1$/).waitFor();
+    await own.close();
     await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
 
     // An object learns of the limit from its next report, so one more step can succeed.

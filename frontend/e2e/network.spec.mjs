@@ -32,14 +32,13 @@ async function skipBackoff(page, locator) {
   while (!(await locator.isVisible())) await page.clock.runFor(250);
 }
 
-test("a lost response is read from the log, and a lost request or a read is sent again", () =>
+test("a lost response is read from the log, and a throttled request is sent again", () =>
   browser.visit({ networkErrors: ["ERR_FAILED", 503] }, async (page) => {
     const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
     await page.route("**/api/labs", (route) => route.fulfill({ status: 503, body: "Bad gateway" }), { times: 1 });
     await page.route("**/api/labs/*/events", (route) => route.abort(), { times: 1 });
-    await page.route("**/release", (route) => route.abort(), { times: 1 });
+    await page.route("**/release", problem(503, "interrupted", { reason: "throttled" }), { times: 1 });
     await page.route(/\/(acquire|write)$/, loseResponse);
-    await page.route("**/read", loseResponse, { times: 1 });
     await lesson.open(HOLDER.slug);
     await lesson.runTo(LOST_DEPOSIT);
     await lesson.diagram.getByText(LOST_DEPOSIT.caption).waitFor();
@@ -47,6 +46,33 @@ test("a lost response is read from the log, and a lost request or a read is sent
     const log = await logOf(page, labs[0]);
     const nSent = log.filter((event) => event.kind === "request_sent" && event.operation === "write").length;
     assert.equal(log.filter((event) => event.kind === "write_applied").length, nSent, "no write was sent twice");
+  }));
+
+for (const operation of ["rules", "acquire", "read", "write", "release", "events"]) {
+  test(`a late ${operation} request does not take effect twice`, () =>
+    browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
+      const [lesson, labs, late] = [new LessonPage(page), watchLabs(page), []];
+      await page.route(`**/api/labs/**/${operation}`, (route) => late.push(route.request()) && route.abort(), {
+        times: 1,
+      });
+      await lesson.open(HOLDER.slug);
+      await lesson.run();
+      const effects = async () => (await logOf(page, labs.at(-1))).filter((event) => event.request);
+      const before = await effects();
+      assert.ok((await page.request.fetch(late[0])).ok());
+      assert.deepEqual(await effects(), before);
+      // Only a report of the clients' events is deduplicated.
+      assert.deepEqual([labs.length, await trouble(page).count()], [operation === "events" ? 1 : 2, 0]);
+    }));
+}
+
+test("a run that can't get a lab says why it is simulated", () =>
+  browser.visit({ networkErrors: [503] }, async (page) => {
+    const lesson = new LessonPage(page);
+    await page.route("**/api/labs", problem(503, "interrupted", { reason: "overloaded" }));
+    await lesson.open(HOLDER.slug);
+    await lesson.run();
+    await trouble(page).getByText("A Durable Object is overloaded. This run is simulated").waitFor();
   }));
 
 test("a response that the log does not show costs one new lab, and then the page stops", () =>
@@ -67,7 +93,7 @@ test("an object that always fails gets at most 30 requests, and the simulator ta
   browser.visit({}, async (page) => {
     const [lesson, requests] = [new LessonPage(page), []];
     page.on("request", (request) => request.url().includes("/api/") && requests.push(request.url()));
-    await page.route("**/acquire", problem(503, "interrupted"));
+    await page.route("**/acquire", problem(503, "interrupted", { reason: "throttled" }));
     await page.clock.install();
     await lesson.open(HOLDER.slug);
     await lesson.next.click();
@@ -114,7 +140,7 @@ test("the page of a client's own lab stops reconnecting, and Retry returns to th
     assert.ok(page.url().endsWith(lab));
   }));
 
-test("a step waits out a lost connection, and continues in the same lab", () =>
+test("a step waits out a lost connection, and continues", () =>
   browser.visit({ networkErrors: OFFLINE }, async (page, context) => {
     const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
     await lesson.open("the-fence");
@@ -125,7 +151,8 @@ test("a step waits out a lost connection, and continues in the same lab", () =>
     await context.setOffline(false);
     await lesson.lost.waitFor({ state: "detached" });
     await lesson.settled();
-    assert.deepEqual([await lesson.step(), labs.length, await trouble(page).count()], [2, 1, 0]);
+    assert.deepEqual([await lesson.step(), await trouble(page).count()], [2, 0]);
+    assert.ok(labs.length <= 2, "a request that failed is replayed in one new lab");
 
     // With the socket back, events need no requests.
     const reads = [];

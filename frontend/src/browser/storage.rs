@@ -214,6 +214,15 @@ pub(crate) fn access_code() -> Option<String> {
     get("access")
 }
 
+/// Removes this code, unless another has replaced it. Returns whether it is gone.
+pub(crate) fn forget_access_code(code: &str) -> bool {
+    let is_saved = || access_code().as_deref() == Some(code);
+    if is_saved() {
+        set("access", &None::<String>);
+    }
+    !is_saved()
+}
+
 /// The room that this browser joined last. While it is open, its code admits new labs.
 pub(crate) fn last_room() -> Option<String> {
     get("last-room")

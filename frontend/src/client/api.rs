@@ -54,6 +54,8 @@ pub(crate) struct LabStatus {
     pub(crate) view: String,
     #[serde(default)]
     pub(crate) last_seq: u64,
+    /// What is left of the lifetime limit, if this is a guest's lab.
+    pub(crate) guest_usage_left: Option<u64>,
 }
 
 #[derive(Serialize)]
@@ -82,10 +84,17 @@ struct ReportResponse {
 /// A response and the log's latest sequence number, which older releases omit.
 type WithSeq<T> = (T, Option<u64>);
 
-/// `POST /api/labs`
+/// `POST /api/labs`. If the saved access code is rejected, forgets it and asks again as a guest.
 pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
     let body = to_json(&NewLab { preset })?;
-    json(call("POST", "/api/labs", Some(body), LAB_TIMEOUT_MS).await?).await
+    loop {
+        let code = storage::access_code();
+        match call("POST", "/api/labs", Some(body.clone()), LAB_TIMEOUT_MS).await {
+            Err(ApiError::AccessRequired)
+                if code.is_some_and(|it| storage::forget_access_code(&it)) => {}
+            response => return json(response?).await,
+        }
+    }
 }
 
 /// `GET /api/labs/{lab}`

@@ -77,8 +77,10 @@ pub(crate) enum LabError {
     Rejected(String),
     /// A file or a link that cannot be opened.
     Unreadable(String),
-    /// The deployment has reached a quota or its budget, so the page falls back to the simulator.
-    QuotaExceeded(ApiError),
+    /// No lab could be created, so the page falls back to the simulator.
+    Simulated(ApiError),
+    /// The saved access code was rejected, so this is a guest's lab.
+    OutdatedCode,
     /// The deployment requires an access code, so the page falls back to the simulator.
     AccessRequired,
     /// The server sends events that this version cannot parse.

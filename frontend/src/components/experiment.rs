@@ -113,7 +113,7 @@ fn Experiment(spec: ExperimentSpec) -> impl IntoView {
 fn status_text(session: Session) -> String {
     match (session.lab_error.get(), session.mode.get()) {
         (Some(LabError::Failed(message) | LabError::Unavailable(message)), _) => message,
-        (Some(LabError::QuotaExceeded(error)), _) => error.to_string(),
+        (Some(LabError::Simulated(error)), _) => error.to_string(),
         (Some(LabError::NoStore), _) => "The database did not respond. Try again.".to_owned(),
         (Some(LabError::Unexpected(check)), _) => {
             format!("This run diverged from the script. {check}")

@@ -118,7 +118,8 @@ fn error_notice(
 ) -> AnyView {
     let is_private = lab_error == LabError::AccessRequired;
     let needs_code = is_private
-        || matches!(&lab_error, LabError::QuotaExceeded(error) if error.needs_access_code());
+        || lab_error == LabError::OutdatedCode
+        || matches!(&lab_error, LabError::Simulated(error) if error.needs_access_code());
     let dismiss = move |_| {
         if is_private {
             storage::dismiss_access_notice();
@@ -152,10 +153,19 @@ fn error_notice(
         LabError::Unreadable(message) => {
             ("amber", "Could not open this file or link.", literal(&message), None)
         }
-        LabError::QuotaExceeded(error) => (
+        LabError::Simulated(error) => (
             "amber",
             "Live labs are unavailable.",
-            format!("{error} Until then, labs are simulated in your browser."),
+            match error.is_over_quota() {
+                true => format!("{error} Until then, labs are simulated in your browser."),
+                false => format!("{error} This run is simulated in your browser."),
+            },
+            None,
+        ),
+        LabError::OutdatedCode => (
+            "amber",
+            "Your access code is out of date.",
+            "This browser has removed it, and you are continuing as a guest.".to_owned(),
             None,
         ),
         LabError::AccessRequired => (

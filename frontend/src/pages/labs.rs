@@ -4,6 +4,7 @@
 
 mod elector;
 mod faults;
+mod guest_limit;
 mod recording;
 mod quickstart;
 mod verdicts;
@@ -19,7 +20,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use crate::browser::history::{self, go_to};
 use crate::browser::tab_title::set_title;
-use crate::client::api;
+use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::lab_view::clock::diagram_clock;
 use crate::client::lab_view::{LabError, LabView, Mode, PRESET};
 use crate::client::live::LabDriver;
@@ -41,6 +42,8 @@ use crate::sharing::recording::Recording;
 
 /// Scales the delay between events relative to a lesson, to keep up with a real client.
 const PACE: f64 = 0.25;
+/// How long to wait for a lab's earlier events, so that they are not animated.
+const BACKLOG_TIMEOUT_MS: u64 = 10_000;
 
 /// `/labs`
 #[component]
@@ -117,7 +120,7 @@ pub(super) fn RecordingPage(recording: Recording) -> impl IntoView {
     lab_view.pace.set(PACE);
     lab_view.show_recording(recording.events);
     lab_view.skip();
-    view! { <LabViewer lab_view=lab_view lab=None view_id=RwSignal::default() title=recording.title /> }
+    view! { <LabViewer lab_view=lab_view lab=None status=RwSignal::default() title=recording.title /> }
 }
 
 /// The length of a lab's read-only ID, which distinguishes it from the shorter read-write ID.
@@ -137,9 +140,9 @@ pub(crate) fn LabPage(lab: String) -> impl IntoView {
     set_title("Your lab");
     let lab_view = LabView::new(Playback::new(PRESET));
     lab_view.pace.set(PACE);
-    let view_id = RwSignal::new(String::new());
-    spawn_local(open(lab_view, lab.clone(), view_id));
-    view! { <LabViewer lab_view=lab_view lab=Some(lab) view_id=view_id /> }
+    let status = RwSignal::new(None);
+    spawn_local(open(lab_view, lab.clone(), status));
+    view! { <LabViewer lab_view=lab_view lab=Some(lab) status /> }
 }
 
 /// Shows a live lab, or a recording if `lab` is `None`.
@@ -147,7 +150,7 @@ pub(crate) fn LabPage(lab: String) -> impl IntoView {
 fn LabViewer(
     lab_view: LabView,
     lab: Option<String>,
-    view_id: RwSignal<String>,
+    status: RwSignal<Option<LabStatus>>,
     /// The recording's title.
     #[prop(optional)]
     title: String,
@@ -209,8 +212,9 @@ fn LabViewer(
             </Toolbar>
             <main id="main" class="lesson" tabindex="-1">
                 <section class="prose" aria-label="Your client" tabindex="0">
+                    {guest_limit::notice(lab_view, status)}
                     {match writable_lab {
-                        Some(lab) => owner_panels((lab_view, mistakes), lab, tab, view_id).into_any(),
+                        Some(lab) => owner_panels((lab_view, mistakes), lab, tab, status).into_any(),
                         None => view! {
                             <verdicts::Results lab_view=lab_view mistakes=mistakes is_read_only=true title=title.clone() />
                             {is_live.then(|| view! {
@@ -277,11 +281,11 @@ fn owner_panels(
     (lab_view, mistakes): (LabView, RwSignal<Mistakes>),
     lab: String,
     tab: RwSignal<&'static str>,
-    view_id: RwSignal<String>,
+    status: RwSignal<Option<LabStatus>>,
 ) -> impl IntoView {
     let hidden = |id: &'static str| move || tab.get() != id;
     let share_link = move || {
-        let name = view_id.get();
+        let name = status.get()?.view;
         (!name.is_empty()).then(|| {
             view! {
                 <p class="soft">
@@ -309,12 +313,25 @@ fn owner_panels(
     }
 }
 
+/// A guest's full lab rejects reads of its log, but its WebSocket still delivers it.
+async fn connect(lab: &str) -> Result<(LabDriver, LabStatus), ApiError> {
+    match LabDriver::connect(lab).await {
+        Err(ApiError::GuestLabUsedUp) => {
+            let status = api::lab_status(lab).await?;
+            Ok((LabDriver::live(lab.to_owned(), status.now_ms), status))
+        }
+        connected => connected,
+    }
+}
+
 /// Connects to the lab and follows its log, or jumps to the event in the URL fragment.
-async fn open(lab_view: LabView, lab: String, view_id: RwSignal<String>) {
-    match Retry::patient().run(async || LabDriver::connect(&lab).await).await {
-        Ok((driver, status)) => {
-            view_id.set(status.view);
-            lab_view.attach(Rc::new(driver), Mode::Live(lab));
+async fn open(lab_view: LabView, lab: String, status: RwSignal<Option<LabStatus>>) {
+    match Retry::patient().run(async || connect(&lab).await).await {
+        Ok((driver, current)) => {
+            let (driver, last_seq) = (Rc::new(driver), current.last_seq);
+            status.set(Some(current));
+            lab_view.attach(Rc::clone(&driver), Mode::Live(lab));
+            driver.log().wait_until(|log| log.last_seq() >= last_seq, BACKLOG_TIMEOUT_MS).await;
             lab_view.skip();
             let index = linked_event()
                 .and_then(|seq| lab_view.playback.with_untracked(|log| log.index_of_seq(seq)));

@@ -26,11 +26,12 @@ export function saveAccessCode(code) {
 export class HttpError extends Error {
   /**
    * @param {number} status
-   * @param {string} [detail]
+   * @param {{ detail?: string, reason?: string }} [problem]
    */
-  constructor(status, detail) {
+  constructor(status, { detail, reason } = {}) {
     super(detail ?? `The response (HTTP ${status}) did not come from the Fencepost API.`);
     this.status = status;
+    this.reason = reason;
   }
 }
 
@@ -51,7 +52,7 @@ export async function request(method, path, { body, code } = {}) {
     throw new Error("The server did not respond. Check your connection, then retry.", { cause });
   });
   const json = await response.json().catch(() => undefined);
-  if (!response.ok || json === undefined) throw new HttpError(response.status, json?.detail);
+  if (!response.ok || json === undefined) throw new HttpError(response.status, json ?? {});
   return json;
 }
 

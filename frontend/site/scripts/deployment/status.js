@@ -31,6 +31,11 @@ async function showDeployment() {
   const code = health.needs_access_code ? savedAccessCode() : null;
   const hasAccess = code !== null && (await isAccepted(code));
   if (hasAccess) show("access", "Required, and saved in this browser");
+  // An invitation link may have replaced the code in the meantime.
+  if (code !== null && !hasAccess && savedAccessCode() === code) {
+    saveAccessCode(null);
+    show("access", "Required. This browser's code was out of date, and has been removed.");
+  }
   element("enter-code").hidden = hasAccess || !health.needs_access_code;
   element("has-code").hidden = !hasAccess;
   const origin = (LOOPBACK.includes(location.hostname) && health.addresses[0]) || location.origin;
@@ -117,7 +122,7 @@ async function selfTest() {
     else show("summary", `${failed.length} of ${names.length} checks failed.`, "bad");
     element("polling-hint").hidden = failed.join() !== "websocket";
   } catch (error) {
-    const needsCode = error instanceof HttpError && error.status === 401;
+    const needsCode = error instanceof HttpError && (error.status === 401 || error.reason === "guest-budget");
     show("summary", `Could not create a lab. ${needsCode ? "Enter the access code first." : messageOf(error)}`, "bad");
     if (needsCode) askForCode();
   }

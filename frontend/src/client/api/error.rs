@@ -13,7 +13,9 @@ pub(crate) enum ApiError {
     Unreachable,
     /// The platform reports that a Durable Object is overloaded.
     Overloaded,
-    /// A request arrived, but its response was lost and is not in the lab's log.
+    /// The platform is limiting the account, and did not deliver the request.
+    Throttled,
+    /// A request got no response, and its outcome is not in the lab's log.
     OutcomeUnknown,
     /// An error response from the server.
     Problem(Problem),
@@ -59,8 +61,9 @@ impl fmt::Display for ApiError {
         match self {
             Self::Unreachable => f.write_str("The server did not respond."),
             Self::Overloaded => f.write_str("A Durable Object is overloaded."),
+            Self::Throttled => f.write_str("Cloudflare is limiting this account's requests."),
             Self::OutcomeUnknown => {
-                f.write_str("A response was lost, and the lab's log does not show its outcome.")
+                f.write_str("A request failed, and the lab's log does not show its outcome.")
             }
             Self::QuotaExceeded(_) => f.write_str(
                 "This deployment has reached Cloudflare's free daily quota. It resets at 00:00 UTC.",
@@ -98,7 +101,10 @@ impl fmt::Display for ApiError {
 impl ApiError {
     /// Whether the same request may succeed soon. A retry would only add to an overload.
     pub(crate) fn is_transient(&self) -> bool {
-        matches!(self, Self::Unreachable | Self::Problem(Problem { status: 500, .. }))
+        matches!(
+            self,
+            Self::Unreachable | Self::Throttled | Self::Problem(Problem { status: 500, .. })
+        )
     }
 
     /// Whether the server declined this one request, so that the lab is unchanged and still works.
@@ -151,6 +157,7 @@ fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiErr
     let problem_type = problem.kind.strip_prefix("urn:fencepost:problem:");
     match (status, problem_type, problem.reason.as_deref(), problem.until_ms) {
         (_, Some("interrupted"), Some("overloaded"), _) => return ApiError::Overloaded,
+        (_, Some("interrupted"), Some("throttled"), _) => return ApiError::Throttled,
         // The platform lost its connection to the Durable Object.
         (_, Some("interrupted"), ..) => return ApiError::Unreachable,
         (429, Some("busy"), _, Some(until_ms)) => return ApiError::RateLimited(until_ms),

@@ -18,7 +18,7 @@ use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 
 pub(crate) const SIMULATOR_FAILED: &str =
-    "The simulator failed to load. Check your connection, then retry or reload the page.";
+    "The simulator failed to load. Check your connection, then retry.";
 
 /// A lab whose events are arriving. They are not shown until it is passed to [`LabView::show`].
 pub(crate) struct Connection {
@@ -77,9 +77,13 @@ impl LabView {
     /// has become stale or the simulator fails to load.
     pub(crate) async fn create_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
+        let had_code = storage::access_code().is_some();
         let (driver, mode) = match Retry::brief().run(async || api::create_lab(preset).await).await
         {
             Ok(created) => {
+                if had_code && storage::access_code().is_none() {
+                    self.lab_error.try_set(Some(LabError::OutdatedCode));
+                }
                 (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
             }
             Err(error) => {
@@ -156,10 +160,10 @@ pub(crate) async fn simulated_lab(preset: Preset) -> Option<LabDriver> {
     Some(LabDriver::simulated(make_lab, preset))
 }
 
-/// Explains why a lab is simulated, if the server gave a reason.
+/// Explains why a lab is simulated.
 fn fallback_notice(error: &ApiError) -> Option<LabError> {
     if matches!(error, ApiError::AccessRequired) {
         return (!storage::is_access_notice_dismissed()).then_some(LabError::AccessRequired);
     }
-    error.is_over_quota().then(|| LabError::QuotaExceeded(error.clone()))
+    Some(LabError::Simulated(error.clone()))
 }

@@ -1,7 +1,7 @@
 //! Finds out from a lab's log what became of a request whose response was lost.
 //!
-//! A lost response does not say whether the request took effect. An object logs its events before
-//! it responds, so the log does.
+//! An event proves that the request took effect, but no event proves nothing: the request may still be
+//! in flight, or its object may have yet to report. So nothing here ever allows a resend.
 
 use frontend_core::playback::Code;
 use lessons::driver::Answer;
@@ -14,32 +14,15 @@ use protocol::shard::ShardReply;
 use protocol::trace::{CrashPoint, GrantedBy, TraceEvent, TraceKind};
 use protocol::transaction::account::AccountReply;
 
-/// What to do about a lost response.
-#[derive(Debug, PartialEq)]
-pub(super) enum Recovery<T> {
-    /// The request never arrived, or a second one is harmless.
-    Resend,
-    /// The log shows that this was the response.
-    Found(T),
-    /// The request arrived, but the log does not determine its response.
-    Unknown,
-}
-
 /// `events` are those that the request caused at its object.
-pub(super) fn of_request(request: &Request, events: &[TraceEvent]) -> Recovery<Answer> {
+pub(super) fn of_request(request: &Request, events: &[TraceEvent]) -> Option<Answer> {
     // An object may start, or notice an expiry, on the way to its response.
     let is_incidental = |kind: &TraceKind| {
         matches!(kind, TraceKind::Restarted { .. } | TraceKind::LeaseExpired { .. })
     };
     let decisive: Vec<_> = events.iter().filter(|event| !is_incidental(&event.kind)).collect();
-    match decisive[..] {
-        [] => Recovery::Resend,
-        [event] if matches!(event.kind, TraceKind::ValueRead { .. }) => Recovery::Resend,
-        [event] => reply(request, &event.kind).map_or(Recovery::Unknown, |reply| {
-            Recovery::Found(Answer::Reply { reply, lamport: event.lamport })
-        }),
-        _ => Recovery::Unknown,
-    }
+    let [event] = decisive[..] else { return None };
+    Some(Answer::Reply { reply: reply(request, &event.kind)?, lamport: event.lamport })
 }
 
 /// The reply, if this event records all of its fields.
@@ -74,9 +57,8 @@ fn reply(request: &Request, kind: &TraceKind) -> Option<Reply> {
     })
 }
 
-/// `events` are those that the control's object has logged since it was sent. Every control either
-/// is idempotent or logs an event, so its outcome is never unknown.
-pub(super) fn of_control(control: &Control, events: &[TraceEvent]) -> Recovery<ControlReply> {
+/// `events` are those that the control's object has logged since it was sent.
+pub(super) fn of_control(control: &Control, events: &[TraceEvent]) -> Option<ControlReply> {
     let reply = |event: &TraceEvent| match (control, &event.kind) {
         (Control::Crash(crash), TraceKind::Crashed { .. }) if crash.at == CrashPoint::Now => {
             Some(ControlReply::Crashed)
@@ -104,7 +86,7 @@ pub(super) fn of_control(control: &Control, events: &[TraceEvent]) -> Recovery<C
         },
         _ => None,
     };
-    events.iter().find_map(reply).map_or(Recovery::Resend, Recovery::Found)
+    events.iter().find_map(reply)
 }
 
 #[cfg(test)]

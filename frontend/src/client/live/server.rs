@@ -1,6 +1,6 @@
 //! A lab on a server: requests over HTTP, events over a WebSocket.
 //!
-//! Idempotent calls are retried. Any other is resent only if the log shows that this is safe.
+//! Idempotent calls are retried. Any other is resent only if the server says that it was not delivered.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,7 +14,7 @@ use protocol::object::RequestBody;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
-use super::lost_response::{self, Recovery};
+use super::lost_response;
 use crate::browser::clock::Clock;
 use crate::client::api::{self, ApiError};
 use crate::client::lab_polling::read_page;
@@ -82,9 +82,7 @@ impl ServerLab {
         body: &RequestBody,
     ) -> Result<Answer, DriverError> {
         let recover = |mut events: Vec<TraceEvent>| {
-            if envelope.request.is_none() {
-                return Recovery::Unknown;
-            }
+            envelope.request.as_ref()?;
             events.retain(|event| event.request == envelope.request);
             lost_response::of_request(body.request(), &events)
         };
@@ -165,7 +163,7 @@ impl ServerLab {
         &self,
         to: &NodeId,
         attempt: impl AsyncFn() -> Result<(T, Option<u64>), ApiError>,
-        recover: impl Fn(Vec<TraceEvent>) -> Recovery<T>,
+        recover: impl Fn(Vec<TraceEvent>) -> Option<T>,
     ) -> Result<T, ApiError> {
         let (mut retry, sent_at_seq) = (Retry::patient(), self.log.known_seq());
         loop {
@@ -174,6 +172,10 @@ impl ServerLab {
                     self.log.set_server_seq(seq);
                     return Ok(response);
                 }
+                Err(ApiError::Throttled) => {
+                    self.back_off(&mut retry, ApiError::Throttled).await?;
+                    continue;
+                }
                 Err(error) => self.back_off(&mut retry, error).await?,
             }
             while let Err(error) = self.fetch().await {
@@ -181,11 +183,7 @@ impl ServerLab {
             }
             let mut events = self.log.after(sent_at_seq);
             events.retain(|event| event.node == *to);
-            match recover(events) {
-                Recovery::Resend => {}
-                Recovery::Found(response) => return Ok(response),
-                Recovery::Unknown => return Err(ApiError::OutcomeUnknown),
-            }
+            return recover(events).ok_or(ApiError::OutcomeUnknown);
         }
     }
 

@@ -57,18 +57,13 @@ impl Driver for Checked {
         let answer = self.lab.send_body(to, envelope, body).await?;
         let events =
             self.events(before, |event| event.node == *to && event.request == envelope.request);
+        assert_eq!(of_request(request, &[]), None, "the original may arrive late");
         match (of_request(request, &events), &answer) {
-            (Recovery::Found(Answer::Reply { reply, .. }), Answer::Reply { reply: real, .. }) => {
+            (Some(Answer::Reply { reply, .. }), Answer::Reply { reply: real, .. }) => {
                 assert_eq!(reply, *real, "{events:?}");
                 self.n_found.set(self.n_found.get() + 1);
             }
-            (Recovery::Found(found), _) => panic!("{found:?} instead of {answer:?}: {events:?}"),
-            (Recovery::Resend, Answer::Reply { .. }) => {
-                assert_eq!(
-                    self.lab.send_body(to, envelope, body).await.map(outcome),
-                    Ok(outcome(answer.clone()))
-                );
-            }
+            (Some(found), _) => panic!("{found:?} instead of {answer:?}: {events:?}"),
             _ => {}
         }
         Ok(answer)
@@ -77,9 +72,9 @@ impl Driver for Checked {
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
         let before = self.n_events();
         let real = self.lab.control(to, control).await?;
-        match of_control(control, &self.events(before, |event| event.node == *to)) {
-            Recovery::Found(found) => assert_eq!(found, real),
-            _ => drop(self.lab.control(to, control).await?),
+        assert_eq!(of_control(control, &[]), None, "the original may arrive late");
+        if let Some(found) = of_control(control, &self.events(before, |event| event.node == *to)) {
+            assert_eq!(found, real);
         }
         Ok(real)
     }
@@ -97,13 +92,8 @@ impl Driver for Checked {
     }
 }
 
-fn outcome(answer: Answer) -> Option<&'static str> {
-    let Answer::Reply { reply, .. } = answer else { return None };
-    Some(reply.outcome())
-}
-
 #[test]
-fn every_lesson_runs_as_scripted_if_each_response_is_recovered_or_resent() {
+fn a_recovered_response_is_the_real_one_and_an_empty_log_recovers_nothing() {
     let mut n_found = 0;
     for lesson in &COURSE.lessons {
         let script = parse(&lesson.script).unwrap();
