@@ -52,6 +52,9 @@ pub(crate) fn manual(root: &Path, outline: &Outline) -> Result<Manual> {
         files.push(page.into_file(outline)?);
         sources.extend(document.links.iter().map(|link| link.path.as_str()));
     }
+    // A file that a released manual linked to keeps its URL for as long as it exists.
+    let released = include_str!("docs/released_sources.txt").lines();
+    sources.extend(released.filter(|path| root.join(path).is_file()));
     sources.retain(|path| !path.starts_with("docs/"));
     let repository = Repository::new(&sources);
     files.extend(repository.pages(root)?);
