@@ -49,6 +49,8 @@ async function flawsByStep(chapters, { steps, textMin, check, captions }) {
 
 /** The flaws of each step that has been run, with its place. */
 async function look(page, place, captions) {
+  // This test blocks the API, and the notice about that takes a row that a live lesson has.
+  await page.getByTestId("trouble").getByRole("button", { name: "Dismiss" }).click();
   const chapters = page.getByTestId("chapters").getByRole("button", { includeHidden: true });
   // The pages after the last step have no dock.
   await chapters.first().click();

@@ -66,7 +66,7 @@ test("a room lists the lessons by track, including the appendix", () =>
     await createRoom(page);
     await page.getByRole("heading", { name: /^Appendix/ }).waitFor();
     await button(page, "Fencing a coordinator: epochs").click();
-    await sees(page, "Appendix · 3 of 3");
+    await sees(page.locator(".introduction"), /^Fencing a coordinator$/);
   }));
 
 test("the right repair replaces the failed run with its code, and runs from there", () =>
