@@ -1,11 +1,14 @@
-//! Element sizes and the reduced-motion preference.
+//! Element sizes and media queries.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
 pub(crate) fn prefers_reduced_motion() -> bool {
-    let query = "(prefers-reduced-motion: reduce)";
+    matches_media("(prefers-reduced-motion: reduce)")
+}
+
+pub(crate) fn matches_media(query: &str) -> bool {
     let media = web_sys::window().and_then(|window| window.match_media(query).ok().flatten());
     media.is_some_and(|query| query.matches())
 }
@@ -61,7 +64,7 @@ pub(crate) fn narrow_screen() -> RwSignal<bool> {
             style.get_property_value("--window-scale").ok()?.parse().ok()
         });
         let query = format!("(max-width: {}rem)", 60.0 * scale.unwrap_or(1.0));
-        window().match_media(&query).ok().flatten().is_some_and(|query| query.matches())
+        matches_media(&query)
     };
     let narrow = RwSignal::new(is_narrow());
     let handle = window_event_listener(leptos::ev::resize, move |_| {

@@ -84,7 +84,7 @@ struct ReportResponse {
 /// A response and the log's latest sequence number, which older releases omit.
 type WithSeq<T> = (T, Option<u64>);
 
-/// `POST /api/labs`. If the saved access code is rejected, forgets it and asks again as a guest.
+/// `POST /api/labs`. If the saved access code is rejected, forgets it and retries as a guest.
 pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
     let body = to_json(&NewLab { preset })?;
     loop {

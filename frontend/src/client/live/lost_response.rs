@@ -1,6 +1,6 @@
 //! Finds out from a lab's log what became of a request whose response was lost.
 //!
-//! An event proves that the request took effect, but no event proves nothing: the request may still be
+//! An event proves that the request took effect. An empty log proves nothing: the request may still be
 //! in flight, or its object may have yet to report. So nothing here ever allows a resend.
 
 use frontend_core::playback::Code;

@@ -166,25 +166,23 @@ impl ServerLab {
         recover: impl Fn(Vec<TraceEvent>) -> Option<T>,
     ) -> Result<T, ApiError> {
         let (mut retry, sent_at_seq) = (Retry::patient(), self.log.known_seq());
-        loop {
+        let error = loop {
             match attempt().await {
                 Ok((response, seq)) => {
                     self.log.set_server_seq(seq);
                     return Ok(response);
                 }
-                Err(ApiError::Throttled) => {
-                    self.back_off(&mut retry, ApiError::Throttled).await?;
-                    continue;
-                }
-                Err(error) => self.back_off(&mut retry, error).await?,
+                Err(ApiError::Throttled) => self.back_off(&mut retry, ApiError::Throttled).await?,
+                Err(error) => break error,
             }
-            while let Err(error) = self.fetch().await {
-                self.back_off(&mut retry, error).await?;
-            }
-            let mut events = self.log.after(sent_at_seq);
-            events.retain(|event| event.node == *to);
-            return recover(events).ok_or(ApiError::OutcomeUnknown);
+        };
+        self.back_off(&mut retry, error).await?;
+        while let Err(error) = self.fetch().await {
+            self.back_off(&mut retry, error).await?;
         }
+        let mut events = self.log.after(sent_at_seq);
+        events.retain(|event| event.node == *to);
+        recover(events).ok_or(ApiError::OutcomeUnknown)
     }
 
     /// Waits before a retry, or returns the error. A WebSocket that reconnects ends the wait.

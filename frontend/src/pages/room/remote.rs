@@ -20,7 +20,7 @@ use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
 use super::schedule::stop_list;
 use super::{DEMO, TALK, results, talk, what_ifs};
-use crate::browser::screen::{Viewer, set_viewer};
+use crate::browser::screen::{Viewer, matches_media, set_viewer};
 use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::polling_notice::PollingNotice;
@@ -89,8 +89,7 @@ fn remote(connection: RoomConnection) -> AnyView {
         window().scroll_to_with_x_and_y(0.0, 0.0);
     });
     // A phone has no room for a preview, and need not download the simulator.
-    let is_wide =
-        window().match_media("(width >= 48rem)").ok().flatten().is_some_and(|it| it.matches());
+    let is_wide = matches_media("(width >= 48rem)");
     let has_what_ifs = Memo::new(move |_| stop.what_ifs().is_some());
     let can_inject = move || {
         stop.position.read().is_some()
