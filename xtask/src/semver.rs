@@ -9,7 +9,7 @@ use crate::project::Project;
 use crate::setup::tools::SEMVER_CHECKS;
 
 /// The commit of the last release.
-const BASELINE: &str = "d3c8e158";
+const BASELINE: &str = "3b6dbf60";
 
 /// The crates whose public items are a stable interface.
 const PACKAGES: [&str; 3] = ["protocol", "lessons", "search"];
