@@ -80,18 +80,23 @@ struct Story {
 /// Why the run stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
-    /// The client's write erased `lost` dollars, or repeated its own deposit, or both.
-    Damage {
-        client: Actor,
-        lost: i64,
-        is_repeat: bool,
-    },
+    Damage(Damage),
     Blocked(Actor, Safeguard),
     /// The other client has finished a deposit while this one was paused or partitioned.
     Overtaken(Actor),
     /// Neither client can run until a fault ends.
     Stalled,
     Survived,
+}
+
+/// A client's write that erased `lost` dollars, or repeated its own deposit, or both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Damage {
+    client: Actor,
+    lost: i64,
+    is_repeat: bool,
+    /// Whether the client held the lock as it wrote.
+    had_lock: bool,
 }
 
 /// What kept a request from taking effect.
@@ -229,7 +234,8 @@ impl Deposits {
         let lost = self.balance + AMOUNTS[client.index()] - balance;
         let is_repeat = std::mem::replace(&mut self.clients[client.index()].has_landed, true);
         self.balance = balance;
-        (lost != 0 || is_repeat).then_some(Verdict::Damage { client, lost, is_repeat })
+        let damage = Damage { client, lost, is_repeat, had_lock: self.holder == Some(client) };
+        (lost != 0 || is_repeat).then_some(Verdict::Damage(damage))
     }
 
     fn expire(&mut self) {
@@ -358,7 +364,7 @@ impl Model for Deposits {
     }
 
     fn is_damaged(&self) -> bool {
-        matches!(self.verdict, Some(Verdict::Damage { .. }))
+        matches!(self.verdict, Some(Verdict::Damage(_)))
     }
 
     fn balance_at_rest(&self) -> Option<i64> {

@@ -84,7 +84,7 @@ impl Page {
 
     fn settle(&mut self) -> &mut Self {
         while self.beat() {
-            oracle::check(self);
+            oracle::Coverage::default().check(self);
         }
         self
     }

@@ -4,7 +4,7 @@ use strum::IntoEnumIterator as _;
 
 use super::scene::place;
 use super::search::unlucky_run;
-use super::{AMOUNTS, Deposits, Safeguard, Verdict};
+use super::{AMOUNTS, Damage, Deposits, Safeguard, Verdict};
 use crate::playback::Tone;
 use crate::program::Line;
 use crate::recipe::Guarantee;
@@ -22,7 +22,7 @@ impl Deposits {
             ..Report::new(Tone::Fault, headline, text)
         };
         match verdict {
-            Verdict::Damage { client, lost, is_repeat } => self.damage(client, lost, is_repeat),
+            Verdict::Damage(damage) => self.damage(damage),
             Verdict::Blocked(client, safeguard) => self.blocked(client, safeguard),
             Verdict::Survived => self.survival(),
             Verdict::Stalled => waiting(
@@ -48,7 +48,8 @@ impl Deposits {
         if let [gap] = self.story.faults[..] { gap } else { None }
     }
 
-    fn damage(&self, client: Actor, lost: i64, is_repeat: bool) -> Report {
+    fn damage(&self, damage: Damage) -> Report {
+        let Damage { client, lost, is_repeat, .. } = damage;
         let amount = AMOUNTS[client.index()];
         let expected = self.balance + lost - if is_repeat { amount } else { 0 };
         let erased = format!("{}'s {} is lost", client.peer(), dollars(lost));
@@ -59,8 +60,8 @@ impl Deposits {
                             the same deposit.";
                 (repeated, format!("{client} {text}"))
             }
-            (_, false) => (erased, self.cause_of_loss(client)),
-            (_, true) => (format!("{erased}, and {repeated}"), self.cause_of_loss(client)),
+            (_, false) => (erased, self.cause_of_loss(damage)),
+            (_, true) => (format!("{erased}, and {repeated}"), self.cause_of_loss(damage)),
         };
         let headline = match expected == self.balance {
             true => format!("{what}."),
@@ -83,11 +84,12 @@ impl Deposits {
         }
     }
 
-    fn cause_of_loss(&self, writer: Actor) -> String {
+    fn cause_of_loss(&self, Damage { client: writer, had_lock, .. }: Damage) -> String {
         let read = dollars(self.balance - AMOUNTS[writer.index()]);
-        let stale = self.story.expired.unwrap_or(writer);
+        // If the writer has held the lock since its read, the write that it erased was the stale one.
+        let stale = if had_lock { writer.peer() } else { writer };
         let cause = match self.guard {
-            Guard::Watchdog => format!(
+            Guard::Watchdog if self.story.lapse != Some(stale) => format!(
                 "A watchdog renews the lock during slow work, but it pauses with its process, so \
                  {stale}'s lock expired"
             ),

@@ -113,7 +113,10 @@ impl Deposits {
             }
             Move::Heal(client) => (
                 format!("{client} can't reach {}.", self.services()[0]),
-                "It keeps running, and retries when the partition heals.",
+                match self.conditions.is_halted(client) {
+                    true => "It is also paused.",
+                    false => "It keeps running, and retries when the partition heals.",
+                },
             ),
             _ => unreachable!("only these moves end a fault"),
         };

@@ -1,164 +1,88 @@
 //! Checks a report against the stored state, and against books that are kept from the log alone.
+//!
+//! The oracle writes the sentences that are true, and a report may contain no others.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::ids::ObjectKind;
 use protocol::sim::World;
-use protocol::trace::{ObjectRecord, TraceKind, sender_of};
-use protocol::transaction::Decision;
+use protocol::trace::TraceKind;
 
 use super::Page;
-use crate::playback::Tone;
-use crate::running::moves::object;
-use crate::running::scene::Report;
-use crate::running::{Design, Record};
+use crate::running::Design;
 
-/// A client, and how many of its deposits had been acknowledged before this one.
-type Deposit = (String, usize);
-
-pub(super) fn check(page: &Page) {
-    let (report, record) = (page.report(), &page.run.system().record);
-    assert!(!page.run.system().has_diverged, "{record}");
-    let claims = match record.design {
-        Design::Deposits { .. } => deposits(&page.driver.world(), record, &report),
-        Design::Transfers => transfers(&page.driver.world(), &report),
+/// Adds checks of the form `"sentence with {values}" if condition;`.
+macro_rules! allow {
+    ($checks:expr; $($sentence:literal if $is_true:expr;)+) => {
+        $($checks.push(($sentence, $is_true.then(|| format!($sentence))));)+
     };
-    let text = format!("{} {}", report.headline, report.text);
-    for (phrase, is_true) in claims {
-        assert!(is_true || !text.contains(phrase), "“{phrase}” is false in {record}: {text}");
-    }
 }
 
-fn worth(deposits: &[Deposit]) -> i64 {
-    deposits.iter().map(|(client, _)| if client == "A" { 5 } else { 20 }).sum()
-}
+mod deposits;
+mod transfers;
 
-/// Each phrase that a report may contain, and whether it is true. The empty phrase is in all of them.
-fn deposits(world: &World, record: &Record, report: &Report) -> Vec<(&'static str, bool)> {
-    let (mut stored, mut applied) = (Vec::<Deposit>::new(), Vec::<Deposit>::new());
-    let (mut reads, mut n_acknowledged) = (BTreeMap::new(), BTreeMap::<String, usize>::new());
-    let mut last = "";
-    for event in world.log().iter().skip_while(|event| event.kind.step().is_none()) {
-        let Some(client) = event.request.as_ref().and_then(sender_of) else { continue };
-        let count = n_acknowledged.entry(client.to_string()).or_default();
-        match &event.kind {
-            TraceKind::ValueRead { .. } => drop(reads.insert(client, stored.clone())),
-            TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. } => {
-                let deposit = (client.to_string(), *count);
-                stored = reads.remove(&client).unwrap_or(stored);
-                stored.push(deposit.clone());
-                applied.extend((!applied.contains(&deposit)).then_some(deposit));
-            }
-            TraceKind::ReplyReceived { outcome, .. } => {
-                *count += usize::from(outcome == "applied" || outcome == "duplicate");
-            }
-            _ => {}
+/// Each check's template, with its sentence if that is true.
+type Checks = Vec<(&'static str, Option<String>)>;
+
+/// Whether each check has confirmed a sentence.
+#[derive(Default)]
+pub(super) struct Coverage(BTreeMap<&'static str, bool>);
+
+impl Coverage {
+    pub(super) fn check(&mut self, page: &Page) {
+        let (report, system) = (page.report(), page.run.system());
+        let record = &system.record;
+        assert!(!system.has_diverged, "{record}");
+        let mut checks = match record.design {
+            Design::Deposits { guard, has_keys } => deposits::checks(
+                &page.driver.world(),
+                record,
+                &guard.program(has_keys),
+                report.tone,
+            ),
+            Design::Transfers => transfers::checks(&page.driver.world(), record, report.tone),
+        };
+        allow!(checks; "This run injects its faults by itself" if page.player.is_replaying(););
+        for gap in &page.controls()[2] {
+            let label = &gap.label;
+            allow!(checks; "Coming up: {label}" if page.player.is_pending(&gap.press););
         }
-        last = if event.node.is_client() { last } else { event.kind.tag() };
+        let text = format!("{} {}", report.headline, report.text);
+        let unconfirmed = self.confirm(&checks, &text);
+        assert!(unconfirmed.is_empty(), "false or unchecked in {record}: {unconfirmed:?}");
     }
-    let ledger = |kind| world.record(&object(kind, "ledger"));
-    let balance = match ledger(ObjectKind::Resource).or(ledger(ObjectKind::Shard)) {
-        Some(ObjectRecord::Resource(ledger)) => ledger.values["balance"].value,
-        Some(ObjectRecord::Shard(ledger)) => ledger.state["balance"],
-        other => panic!("{other:?}"),
-    };
-    assert_eq!(balance, record.balance + worth(&stored), "{record}");
-    let expected = record.balance + worth(&applied);
-    let count = |deposit: &Deposit| stored.iter().filter(|other| *other == deposit).count();
-    let lost: Vec<_> = applied.iter().filter(|it| count(it) == 0).cloned().collect();
-    let twice: Vec<_> = applied.iter().filter(|it| count(it) > 1).cloned().collect();
-    let says = |text: String| report.headline.contains(&text) || report.text.contains(&text);
-    let names = |all: &[Deposit], verb: &str| {
-        all.iter().all(|(client, _)| says(format!("{client}'s ${} {verb}", worth(all))))
-    };
-    let is_damaged = !lost.is_empty() || !twice.is_empty();
-    let has_expired = |client: &str| {
-        let mut kinds = world.log().iter().map(|event| &event.kind);
-        kinds.any(
-            |it| matches!(it, TraceKind::LeaseExpired { holder, .. } if holder.as_str() == client),
-        )
-    };
-    vec![
-        ("", is_damaged == (report.tone == Tone::Harm)),
-        ("", names(&lost, "is lost") && names(&twice, "landed twice")),
-        (" is lost", !lost.is_empty()),
-        ("landed twice", !twice.is_empty()),
-        ("instead of", says(format!("${balance} instead of ${expected}"))),
-        ("landed once", says(format!("once: ${balance}."))),
-        ("balance is now", says(format!("now ${balance},"))),
-        ("balance stays", says(format!("at ${balance} "))),
-        ("A kept going", has_expired("A")),
-        ("B kept going", has_expired("B")),
-        ("A went on without", has_expired("A")),
-        ("B went on without", has_expired("B")),
-        ("A's lock expired", has_expired("A")),
-        ("B's lock expired", has_expired("B")),
-        ("stale write", last == "write_refused"),
-        ("outdated write", last == "write_refused"),
-        ("stale claim", last == "claim_refused"),
-        ("lock is gone", last == "renewal_refused"),
-        ("recognizes", last.ends_with("_repeated")),
-    ]
+
+    /// Returns the sentences that no check confirms.
+    fn confirm<'a>(&mut self, checks: &Checks, text: &'a str) -> BTreeSet<&'a str> {
+        let mut sentences: BTreeSet<_> = text.trim().split_terminator('.').map(str::trim).collect();
+        for (template, sentence) in checks {
+            *self.0.entry(template).or_default() |=
+                sentence.as_deref().is_some_and(|it| sentences.remove(it));
+        }
+        sentences
+    }
+
+    pub(super) fn unused(&self) -> Vec<&'static str> {
+        self.0.iter().filter(|(_, is_used)| !**is_used).map(|(template, _)| *template).collect()
+    }
 }
 
-fn transfers(world: &World, report: &Report) -> Vec<(&'static str, bool)> {
-    let [alice, bob] = ["alice", "bob"].map(|name| {
-        let record = world.record(&object(ObjectKind::Account, name));
-        let Some(ObjectRecord::Account(account)) = record else { panic!("{record:?}") };
-        (account.balance.unwrap(), account.in_doubt().count() > 0)
-    });
-    let is_main = |event: &&protocol::trace::TraceEvent| event.node.name().starts_with("tx-");
-    let coordinator = world.log().iter().rfind(is_main).map(|event| &event.node);
-    let events = || world.log().iter().skip_while(|event| Some(&event.node) != coordinator);
-    let has = |node: &str, tag: &str| {
-        events().any(|event| event.node.name().starts_with(node) && event.kind.tag() == tag)
-    };
-    let decision = events().filter(is_main).find_map(|event| match event.kind {
-        TraceKind::DecisionRecorded { decision, .. } => Some(decision),
-        _ => None,
-    });
-    let committed = events().filter_map(|event| match event.kind {
-        TraceKind::HoldCommitted { delta, .. } => Some((event.node.name(), delta)),
-        _ => None,
-    });
-    let committed: BTreeMap<_, _> = committed.collect();
-    let paid = |delta: i64| committed == BTreeMap::from([("alice", delta), ("bob", -delta)]);
-    let (total, is_in_doubt) = (alice.0 + bob.0, alice.1 || bob.1);
-    let (is_commit, is_abort) =
-        (decision == Some(Decision::Commit), decision == Some(Decision::Abort));
-    let is_split = is_commit && !is_in_doubt && committed.len() < 2;
-    let refusal = events().filter_map(|event| match event.kind {
-        TraceKind::PrepareRefused { available, delta, .. } => Some((available, -delta)),
-        _ => None,
-    });
-    let states_refusal = refusal.last().is_some_and(|(available, amount)| {
-        report.headline.contains(&format!("${amount}."))
-            && report.text.contains(&format!("only ${available} "))
-    });
-    vec![
-        ("", is_split == (report.tone == Tone::Harm)),
-        ("", report.tone != Tone::Protection || total == 200 && !is_in_doubt),
-        ("$30 was created: the total is $230", total == 230),
-        ("$30 was lost: the total is $170", total == 170),
-        ("never happened", committed.is_empty()),
-        ("is stuck in doubt", is_in_doubt && has("tx", "crashed")),
-        ("No money is stuck", !is_in_doubt),
-        ("Alice voted yes", alice.1),
-        ("Bob voted yes", bob.1),
-        ("Alice and Bob voted yes", alice.1 && bob.1),
-        ("Alice paid Bob", paid(-30)),
-        ("Bob paid Alice", paid(30)),
-        ("no money moved", is_abort && committed.is_empty()),
-        ("is COMMIT", is_commit),
-        ("says COMMIT", is_commit),
-        ("is ABORT", is_abort),
-        ("says ABORT", is_abort),
-        ("aborted too", is_abort && has("", "hold_resolved")),
-        ("restarted without", has("tx", "restarted")),
-        ("at the timeout", has("tx", "alarm_fired")),
-        ("A PREPARE failed", has("tx", "message_failed")),
-        ("Alice had stored", has("alice", "restarted")),
-        ("Bob had stored", has("bob", "restarted")),
-        ("can't spend", states_refusal),
-    ]
+/// Whether the last object whose name starts with `name` to crash has yet to restart.
+fn is_down(world: &World, name: &str) -> bool {
+    let events = world.log().iter().filter(|event| event.node.name().starts_with(name));
+    events.fold(false, |is_down, event| match event.kind {
+        TraceKind::Crashed { .. } => true,
+        TraceKind::Restarted { .. } => false,
+        _ => is_down,
+    })
+}
+
+#[test]
+fn false_sentences_unchecked_sentences_and_unused_checks_are_all_found() {
+    let (mut checks, mut coverage) = (Checks::new(), Coverage::default());
+    for client in ["A", "B"] {
+        allow!(checks; "{client} wrote" if client == "A"; "{client} read" if true;);
+    }
+    let unconfirmed = coverage.confirm(&checks, "A wrote. B wrote. B won.");
+    assert_eq!(unconfirmed, ["B won", "B wrote"].into());
+    assert_eq!(coverage.unused(), ["{client} read"]);
 }

@@ -42,6 +42,13 @@ fn either_client_can_lose_the_others_deposit() {
 }
 
 #[test]
+fn the_verdict_names_the_stale_writer_although_another_lock_expired_later() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it writes").click("Pause B before it writes").click("Resume A");
+    assert!(page.report().text.starts_with("A kept going"), "{}", page.report().text);
+}
+
+#[test]
 fn a_pause_before_the_read_is_only_lucky() {
     let mut page = Page::open(Design::LOCK);
     page.click("Pause A before it reads").click("Resume A").says("only by luck");

@@ -6,12 +6,18 @@ use super::{Page, oracle};
 use crate::playback::Tone;
 use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Press, Record, Run};
+use crate::running::{Actor, Design, Gap, Player, Press, Record, Run};
 use crate::test_logs::random;
 use crate::{sequence, sweep, what_if};
 
 const N_TURNS: usize = 70;
 const WALKS_PER_DESIGN: u64 = 8;
+
+/// Runs whose reports a walk is unlikely to reach.
+const RARE_RUNS: &[&str] = &[
+    "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",
+    "1.lock.100.A.halt-A.recover-A.A.A.A",
+];
 
 impl Page {
     /// The record and its script repeat the run, and the diagram agrees with the report.
@@ -62,7 +68,7 @@ impl Page {
 
 #[test]
 fn every_verdict_agrees_with_the_oracle_and_every_record_replays() {
-    let mut tones = BTreeSet::new();
+    let (mut tones, mut coverage) = (BTreeSet::new(), oracle::Coverage::default());
     // The transfers have one design, but as many states as several of the others.
     let designs = Design::all().chain([Design::Transfers; 4]);
     let walks = designs.flat_map(|design| (0..WALKS_PER_DESIGN).map(move |_| design));
@@ -71,7 +77,7 @@ fn every_verdict_agrees_with_the_oracle_and_every_record_replays() {
         for _ in 0..N_TURNS {
             page.take_turn(&next);
             page.beat();
-            oracle::check(&page);
+            coverage.check(&page);
             let report = page.report();
             tones.insert((design == Design::Transfers, report.tone.class()));
             if let Some((before, Rating::Harmful)) = report.rating {
@@ -83,7 +89,11 @@ fn every_verdict_agrees_with_the_oracle_and_every_record_replays() {
         }
         page.check_replays();
     }
+    for record in RARE_RUNS {
+        coverage.check(&Page::start(&record.parse().unwrap(), Player::default()));
+    }
     if sweep::is_full() {
+        assert_eq!(coverage.unused(), [""; 0], "add a run to `RARE_RUNS`, or delete the check");
         assert_eq!(tones.len(), 10, "each system must reach every kind of report: {tones:?}");
     }
 }

@@ -1,0 +1,261 @@
+//! The sentences that are true of the deposits.
+
+use protocol::ids::ObjectKind;
+use protocol::sim::World;
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, sender_of};
+
+use super::Checks;
+use crate::playback::{Code, Tone};
+use crate::program::{Line, Program};
+use crate::running::moves::object;
+use crate::running::{Actor, Move, Record};
+
+const NAMES: [&str; 2] = ["A", "B"];
+
+/// A client, and how many of its deposits had been acknowledged before this one.
+type Deposit = (usize, usize);
+
+fn worth(deposits: &[Deposit]) -> i64 {
+    deposits.iter().map(|(client, _)| [5, 20][*client]).sum()
+}
+
+#[derive(Default)]
+struct Client {
+    /// The index of its next line.
+    position: usize,
+    is_paused: bool,
+    /// The deposits in the balance that it last read.
+    read: Option<Vec<Deposit>>,
+    n_acknowledged: usize,
+    n_lost_responses: usize,
+    token: u64,
+    /// Whether its latest grant has expired, and whether it was paused then.
+    expiry: Option<bool>,
+    /// Whether any of its grants has expired, and whether one has since its last pause began.
+    has_expired: bool,
+    has_outlasted_ttl: bool,
+    has_renewed: bool,
+}
+
+#[derive(Default)]
+struct Books<'a> {
+    clients: [Client; 2],
+    stored: Vec<Deposit>,
+    applied: Vec<Deposit>,
+    holder: Option<usize>,
+    /// The last client to write without the lock.
+    stale_writer: Option<usize>,
+    /// The client and position of the last pause.
+    pause: Option<(usize, usize)>,
+    /// The last request that an object handled: its client and its result.
+    last: Option<(usize, &'a TraceKind)>,
+    /// The latest claim's client and token.
+    claim: Option<(usize, u64)>,
+    sent: Option<Line>,
+}
+
+impl<'a> Books<'a> {
+    fn observe(&mut self, event: &'a TraceEvent, program: &Program) {
+        use TraceKind::*;
+        let sender = event.request.as_ref().and_then(sender_of);
+        let name = match &event.kind {
+            LeaseExpired { holder, .. } => holder.as_str(),
+            _ => sender.as_ref().map_or(event.node.name(), |sender| sender.as_str()),
+        };
+        let Some(index) = NAMES.iter().position(|it| *it == name) else { return };
+        let client = &mut self.clients[index];
+        match &event.kind {
+            ClientPaused => {
+                (client.is_paused, client.has_outlasted_ttl) = (true, false);
+                self.pause = Some((index, client.position));
+            }
+            ClientResumed { .. } => client.is_paused = false,
+            LeaseGranted { token, .. } => {
+                (client.token, client.expiry, client.has_renewed) = (token.get(), None, false);
+                self.holder = Some(index);
+            }
+            LeaseRenewed { .. } => client.has_renewed = true,
+            LeaseReleased { .. } => self.holder = None,
+            LeaseExpired { .. } => {
+                (self.holder, client.expiry) = (None, Some(client.is_paused));
+                (client.has_expired, client.has_outlasted_ttl) = (true, true);
+                // An expiry in the middle of a call counts as a pause.
+                if !client.is_paused && client.position > 0 {
+                    self.pause = Some((index, client.position));
+                }
+            }
+            Claimed { token, .. } => self.claim = Some((index, token.get())),
+            ValueRead { .. } => client.read = Some(self.stored.clone()),
+            WriteApplied { .. } | OperationApplied { .. } => {
+                let deposit = (index, client.n_acknowledged);
+                self.stored = client.read.clone().unwrap_or(self.stored.clone());
+                self.stored.push(deposit);
+                self.applied.extend((!self.applied.contains(&deposit)).then_some(deposit));
+                if self.holder != Some(index) {
+                    self.stale_writer = Some(index);
+                }
+            }
+            RequestSent { operation, .. } => self.sent = Line::sending(operation),
+            // The watchdog's renewal is not a line.
+            _ if self.sent == Some(Line::Renew) && program.has_watchdog => {}
+            ReplyReceived { .. } | ReplyFailed { .. } | ReplyDropped { .. } => {
+                let (line, n_lines) = (program.lines[client.position], program.lines.len());
+                let is_success = Code::of(&event.kind).is_success();
+                client.n_acknowledged += usize::from(is_success && line.updates());
+                client.n_lost_responses += usize::from(matches!(event.kind, ReplyDropped { .. }));
+                client.position = match line {
+                    _ if is_success => (client.position + 1) % n_lines,
+                    Line::Acquire | Line::Release => 0,
+                    Line::Write
+                        if program.resends && !matches!(event.kind, ReplyReceived { .. }) =>
+                    {
+                        client.position
+                    }
+                    _ => n_lines - 1,
+                };
+            }
+            _ => {}
+        }
+        if !event.node.is_client() && sender.is_some() {
+            self.last = Some((index, &event.kind));
+        }
+    }
+
+    /// The applied deposits whose count in the balance satisfies `is_wrong`.
+    fn miscounted(&self, is_wrong: fn(usize) -> bool) -> Vec<Deposit> {
+        let count = |deposit| self.stored.iter().filter(|other| **other == deposit).count();
+        self.applied.iter().copied().filter(|it| is_wrong(count(*it))).collect()
+    }
+}
+
+fn verb(line: Line) -> &'static str {
+    match line {
+        Line::Acquire => "locks",
+        Line::Claim => "claims",
+        Line::Read => "reads",
+        Line::Renew => "checks",
+        Line::Write | Line::Add => "writes",
+        Line::Release => "releases",
+    }
+}
+
+fn stored_balance(world: &World) -> i64 {
+    let ledger = |kind| world.record(&object(kind, "ledger"));
+    match ledger(ObjectKind::Resource).or(ledger(ObjectKind::Shard)) {
+        Some(ObjectRecord::Resource(ledger)) => ledger.values["balance"].value,
+        Some(ObjectRecord::Shard(ledger)) => ledger.state["balance"],
+        other => panic!("{other:?}"),
+    }
+}
+
+pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: Tone) -> Checks {
+    let mut books = Books::default();
+    for event in world.log().iter().skip_while(|event| event.kind.step().is_none()) {
+        books.observe(event, program);
+    }
+    let (balance, expected) = (stored_balance(world), record.balance + worth(&books.applied));
+    assert_eq!(balance, record.balance + worth(&books.stored), "{record}");
+    let (lost, twice) = (books.miscounted(|n| n == 0), books.miscounted(|n| n > 1));
+    let is_intact = lost.is_empty() && twice.is_empty();
+    assert_eq!(is_intact, tone != Tone::Harm, "{record}");
+
+    let damage =
+        [(&lost, "is lost"), (&twice, "landed twice")].into_iter().filter_map(|(all, what)| {
+            Some(format!("{}'s ${} {what}", NAMES[all.first()?.0], worth(all)))
+        });
+    let mut damage = damage.collect::<Vec<_>>().join(", and ");
+    if balance != expected {
+        damage += &format!(": ${balance} instead of ${expected}");
+    }
+    let has = |line| program.lines.contains(&line);
+    let is_guarded = has(Line::Claim) || program.sends_version || !has(Line::Acquire);
+    let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
+    let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
+    let is_cut =
+        |name| partitions.iter().flatten().any(|it| it.from.as_ref().unwrap().as_str() == name);
+    let is_down = |name| super::is_down(world, name);
+    let has_outage = is_down("lock") || is_down("ledger");
+    let is_stopped = |index: usize| books.clients[index].is_paused || is_cut(NAMES[index]);
+
+    let mut checks = Checks::new();
+    allow! { checks;
+        "{damage}" if !is_intact;
+        "Every deposit landed once: ${balance}" if is_intact;
+        "No harm in this run" if is_intact;
+        "No harm, but only by luck" if is_intact && !is_guarded;
+        "No deposit can finish" if has_outage || is_stopped(0) && is_stopped(1);
+        "The balance stays at ${balance} until a fault ends" if true;
+        "Nothing told the ledger that this was the same deposit" if !program.sends_key;
+        "It stored the key together with the deposit, so that lands once" if program.sends_key;
+        "Each lease has a higher token, and its holder first claims the ledger with it" if has(Line::Claim);
+        "Choose this if clients should take turns at slow work on one row" if has(Line::Claim);
+        "Choose this if the data can move into the object" if !has(Line::Acquire);
+        "For one row, this is the smallest change" if program.sends_version;
+        "The lock service is down" if is_down("lock");
+        "The ledger is down" if is_down("ledger");
+        "Requests to it fail, but its storage survives" if has_outage;
+        "The clients continue with what they remember" if !is_stopped(0) && !is_stopped(1);
+        "Select a gap in the code to pause a client there" if true;
+        "Or run the system, and press Pause whenever you like" if true;
+    }
+    for (index, client) in books.clients.iter().enumerate() {
+        let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
+        let last = books.last.filter(|last| last.0 == index).map_or("", |last| last.1.tag());
+        let is_outdated = books.last.is_some_and(|last| Code::of(last.1) == Code::Changed);
+        let is_stale = !lost.is_empty() && books.stale_writer == Some(index) && client.has_expired;
+        let read = record.balance + worth(client.read.as_deref().unwrap_or_default());
+        let (claimant, highest) = books.claim.unwrap_or_default();
+        let next = verb(program.lines[client.position]);
+        let loss = Move::LoseResponse([Actor::A, Actor::B][index]);
+        let is_armed =
+            record.moves.iter().filter(|it| **it == loss).count() > client.n_lost_responses;
+        // Of two paused clients, a report is about the later one.
+        let is_subject = client.is_paused
+            && (books.pause.unwrap().0 == index || !books.clients[1 - index].is_paused);
+        allow! { checks;
+            "{name} kept going after its lock had expired" if is_stale;
+            "{name}'s lock expired after its check had passed" if is_stale && client.has_renewed;
+            "A watchdog renews the lock during slow work, but it pauses with its process, so \
+             {name}'s lock expired" if is_stale && client.expiry == Some(true);
+            "{name}'s write was based on an outdated read of ${read}" if last == "write_applied";
+            "{name} got no response, so it retried" if twice.iter().any(|it| it.0 == index);
+            "The ledger rejects {name}'s stale write" if last == "write_refused" && !is_outdated;
+            "The ledger rejects {name}'s stale claim" if last == "claim_refused";
+            "{name} has {token}, but {other} has claimed {highest}" if claimant != index;
+            "The ledger rejects {name}'s outdated write" if last == "write_refused" && is_outdated;
+            "The balance's version has changed since {name} read it" if last == "write_refused";
+            "{name}'s check finds that its lock is gone" if last == "renewal_refused";
+            "{name} skips its write" if last == "renewal_refused";
+            "The ledger recognizes {name}'s retry" if last.ends_with("_repeated");
+            "But {name}'s lock expired, and this ledger would accept a former holder's write"
+                if client.has_expired && !is_guarded;
+            "{name} has finished a deposit" if client.n_acknowledged > 0 && client.position == 0;
+            "The balance is now ${balance}, and {name} is still paused before it {next}" if client.is_paused;
+            "The balance is now ${balance}, and {name} still can't reach {service}" if is_cut(name);
+            "{name} is paused before it {next}" if is_subject;
+            "Wait for its lock to expire, and watch the other client" if is_subject && books.holder == Some(index);
+            "It holds no lock, and has read nothing" if is_subject && client.position == 0;
+            "Its lock has expired, and it doesn't know" if is_subject && client.expiry.is_some();
+            "{name} can't reach {service}" if is_cut(name);
+            "It keeps running, and retries when the partition heals" if is_cut(name) && !client.is_paused;
+            "It is also paused" if is_cut(name) && client.is_paused;
+            "The response to {name}'s next write will be lost" if is_armed;
+            "A timeout doesn't say whether it landed" if is_armed;
+        }
+    }
+    if let Some((index, position)) = books.pause {
+        let (name, client, line) = (NAMES[index], &books.clients[index], program.lines[position]);
+        let is_exposed = line == Line::Write || line == Line::Read && !has(Line::Renew);
+        let (next, is_safe) = (verb(line), is_guarded || !is_exposed);
+        allow! { checks;
+            "{name} resumed before its lock expired" if !client.has_outlasted_ttl;
+            "{name} went on without the lock, but the deposits happened not to overlap" if client.has_outlasted_ttl;
+            "A pause before it {next} can also lose a deposit" if !is_safe;
+            "Pausing {name} before it {next} is safe" if is_safe && line != Line::Release;
+            "Pausing {name} before it releases is safe, provided that a release checks the lock's owner"
+                if line == Line::Release;
+            "With only this pause, two deposits survive in every possible order" if is_safe;
+        }
+    }
+    checks
+}

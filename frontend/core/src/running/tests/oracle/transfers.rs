@@ -1,0 +1,120 @@
+//! The sentences that are true of the transfers.
+
+use std::collections::BTreeMap;
+
+use protocol::ids::ObjectKind;
+use protocol::sim::World;
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
+use protocol::transaction::Decision;
+
+use super::{Checks, is_down};
+use crate::playback::{Tone, is_partition};
+use crate::running::moves::object;
+use crate::running::{Actor, Move, Record};
+
+pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
+    let [alice, bob] = ["alice", "bob"].map(|name| {
+        let record = world.record(&object(ObjectKind::Account, name));
+        let Some(ObjectRecord::Account(account)) = record else { panic!("{record:?}") };
+        (account.balance.unwrap(), account.in_doubt().count() > 0)
+    });
+    let is_main = |event: &&TraceEvent| event.node.name().starts_with("tx-");
+    let coordinator = world.log().iter().rfind(is_main).map(|event| &event.node);
+    let events = || world.log().iter().skip_while(|event| Some(&event.node) != coordinator);
+    let has = |node: &str, tag: &str| {
+        events().any(|event| event.node.name().starts_with(node) && event.kind.tag() == tag)
+    };
+    let decision = events().filter(is_main).find_map(|event| match event.kind {
+        TraceKind::DecisionRecorded { decision, .. } => Some(decision),
+        _ => None,
+    });
+    let committed = events().filter_map(|event| match event.kind {
+        TraceKind::HoldCommitted { delta, .. } => Some((event.node.name(), delta)),
+        _ => None,
+    });
+    let committed: BTreeMap<_, _> = committed.collect();
+    let (total, is_in_doubt) = (alice.0 + bob.0, alice.1 || bob.1);
+    let (is_commit, is_abort) =
+        (decision == Some(Decision::Commit), decision == Some(Decision::Abort));
+    let is_split = is_commit && !is_in_doubt && committed.len() < 2;
+    let refusal = events().filter_map(|event| match event.kind {
+        TraceKind::PrepareRefused { available, delta, .. } => {
+            Some((event.node.name(), available, -delta))
+        }
+        _ => None,
+    });
+
+    let (spender, available, amount) = refusal.last().unwrap_or_default();
+    assert_eq!(is_split, tone == Tone::Harm, "{record}");
+    assert!(tone != Tone::Protection || total == 200 && !is_in_doubt, "{record}");
+    let decided = decision.map_or("nothing", |_| if is_commit { "COMMIT" } else { "ABORT" });
+    let (is_tx_down, has_guess) = (is_down(world, "tx"), has("", "hold_resolved"));
+    let change = if total > 200 { "created" } else { "lost" };
+
+    let mut checks = Checks::new();
+    allow! { checks;
+        "$30 was {change}: the total is ${total} instead of $200" if (total - 200).abs() == 30;
+        "A committed payment never happened" if is_commit && committed.is_empty();
+        "The log says COMMIT, but both participants gave up and aborted"
+            if is_commit && has("alice", "hold_resolved") && has("bob", "hold_resolved");
+        "$30 is stuck in doubt" if is_in_doubt && is_tx_down;
+        "Alice and Bob voted yes, and can't safely commit or abort alone" if alice.1 && bob.1;
+        "If the coordinator never returns, the doubt lasts until an operator steps in" if is_in_doubt;
+        "No money is stuck" if !is_in_doubt;
+        "The coordinator is down, but no participant is waiting for its decision" if is_tx_down && !is_in_doubt;
+        "The coordinator is down" if is_tx_down;
+        "Its log survives, but it can't send or receive" if is_tx_down;
+        "Restart the coordinator to see the result" if is_tx_down;
+        "The transfer aborted, and no money moved" if is_abort && committed.is_empty();
+        "Both yes votes had arrived" if is_commit;
+        "The coordinator restarted without a decision in its log" if is_abort && has("tx", "restarted");
+        "A vote was missing at the timeout" if is_abort && has("tx", "alarm_fired");
+        "A PREPARE failed, which counts as a no vote" if is_abort && has("tx", "message_failed");
+        "No harm, but only by luck" if is_abort && has_guess;
+        "The coordinator aborted too" if is_abort && has_guess;
+        "App stands in for an operator, and forces ABORT" if has_guess;
+        "Once COMMIT is in the log, a fault can only delay it, provided that every node's storage \
+         survives" if committed.len() == 2;
+        "This is a second transfer, with its own coordinator" if !spender.is_empty();
+        "The log says {decided}, and each participant must acknowledge it" if decision.is_some();
+        "The coordinator asks each participant to prepare" if decision.is_none();
+        "The coordinator finds no decision in its log" if decision.is_none() && has("tx", "restarted");
+        "A yes vote is a promise to wait for the decision" if has("", "prepared");
+        "A vote is missing, so the coordinator waits for its timeout" if decision.is_none();
+        "Try a gap after PREPARE" if true;
+        "Select a gap in the code to crash a node there" if true;
+        "Or run the system, and press Crash whenever you like" if true;
+    }
+    for (name, (balance, doubts)) in [(Actor::Alice, alice), (Actor::Bob, bob)] {
+        let (id, other) = (name.id(), name.peer());
+        let own = world.log().iter().rev().filter(|event| event.node.name() == id);
+        let faults = own.filter_map(|event| event.kind.faults_in_force()).next();
+        let is_cut = faults.iter().flatten().any(is_partition);
+        let has_acked = events().filter(is_main).any(
+            |it| matches!(&it.kind, TraceKind::AckReceived { account, .. } if account.as_str() == id),
+        );
+        let (gave_up, has_committed) = (has(id, "hold_resolved"), committed.contains_key(id));
+        allow! { checks;
+            "{name} paid {other} $30" if committed == BTreeMap::from([(id, -30), (other.id(), 30)]);
+            "Next, {name} pays {other} $30" if balance >= 100;
+            "{name} voted yes, and can't safely commit or abort alone" if doubts;
+            "This version of the protocol never asks {name}" if !doubts;
+            "{name} can't spend ${amount}" if spender == id;
+            "{name} votes no: only ${available} is available while $30 is in doubt" if spender == id && is_in_doubt;
+            "{name} gives up, and aborts alone" if gave_up;
+            "{name} gave up, and aborted" if gave_up;
+            "Such a heuristic decision is a guess, because {name} can't see the coordinator's log" if gave_up;
+            "But a crash just after COMMIT looks the same to {name}" if gave_up;
+            "The log says COMMIT, so {name} committed" if is_commit && has_committed;
+            "The decision is {decided}, but {name} hasn't confirmed it" if !has_acked;
+            "{name} is out of reach, so the coordinator will resend {decided} until {name} \
+             acknowledges it" if is_cut || is_down(world, id);
+            "{name} had stored the yes vote before the crash, and committed after the restart"
+                if has(id, "restarted") && has_committed;
+            "{name} is down" if is_down(world, id);
+            "{name} is cut off" if is_cut;
+            "{name}'s next response will be lost" if record.moves.contains(&Move::LoseResponse(name));
+        }
+    }
+    checks
+}
