@@ -38,6 +38,14 @@ async function open(format, visit, change = () => {}) {
 const formats = readdirSync(STORED).filter((name) => name.startsWith("format-"));
 assert.ok(formats.length > 0);
 
+test("a held lease of format-12 has the time that it had left", () =>
+  open("format-12", async (lab) => {
+    assert.equal((await lab.inspect("leases/nightly")).held_at_ms, 1_010_000);
+    assert.equal((await lab.acquire({ holder: "B" }, "nightly")).outcome, "refused");
+    await lab.control("lease/nightly", "time", { at_ms: 1_030_000 });
+    assert.equal((await lab.acquire({ holder: "B" }, "nightly")).token, 2);
+  }));
+
 for (const format of formats) {
   test(`a lab of ${format} goes on where it was`, async () => {
     await open(format, async (lab, then) => {
@@ -50,6 +58,10 @@ for (const format of formats) {
       const waiting = { holder: "B", ttl_ms: 3_600_000, request_id: "second", wait_ms: 600_000 };
       const granted = await lab.acquire(waiting);
       assert.deepEqual([granted.outcome, granted.token], ["granted", then.token + 1]);
+
+      // A lease of any format can begin to hold its clock.
+      assert.equal((await lab.inspect("leases/orders")).held_at_ms, null);
+      await lab.control("lease/orders", "time", { at_ms: granted.expires_at_ms - 1 });
 
       // The fence knows the token, the value and the write.
       const write = { lease: "orders", token: then.token, key: "balance", value: 120, write_id: "w1" };

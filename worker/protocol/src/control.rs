@@ -343,12 +343,8 @@ impl Fault {
         Some(format!("`{place}message` is {message:?}{hint}: use `{names}` or `*` for all"))
     }
 
-    pub(crate) fn matches(
-        &self,
-        action: FaultAction,
-        operation: &str,
-        from: Option<&Label>,
-    ) -> bool {
+    /// Whether the fault does `action` to this operation from this sender.
+    pub fn matches(&self, action: FaultAction, operation: &str, from: Option<&Label>) -> bool {
         let is_message = self.message == "*" || self.message == operation;
         let is_sender = self.from.is_none() || self.from.as_ref() == from;
         self.action == action && is_message && is_sender

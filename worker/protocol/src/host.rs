@@ -22,6 +22,7 @@ use crate::trace::{
 
 mod call;
 mod control;
+mod held_time;
 mod network;
 mod record;
 mod replay;
@@ -48,6 +49,8 @@ pub struct Host<M: Machine> {
     /// Callers awaiting a response, by the key from `Effect::Await`.
     waiting: Vec<(u64, Ticket)>,
     n_tickets: u64,
+    /// The time at which the clock stands, if it is held. It is persisted beside the record.
+    held_at_ms: Option<u64>,
 }
 
 impl<M: Addressed> Host<M> {
@@ -58,7 +61,7 @@ impl<M: Addressed> Host<M> {
         if let Ok(memory) = M::Memory::deserialize(crate::json::Reader(&record.memory)) {
             machine.recall(memory);
         }
-        Self { node, record, machine, waiting: Vec::new(), n_tickets: 0 }
+        Self { node, record, machine, waiting: Vec::new(), n_tickets: 0, held_at_ms: None }
     }
 
     /// Completes [`Host::restore`] with the persisted [`Machine::fingerprints`].
@@ -120,9 +123,14 @@ impl<M: Addressed> Host<M> {
         self.deadline_at_ms().into_iter().chain(self.outbox_alarm_at_ms()).min()
     }
 
-    /// The state machine's next deadline, by the real clock. `None` while its alarm is suspended or
-    /// it awaits manually delivered messages. The outbox may still need the alarm.
+    /// The state machine's next deadline, by the real clock. `None` while its clock is held, its alarm
+    /// is suspended or it awaits manually delivered messages. The outbox may still need the alarm.
     pub fn deadline_at_ms(&self) -> Option<u64> {
+        self.next_deadline_ms().filter(|_| self.held_at_ms.is_none())
+    }
+
+    /// The next deadline by the real or held clock, without its skew.
+    fn next_deadline_ms(&self) -> Option<u64> {
         if self.record.down || self.record.alarm_suppressed || self.awaits_manual_delivery() {
             return None;
         }
@@ -225,13 +233,18 @@ impl<M: Addressed> Host<M> {
             }
             return turn;
         }
-        self.log_restart(now_ms, &mut turn);
+        self.fire_alarm(now_ms, forced, &mut turn);
+        turn
+    }
+
+    fn fire_alarm(&mut self, now_ms: u64, forced: bool, turn: &mut Turn<M>) {
+        self.log_restart(now_ms, turn);
         let position = turn.events.len();
         let n_messages = self.record.outbox.len();
         let before = (self.record.lamport, self.record.local_seq);
-        self.push(now_ms, None, TraceKind::AlarmFired { forced }, None, &mut turn);
+        self.push(now_ms, None, TraceKind::AlarmFired { forced }, None, turn);
         let input = if forced { M::forced_tick() } else { M::tick() };
-        self.step(now_ms, None, input, &mut turn);
+        self.step(now_ms, None, input, turn);
         turn.reply = None;
         // Do not log an early or duplicate alarm that changed nothing.
         if !forced && turn.events.len() == position + 1 {
@@ -240,13 +253,13 @@ impl<M: Addressed> Host<M> {
             turn.host_changed = false;
         }
         turn.host_changed |= !turn.events.is_empty() || self.record.outbox.len() != n_messages;
-        self.crash_at_passed_point(now_ms, None, position, &mut turn);
-        turn
+        self.crash_at_passed_point(now_ms, None, position, turn);
     }
 
     /// The state machine's clock, including injected skew. Its record uses this time.
     pub fn clock_ms(&self, now_ms: u64) -> u64 {
-        now_ms.saturating_add_signed(self.record.clock_offset_ms).min(MAX_SAFE_INTEGER)
+        let time_ms = self.held_at_ms.unwrap_or(now_ms);
+        time_ms.saturating_add_signed(self.record.clock_offset_ms).min(MAX_SAFE_INTEGER)
     }
 
     fn step(

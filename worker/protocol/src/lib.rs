@@ -32,6 +32,7 @@ pub mod host;
 pub mod object;
 pub mod advice;
 pub mod trace;
+pub mod held_time;
 pub mod sim;
 pub mod invariant;
 pub mod mistake;

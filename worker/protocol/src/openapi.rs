@@ -57,6 +57,7 @@ pub fn document() -> Json {
     labs::labs(&mut api);
     operations::objects(&mut api);
     controls::controls(&mut api);
+    controls::held_time(&mut api);
     controls::delivery(&mut api);
     kubernetes::endpoints(&mut api);
     labs::events(&mut api);

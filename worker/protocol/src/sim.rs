@@ -11,8 +11,9 @@ use std::collections::BTreeMap;
 
 use crate::control::{Control, ControlReply, Delivery};
 use crate::fence::outside::Memory;
+use crate::held_time::{HoldTime, TimeHeld};
 use crate::host::{ControlRefused, Envelope, Outgoing, Unavailable};
-use crate::ids::NodeId;
+use crate::ids::{NodeId, ObjectKind};
 use crate::object::{Reply, Request, RequestBody, with_machine};
 use crate::rules::Preset;
 use crate::table::{Rows, TableSchema};
@@ -162,16 +163,8 @@ impl World {
             self.set_delivery(*mode);
             return Ok(ControlReply::DeliverySet { mode: *mode });
         }
-        // Like the Worker, reject an invalid control before creating the object.
-        if let Some(problem) = node.object_kind().and_then(|kind| control.problem(kind)) {
-            return Err(ControlRefused(problem));
-        }
-        self.add_object(node);
-        let now_ms = self.now_ms;
-        let Some(object) = self.objects.get_mut(node) else {
-            return Err(ControlRefused(format!("{node} is not an object in this lab")));
-        };
-        let ticket = Ticket(self.n_tickets + 1);
+        let (now_ms, ticket) = (self.now_ms, Ticket(self.n_tickets + 1));
+        let object = self.object_to_control(node, |kind| control.problem(kind))?;
         let heals = control.heals();
         let (result, reply) = object.control(now_ms, ticket, control)?;
         self.n_tickets += 1;
@@ -180,6 +173,33 @@ impl World {
         }
         self.apply_result(node, ticket, result);
         Ok(reply)
+    }
+
+    /// Holds or advances an object's clock.
+    pub fn hold_time(
+        &mut self,
+        node: &NodeId,
+        request: HoldTime,
+    ) -> Result<TimeHeld, ControlRefused> {
+        let (now_ms, ticket) = (self.now_ms, self.new_ticket());
+        let object = self.object_to_control(node, |kind| request.problem(kind))?;
+        let (result, reply) = object.hold_time(now_ms, ticket, request)?;
+        self.apply_result(node, ticket, result);
+        Ok(reply)
+    }
+
+    /// Like the Worker, rejects an invalid control before creating the object.
+    fn object_to_control(
+        &mut self,
+        node: &NodeId,
+        problem: impl FnOnce(ObjectKind) -> Option<String>,
+    ) -> Result<&mut Box<dyn SimObject>, ControlRefused> {
+        if let Some(problem) = node.object_kind().and_then(problem) {
+            return Err(ControlRefused(problem));
+        }
+        self.add_object(node);
+        let object = self.objects.get_mut(node);
+        object.ok_or_else(|| ControlRefused(format!("{node} is not an object in this lab")))
     }
 
     /// Sets the delivery mode of all existing and future objects.

@@ -38,6 +38,7 @@ pub struct TraceEvent {
     #[cfg_attr(feature = "schema", schemars(!default))]
     pub seq: u64,
     /// The time by the node's clock, in Unix ms. Excludes any injected offset (see `clock_set`).
+    /// It is real time, except in a `noted` event with the outcome `time_held`.
     pub at_ms: u64,
     /// The node at which the event happened.
     pub node: NodeId,

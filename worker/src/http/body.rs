@@ -6,6 +6,7 @@
 use std::marker::PhantomData;
 
 use protocol::control::{Control, ControlKind};
+use protocol::held_time::HoldTime;
 use protocol::ids::ObjectKind;
 use protocol::object::{Operation, RequestBody};
 use serde::de::{DeserializeOwned, DeserializeSeed as _};
@@ -55,6 +56,12 @@ pub(crate) fn parse_control(
         word => parse_object(BODY, body, word)?,
     };
     control.problem(kind).map_or(Ok(control), |problem| Err(Problem::Malformed(problem)))
+}
+
+/// Parses a request to hold the clock of an object of this kind.
+pub(crate) fn parse_hold_time(kind: ObjectKind, body: &str) -> Result<HoldTime, Problem> {
+    let request: HoldTime = parse(body)?;
+    request.problem(kind).map_or(Ok(request), |problem| Err(Problem::Malformed(problem)))
 }
 
 /// Parses a body that must be a JSON array.

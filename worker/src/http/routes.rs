@@ -84,6 +84,7 @@ pub(crate) enum ObjectAction {
     Message { id: u64, action: OutboxAction },
     Operation(Operation),
     Control(ControlKind),
+    HoldTime,
 }
 
 /// Parses a path, which starts with `/` and has no query string.
@@ -118,6 +119,10 @@ pub(crate) fn route<'a>(method: &str, path: &'a str) -> Result<Route<'a>, Proble
                 Some(control) => {
                     require_method(method, &["PUT", "POST"])?;
                     ObjectAction::Control(control)
+                }
+                None if *segment == "time" => {
+                    require_method(method, &["PUT", "POST"])?;
+                    ObjectAction::HoldTime
                 }
                 None if *segment == "tables" => {
                     require_method(method, &["GET"])?;

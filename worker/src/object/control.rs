@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use protocol::control::{Control, ControlReply, Delivery, OutboxAction};
+use protocol::held_time::HoldTime;
 use protocol::host::Turn;
 use protocol::object::Addressed;
 use protocol::trace::DeliveryMode;
@@ -31,6 +32,22 @@ impl<M: Addressed + 'static> MachineObject<M> {
         }
         self.complete_turn(turn, ordinal, None).await?;
         self.json_reply::<ControlReply>(&reply)
+    }
+
+    /// Holds or advances the clock, and runs the deadlines that it passes.
+    pub(super) async fn hold_time(
+        self: &Rc<Self>,
+        request: HoldTime,
+    ) -> Result<ApiResponse, Problem> {
+        let (turn, reply, ordinal) = self.with_running(|stored| {
+            stored.check_lab_limits()?;
+            let result = stored.host.hold_time(now_ms(), request);
+            let (turn, reply) = result.map_err(|rejected| Problem::Malformed(rejected.0))?;
+            let ordinal = self.persist(stored, &turn)?;
+            Ok((turn, reply, ordinal))
+        })?;
+        self.complete_turn(turn, ordinal, None).await?;
+        self.json_reply(&reply)
     }
 
     /// Delivers a held message. In storage it stays held until the recipient has it, so delivery

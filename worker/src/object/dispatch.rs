@@ -108,6 +108,12 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 self.mark_active()?;
                 self.control(control).await
             }
+            ObjectAction::HoldTime => {
+                let request = body::parse_hold_time(kind, incoming.json()?)?;
+                self.load_or_create(lab, &node, Origin::Client).await?;
+                self.mark_active()?;
+                self.hold_time(request).await
+            }
         }
     }
 

@@ -46,6 +46,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 "incarnation": host.incarnation,
                 "down": host.down,
                 "clock_offset_ms": host.clock_offset_ms,
+                "held_at_ms": stored.host.held_at_ms(),
                 "faults": host.faults,
                 "delivery": host.delivery,
                 "n_outbox": host.outbox.len(),

@@ -6,6 +6,8 @@ use std::time::Duration;
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 use protocol::advice::{self, ResponderState};
+use protocol::control::ControlCall;
+use protocol::held_time::HoldTime;
 use protocol::host::{Envelope, Ticket, Unavailable};
 use protocol::ids::NodeId;
 use protocol::object::{Addressed, Operation, Reply, Request};
@@ -40,7 +42,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         self.load_or_create(lab, node, Origin::Client).await?;
         self.mark_active()?;
         if let Some(reply) = self.replay_at_limit(&request, &input)? {
-            return self.operation_response(&request, &reply, false);
+            return self.operation_response(&request, &reply, &envelope);
         }
         if trace.is_none() {
             self.identify_caller(lab, &request, &mut envelope).await?;
@@ -49,7 +51,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         }
         self.inject_delay(&envelope, operation.as_str()).await?;
         let reply = self.execute(&request, &envelope, input, request.response_timeout_ms()).await?;
-        self.operation_response(&request, &reply, envelope.has_unknown_grant)
+        self.operation_response(&request, &reply, &envelope)
     }
 
     /// If the lab has reached a limit, answers a retry of completed work and rejects anything else.
@@ -165,7 +167,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
         &self,
         request: &Request,
         reply: &Reply,
-        has_unknown_grant: bool,
+        envelope: &Envelope,
     ) -> Result<ApiResponse, Problem> {
         #[derive(Serialize)]
         struct Body<'a> {
@@ -174,12 +176,16 @@ impl<M: Addressed + 'static> MachineObject<M> {
             #[serde(skip_serializing_if = "Option::is_none")]
             detail: Option<String>,
         }
-        let (rules, clock_ms) = self.with_stored(|stored| {
-            let clock_ms = stored.host.clock_ms(now_ms());
-            Ok((stored.host.record().rules.entries(), clock_ms))
+        let detail = self.with_stored(|stored| {
+            let (host, has_unknown_grant) = (&stored.host, envelope.has_unknown_grant);
+            let (rules, clock_ms) = (host.record().rules.entries(), host.clock_ms(now_ms()));
+            let answering = ResponderState { rules: &rules, clock_ms, has_unknown_grant };
+            // A client that traces its requests is part of the run that holds the clock.
+            let held_at_ms = host.held_at_ms().filter(|_| envelope.is_silent);
+            let notice = held_at_ms.map(|at_ms| held_clock_notice(&stored.lab, host.node(), at_ms));
+            let sentences = advice::detail(request, reply, &answering).into_iter().chain(notice);
+            Ok(sentences.reduce(|advice, notice| format!("{advice} {notice}")))
         })?;
-        let answering = ResponderState { rules: &rules, clock_ms, has_unknown_grant };
-        let detail = advice::detail(request, reply, &answering);
         self.json_reply(&Body { reply, detail })
     }
 
@@ -191,4 +197,13 @@ impl<M: Addressed + 'static> MachineObject<M> {
         })?;
         Ok(ApiResponse { lamport, log_seq, ..ApiResponse::ok(serde_json::to_string(reply)?) })
     }
+}
+
+/// Tells a caller who may expect a TTL to elapse how to advance the clock.
+fn held_clock_notice(lab: &str, node: &NodeId, held_at_ms: u64) -> String {
+    let ControlCall { method, path, body } = HoldTime::new(held_at_ms + 60_000).to_call(node);
+    format!(
+        "This object's clock is held, so nothing expires while you wait. To skip a minute, send \
+         `{method} /api/labs/{lab}{path}` with `{body}`."
+    )
 }

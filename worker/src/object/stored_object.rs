@@ -28,11 +28,11 @@ use crate::storage::usage::{Usage, is_report_due};
 
 const CREATE_HOST: &str = "CREATE TABLE IF NOT EXISTS host (id INTEGER PRIMARY KEY, \
      lab TEXT NOT NULL, node TEXT NOT NULL, record TEXT NOT NULL, schema INTEGER, events TEXT, \
-     tables TEXT, host TEXT, fingerprints TEXT, lab_status TEXT) STRICT";
-const INSERT_HOST: &str = "INSERT INTO host (id, record, events, tables, host, fingerprints, lab, \
-     node, schema) VALUES (0, '', ?, ?, ?, ?, ?, ?, ?)";
-const UPDATE_HOST: &str =
-    "UPDATE host SET record = '', events = ?, tables = ?, host = ?, fingerprints = ? WHERE id = 0";
+     tables TEXT, host TEXT, fingerprints TEXT, lab_status TEXT, held_at_ms INTEGER) STRICT";
+const INSERT_HOST: &str = "INSERT INTO host (id, record, events, tables, host, fingerprints, \
+    held_at_ms, lab, node, schema) VALUES (0, '', ?, ?, ?, ?, ?, ?, ?, ?)";
+const UPDATE_HOST: &str = "UPDATE host SET record = '', events = ?, tables = ?, host = ?, \
+    fingerprints = ?, held_at_ms = ? WHERE id = 0";
 const PUT_LAB_STATUS: &str = "UPDATE host SET lab_status = ?";
 /// Selects `*` because older schemas lack some of the columns.
 const SELECT_HOST: &str = "SELECT * FROM host";
@@ -71,6 +71,9 @@ struct HostRow {
     /// The acknowledgment that last changed the lab's limits.
     #[serde(default)]
     lab_status: Option<String>,
+    /// See [`Host::held_at_ms`].
+    #[serde(default)]
+    held_at_ms: Option<u64>,
 }
 
 /// An upper bound on the number of events that exist only in memory.
@@ -122,6 +125,8 @@ pub(super) struct StoredObject<M: Machine> {
     has_new_tables: bool,
     /// The host's record as stored, apart from its counters.
     host_written: HostRecord<M::Rules>,
+    /// The held time as stored.
+    held_written_ms: Option<u64>,
     alarm: Alarm,
     /// Nothing is stored yet, so the first write must create the table.
     is_new: bool,
@@ -156,6 +161,7 @@ impl<M: Addressed> StoredObject<M> {
             host,
             fingerprints,
             lab_status,
+            held_at_ms,
         }) = hosts.into_iter().next()
         else {
             return Ok(None);
@@ -177,6 +183,7 @@ impl<M: Addressed> StoredObject<M> {
         }
         let rows = record_json::restore(state, M::Record::SCHEMA, tables.as_deref())?;
         let host = Host::restore(node, record, M::Record::from_rows(&rows))
+            .with_held_time(held_at_ms)
             .with_fingerprints(serde_json::from_str(fingerprints.as_deref().unwrap_or("{}"))?);
         let tables = record_json::write(M::Record::SCHEMA, &rows);
         let lab_status = serde_json::from_str(lab_status.as_deref().unwrap_or("{}"))?;
@@ -232,6 +239,7 @@ impl<M: Addressed> StoredObject<M> {
         Self {
             lab,
             host_written: host.record().clone(),
+            held_written_ms: host.held_at_ms(),
             host,
             unsent,
             used: Usage::default(),
@@ -531,6 +539,7 @@ impl<M: Addressed> StoredObject<M> {
             core::mem::take(&mut self.has_new_events) | core::mem::take(&mut self.has_new_tables);
         let is_written = !is_dirty
             && !self.is_new
+            && self.host.held_at_ms() == self.held_written_ms
             && (HostRecord { lamport, local_seq, n_messages, ..record.clone() })
                 == self.host_written;
         if is_written {
@@ -542,6 +551,7 @@ impl<M: Addressed> StoredObject<M> {
             self.tables.as_str().into(),
             serde_json::to_string(record)?.into(),
             self.fingerprints.clone().map_or(SqlStorageValue::Null, SqlStorageValue::String),
+            self.host.held_at_ms().map_or(SqlStorageValue::Null, integer),
         ];
         if core::mem::take(&mut self.is_new) {
             let node = self.host.node().to_string();
@@ -555,6 +565,7 @@ impl<M: Addressed> StoredObject<M> {
             writes.add(DELETE_OLD, Vec::new());
         }
         self.host_written = record.clone();
+        self.held_written_ms = self.host.held_at_ms();
         Ok(())
     }
 

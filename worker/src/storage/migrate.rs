@@ -15,7 +15,7 @@ use crate::problem::Problem;
 use crate::storage::sql::{AlarmUpdate, Writes, integer, select};
 
 /// The current version of the `host` table. The first release's was 1.
-pub(crate) const SCHEMA: u64 = 6;
+pub(crate) const SCHEMA: u64 = 7;
 
 /// Adds the columns that an object's `host` table lacks.
 pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
@@ -28,6 +28,7 @@ pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
         ("host", "ALTER TABLE host ADD COLUMN host TEXT"),
         ("fingerprints", "ALTER TABLE host ADD COLUMN fingerprints TEXT"),
         ("lab_status", "ALTER TABLE host ADD COLUMN lab_status TEXT"),
+        ("held_at_ms", "ALTER TABLE host ADD COLUMN held_at_ms INTEGER"),
     ] {
         if !known.contains(name) {
             writes.add(add, Vec::new());

@@ -82,6 +82,11 @@ await until(async () => (await lab.ask("shards/eu/work", job)).outcome === "dupl
 const refund = { lease: "orders", token, key: "credit", value: 20, write_id: "refund-7", operation: "refund 20" };
 assert.equal((await lab.ask("resources/ledger/write", refund)).outcome, "applied");
 
+// A lease on held time, with 20 seconds left.
+await lab.control("lease/nightly", "time", { at_ms: 1_000_000 });
+await lab.acquire({ holder: "A", ttl_ms: 30_000 }, "nightly");
+await lab.control("lease/nightly", "time", { at_ms: 1_010_000 });
+
 const log = await lab.log();
 await server.stop();
 

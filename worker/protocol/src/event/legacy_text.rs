@@ -15,6 +15,8 @@ const STEP: &str = "step: ";
 const VARIANT: &str = "variant: ";
 /// The `outcome` of a note whose text must not be parsed.
 const VERBATIM: &str = "verbatim";
+/// The `outcome` of a time marker.
+const TIME_HELD: &str = "time_held";
 
 /// The meaning of a [`TraceKind::Noted`] event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +45,16 @@ impl TraceKind {
     pub fn variant_chosen(id: &str) -> Self {
         let text = format!("{VARIANT}{id}");
         Self::Noted { text, step: None, variant: Some(id.to_owned()), outcome: None, program: None }
+    }
+
+    /// The annotation that holds its node's clock at the event's `at_ms`. See [`crate::held_time`].
+    pub fn time_marker() -> Self {
+        Self::noted_with_outcome("the clock is held at this time".to_owned(), TIME_HELD)
+    }
+
+    /// Whether this is a [`Self::time_marker`].
+    pub fn is_time_marker(&self) -> bool {
+        matches!(self, Self::Noted { outcome: Some(outcome), step: None, .. } if outcome == TIME_HELD)
     }
 
     /// A free-text annotation.
@@ -103,7 +115,7 @@ impl TraceKind {
     /// The outcome that a client determined locally, as its script keyword.
     pub fn conclusion(&self) -> Option<&str> {
         match self {
-            _ if self.is_verbatim() => None,
+            _ if self.is_verbatim() || self.is_time_marker() => None,
             Self::ClientRefrained { .. } => Some("expired"),
             Self::MajorityGained { .. } => Some("majority"),
             Self::MajorityMissed { .. } => Some("no_majority"),

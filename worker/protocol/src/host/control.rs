@@ -18,6 +18,19 @@ impl<M: Addressed> Host<M> {
         now_ms: u64,
         control: Control,
     ) -> Result<(Turn<M>, ControlReply), ControlRefused> {
+        let (mut turn, reply) = self.apply_control(now_ms, control)?;
+        // A restart, a clock jump or a resumed alarm can leave a deadline overdue.
+        if let (Some(held_ms), None) = (self.held_at_ms, turn.crash) {
+            self.run_deadlines(now_ms, held_ms, &mut turn);
+        }
+        Ok((turn, reply))
+    }
+
+    fn apply_control(
+        &mut self,
+        now_ms: u64,
+        control: Control,
+    ) -> Result<(Turn<M>, ControlReply), ControlRefused> {
         if let Some(problem) = control.problem(M::KIND) {
             return Err(ControlRefused(problem));
         }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::held_time::HeldClocks;
 use crate::ids::{Label, NodeId};
 use crate::trace::{TraceEvent, TraceKind};
 
@@ -14,6 +15,7 @@ const ELECTION_SLACK_MS: u64 = 500;
 /// The current holders, reconstructed from the log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Holders {
+    clocks: HeldClocks,
     /// Each client's Redlock value and deadline.
     majorities: BTreeMap<NodeId, (Label, u64)>,
     /// The last leader of each Lease object, and the end of its term. Deleting the object does not
@@ -24,13 +26,13 @@ pub(super) struct Holders {
 impl Holders {
     /// Describes the violation, if `event` adds a second holder.
     pub(super) fn observe(&mut self, event: &TraceEvent) -> Option<String> {
-        let node = &event.node;
+        self.clocks.observe(event);
+        let (node, at_ms) = (&event.node, self.clocks.time_ms(&event.node, event.at_ms));
         match &event.kind {
             TraceKind::MajorityGained { value, until_ms, n_servers, .. } => {
                 self.majorities.insert(node.clone(), (value.clone(), *until_ms));
                 let mut all = self.majorities.iter();
-                let (other, _) =
-                    all.find(|(other, held)| *other != node && held.1 > event.at_ms)?;
+                let (other, _) = all.find(|(other, held)| *other != node && held.1 > at_ms)?;
                 let (name, other) = (node.name(), other.name());
                 return Some(match n_servers {
                     1 => format!(
@@ -50,9 +52,9 @@ impl Holders {
                     self.leaders.remove(&key);
                     return None;
                 };
-                let term = (holder.clone(), event.at_ms.saturating_add(*lasts_ms));
+                let term = (holder.clone(), at_ms.saturating_add(*lasts_ms));
                 let (other, until_ms) = self.leaders.insert(key, term)?;
-                if other != *holder && until_ms > event.at_ms + ELECTION_SLACK_MS {
+                if other != *holder && until_ms > at_ms + ELECTION_SLACK_MS {
                     return Some(format!(
                         "Candidate `{holder}` became leader before the term of `{other}` had ended."
                     ));

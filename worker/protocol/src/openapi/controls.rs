@@ -6,6 +6,7 @@ use super::operations::Call;
 use super::responses::{Tables, Waiting};
 use super::{Api, Endpoint};
 use crate::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
+use crate::held_time::{HoldTime, TimeHeld};
 
 const OBJECT: &str = "/api/labs/{lab}/objects/{kind}/{name}";
 
@@ -34,6 +35,26 @@ pub(super) fn controls(api: &mut Api) {
          The valid rules, messages, actions and crash points depend on the kind; others get a \
          400.",
         endpoints.into_iter().map(|item| item.example("{kind}/{name}", "lease/orders")).collect(),
+    );
+}
+
+pub(super) fn held_time(api: &mut Api) {
+    let endpoint = Endpoint::new(
+        &format!("PUT {OBJECT}/time"),
+        "hold-time",
+        "Hold or advance a clock",
+        "Stops the object's clock at `at_ms`, and runs every deadline up to that time before it \
+         responds. It is safe to retry.",
+    )
+    .body(api.schema::<HoldTime>(), json!({ "at_ms": 1_800_000_000_000_u64 }))
+    .returns(200, api.schema::<TimeHeld>())
+    .example("{kind}/{name}", "lease/nightly");
+    api.section(
+        "Held time",
+        "A `lease` or a `server` can hold its clock, so that a TTL is spent only when you say so. \
+         The clock then stays held, even through a crash that loses storage, and the object sets \
+         no alarm for its deadlines. Other kinds get a 400.",
+        vec![endpoint],
     );
 }
 

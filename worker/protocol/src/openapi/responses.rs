@@ -154,6 +154,8 @@ pub(super) struct Inspected {
     clock_offset_ms: i64,
     /// The active faults.
     faults: Vec<Fault>,
+    /// The time at which the clock is held, in Unix ms without the offset; `null` on real time.
+    held_at_ms: Option<u64>,
     /// Whether the alarm is suspended.
     alarm_suppressed: bool,
     /// When the alarm fires, in Unix ms without the clock offset; `null` if none is set.

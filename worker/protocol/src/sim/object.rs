@@ -9,6 +9,7 @@ use super::call::ResponseFaults;
 use super::{Answer, Ticket};
 use crate::control::{Control, ControlReply};
 use crate::fence::outside::Memory;
+use crate::held_time::{HoldTime, TimeHeld};
 use crate::host::{
     self, Arrival, ControlRefused, Envelope, Host, HostRecord, Outgoing, Turn, Unavailable,
 };
@@ -74,6 +75,12 @@ pub(super) trait SimObject {
         ticket: Ticket,
         control: Control,
     ) -> Result<(TurnResult, ControlReply), ControlRefused>;
+    fn hold_time(
+        &mut self,
+        now_ms: u64,
+        ticket: Ticket,
+        request: HoldTime,
+    ) -> Result<(TurnResult, TimeHeld), ControlRefused>;
     fn alarm_at_ms(&self) -> Option<u64>;
     fn memory(&self) -> serde_json::Value;
     fn record(&self) -> ObjectRecord;
@@ -120,7 +127,8 @@ impl<M: Addressed> Sim<M> {
     fn restore(&mut self) {
         let (record, machine) = self.disk.clone();
         self.host = Host::restore(self.host.node().clone(), record, machine)
-            .with_fingerprints(self.fingerprints.clone());
+            .with_fingerprints(self.fingerprints.clone())
+            .with_held_time(self.host.held_at_ms());
     }
 
     /// Runs before each input. Simulates idle eviction, which keeps only the durable state and the
@@ -334,6 +342,17 @@ impl<M: Addressed> SimObject for Sim<M> {
         let mut result = self.finish(ticket, None, turn);
         result.answer = None;
         Ok((result, reply))
+    }
+
+    fn hold_time(
+        &mut self,
+        now_ms: u64,
+        ticket: Ticket,
+        request: HoldTime,
+    ) -> Result<(TurnResult, TimeHeld), ControlRefused> {
+        self.wake(now_ms);
+        let (turn, reply) = self.host.hold_time(now_ms, request)?;
+        Ok((self.finish(ticket, None, turn), reply))
     }
 
     fn memory(&self) -> serde_json::Value {
