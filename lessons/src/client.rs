@@ -56,6 +56,10 @@ pub struct Client {
     versions: BTreeMap<Label, u64>,
     sealed: Sealed,
     paused_since_ms: Option<u64>,
+    /// The time at which the run holds the client's clocks. Its events keep real timestamps.
+    held_ms: Option<u64>,
+    /// The held time at which each open request was sent.
+    held_at_send_ms: BTreeMap<MessageId, u64>,
     /// The client's clock skew.
     clock_offset_ms: i64,
     /// The number of Redlock attempts so far, used to make each lock value unique.
@@ -176,6 +180,8 @@ impl Client {
             versions: BTreeMap::new(),
             sealed: Sealed::default(),
             paused_since_ms: None,
+            held_ms: None,
+            held_at_send_ms: BTreeMap::new(),
             clock_offset_ms: 0,
             n_locks: 0,
             next_fault: None,
@@ -254,21 +260,34 @@ impl Client {
             return false;
         }
         self.log_event(now_ms, None, TraceKind::ClientPaused);
-        self.paused_since_ms = Some(now_ms);
+        self.paused_since_ms = Some(self.monotonic_ms(now_ms));
         true
     }
 
     /// Resumes the client with its state unchanged. Returns `false` if it was not paused.
     pub fn resume(&mut self, now_ms: u64) -> bool {
         let Some(since_ms) = self.paused_since_ms.take() else { return false };
-        let paused_ms = now_ms.saturating_sub(since_ms);
+        let paused_ms = self.monotonic_ms(now_ms).saturating_sub(since_ms);
         self.log_event(now_ms, None, TraceKind::ClientResumed { paused_ms });
         true
     }
 
     /// Converts true time to the client's wall clock.
     pub fn clock_ms(&self, now_ms: u64) -> u64 {
-        now_ms.saturating_add_signed(self.clock_offset_ms)
+        self.skewed(self.monotonic_ms(now_ms))
+    }
+
+    fn monotonic_ms(&self, now_ms: u64) -> u64 {
+        self.held_ms.unwrap_or(now_ms)
+    }
+
+    fn skewed(&self, monotonic_ms: u64) -> u64 {
+        monotonic_ms.saturating_add_signed(self.clock_offset_ms)
+    }
+
+    /// Holds or advances both of the client's clocks.
+    pub(crate) fn hold_time(&mut self, at_ms: u64) {
+        self.held_ms = Some(at_ms);
     }
 
     /// Skews the client's wall clock by `offset_ms`. Zero removes the skew.
@@ -287,7 +306,7 @@ impl Client {
     pub fn check(&mut self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Outcome {
         let Some(belief) = self.belief(lease) else { return Outcome::Checked("unknown") };
         let (clock, left_ms) = if by_stopwatch {
-            ("stopwatch", belief.steady_until_ms.saturating_sub(now_ms))
+            ("stopwatch", belief.steady_until_ms.saturating_sub(self.monotonic_ms(now_ms)))
         } else {
             ("own clock", belief.until_ms.saturating_sub(self.clock_ms(now_ms)))
         };
@@ -324,6 +343,7 @@ impl Client {
         let message = format!("{}.{}.{}", self.name, self.boot_ms, self.n_messages);
         let message = Label::try_from(message).unwrap_or_else(|_| self.name.clone());
         let fault = self.next_fault.take();
+        self.held_at_send_ms.extend(self.held_ms.map(|held_ms| (message.clone(), held_ms)));
         self.log_event(now_ms, Some(&message), request.sent_to(to.clone()));
         let fault_event = match fault {
             Some(MessageFault::DropRequest) => Some(TraceKind::RequestDropped { to: to.clone() }),
@@ -352,6 +372,7 @@ impl Client {
     pub fn receive(&mut self, now_ms: u64, sent: &Outgoing, answer: Option<Answer>) -> Outcome {
         let from = sent.to.clone();
         let message = Some(&sent.message);
+        let ttl_start_ms = self.held_at_send_ms.remove(&sent.message).unwrap_or(sent.sent_at_ms);
         match answer {
             None => Outcome::Silence,
             Some(Answer::Unavailable(cause)) => {
@@ -369,7 +390,7 @@ impl Client {
                 let (outcome, summary) = (reply.outcome().to_owned(), reply.summary());
                 let kind = TraceKind::ReplyReceived { from, outcome, summary };
                 self.log_event(now_ms, message, kind);
-                self.apply_reply(now_ms, sent, &reply);
+                self.apply_reply(now_ms, sent, ttl_start_ms, &reply);
                 Outcome::Reply(reply)
             }
         }
@@ -390,16 +411,19 @@ impl Client {
         self.unreported.retain(|event| event.local_seq > local_seq);
     }
 
-    fn apply_reply(&mut self, now_ms: u64, sent: &Outgoing, reply: &Reply) {
+    fn apply_reply(&mut self, now_ms: u64, sent: &Outgoing, ttl_start_ms: u64, reply: &Reply) {
         match (reply, &sent.request) {
             (Reply::Lease(reply), _) => {
                 if let NodeId::Object(ObjectKind::Lease, lease) = &sent.to {
-                    self.apply_lease_reply(now_ms, lease.clone(), sent.sent_at_ms, reply);
+                    if let LeaseReply::Granted { .. } = reply {
+                        self.requested_at_ms.insert(lease.clone(), sent.sent_at_ms);
+                    }
+                    self.apply_lease_reply(now_ms, lease.clone(), ttl_start_ms, reply);
                 }
             }
             (Reply::Apiserver(reply), _) => {
                 if let NodeId::Object(_, name) = &sent.to {
-                    self.apply_election_reply(now_ms, name, sent.sent_at_ms, reply);
+                    self.apply_election_reply(now_ms, name, ttl_start_ms, reply);
                 }
             }
             (Reply::Resource(FenceReply::Value { value, version, .. }), Request::Read(read)) => {
@@ -451,12 +475,11 @@ impl Client {
         match reply {
             LeaseReply::Granted { token, ttl_ms, .. } => {
                 let steady_until_ms = sent_at_ms + ttl_ms;
-                let until_ms = self.clock_ms(steady_until_ms);
+                let until_ms = self.skewed(steady_until_ms);
                 let kind = ObjectKind::Lease;
                 let belief = Belief { kind, token: *token, until_ms, steady_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
                 self.tokens.insert(lease.clone(), *token);
-                self.requested_at_ms.insert(lease.clone(), sent_at_ms);
                 self.last_lease = Some(lease.clone());
                 let lease = NodeId::Object(kind, lease);
                 let kind = TraceKind::BeliefGained { lease, token: *token, until_ms };

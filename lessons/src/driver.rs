@@ -9,6 +9,7 @@
 use core::fmt;
 
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::{Request, RequestBody};
@@ -50,6 +51,12 @@ pub trait Driver {
 
     /// Sends a control request, such as a crash or a fault injection, to an object.
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError>;
+
+    /// Holds or advances an object's clock. This is idempotent. The default fails, so such a driver
+    /// runs scripts only on real time.
+    async fn hold_time(&self, _to: &NodeId, _request: HoldTime) -> Result<TimeHeld, DriverError> {
+        Err(DriverError("this driver cannot hold time: remove `time held`".to_owned()))
+    }
 
     /// Changes the rules of an object.
     async fn set_rules(&self, to: &NodeId, update: RulesUpdate) -> Result<(), DriverError> {

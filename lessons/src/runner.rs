@@ -27,10 +27,13 @@ pub mod experiment;
 mod expiry;
 mod flight;
 mod gateway;
+mod held_delays;
+mod held_time;
 mod injected;
 mod manual;
 mod named_leases;
 mod objects;
+mod polling;
 mod step_id;
 mod step_title;
 mod ttl_scaling;
@@ -40,28 +43,24 @@ mod request;
 mod logging;
 
 use std::collections::BTreeMap;
-use std::future::poll_fn;
-use std::pin::pin;
 use std::rc::Rc;
-use std::task::{Context, Poll};
 
 use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::lease::LeaseReply;
-use protocol::object::{Reply, Request, RequestBody};
-use protocol::server::ServerReply;
+use protocol::object::{Request, RequestBody};
 use protocol::trace::{Annotation, TraceEvent, TraceKind};
 
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
-use crate::driver::{Answer, Driver, DriverError};
-use crate::script::{ClientCommand, Command, Line, ObjectCommand, Script, Step};
+use crate::driver::{Driver, DriverError};
+use crate::script::{ClientCommand, Command, Line, ObjectCommand, Script, Step, TimedScript};
 
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
 
 use delivery::HeldMessage;
 use flight::InFlightRequest;
+use held_time::HeldTime;
 use recording::Recording;
 use request::RequestContext;
 use ttl_scaling::TtlScaler;
@@ -71,7 +70,7 @@ const POLL_MS: u64 = 150;
 
 /// A running script and the state of its clients.
 pub struct Runner<D> {
-    script: Script,
+    script: TimedScript,
     variant: String,
     driver: Rc<D>,
     clients: BTreeMap<Label, Client>,
@@ -81,6 +80,8 @@ pub struct Runner<D> {
     /// When each lease or lock expires, by the driver's clock.
     expiries_ms: BTreeMap<Name, u64>,
     scaler: TtlScaler,
+    /// `Some` once a script that holds time has been set up.
+    held: Option<HeldTime>,
     /// The objects that have been given a delay since they were last healed.
     delayed_objects: Vec<NodeId>,
     log: Vec<TraceEvent>,
@@ -107,6 +108,11 @@ impl<D: Driver + 'static> Runner<D> {
     /// Creates a runner for `variant` in a new lab. The lab's objects must start with the variant's
     /// preset ([`Script::preset`]).
     pub fn with_variant(script: Script, variant: &str, driver: Rc<D>) -> Self {
+        Self::timed(script.into(), variant, driver)
+    }
+
+    /// Like [`Self::with_variant`], for a script that may hold time.
+    pub fn timed(script: TimedScript, variant: &str, driver: Rc<D>) -> Self {
         let now_ms = driver.now_ms();
         let clients = script.cast.clients.iter();
         let clients = clients.map(|name| (name.clone(), Client::new(name.clone(), now_ms)));
@@ -117,6 +123,7 @@ impl<D: Driver + 'static> Runner<D> {
             n_sent: 0,
             expiries_ms: BTreeMap::new(),
             scaler: TtlScaler::new(driver.normal_rtt_ms()),
+            held: None,
             delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
@@ -133,13 +140,19 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Resumes a run from the end of `log`, in the variant that the log records.
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
+        Self::restore_timed(script.into(), driver, log)
+    }
+
+    /// Like [`Self::restore`], for a script that may hold time. A lab that has been set up stays on the
+    /// time that its log records.
+    pub fn restore_timed(script: TimedScript, driver: Rc<D>, log: &[TraceEvent]) -> Self {
         let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.annotation());
         let chosen = remarks_newest_first().find_map(|remark| match remark {
             Annotation::Variant(id) => Some(id),
             _ => None,
         });
         let variant = chosen.unwrap_or(script.default_variant()).to_owned();
-        let mut runner = Self::with_variant(script, &variant, driver);
+        let mut runner = Self::timed(script, &variant, driver);
         let now_ms = runner.driver.now_ms();
         for (name, client) in &mut runner.clients {
             *client = Client::restore(name.clone(), now_ms, log);
@@ -178,12 +191,18 @@ impl<D: Driver + 'static> Runner<D> {
         let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_act);
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
         runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
+        runner.held = HeldTime::restore(log);
         runner.log = log.to_vec();
         runner
     }
 
     /// The script.
     pub fn script(&self) -> &Script {
+        &self.script
+    }
+
+    /// The script, with its `time held` declaration.
+    pub fn timed_script(&self) -> &TimedScript {
         &self.script
     }
 
@@ -263,18 +282,13 @@ impl<D: Driver + 'static> Runner<D> {
     /// This method is cancel safe: unreported events are sent with the next request or flush.
     pub async fn listen(&mut self) -> Result<(), DriverError> {
         let n_completed = self.n_completed();
-        poll_fn(|context| {
-            loop {
-                self.poll_in_flight(context);
-                if self.n_completed() > n_completed {
-                    return Poll::Ready(());
-                }
-                if !self.driver.idle() {
-                    return Poll::Pending;
-                }
-            }
-        })
-        .await;
+        self.poll_until(|runner| runner.n_completed() > n_completed).await;
+        self.flush(None).await
+    }
+
+    /// Lets `ms` of real time pass, as a reader does between steps. Held clocks do not move.
+    pub async fn idle(&mut self, ms: u64) -> Result<(), DriverError> {
+        self.sleep(ms).await;
         self.flush(None).await
     }
 
@@ -295,7 +309,10 @@ impl<D: Driver + 'static> Runner<D> {
             |line| !matches!(&line.command, Command::Object(_, act) if *act == preset_rules),
         );
         let (began_ms, n_round_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
-        let performed = self.perform_all(&setup).await;
+        let performed = match self.begin_held_time().await {
+            Ok(()) => self.perform_all(&setup).await,
+            Err(problem) => Err(RunError { line: 0, command: "time held".to_owned(), problem }),
+        };
         if performed.is_err() {
             self.lab_events.clear();
         }
@@ -382,6 +399,7 @@ impl<D: Driver + 'static> Runner<D> {
             }
             Command::Object(object, act) => {
                 let mut control = objects::to_control(act)?;
+                self.sync_clock(object).await?;
                 self.prepare_control(object, &mut control);
                 let driver = Rc::clone(&self.driver);
                 let reply = self.while_polling(driver.control(object, &control)).await?;
@@ -406,6 +424,7 @@ impl<D: Driver + 'static> Runner<D> {
                 let fault = self.stretch_fault(*fault);
                 self.client_mut(client)?.set_fault(fault);
             }
+            Command::Wait(ms) if self.held.is_some() => self.wait_held(*ms).await?,
             Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
             Command::Note(text) => {
@@ -456,6 +475,7 @@ impl<D: Driver + 'static> Runner<D> {
             (Request::Write(write), Some(text)) => RequestBody::with_operation(write, text)?,
             (request, _) => request.into(),
         };
+        self.sync_clock(&to).await?;
         let id = self.send_request(client, to.clone(), body)?;
         if start {
             return Ok(None);
@@ -467,7 +487,8 @@ impl<D: Driver + 'static> Runner<D> {
         }
         let polls = matches!(act, ClientCommand::Acquire { poll: true, .. });
         while polls && outcome.word() == "queued" {
-            self.sleep(POLL_MS).await;
+            let deadline_ms = self.held_deadline_ms(&to).await?;
+            self.back_off(deadline_ms, POLL_MS).await?;
             let id = self.send_request(client, to.clone(), request.clone())?;
             outcome = self.await_response(id).await?;
         }
@@ -498,7 +519,9 @@ impl<D: Driver + 'static> Runner<D> {
         let mut sent = self.client_mut(client)?.send(now_ms, to, body.request().clone());
         sent.envelope.events.splice(0..0, self.lab_events.iter().cloned());
         self.n_sent += 1;
-        let pending = InFlightRequest::new(self.n_sent, client.clone(), sent, body, &self.driver);
+        let delay = self.held.as_mut().map(|held| held.faults.delay(held.now_ms, &sent));
+        let pending =
+            InFlightRequest::new(self.n_sent, client.clone(), sent, body, delay, &self.driver);
         self.in_flight.push(pending);
         Ok(self.n_sent)
     }
@@ -552,6 +575,7 @@ impl<D: Driver + 'static> Runner<D> {
             log: &self.log,
             scaler,
             now_ms: self.driver.now_ms(),
+            holds_time: self.held.is_some(),
         })
     }
 
@@ -562,79 +586,6 @@ impl<D: Driver + 'static> Runner<D> {
 
     fn client_mut(&mut self, name: &Label) -> Result<&mut Client, String> {
         self.clients.get_mut(name).ok_or_else(|| format!("{name} is not a client"))
-    }
-
-    async fn sleep(&mut self, ms: u64) {
-        let driver = Rc::clone(&self.driver);
-        self.while_polling(driver.sleep(ms)).await;
-    }
-
-    /// Awaits `future` while also polling the in-flight requests.
-    async fn while_polling<T>(&mut self, future: impl Future<Output = T>) -> T {
-        let mut future = pin!(future);
-        poll_fn(|context| {
-            loop {
-                if let Poll::Ready(result) = future.as_mut().poll(context) {
-                    return Poll::Ready(result);
-                }
-                self.poll_in_flight(context);
-                if !self.driver.idle() {
-                    return Poll::Pending;
-                }
-            }
-        })
-        .await
-    }
-
-    /// Waits for the in-flight request `id` to complete, and removes it.
-    async fn await_response(&mut self, id: u64) -> Result<Outcome, String> {
-        poll_fn(|context| {
-            loop {
-                self.poll_in_flight(context);
-                let index = self.in_flight.iter().position(|pending| pending.id == id);
-                let Some(index) = index else {
-                    return Poll::Ready(Err("this request is no longer in progress".to_owned()));
-                };
-                if let Some(outcome) = self.in_flight[index].outcome.take() {
-                    self.in_flight.remove(index);
-                    return Poll::Ready(outcome.map_err(|error| error.0));
-                }
-                if !self.driver.idle() {
-                    return Poll::Pending;
-                }
-            }
-        })
-        .await
-    }
-
-    fn poll_in_flight(&mut self, context: &mut Context<'_>) {
-        for pending in &mut self.in_flight {
-            let Some(answer) = pending.poll(context) else { continue };
-            let Some(client) = self.clients.get_mut(&pending.client) else { continue };
-            let answer = match answer {
-                Ok(answer) => answer,
-                Err(error) => {
-                    pending.outcome = Some(Err(error));
-                    continue;
-                }
-            };
-            let now_ms = self.driver.now_ms();
-            if let Some(Answer::Reply { reply, .. }) = &answer {
-                client.reported(pending.last_event_seq());
-                logging::remove_reported(&mut self.lab_events, &pending.sent.envelope.events);
-                if let Reply::Lease(LeaseReply::Granted { ttl_ms, .. })
-                | Reply::Server(ServerReply::Locked { ttl_ms }) = reply
-                    && let NodeId::Object(_, lease) = &pending.sent.to
-                {
-                    self.expiries_ms.insert(lease.clone(), now_ms + ttl_ms);
-                }
-            }
-            if client.paused_since_ms().is_some() {
-                pending.buffered = Some(answer);
-            } else {
-                pending.outcome = Some(Ok(client.receive(now_ms, &pending.sent, answer)));
-            }
-        }
     }
 }
 

@@ -29,6 +29,7 @@ mod print;
 mod decode;
 mod reference;
 mod value;
+mod timed;
 mod tokens;
 #[cfg(test)]
 mod tests;
@@ -43,8 +44,9 @@ use protocol::trace::DeliveryMode;
 pub use client_command::{ClientCommand, GrantRef};
 pub use decode::{decode, lines};
 pub use object_command::ObjectCommand;
-pub use parse::{parse, parse_command};
+pub use parse::{parse, parse_command, parse_timed};
 pub use reference::REFERENCE;
+pub use timed::TimedScript;
 pub use value::{Term, Value, duration_text, parse_duration};
 
 /// A parsed script.

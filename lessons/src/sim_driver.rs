@@ -13,6 +13,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::{Request, RequestBody};
@@ -121,6 +122,10 @@ impl Driver for SimDriver {
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
         let result = self.world.borrow_mut().control(to, control.clone());
         result.map_err(|error| DriverError(error.0))
+    }
+
+    async fn hold_time(&self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, DriverError> {
+        self.world.borrow_mut().hold_time(to, request).map_err(|error| DriverError(error.0))
     }
 
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {

@@ -19,9 +19,9 @@ pub(super) struct ObservedLease {
 }
 
 impl ObservedLease {
-    /// Whether the lease may still be held, by the candidate's clock.
-    fn is_unexpired(&self, now_ms: u64) -> bool {
-        self.changed_at_ms + self.lease.duration_ms() > now_ms
+    /// Until when the lease may be held, by the candidate's monotonic clock.
+    fn expiry_ms(&self) -> u64 {
+        self.changed_at_ms + self.lease.duration_ms()
     }
 }
 
@@ -39,7 +39,10 @@ impl Client {
     /// Any other candidate reads the lease first.
     pub fn election_request(&self, now_ms: u64, name: &Name, duration_s: u32) -> Request {
         match self.elections.get(name) {
-            Some(observed) if self.is_holder(&observed.lease) && observed.is_unexpired(now_ms) => {
+            Some(observed)
+                if self.is_holder(&observed.lease)
+                    && observed.expiry_ms() > self.monotonic_ms(now_ms) =>
+            {
                 self.put_request(name, Some(&observed.lease), duration_s)
             }
             _ => Request::GetLease(GetLease { namespace: namespace(), name: name.to_string() }),
@@ -52,7 +55,7 @@ impl Client {
         let foreign = observed.as_ref().filter(|observed| !self.is_holder(&observed.lease));
         let leader = foreign.and_then(|observed| Some((observed.lease.holder()?, observed)));
         if let Some((holder, observed)) = leader
-            && observed.is_unexpired(now_ms)
+            && observed.expiry_ms() > self.monotonic_ms(now_ms)
         {
             self.log_event(now_ms, None, TraceKind::leader_seen(holder, name.as_str()));
             return Move::Follows;
@@ -62,6 +65,11 @@ impl Client {
             observed.as_ref().map(|observed| &observed.lease),
             duration_s,
         )))
+    }
+
+    /// When the candidate will treat its cached lease as free.
+    pub(crate) fn election_expiry_ms(&self, name: &Name) -> Option<u64> {
+        self.elections.get(name).map(ObservedLease::expiry_ms)
     }
 
     fn is_holder(&self, lease: &Lease) -> bool {
@@ -123,7 +131,8 @@ impl Client {
         }
         let is_unchanged = |observed: &ObservedLease| observed.lease.version == lease.version;
         if !self.elections.get(name).is_some_and(is_unchanged) {
-            let observed = ObservedLease { lease: lease.clone(), changed_at_ms: now_ms };
+            let observed =
+                ObservedLease { lease: lease.clone(), changed_at_ms: self.monotonic_ms(now_ms) };
             self.elections.insert(name.clone(), observed);
         }
         let transitions = lease.spec.lease_transitions.unwrap_or(0);
@@ -145,7 +154,7 @@ impl Client {
         let token = current_token.or_else(|| FencingToken::try_from(lease.version).ok());
         let Some(token) = token.filter(|_| self.is_holder(lease)) else { return };
         let steady_until_ms = sent_at_ms + lease.duration_ms();
-        let until_ms = self.clock_ms(steady_until_ms);
+        let until_ms = self.skewed(steady_until_ms);
         let kind = ObjectKind::Apiserver;
         self.beliefs.insert(name.clone(), Belief { kind, token, until_ms, steady_until_ms });
         self.terms.insert(name.clone(), token);

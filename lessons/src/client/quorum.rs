@@ -51,7 +51,7 @@ impl Client {
     ) -> bool {
         let Tally { value, n_locked, n_servers } = tally.clone();
         let until_ms = (sent_at_ms + ttl_ms).saturating_sub(ttl_ms / 100 + 2);
-        let has_majority = tally.is_majority() && now_ms < until_ms;
+        let has_majority = tally.is_majority() && self.monotonic_ms(now_ms) < until_ms;
         let kind = if has_majority {
             TraceKind::MajorityGained { value, n_locked, n_servers, until_ms }
         } else {

@@ -7,6 +7,7 @@
 mod tests;
 
 use protocol::apiserver::Lease;
+use protocol::held_time::HeldClocks;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
@@ -16,8 +17,10 @@ impl Client {
     /// Rebuilds the client by replaying `log`. `boot_ms` is the current time.
     pub fn restore(name: Label, boot_ms: u64, log: &[TraceEvent]) -> Self {
         let mut client = Self::new(name, boot_ms);
-        let node = client.node();
+        let (node, mut clocks) = (client.node(), HeldClocks::default());
         for (index, event) in log.iter().enumerate() {
+            clocks.observe(event);
+            client.held_ms = clocks.run_ms();
             if event.node == node {
                 client.lamport = client.lamport.max(event.lamport);
                 client.local_seq = client.local_seq.max(event.local_seq);
@@ -30,7 +33,7 @@ impl Client {
     fn replay(&mut self, log: &[TraceEvent], index: usize) {
         let event = &log[index];
         match &event.kind {
-            TraceKind::ClientPaused => self.paused_since_ms = Some(event.at_ms),
+            TraceKind::ClientPaused => self.paused_since_ms = Some(self.monotonic_ms(event.at_ms)),
             TraceKind::ClientResumed { .. } => self.paused_since_ms = None,
             TraceKind::ClockSet { offset_ms } => self.clock_offset_ms = *offset_ms,
             TraceKind::BeliefGained { lease: NodeId::Object(kind, lease), token, until_ms } => {

@@ -156,11 +156,15 @@ impl<D: Driver + 'static> Runner<D> {
         let last_seq = self.log.last().map_or(0, |event| event.seq);
         let driver = Rc::clone(&self.driver);
         let events = self.while_polling(driver.log_after(last_seq)).await?;
+        // Another caller, such as `curl`, may have advanced a held object.
+        for marker in events.iter().filter(|event| event.kind.is_time_marker()) {
+            self.advance_clients(marker.at_ms);
+        }
         self.log.extend(events);
         Ok(())
     }
 
-    fn compare(&self, expectation: &Expectation) -> (bool, String) {
+    pub(super) fn compare(&self, expectation: &Expectation) -> (bool, String) {
         let mut checkers = Checkers::new();
         self.log.iter().for_each(|event| checkers.observe(event));
         let violations = checkers.violations();

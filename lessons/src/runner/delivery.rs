@@ -213,8 +213,9 @@ impl<D: Driver + 'static> Runner<D> {
         &mut self,
         (object, field, value): (&NodeId, &str, &FieldExpected),
     ) -> Result<Check, String> {
-        let (object, value) = (object.clone(), value.clone());
-        let expectation = Expectation::Field { object, field: field.to_owned(), value };
+        let (field, value) = (field.to_owned(), value.clone());
+        let expectation = Expectation::Field { object: object.clone(), field, value };
+        self.skip_until(object, &expectation).await?;
         self.check_within(&expectation, WAIT_FIELD_MAX_MS).await
     }
 }

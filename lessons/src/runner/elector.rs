@@ -23,7 +23,8 @@ impl<D: Driver + 'static> Runner<D> {
             if !waits || outcome.word() == "stored" {
                 return Ok(outcome);
             }
-            self.sleep(RETRY_MS).await;
+            let expiry_ms = self.client_mut(client)?.election_expiry_ms(name);
+            self.back_off(expiry_ms, RETRY_MS).await?;
         }
     }
 
@@ -35,7 +36,11 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<Outcome, String> {
         let server = NodeId::Object(ObjectKind::Apiserver, name.clone());
         let is_disturbed = self.is_disturbed(client, &[ObjectKind::Apiserver]);
-        let ttl_ms = if is_disturbed { script_ttl } else { self.scaler.scale(script_ttl.get())? };
+        let ttl_ms = if is_disturbed || self.held.is_some() {
+            script_ttl
+        } else {
+            self.scaler.scale(script_ttl.get())?
+        };
         let duration_s = u32::try_from(ttl_ms.get().div_ceil(1_000)).unwrap_or(u32::MAX);
         let sent_at_ms = self.driver.now_ms();
         let request = self.client_mut(client)?.election_request(sent_at_ms, name, duration_s);

@@ -10,11 +10,14 @@ use std::task::{Context, Poll};
 use protocol::ids::Label;
 use protocol::object::RequestBody;
 
+use super::held_delays::HeldDelay;
 use crate::client::{Outcome, Outgoing};
 use crate::driver::{Answer, Driver, DriverError};
 use crate::script::MessageFault;
 
-pub(super) type ResponseFuture = Pin<Box<dyn Future<Output = Result<Option<Answer>, DriverError>>>>;
+/// `None` if the request was dropped.
+type Response = Result<Option<Answer>, DriverError>;
+type ResponseFuture = Pin<Box<dyn Future<Output = Response>>>;
 
 /// A request whose outcome the script has not consumed yet.
 pub(super) struct InFlightRequest {
@@ -22,6 +25,10 @@ pub(super) struct InFlightRequest {
     pub(super) client: Label,
     pub(super) sent: Outgoing,
     future: Option<ResponseFuture>,
+    /// Set on held time.
+    pub(super) delay: Option<HeldDelay>,
+    /// A response that its delay still holds back.
+    response: Option<Response>,
     /// The result that arrived while the client was paused. `Some(None)` is a dropped request.
     pub(super) buffered: Option<Option<Answer>>,
     /// Set once the client has processed the response, or the driver has failed.
@@ -34,10 +41,21 @@ impl InFlightRequest {
         client: Label,
         sent: Outgoing,
         body: RequestBody,
+        delay: Option<HeldDelay>,
         driver: &Rc<D>,
     ) -> Self {
-        let future: ResponseFuture = Box::pin(round_trip(Rc::clone(driver), sent.clone(), body));
-        Self { id, client, sent, future: Some(future), buffered: None, outcome: None }
+        let future: ResponseFuture =
+            Box::pin(round_trip(Rc::clone(driver), sent.clone(), body, delay.is_none()));
+        Self {
+            id,
+            client,
+            sent,
+            future: Some(future),
+            delay,
+            response: None,
+            buffered: None,
+            outcome: None,
+        }
     }
 
     /// The `local_seq` of the last event that piggybacks on this request.
@@ -45,27 +63,32 @@ impl InFlightRequest {
         self.sent.envelope.events.last().map_or(0, |event| event.local_seq)
     }
 
+    /// Whether the request has left by `time_ms`, and its object has yet to respond.
+    pub(super) fn is_open(&self, time_ms: u64) -> bool {
+        self.future.is_some() && self.delay.is_none_or(|delay| delay.request_at_ms <= time_ms)
+    }
+
     /// Polls for the response. Returns `Some` exactly once, when it arrives.
-    pub(super) fn poll(
-        &mut self,
-        context: &mut Context<'_>,
-    ) -> Option<Result<Option<Answer>, DriverError>> {
-        let future = self.future.as_mut()?;
-        let Poll::Ready(response) = future.as_mut().poll(context) else { return None };
-        self.future = None;
-        Some(response)
+    pub(super) fn poll(&mut self, context: &mut Context<'_>, time_ms: u64) -> Option<Response> {
+        if self.is_open(time_ms)
+            && let Poll::Ready(response) = self.future.as_mut()?.as_mut().poll(context)
+        {
+            (self.future, self.response) = (None, Some(response));
+        }
+        self.response.take_if(|_| self.delay.is_none_or(|delay| delay.response_at_ms <= time_ms))
     }
 }
 
-/// Sends the request with its injected fault, if any. Returns `None` if the request is dropped.
+/// Sends the request with its injected fault, if any.
 async fn round_trip<D: Driver>(
     driver: Rc<D>,
     sent: Outgoing,
     body: RequestBody,
-) -> Result<Option<Answer>, DriverError> {
+    is_real_time: bool,
+) -> Response {
     match sent.fault {
         Some(MessageFault::DropRequest) => return Ok(None),
-        Some(MessageFault::DelayRequest(delay_ms)) => driver.sleep(delay_ms).await,
+        Some(MessageFault::DelayRequest(delay_ms)) if is_real_time => driver.sleep(delay_ms).await,
         _ => {}
     }
     let response = driver.send_body(&sent.to, &sent.envelope, &body).await?;
@@ -74,7 +97,7 @@ async fn round_trip<D: Driver>(
         Some(MessageFault::DuplicateRequest) => {
             driver.send_body(&sent.to, &sent.envelope, &body).await?;
         }
-        Some(MessageFault::DelayReply(delay_ms)) => driver.sleep(delay_ms).await,
+        Some(MessageFault::DelayReply(delay_ms)) if is_real_time => driver.sleep(delay_ms).await,
         _ => {}
     }
     Ok(Some(response))

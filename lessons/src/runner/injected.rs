@@ -39,7 +39,7 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) fn prepare_control(&mut self, object: &NodeId, control: &mut Control) {
         match control {
             Control::AddFault(fault) => {
-                fault.delay_ms = fault.delay_ms.map(|ms| self.scaler.stretch(ms));
+                fault.delay_ms = fault.delay_ms.map(|ms| self.stretch(ms));
                 self.note_faults(object, std::slice::from_ref(fault));
             }
             Control::Faults(faults) => self.note_faults(object, faults),
@@ -51,23 +51,31 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
+    /// Held time lengthens no TTL, and so no fault either.
+    fn stretch(&self, ms: u64) -> u64 {
+        if self.held.is_some() { ms } else { self.scaler.stretch(ms) }
+    }
+
     /// Lengthens a client's delay with the latest TTL.
     pub(super) fn stretch_fault(&self, fault: MessageFault) -> MessageFault {
         match fault {
-            MessageFault::DelayRequest(ms) => MessageFault::DelayRequest(self.scaler.stretch(ms)),
-            MessageFault::DelayReply(ms) => MessageFault::DelayReply(self.scaler.stretch(ms)),
+            MessageFault::DelayRequest(ms) => MessageFault::DelayRequest(self.stretch(ms)),
+            MessageFault::DelayReply(ms) => MessageFault::DelayReply(self.stretch(ms)),
             other => other,
         }
     }
 
     /// Lengthens a forward clock jump with the latest TTL.
     pub(super) fn stretch_offset(&self, offset_ms: i64) -> i64 {
-        u64::try_from(offset_ms).map_or(offset_ms, |ms| self.scaler.stretch(ms).cast_signed())
+        u64::try_from(offset_ms).map_or(offset_ms, |ms| self.stretch(ms).cast_signed())
     }
 
     /// Records faults that were added to `object`. An empty list means that it was healed. A delay
     /// counts until then, because the runner cannot see when its `times` are used up.
     pub(super) fn note_faults(&mut self, object: &NodeId, faults: &[Fault]) {
+        if let Some(held) = &mut self.held {
+            held.faults.add(object, faults);
+        }
         let is_delay =
             |fault: &Fault| matches!(fault.action, FaultAction::Delay | FaultAction::SlowStore);
         if faults.is_empty() {

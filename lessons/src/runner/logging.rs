@@ -21,10 +21,15 @@ pub(super) fn remove_reported(queued: &mut Vec<TraceEvent>, reported: &[TraceEve
 
 impl<D: Driver + 'static> Runner<D> {
     pub(super) fn queue_lab_event(&mut self, kind: TraceKind) {
+        let event = self.lab_event(self.driver.now_ms(), kind);
+        self.lab_events.push(event);
+    }
+
+    fn lab_event(&mut self, at_ms: u64, kind: TraceKind) -> TraceEvent {
         self.lab_seq += 1;
-        self.lab_events.push(TraceEvent {
+        TraceEvent {
             seq: 0,
-            at_ms: self.driver.now_ms(),
+            at_ms,
             node: NodeId::Lab,
             lamport: self.log.last().map_or(0, |event| event.lamport),
             local_seq: self.lab_seq,
@@ -33,7 +38,7 @@ impl<D: Driver + 'static> Runner<D> {
             decided_by: None,
             record: None,
             changes: None,
-        });
+        }
     }
 
     /// Appends a note to the lab's log, without recording it in the script.
@@ -49,15 +54,33 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Sends all unreported events to the log, except those of a client that is about to send.
     pub(super) async fn flush(&mut self, except: Option<&Label>) -> Result<(), DriverError> {
+        self.report(except, None).await
+    }
+
+    /// Flushes, and then logs the run's held time.
+    pub(super) async fn log_time_marker(&mut self, at_ms: u64) -> Result<(), DriverError> {
+        let marker = self.lab_event(at_ms, TraceKind::time_marker());
+        self.report(None, Some(marker)).await
+    }
+
+    async fn report(
+        &mut self,
+        except: Option<&Label>,
+        last: Option<TraceEvent>,
+    ) -> Result<(), DriverError> {
         let clients = self.clients.values().filter(|client| Some(client.name()) != except);
         let client_events: Vec<_> = clients.flat_map(Client::unreported).cloned().collect();
         // If a client is about to send, the lab events can piggyback on its request.
-        if client_events.is_empty() && (self.lab_events.is_empty() || except.is_some()) {
+        if last.is_none()
+            && client_events.is_empty()
+            && (self.lab_events.is_empty() || except.is_some())
+        {
             return Ok(());
         }
         let mut events = self.lab_events.clone();
         events.extend(client_events);
         events.sort_by_key(|event| event.at_ms);
+        events.extend(last);
         let driver = Rc::clone(&self.driver);
         self.while_polling(driver.report(events.clone())).await?;
         remove_reported(&mut self.lab_events, &events);

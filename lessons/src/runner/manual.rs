@@ -44,7 +44,7 @@ impl<D: Driver + 'static> Runner<D> {
                 request.and_then(|(_, request)| request.problem()).map_or(Ok(()), Err)
             }
             Command::Finish(client) => self.oldest_request(client).map(drop),
-            Command::WaitExpiry(lease) => self.expiry_ms(lease).map(drop),
+            Command::WaitExpiry(lease) => self.expiry_ms(lease).await.map(drop),
             Command::Object(from, ObjectCommand::Waiting { message, to, nth, .. }) => {
                 self.await_held(from, (message, to.as_ref(), *nth)).await.map(drop)
             }

@@ -5,12 +5,13 @@
 //!
 //! Invariant: the script changes only after a command has succeeded.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use protocol::control::OutboxAction;
 use protocol::ids::{Label, Name, NodeId};
 use protocol::rules::RulesUpdate;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::Runner;
 use super::expiry::EXPIRY_MARGIN_MS;
@@ -20,7 +21,8 @@ use super::step_id::{MANUAL_PREFIX, step_marker};
 use super::step_title::step_title;
 use crate::client::Client;
 use crate::driver::Driver;
-use crate::script::{Command, Line, ObjectCommand, ReplyExpected, Step};
+use crate::fact::record_field;
+use crate::script::{Command, FieldExpected, Line, ObjectCommand, ReplyExpected, Step};
 
 /// Recorded waits are rounded up to a multiple of this, for readability.
 const WAIT_STEP_MS: u64 = 500;
@@ -64,6 +66,7 @@ impl<D: Driver + 'static> Runner<D> {
                 // An experiment may have used this client before a reload.
                 let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log);
                 self.clients.insert(name.clone(), client);
+                self.advance_clients(self.time_ms());
             }
             NodeId::Object(..) => {
                 let mut script = with_named_leases(&self.script, &node)?;
@@ -76,7 +79,7 @@ impl<D: Driver + 'static> Runner<D> {
                 script.cast.objects.push(node.clone());
                 // A `rules` line in the setup makes the diagram show the object from the start.
                 script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
-                self.script = script;
+                self.script.script = script;
             }
             NodeId::Lab => return Err("a scenario cannot have a second lab".to_owned()),
         }
@@ -182,6 +185,9 @@ impl<D: Driver + 'static> Runner<D> {
         previous: Recording,
     ) -> Result<Vec<Command>, RunError> {
         self.read_log_for(command).await?;
+        if self.held.is_some() {
+            return Ok(self.waits_for_transactions(previous));
+        }
         let now_ms = self.driver.now_ms();
         let has_elapsed = |until_ms: u64| previous.at_ms < until_ms && until_ms <= now_ms;
         let expired = self.expiries_ms.iter().filter(|(lease, until_ms)| {
@@ -197,6 +203,27 @@ impl<D: Driver + 'static> Runner<D> {
             }
             None => waits,
         })
+    }
+
+    /// On held time, a wait of some length would spend TTLs that the user did not. So this waits for
+    /// the states that the transactions have reached since the last manual command.
+    fn waits_for_transactions(&self, previous: Recording) -> Vec<Command> {
+        let recent = self.log.iter().filter(|event| previous.seq > 0 && event.seq > previous.seq);
+        let changed = recent.filter_map(|event| match (&event.kind, &event.record) {
+            (
+                TraceKind::HoldCommitted { transaction, .. }
+                | TraceKind::HoldAborted { transaction, .. },
+                _,
+            ) => Some((&event.node, transaction.as_str())),
+            (_, Some(ObjectRecord::Transaction(_))) => Some((&event.node, "phase")),
+            _ => None,
+        });
+        let wait = |(object, field): (&NodeId, &str)| {
+            let value = FieldExpected::Word(record_field(self.record(object)?, field).to_string());
+            Some(Command::WaitField { object: object.clone(), field: field.to_owned(), value })
+        };
+        let declared = changed.filter(|(object, _)| self.script.cast.objects.contains(object));
+        declared.collect::<BTreeSet<_>>().into_iter().filter_map(wait).collect()
     }
 }
 

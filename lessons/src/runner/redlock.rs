@@ -19,7 +19,7 @@ impl<D: Driver + 'static> Runner<D> {
         client: &Label,
         script_ttl: TtlMs,
     ) -> Result<Outcome, String> {
-        if self.is_disturbed(client, &[ObjectKind::Server]) {
+        if self.held.is_some() || self.is_disturbed(client, &[ObjectKind::Server]) {
             let (has_majority, tally) = self.try_lock_majority(client, script_ttl).await?;
             return Ok(Outcome::Counted { has_majority, tally });
         }
@@ -42,7 +42,10 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<(bool, Tally), String> {
         let is_server = |node: &&NodeId| node.object_kind() == Some(ObjectKind::Server);
         let servers: Vec<_> = self.script.cast.objects.iter().filter(is_server).cloned().collect();
-        let sent_at_ms = self.driver.now_ms();
+        for server in &servers {
+            self.sync_clock(server).await?;
+        }
+        let sent_at_ms = self.time_ms();
         let value = self.client_mut(client)?.next_lock_value();
         let lock = Request::Lock(Lock { value: value.clone(), ttl_ms });
         let outcomes = self.broadcast(client, &servers, &lock).await?;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use protocol::fence::{Claim, Read, Write};
 use protocol::ids::{
-    Count, FencingToken, Label, Name, NodeId, ObjectKind, OutOfRange, TimestampMs,
+    Count, FencingToken, Label, Name, NodeId, ObjectKind, OutOfRange, TimestampMs, TtlMs,
 };
 use protocol::lease::{Acquire, ForceRelease, Release, Renew};
 use protocol::object::Request;
@@ -35,6 +35,7 @@ pub(super) struct RequestContext<'a> {
     pub(super) scaler: Option<&'a TtlScaler>,
     /// The driver's time, without the client's clock offset.
     pub(super) now_ms: u64,
+    pub(super) holds_time: bool,
 }
 
 impl RequestContext<'_> {
@@ -44,6 +45,11 @@ impl RequestContext<'_> {
             Some(scaler) => scaler.scale(ms),
             None => ms.try_into().map_err(|error: OutOfRange| error.to_string()),
         }
+    }
+
+    /// Latency spends no held time, so a TTL then needs no scaling.
+    fn ttl(&self, scripted: TtlMs) -> Result<TtlMs, String> {
+        if self.holds_time { Ok(scripted) } else { self.scaled(scripted.get()) }
     }
 
     /// Returns the destination and the request, or `None` if the command is not a single request.
@@ -74,7 +80,7 @@ impl RequestContext<'_> {
                 lock_delay_ms,
                 within_ms,
             } => {
-                let (ttl_ms, wait_ms) = (self.scaled(ttl_ms.get())?, *wait_ms);
+                let (ttl_ms, wait_ms) = (self.ttl(*ttl_ms)?, *wait_ms);
                 let request_id = request.clone();
                 let clock_ms = self.client.clock_ms(self.now_ms);
                 let not_after_ms = within_ms.map(|ms| TimestampMs::try_from(clock_ms + ms.get()));
@@ -92,7 +98,7 @@ impl RequestContext<'_> {
             }
             ClientCommand::Renew { lease, ttl_ms, token } => {
                 let token = self.token(lease, token.as_ref())?;
-                let ttl_ms = self.scaled(ttl_ms.get())?;
+                let ttl_ms = self.ttl(*ttl_ms)?;
                 let renew = Renew { holder: name, nonce, token, ttl_ms, request_id: None };
                 (lease_node(lease), Request::Renew(renew))
             }
@@ -192,7 +198,7 @@ impl RequestContext<'_> {
                 (shard_node(shard), Request::Open(open))
             }
             ClientCommand::Ask { object, request: Request::Lock(Lock { value, ttl_ms }) } => {
-                let lock = Lock { value: value.clone(), ttl_ms: self.scaled(ttl_ms.get())? };
+                let lock = Lock { value: value.clone(), ttl_ms: self.ttl(*ttl_ms)? };
                 (object.clone(), Request::Lock(lock))
             }
             ClientCommand::Ask { object, request } => (object.clone(), request.clone()),

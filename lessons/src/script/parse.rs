@@ -17,7 +17,8 @@ use super::decode;
 use super::tokens::{Place, Tokens};
 use super::{
     Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault, Predict,
-    ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter, parse_duration,
+    ReplyExpected, Script, ScriptError, Step, TimedScript, Value, Variant, VariantFilter,
+    parse_duration,
 };
 use client_commands::parse_client_command;
 use lookup::{find_client, find_ignoring_case, find_object, is_name};
@@ -29,9 +30,21 @@ use object_commands::{accepting_kinds, parse_object_command, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;
 
-/// Parses a script. Returns the first error, with its line number.
+const MISPLACED_DECLARATION: &str =
+    "a declaration is not a command: put it at the top of the script";
+
+/// Parses a script that runs on real time. Returns the first error, with its line number.
 pub fn parse(text: &str) -> Parsed<Script> {
-    let mut script = Script::default();
+    Ok(parse_lines(text, false)?.script)
+}
+
+/// Like [`parse`], and also accepts the declaration `time held`.
+pub fn parse_timed(text: &str) -> Parsed<TimedScript> {
+    parse_lines(text, true)
+}
+
+fn parse_lines(text: &str, may_hold_time: bool) -> Parsed<TimedScript> {
+    let mut script = TimedScript::default();
     for (index, line) in decode::lines(text).enumerate() {
         let line = decode::normalize_punctuation(line);
         let mut tokens = Tokens::new(index + 1, &line)?;
@@ -43,6 +56,9 @@ pub fn parse(text: &str) -> Parsed<Script> {
             let retry = Tokens::new(index + 1, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
         }
+        if script.holds_time && !may_hold_time {
+            return Err(tokens.error("`parse` cannot keep this declaration: use `parse_timed`"));
+        }
     }
     Ok(script)
 }
@@ -53,8 +69,7 @@ pub fn parse_command(declarations: &Declarations, text: &str) -> Parsed<Command>
         let mut tokens = Tokens::new(1, line)?;
         if tokens.peek().is_some_and(is_declaration) && !is_client(declarations, &tokens) {
             parse_declaration(declarations, &mut tokens)?;
-            let problem = "a declaration is not a command: put it at the top of the script";
-            return Err(tokens.error(problem));
+            return Err(tokens.error(MISPLACED_DECLARATION));
         }
         let command = parse_command_tokens(declarations, &mut tokens)?;
         tokens.finish()?;
@@ -79,7 +94,7 @@ fn is_keyword(word: &str) -> bool {
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
-fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_line(script: &mut TimedScript, tokens: &mut Tokens<'_>) -> Parsed<()> {
     if tokens.is_empty() {
         return Ok(());
     }
@@ -97,6 +112,9 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
             }
             script.cast = updated;
             return Ok(());
+        }
+        Some("time") if !is_client(&script.cast, tokens) => {
+            return parse_time(script, &only, tokens);
         }
         Some("machine") => return parse_machine(script, only, tokens),
         Some("step") => return parse_step(script, only, tokens),
@@ -135,6 +153,23 @@ fn parse_title(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let title = tokens.next("the title, in quotation marks: title \"Two at once\"")?;
     tokens.finish()?;
     script.title = title;
+    Ok(())
+}
+
+fn parse_time(
+    script: &mut TimedScript,
+    only: &VariantFilter,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<()> {
+    tokens.next("time")?;
+    if !tokens.take("held") {
+        return Err(tokens.error("write: time held. For real time, remove this line"));
+    }
+    tokens.finish()?;
+    if !script.steps.is_empty() || !only.0.is_empty() {
+        return Err(tokens.error("declare it above the first step, for all variants"));
+    }
+    script.holds_time = true;
     Ok(())
 }
 
@@ -291,6 +326,7 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
             let act = parse_client_command(declarations, &client, tokens)?;
             Command::Act { client, act, start: false }
         }
+        "time" => return Err(tokens.error(MISPLACED_DECLARATION)),
         other => return Err(unknown_command(declarations, other, tokens)),
     })
 }

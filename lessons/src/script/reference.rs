@@ -68,7 +68,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
     (
         "Time",
         &[
-            ("wait 500ms", "units: ms, s, min, h"),
+            ("wait 500ms", "units: ms, s, min, h; declare time held to skip waits"),
             ("wait until orders expires", "waits for the lease to expire"),
             ("wait until rent.phase=done_commit", "waits for a stored value"),
         ],
