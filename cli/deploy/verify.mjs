@@ -154,7 +154,8 @@ async function runLesson(url, headers) {
   /** @type {(script: string, variant: string) => Promise<string[]>} */
   const play = (await import(PLAYER.href)).playerOf(url, headers);
   for (const { id } of variants) {
-    const failures = await play(script, id).catch((error) => [error.message]);
+    // As on the site, the lesson skips its pause.
+    const failures = await play(`time held\n${script}`, id).catch((error) => [error.message]);
     if (failures.length > 0)
       throw new Error(`Smoke test "${entry.title}" failed on ${url}:\n  ${failures.join("\n  ")}`);
   }

@@ -41,7 +41,7 @@ test("on a laptop, the whole story of a lost update is on screen, and the answer
       "A to Lock service: acquire",
       "A to Ledger: read: $100",
       "A: pauses",
-      "Lock service: A's lease expires",
+      "Lock service: 40 s skipped · A's lease expires",
       "B to Lock service: acquire",
       "B to Ledger: read: $100",
       "B to Ledger: write $120",
@@ -99,28 +99,23 @@ test("the verdict appears only after the write has been drawn", () =>
     assert.match(await drawnAtVerdict.jsonValue(), /write \$95/);
   }));
 
-test("a step's picture stands still while its lease expires, until the learner acts", () =>
+test("a paused holder keeps its lease while the learner reads, and loses it in a skip", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    // The step must end before its lease does, even on a busy machine.
-    const script = FENCE.json.script.replace("ttl=1s", "ttl=2s");
-    await page.route(`**/lessons/${FENCE.slug}.json`, (route) => route.fulfill({ json: { ...FENCE.json, script } }));
+    await page.clock.install();
     await lesson.open(FENCE.slug);
     await lesson.runTo(FENCE.step("pause"));
     const stage = page.getByRole("region", { name: "Diagram" });
     const caption = stage.getByText(FENCE.step("pause").caption);
     await caption.waitFor();
-    await lesson.transcript();
-    await page
-      .getByRole("tabpanel", { name: "Transcript" })
-      .getByText(/has expired/)
-      .waitFor();
+    await page.clock.fastForward("01:00");
+    await stage.locator("svg").getByText("30 s left").waitFor();
     await lesson.settled();
     assert.ok(await caption.isVisible());
     assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 1, paused/).count(), 1);
 
     await openAllControls(page);
-    await page.getByTestId("tray").getByTestId("pause-A").click();
+    await page.getByTestId("tray").getByRole("button", { name: "Skip 1 min" }).click();
     await stage.getByLabel(/^client A, wrongly believes/).waitFor();
     await caption.waitFor({ state: "detached" });
   }));

@@ -109,15 +109,21 @@ test("Start over frees the connection of a request that is still waiting for vot
     assert.equal(await lesson.step(), 1);
   }));
 
-test("after an hour's break, the next step gets a new lab, whose leases have not expired", () =>
-  browser.visit({}, async (page) => {
-    const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
-    await page.clock.install();
-    await lesson.openLiveAt(HOLDER.first);
-    await page.clock.fastForward("01:00:00");
-    await lesson.run();
-    assert.deepEqual([await lesson.step(), labs.length, await page.getByTestId("trouble").count()], [2, 2, 0]);
-  }));
+for (const [time, slug, nLabs] of [
+  ["held", HOLDER.slug, 1],
+  ["real", "what-is-a-durable-object", 2],
+]) {
+  test(`after an hour's break, a lesson on ${time} time continues in lab ${nLabs}`, () =>
+    browser.visit({}, async (page) => {
+      const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
+      await page.clock.install();
+      await lesson.open(slug);
+      await lesson.run();
+      await page.clock.fastForward("01:00:00");
+      await lesson.run();
+      assert.deepEqual([await lesson.step(), labs.length, await page.getByTestId("trouble").count()], [2, nLabs, 0]);
+    }));
+}
 
 test("two tabs take turns in one lab", () =>
   browser.visit({}, async (page, context) => {

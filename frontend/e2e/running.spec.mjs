@@ -63,7 +63,7 @@ test("a missing vote aborts after a countdown, by keyboard", () =>
     await system.says("A vote was missing at the timeout");
   }));
 
-test("a press is acknowledged during a request, and a stopped run's lock still expires", () =>
+test("a press is acknowledged during a request, and a stopped run's lock keeps its TTL", () =>
   visit({}, async (system, page) => {
     await system.open();
     const held = Promise.withResolvers();
@@ -73,8 +73,8 @@ test("a press is acknowledged during a request, and a stopped run's lock still e
     await system.button("Pause B").dblclick();
     await system.button("Pause B").and(page.locator("[data-pressed]")).waitFor();
     await acquire.continue();
-    await system.says("the same as a pause");
-    await page.waitForURL("/#run=1.lock.100.A.halt-B.expire");
+    await page.waitForURL("/#run=1.lock.100.A.halt-B");
+    await system.diagram.locator("svg").getByText("30 s left").waitFor();
   }));
 
 test("a run's record serves a link, Undo, a reload and a script, without a lab", () =>

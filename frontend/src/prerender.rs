@@ -12,8 +12,7 @@ use any_spawner::Executor;
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::test_logs::{COURSE, play, shortest_win};
 use leptos::prelude::*;
-use lessons::catalogue::FIRST_LESSON;
-use lessons::script;
+use lessons::catalogue::{FIRST_LESSON, parse_script};
 use search::challenge::SLUGS;
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
@@ -74,7 +73,7 @@ fn challenge(slug: &str) -> String {
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
 fn lesson(slug: &str, text: &str) -> [String; 2] {
-    let script = script::parse(text).expect("a script");
+    let script = parse_script(slug, text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);

@@ -35,11 +35,12 @@ const SYSTEMS: [(&str, Design); 2] = [("Lock", Design::LOCK), ("Transfer", Desig
 pub(crate) fn widget(running: Running) -> AnyView {
     let lab_view = running.lab_view;
     follow_url(running);
-    // The run sets the pace, so each event is shown as it arrives.
+    // The run sets the pace, so each event is shown as it arrives. Only a skip takes time.
+    lab_view.pace.set(0.0);
     Effect::new(move |_| {
-        let n_events = lab_view.playback.read().len();
+        lab_view.playback.track();
         if lab_view.cursor_target.get_untracked() == CursorTarget::Newest {
-            lab_view.jump(n_events);
+            lab_view.jump_to_next_skip();
         }
         running.wake();
     });

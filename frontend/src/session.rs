@@ -29,7 +29,7 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use lessons::runner::Runner;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 
 use crate::client::live::LabDriver;
 use crate::client::socket::ConnectionState;
@@ -57,7 +57,7 @@ pub(crate) struct Session {
     /// The ID and the board of the goal that was last played in the lab on screen.
     played: RwSignal<Option<(String, Board)>>,
     games: RwSignal<Option<goal::Games>>,
-    script: Memo<Arc<Script>>,
+    script: Memo<Arc<TimedScript>>,
     log_state: Memo<LogState>,
     machine: RwSignal<Machine>,
     shell: StoredValue<Shell, LocalStorage>,
@@ -101,12 +101,12 @@ struct Shell {
 
 impl Session {
     /// Creates a session for a scenario. Nothing is shown until [`Self::open`].
-    pub(crate) fn new(role: Role, script: Script) -> Self {
+    pub(crate) fn new(role: Role, script: TimedScript) -> Self {
         Self::with_plan(role, Plan::of_scenario(script))
     }
 
     /// Creates a session whose actions are recorded into its script.
-    pub(crate) fn for_author(script: Script) -> Self {
+    pub(crate) fn for_author(script: TimedScript) -> Self {
         let session = Self::new(Role::Author, script);
         session.shell.write_value().start_recording = Some(Runner::start_recording);
         session

@@ -2,6 +2,7 @@
 //!
 //! A [`Focus`] is published in the `focus` field of `/lessons/SLUG.json`.
 
+use protocol::held_time::HeldClocks;
 use protocol::ids::NodeId;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,7 @@ use crate::goal::Goal;
 use crate::lesson::SecondHalf;
 use crate::listing::Listing;
 use crate::picture::Picture;
-use crate::script::Script;
+use crate::script::{Script, ScriptError, TimedScript, parse};
 use crate::talk::{Notes, WhatIf};
 
 /// The most invariants that the diagram shows while they hold.
@@ -55,11 +56,18 @@ pub struct Focus {
 pub struct Attempts {
     /// The script.
     pub script: String,
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub(crate) holds_time: bool,
     /// Each variant's step.
     pub steps: Vec<StepFocus>,
 }
 
 impl Attempts {
+    /// The parsed script, on the time that it runs on.
+    pub fn timed_script(&self) -> Result<TimedScript, ScriptError> {
+        Ok(TimedScript { script: parse(&self.script)?, holds_time: self.holds_time })
+    }
+
     /// The variant for a question's option: `gap-1` for the first.
     pub fn variant(question: &str, option: usize) -> String {
         format!("{question}-{}", option + 1)
@@ -157,7 +165,8 @@ pub struct StepFocus {
     /// Whether the diagram leaves out fencing tokens, because the learner has yet to choose them.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_tokens: bool,
-    /// Whether the diagram leaves out clocks and durations, because the learner sets the pace.
+    /// Whether the diagram leaves out clocks and durations, because the learner sets the pace. It has
+    /// no effect on held time.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_timers: bool,
     /// Whether clock jumps are shown even then, because they are the lesson's faults.
@@ -322,7 +331,9 @@ pub fn is_timer(event: &TraceEvent) -> bool {
 /// object that any call or alarm would wake.
 pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usize) -> usize {
     let (mut n_commands, mut n_retried, mut down) = (0_usize, 0, Vec::new());
+    let mut clocks = HeldClocks::default();
     for (index, event) in log.enumerate() {
+        let is_skip = clocks.observe(event).is_some();
         let is_incidental = match &event.kind {
             TraceKind::RequestSent { operation, .. } => operation == "get",
             TraceKind::MajorityMissed { n_locked, n_servers, .. }
@@ -343,7 +354,8 @@ pub fn count_commands<'a>(log: impl Iterator<Item = &'a TraceEvent>, start: usiz
             }
             _ => false,
         };
-        n_commands += usize::from(index >= start && is_command(event) && !is_incidental);
+        n_commands +=
+            usize::from(index >= start && (is_skip || is_command(event) && !is_incidental));
     }
     n_commands.saturating_sub(n_retried)
 }
@@ -356,6 +368,7 @@ pub fn add_involved(nodes: &mut Vec<NodeId>, event: &TraceEvent) {
         | TraceKind::DeliverySet { .. }
         | TraceKind::AlarmSuppressed
         | TraceKind::AlarmResumed => return,
+        kind if kind.is_time_marker() => return,
         TraceKind::RequestSent { to, .. } | TraceKind::MessageSent { to, .. } => Some(to),
         _ => None,
     };

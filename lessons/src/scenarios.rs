@@ -1,5 +1,7 @@
 //! The sandbox's examples. Each is a script that sets up a situation to explore.
 
+use crate::script::{TimedScript, parse_timed};
+
 /// The scenarios' scripts, in menu order.
 pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/two-clients.txt"),
@@ -17,6 +19,11 @@ pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/tra
 /// Every scenario, with the ready ones first.
 pub fn all_scenarios() -> impl Iterator<Item = &'static str> {
     READY_SCENARIOS.iter().chain(&SCENARIOS[1..]).copied()
+}
+
+/// [`all_scenarios`] as the site runs them.
+pub fn timed_scenarios() -> impl Iterator<Item = TimedScript> {
+    all_scenarios().map(|text| parse_timed(text).expect("a test parses it").with_leases_held())
 }
 
 // Deprecated aliases of released names.

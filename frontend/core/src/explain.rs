@@ -5,6 +5,7 @@
 //! event, the deciding rule is turned off, and the same input is replayed. There is no
 //! counterfactual if the event does not carry enough data to rebuild the input.
 
+use protocol::held_time::can_hold;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{DecidedBy, RequestParams, TraceEvent};
@@ -71,7 +72,14 @@ pub fn rejection(log: &Playback, names: &Names, index: usize) -> Option<Rejectio
     let kind = event.node.object_kind()?;
     let rule_info = kinds::rule_info(kind, &rule, object.host.rule(&rule));
     let params = log.trip(index).and_then(|trip| log.at(trip.message.sent).kind.request_params());
-    let counterfactual = counterfactual(&event, params.unwrap_or_default(), object, &rule, names);
+    let counterfactual = counterfactual(
+        &event,
+        log.time_ms(index),
+        params.unwrap_or_default(),
+        object,
+        &rule,
+        names,
+    );
     Some(Rejection {
         index,
         title,
@@ -110,6 +118,7 @@ fn title(node: &NodeId, outcome: &str, names: &Names) -> String {
 
 fn counterfactual(
     event: &TraceEvent,
+    time_ms: u64,
     params: RequestParams,
     object: &Object,
     rule: &str,
@@ -121,7 +130,9 @@ fn counterfactual(
         RuleValue::Switch(_) => RuleValue::Switch(false),
     };
     let setting = format!("{rule} = {off}");
-    let clock_ms = event.at_ms.saturating_add_signed(object.host.clock_offset_ms);
+    // Two-phase commit runs on real time, also in a run that holds its leases.
+    let time_ms = if can_hold(object.kind) { time_ms } else { event.at_ms };
+    let clock_ms = time_ms.saturating_add_signed(object.host.clock_offset_ms);
     let events = kinds::rerun(&Rerun { object, params, rule, off, clock_ms }, event)?;
     let last = events.last()?;
     let replayed = TraceEvent { kind: last.clone(), ..event.clone() };

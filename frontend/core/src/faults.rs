@@ -5,8 +5,8 @@
 //! the objects' rules decide. It is offered only if the lab's state lets it do that, and it names its
 //! outcome as a [`Promise`](crate::playback::verdict::Promise).
 //!
-//! Invariant: an experiment waits at most [`WAIT_MAX_MS`] for a TTL, and never moves a clock or
-//! revokes a lease to shorten that wait.
+//! Invariant: on held time, an experiment uses the lessons' TTLs and skips ahead. On real time, it waits
+//! at most [`WAIT_MAX_MS`] for a TTL, and never moves a clock or revokes a lease to shorten that wait.
 
 mod commit;
 mod election;
@@ -19,10 +19,12 @@ mod recovery;
 mod redlock;
 mod schedule;
 mod shard;
+mod skip;
 mod transfer;
 
 pub use experiment::Experiment;
 pub use lab::Lab;
+pub use skip::skip_with_watchdogs;
 pub use transfer::open_account;
 
 const ENTRIES_MAX: usize = 6;

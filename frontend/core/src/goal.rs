@@ -130,7 +130,7 @@ impl Board {
     }
 
     /// Every move that is possible now.
-    fn choices(&self) -> Vec<Choice> {
+    pub(crate) fn choices(&self) -> Vec<Choice> {
         let pressed = self.controls.iter().filter(|it| it.is_enabled).map(|it| it.choice.clone());
         let actions = [OutboxAction::Deliver, OutboxAction::Drop];
         let sent = self.held.iter().flat_map(|held| actions.map(|it| Choice::message(it, held)));

@@ -11,7 +11,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use crate::playback::Object;
+use crate::playback::{Object, Snapshot};
 
 use card::{Card, Moment};
 use fact::Fact;
@@ -98,8 +98,9 @@ pub fn card(node: &NodeId, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
     card.with_consequence(snapshot.emphasis.consequence(node))
 }
 
-/// Describes the object's state at `at_ms` for screen readers.
-pub fn describe_state(object: &Object, at_ms: u64) -> String {
+/// Describes the object's state for screen readers.
+pub fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
+    let at_ms = snapshot.clocks.time_ms(&object.node, snapshot.at_ms);
     dispatch!(object.kind, describe_state(object, at_ms))
 }
 

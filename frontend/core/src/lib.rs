@@ -24,6 +24,8 @@ pub mod sequence;
 pub mod session;
 pub mod simulation;
 #[cfg(test)]
+mod stalls;
+#[cfg(test)]
 mod sweep;
 #[cfg(any(test, feature = "test-logs"))]
 pub mod test_logs;

@@ -10,7 +10,7 @@ use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
 
 use crate::kinds;
 use crate::playback::{Names, Playback};
-use crate::wording::{capitalize, literal, plain};
+use crate::wording::{capitalize, literal, plain, round_span};
 
 mod call;
 mod client;
@@ -43,6 +43,12 @@ pub fn sentence_with_code(event: &TraceEvent, names: &Names) -> String {
 
 fn specific_sentence(event: &TraceEvent, names: &Names) -> Option<String> {
     match &event.node {
+        NodeId::Lab if event.kind.is_time_marker() => {
+            Some("The run holds its clocks, so time passes only when it is skipped.".to_owned())
+        }
+        node if event.kind.is_time_marker() => {
+            Some(format!("{} holds its clock at the given time.", capitalize(&names.phrase(node))))
+        }
         NodeId::Client(name) => client::sentence(name.as_str(), &event.kind, names)
             .or_else(|| host_state::sentence(&names.phrase(&event.node), &event.kind)),
         NodeId::Object(kind, _) => {
@@ -94,6 +100,9 @@ pub fn sentence_in_log(log: &Playback, names: &Names, index: usize) -> String {
         }
         TraceKind::MessageDropped { to, .. } if log.is_withdrawal(index) => {
             format!("Forgetting the transaction withdraws the message to {}.", names.phrase(to))
+        }
+        _ if let Some(ms) = log.skipped_ms(index) => {
+            format!("Time skips ahead by {}.", round_span(ms))
         }
         _ => missed_lock::sentence(log, index).unwrap_or_else(|| sentence_with_code(event, names)),
     }
@@ -151,7 +160,7 @@ mod tests {
              A open a balance=9\nA open b balance=9\ndrop t commit\nA run t a-1 b+1\n\
              A resolve t a=abort reason=\"{text}\"\nA resolve b t=abort reason=\"{text}\"\nwait 1s"
         );
-        let log = crate::test_logs::play(lessons::script::parse(&script).unwrap(), text);
+        let log = crate::test_logs::play(lessons::script::parse_timed(&script).unwrap(), text);
         let sentences: Vec<_> =
             log.events().map(sentence).filter(|it| it.contains("three")).collect();
         assert!(sentences.len() >= 6, "{sentences:#?}");

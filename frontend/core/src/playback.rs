@@ -9,7 +9,7 @@
 
 use std::sync::Arc;
 
-use lessons::script::{ClientCommand, Command, Script};
+use lessons::script::{ClientCommand, Command, TimedScript};
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::rules::{Preset, RulesUpdate};
@@ -34,6 +34,7 @@ pub mod snapshot;
 mod staging;
 mod status;
 mod steps;
+mod timing;
 mod tracker;
 pub(crate) mod trip;
 pub mod transfer;
@@ -57,6 +58,7 @@ use entry::Entry;
 use intervals::Intervals;
 use rejection::rejection_outcome;
 pub use steps::StepSpan;
+use timing::Timing;
 use tracker::Tracker;
 use trip::{Fate, Loss, Trip};
 use verdict::{Findings, Ledgers, Retries, WriteEffect, repeated_by};
@@ -70,8 +72,7 @@ pub struct Playback {
     entries: Vec<Entry>,
     checkpoints: Vec<Snapshot>,
     latest: Snapshot,
-    /// Each event's time. It never decreases, although each node has its own clock.
-    times_ms: Vec<u64>,
+    timings: Vec<Timing>,
     tracker: Tracker,
     steps: Vec<StepSpan>,
     intervals: Intervals,
@@ -100,7 +101,7 @@ impl Playback {
             entries: Vec::new(),
             checkpoints: vec![empty.clone()],
             latest: empty,
-            times_ms: Vec::new(),
+            timings: Vec::new(),
             tracker: Tracker::default(),
             steps: Vec::new(),
             intervals: Intervals::default(),
@@ -116,7 +117,7 @@ impl Playback {
     }
 
     /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
-    pub fn for_script(script: &Script, variant: &str) -> Self {
+    pub fn for_script(script: &TimedScript, variant: &str) -> Self {
         let mut log = Self::new(script.preset(variant));
         let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
         for line in lines.filter(|line| line.only.includes(variant)) {
@@ -246,7 +247,7 @@ impl Playback {
     /// Updates everything that is derived from the log. `self.latest` already includes `event`.
     fn observe(&mut self, event: &TraceEvent) {
         let position = self.entries.len();
-        self.times_ms.push(self.latest.at_ms);
+        self.timings.push(Timing::of(event, &self.latest));
         self.intervals.observe(position, event, &self.latest);
         self.checks.observe(position, event);
         let n_earlier = self.violations.len();
@@ -362,11 +363,6 @@ impl Playback {
         snapshot
     }
 
-    /// The time from the first event to the one at `index`.
-    pub fn elapsed_ms(&self, index: usize) -> u64 {
-        self.times_ms[index] - self.times_ms[0]
-    }
-
     /// The diagram's bars, and the events that raised a fence.
     pub(crate) fn intervals(&self) -> &Intervals {
         &self.intervals
@@ -422,11 +418,6 @@ impl Playback {
     /// the first relevant event.
     pub fn relevant_invariants(&self) -> Vec<(Invariant, usize)> {
         self.relevant_invariants.clone()
-    }
-
-    /// The Unix time of the first event in milliseconds, or 0 if the log is empty.
-    pub fn start_ms(&self) -> u64 {
-        self.entries.first().map_or(0, |entry| entry.event.at_ms)
     }
 }
 

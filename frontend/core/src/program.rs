@@ -9,9 +9,15 @@ mod call;
 mod lesson;
 mod listing;
 pub mod markers;
+pub(crate) mod watchdog;
 
 pub(crate) use call::Options;
 pub use call::{Call, Response, Target};
+
+/// The TTL of a lock on held time, as in the lessons' scripts.
+pub(crate) const TTL_MS: u64 = 30_000;
+/// The command that lets a pause outlast that TTL.
+pub(crate) const LONG_PAUSE: &str = "wait 40s";
 
 /// One request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

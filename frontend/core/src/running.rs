@@ -7,8 +7,8 @@
 //! | [`Player`] | Turns the learner's presses into moves, and decides when the run stops |
 //! | [`Scene`] | Everything that the page shows beside the diagram |
 //!
-//! Invariant: the moves alone decide the outcome. Real time matters only when a lock expires or a vote
-//! times out, and both are moves.
+//! Invariant: the moves alone decide the outcome. Locks run on held time, which only a move skips, and
+//! a vote timeout is a move too.
 
 mod conditions;
 mod deposits;

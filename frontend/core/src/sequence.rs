@@ -20,6 +20,7 @@ mod durations;
 pub mod labels;
 mod merge;
 mod notes;
+mod skips;
 pub(crate) mod summary;
 mod trips;
 
@@ -44,8 +45,10 @@ pub struct Row<'a> {
     pub tone: Tone,
     /// How many identical rows were merged into this one.
     pub n_times: usize,
-    /// How long the bar that ends in this row has lasted, if that is worth saying.
+    /// How long the response, or the bar that ends in this row, has lasted, if that is worth saying.
     pub took_ms: Option<u64>,
+    /// The held time that was skipped to reach this expiry or renewal.
+    pub skipped_ms: Option<u64>,
     /// Whether a participant's in-doubt bar begins in this row.
     pub begins_doubt: bool,
     pub content: Content<'a>,
@@ -58,6 +61,8 @@ pub enum Content<'a> {
     Note(Vec<NodeId>, Note<'a>),
     /// This many milliseconds passed without a row.
     Gap(u64),
+    /// This many milliseconds of held time were skipped.
+    Skip(u64),
 }
 
 /// A message, or the same message to or from several members of a quorum.
@@ -145,6 +150,7 @@ impl<'a> Row<'a> {
             tone,
             n_times: 1,
             took_ms: None,
+            skipped_ms: None,
             begins_doubt: false,
             content,
         }
@@ -161,7 +167,7 @@ impl<'a> Row<'a> {
                 arrow.legs.iter().flat_map(|leg| [&leg.from, &leg.to]).collect()
             }
             Content::Note(nodes, _) => nodes.iter().collect(),
-            Content::Gap(_) => Vec::new(),
+            Content::Gap(_) | Content::Skip(_) => Vec::new(),
         }
     }
 
@@ -238,7 +244,8 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
 /// An expiry or a partition has happened before the event that reveals it, unless that event moves the
 /// clock. An arrow comes before the notes of the event that it caused.
 fn order_within_event(log: &Playback, row: &Row<'_>) -> u8 {
-    let moves_clock = matches!(log.at(row.index).kind, TraceKind::ClockSet { .. });
+    let kind = &log.at(row.index).kind;
+    let moves_clock = matches!(kind, TraceKind::ClockSet { .. }) || kind.is_time_marker();
     match row.content {
         Content::Note(_, Note::Expiry(_)) if !moves_clock => 0,
         Content::Note(_, Note::Partition(_)) => 0,

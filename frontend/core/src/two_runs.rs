@@ -4,7 +4,7 @@
 use std::slice;
 
 use lessons::focus::StepFocus;
-use lessons::script::{Script, parse};
+use lessons::script::{TimedScript, parse_timed};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
@@ -28,7 +28,8 @@ pub struct Run {
 pub fn runs(guess: Option<Decision>) -> Vec<Run> {
     // Our accounts never decide alone, so a client sends the guess as a heuristic decision.
     let line = guess.map(|it| format!("App resolve {GUESSER} tx-1={} reason=guess", it.as_str()));
-    let script = parse(&format!("{SCRIPT}{}", line.unwrap_or_default())).expect("a valid script");
+    let script =
+        parse_timed(&format!("{SCRIPT}{}", line.unwrap_or_default())).expect("a valid script");
     let run = |variant: &str, title: &str| {
         let events = events_of_objects(&script, variant);
         let mut log = Playback::for_script(&script, variant);
@@ -48,7 +49,7 @@ pub fn runs(guess: Option<Decision>) -> Vec<Run> {
 }
 
 /// The run without its client, whose requests then appear as each object's own acts.
-fn events_of_objects(script: &Script, variant: &str) -> Vec<TraceEvent> {
+fn events_of_objects(script: &TimedScript, variant: &str) -> Vec<TraceEvent> {
     let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), 1_000_000);
     simulation.run_to_end().expect("the script runs");
     let (sent, mut events): (Vec<_>, Vec<_>) =

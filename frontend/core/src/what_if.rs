@@ -14,7 +14,7 @@ mod tests;
 mod transfer;
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::script::{Command, Script};
+use lessons::script::{Command, TimedScript};
 
 use crate::playback::Playback;
 
@@ -105,14 +105,14 @@ impl Ready {
 
     /// The scenario that generates exactly this script, or did in an earlier release, so that links
     /// and files keep their sliders.
-    pub fn recognize(script: &Script) -> Option<Self> {
+    pub fn recognize(script: &TimedScript) -> Option<Self> {
         let guess = LockScenario::guess(script).map(Self::Lock);
         let guess = guess.or_else(|| TransferScenario::guess(script).map(Self::Transfer))?;
         let is_in_range = guess.sliders().iter().all(|slider| slider.stops.contains(&guess));
         (is_in_range && guess.generates(script)).then_some(guess)
     }
 
-    fn generates(self, script: &Script) -> bool {
+    fn generates(self, script: &TimedScript) -> bool {
         matches!(self, Self::Lock(lock) if lock.was_released_as(script))
             || self.script().is_ok_and(|own| own.to_string() == script.to_string())
     }
@@ -122,7 +122,7 @@ impl Ready {
         std::mem::discriminant(&self) == std::mem::discriminant(&start)
     }
 
-    pub fn script(self) -> Result<Script, String> {
+    pub fn script(self) -> Result<TimedScript, String> {
         dispatch!(self, script())
     }
 
@@ -175,13 +175,13 @@ fn damage(log: &Playback) -> Option<String> {
 }
 
 /// The commands of a script's setup and steps.
-fn commands(script: &Script) -> impl DoubleEndedIterator<Item = &Command> {
+fn commands(script: &TimedScript) -> impl DoubleEndedIterator<Item = &Command> {
     let steps = script.steps.iter().flat_map(|step| &step.lines);
     script.setup.iter().chain(steps).map(|line| &line.command)
 }
 
 /// The length of a script's first `wait`, in seconds.
-fn first_wait_s(script: &Script) -> Option<u64> {
+fn first_wait_s(script: &TimedScript) -> Option<u64> {
     commands(script).find_map(|command| match command {
         Command::Wait(ms) => Some(ms / 1_000),
         _ => None,

@@ -259,7 +259,13 @@ pub(crate) async fn control(
     to: &NodeId,
     control: &Control,
 ) -> Result<WithSeq<ControlReply>, ApiError> {
-    let ControlCall { method, path, body } = control.to_call(to).map_err(malformed)?;
+    control_call(lab, control.to_call(to).map_err(malformed)?).await
+}
+
+pub(super) async fn control_call<T: DeserializeOwned>(
+    lab: &str,
+    ControlCall { method, path, body }: ControlCall,
+) -> Result<WithSeq<T>, ApiError> {
     let response = call(method, &format!("/api/labs/{lab}{path}"), Some(body), TIMEOUT_MS).await?;
     let seq = numeric_header(&response, "fencepost-seq");
     Ok((json(response).await?, seq))

@@ -181,8 +181,7 @@ impl LabView {
     /// The Unix time by the lab's clock, or at the end of a recording. Does not subscribe to any
     /// signal.
     pub(crate) fn now_ms(self) -> u64 {
-        let end_ms = |log: &Playback| Some(log.events().next_back()?.at_ms);
-        let recorded_ms = || self.playback.try_with_untracked(end_ms).flatten().unwrap_or(0);
+        let recorded_ms = || self.playback.try_with_untracked(Playback::end_ms).unwrap_or(0);
         self.driver().map_or_else(recorded_ms, |driver| driver.now_ms())
     }
 

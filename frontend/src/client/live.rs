@@ -12,6 +12,7 @@ use std::rc::Rc;
 use gloo_timers::future::TimeoutFuture;
 use lessons::driver::{Answer, Driver, DriverError};
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::{Request, RequestBody};
@@ -159,6 +160,15 @@ impl Driver for LabDriver {
             Self::Simulated(lab) => {
                 lab.with_simulator(|simulator| simulator.control(to, control)).map_err(DriverError)
             }
+        }
+    }
+
+    async fn hold_time(&self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, DriverError> {
+        match self {
+            Self::Live(server) => server.hold_time(to, request).await,
+            Self::Simulated(lab) => lab
+                .with_simulator(|simulator| simulator.hold_time(to, request))
+                .map_err(DriverError),
         }
     }
 

@@ -3,6 +3,7 @@
 use frontend_core::requests::exchange::Received;
 use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::RequestBody;
@@ -41,6 +42,10 @@ impl Simulator for World {
 
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String> {
         self.control(to, control.clone()).map_err(|rejection| rejection.0)
+    }
+
+    fn hold_time(&mut self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, String> {
+        self.hold_time(to, request).map_err(|rejection| rejection.0)
     }
 
     fn report(&mut self, events: Vec<TraceEvent>) {

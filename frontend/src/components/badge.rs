@@ -10,6 +10,10 @@ use crate::client::socket::ConnectionState;
 use crate::loading::load_into;
 
 const POPOVER_ID: &str = "badge-popover";
+const HELD_TIME: &str = "The leases' clocks are held, and advance only where the diagram says that \
+    time was skipped. In production, latency spends the TTL too.";
+const STILL_REAL: &str =
+    "Requests, storage and crashes are real, and so is the code that expires a lease.";
 
 /// LIVE, RECORDED or SIMULATED, or READY before anything has run. A click opens an explanation.
 #[component]
@@ -78,7 +82,15 @@ pub(crate) fn Badge(
     let content = move || {
         anchor.read().as_ref()?;
         let hosting = hosting.get().flatten().filter(|_| mode.get() != Mode::Simulated);
-        Some(view! { <p>{explanation()}</p> {hosting.map(|it| view! { <p>{describe(it)}</p> })} })
+        let held = lab_view.playback.read().has_held_clock().then(|| {
+            let real = (!mode.get().is_simulated()).then_some(STILL_REAL);
+            view! { <p>{real} " " {HELD_TIME}</p> }
+        });
+        Some(view! {
+            <p>{explanation()}</p>
+            {held}
+            {hosting.map(|it| view! { <p>{describe(it)}</p> })}
+        })
     };
     view! {
         <button

@@ -114,7 +114,10 @@ pub fn Diagram(
         let (cursor, at_ms) = shown.with(|shown| (shown.cursor, shown.at_ms));
         let is_present = cursor == snapshot.read().cursor;
         let running = clock.filter(|_| is_present).map(|clock| clock.get());
-        running.filter(|time| time.is_running).unwrap_or(Time::still(at_ms))
+        let skipped_to_ms = running.map_or(u64::MAX, |time| time.skipped_to_ms);
+        running
+            .filter(|time| time.is_running)
+            .unwrap_or(Time { skipped_to_ms, ..Time::still(at_ms) })
     });
     let picture_name = Memo::new(move |_| {
         let is_queue = *snapshot.read().emphasis.picture.as_ref()? == Picture::Queue;

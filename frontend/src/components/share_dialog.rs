@@ -4,7 +4,7 @@ use frontend_core::narration;
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
 use lessons::html::escape_attribute;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 use wasm_bindgen_futures::spawn_local;
@@ -22,7 +22,7 @@ use crate::sharing::{deployment_url, file, image, link, mermaid, recording};
 /// A scenario and the position at which a shared link opens it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SharedScenario {
-    pub(crate) script: Script,
+    pub(crate) script: TimedScript,
     /// The name of the selected variant.
     pub(crate) variant: String,
     /// The number of steps to run on opening.

@@ -26,15 +26,17 @@ pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
             selection.clear();
         }
     };
-    let on_command = Callback::new(move |text: String| {
-        close();
-        session.run_command(&text);
-    });
+    let on_run = Callback::new(move |()| close());
     let actions = Callback::new(move |node: NodeId| {
         lazy_view!(panels, |node: NodeId,
                             session: Session,
                             newest: Memo<Snapshot>,
-                            on_command: Callback<String>| {
+                            on_run: Callback<()>| {
+            let run = fault_tray::command_runner(session);
+            let on_command = Callback::new(move |text| {
+                run.run(text);
+                on_run.run(());
+            });
             move || {
                 let (scenario, can_skip_time) =
                     (fault_tray::scenario(session), fault_tray::can_skip_time(session));

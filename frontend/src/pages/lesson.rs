@@ -28,7 +28,6 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::lesson::Lesson;
-use lessons::script;
 use web_sys::UrlSearchParams;
 
 use crate::browser::history::replace_url;
@@ -136,7 +135,7 @@ pub(crate) fn error_view(message: &str) -> AnyView {
 #[component]
 pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     set_title(&lesson.entry.label());
-    let script = match script::parse(&lesson.script) {
+    let script = match lesson.timed_script() {
         Ok(script) => script,
         Err(error) => return error_view(&format!("This lesson's script is invalid: {error}")),
     };

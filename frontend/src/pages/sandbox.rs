@@ -20,7 +20,7 @@ use frontend_core::what_if::Ready;
 use gloo_timers::callback::Timeout;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, File, MouseEvent};
@@ -244,7 +244,7 @@ fn scroll_to_tabs(event: &MouseEvent) {
     }
 }
 
-fn title_of(script: &Script) -> String {
+fn title_of(script: &TimedScript) -> String {
     if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 

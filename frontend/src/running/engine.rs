@@ -24,7 +24,7 @@ use crate::notify::Notify;
 const BEAT_MS: f64 = 700.0;
 /// How long a run continues after the last press, or after the end of a replay.
 const UNATTENDED_MS: f64 = 20_000.0;
-/// How often a wait for an expiry or a timeout looks at the clock.
+/// How often a wait for the diagram or a vote timeout looks at the clock.
 const TICK_MS: f64 = 250.0;
 
 pub(super) struct Engine {
@@ -74,10 +74,7 @@ impl Engine {
         loop {
             let is_behind = run.is_behind(&lab_view.playback.read_untracked());
             if is_behind {
-                if run.catch_up().await? {
-                    player.update(|player| player.finish(Move::Expire, run.system()));
-                    due_ms = uptime_ms() + BEAT_MS;
-                }
+                run.catch_up().await?;
                 self.running.system.set(run.system().clone());
                 continue;
             }
@@ -103,13 +100,15 @@ impl Engine {
                         result?;
                     }
                 }
-                // The lock service's own alarm expires the lock.
-                Some(next) if next == Move::Expire || left_ms.is_some() => {
-                    self.sleep(TICK_MS).await
-                }
+                Some(_) if left_ms.is_some() => self.sleep(TICK_MS).await,
                 Some(next) => {
                     due_ms = now_ms + BEAT_MS;
                     run.perform(next).await?;
+                    // The report must not announce an expiry while the lease is still draining.
+                    while untrack(|| lab_view.is_playing()) {
+                        self.sleep(TICK_MS).await;
+                        due_ms = due_ms.max(uptime_ms() + TICK_MS);
+                    }
                     player.update(|player| player.finish(next, run.system()));
                     self.running.system.set(run.system().clone());
                 }
@@ -140,7 +139,9 @@ impl Engine {
         if self.running.player.read_untracked().is_replaying() {
             self.pressed_at_ms.set(uptime_ms());
         }
-        document().hidden() || uptime_ms() - self.pressed_at_ms.get() > UNATTENDED_MS
+        let is_idle = uptime_ms() - self.pressed_at_ms.get() > UNATTENDED_MS;
+        // A round that stopped halfway would look like a fault.
+        document().hidden() || is_idle && !self.running.system.read_untracked().is_mid_round()
     }
 
     /// A press or a new event ends the sleep.

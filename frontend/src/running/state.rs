@@ -146,8 +146,8 @@ impl Running {
         self.player.set(Player::default());
     }
 
-    /// A Durable Object can neither be rolled back nor skip time, so a run that has begun elsewhere
-    /// continues in the simulator.
+    /// A Durable Object cannot be rolled back, so a run that has begun elsewhere continues in the
+    /// simulator.
     fn launch(self, record: Record) {
         self.stop_engine();
         self.lab_view.detach(Mode::Starting);

@@ -8,7 +8,7 @@ use frontend_core::session::plan::Plan;
 use frontend_core::session::record::{Position, Record};
 use leptos::prelude::*;
 use lessons::former_names;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 
 use super::Session;
 
@@ -22,7 +22,7 @@ impl Session {
     /// Like [`Self::open`], with another script.
     pub(crate) fn open_script(
         self,
-        script: Script,
+        script: TimedScript,
         record: Record,
         runtime: Runtime,
         intent: Intent,

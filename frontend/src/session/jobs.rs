@@ -26,7 +26,8 @@ use crate::client::live::LabDriver;
 use crate::client::retry::Retry;
 use crate::client::socket::ConnectionState;
 
-/// A lesson relies on leases that last an hour, so after a longer break it needs a new lab.
+/// On real time, a lesson relies on timers that last an hour, so after a longer break it needs a new
+/// lab.
 const LAB_AGE_MAX_MS: u64 = 50 * 60_000;
 
 type LabRunner = Runner<LabDriver>;
@@ -137,13 +138,13 @@ impl Session {
         let (script, variant) = ((*self.script()).clone(), self.variant.get_untracked());
         let (mut runner, n_steps, is_hidden) = match *load {
             Load::Connect(_) => {
-                (Runner::restore(script, Rc::clone(driver), &driver.log().after(0)), 0, true)
+                (Runner::restore_timed(script, Rc::clone(driver), &driver.log().after(0)), 0, true)
             }
             Load::Preview { n_steps } => {
-                (Runner::with_variant(script, &variant, Rc::clone(driver)), n_steps, true)
+                (Runner::timed(script, &variant, Rc::clone(driver)), n_steps, true)
             }
             Load::Build { n_steps, is_hidden } => {
-                (Runner::with_variant(script, &variant, Rc::clone(driver)), n_steps, is_hidden)
+                (Runner::timed(script, &variant, Rc::clone(driver)), n_steps, is_hidden)
             }
         };
         if let Some(start_recording) = self.shell.read_value().start_recording {
@@ -183,10 +184,8 @@ impl Session {
     fn migrate_room(self, log: &[TraceEvent]) -> Option<Record> {
         let machine = self.machine.read_untracked();
         let (plan, variant) = (&machine.plan, machine.variant());
-        let is_outdated =
-            machine.role == Role::Presenter && saved::is_from_earlier_script(log, plan, variant);
-        let step =
-            is_outdated.then(|| saved::renumber_by_log(log, plan, variant, machine.step()))?;
+        let step = saved::migrated_step(log, plan, variant, machine.step());
+        let step = step.filter(|_| machine.role == Role::Presenter)?;
         Some(Record::new(variant, step, Run::default()))
     }
 
@@ -201,7 +200,7 @@ impl Session {
         while let Some(job) = next_job(&mut runner, &mut jobs).await {
             match job {
                 Job::Step | Job::Move { .. } if self.is_too_old(driver) => {
-                    return Err(Failure::Unusable("The lab's leases are about to expire.".into()));
+                    return Err(Failure::Unusable("The lab's timers are about to expire.".into()));
                 }
                 Job::Step => {
                     let step = self.n_run.get_untracked() + 1;
@@ -233,10 +232,10 @@ impl Session {
                     let work = Rc::clone(&self.shell.read_value().actions[id]);
                     let result = work(&mut runner).await;
                     end_job(driver).await?;
-                    if self.is_recording() && *runner.script() != *self.script() {
+                    if self.is_recording() && *runner.timed_script() != *self.script() {
                         self.shell.write_value().last_step_end =
                             self.playback.read_untracked().len();
-                        self.dispatch(Input::Recorded(runner.script().clone()));
+                        self.dispatch(Input::Recorded(runner.timed_script().clone()));
                     }
                     self.finish_job(driver, None);
                     match result {
@@ -252,7 +251,7 @@ impl Session {
     fn is_too_old(self, driver: &LabDriver) -> bool {
         let age_ms = driver.now_ms().saturating_sub(self.playback.read_untracked().start_ms());
         let is_lesson = self.machine.read_untracked().plan.lesson.is_some();
-        is_lesson && driver.lab().is_some() && age_ms > LAB_AGE_MAX_MS
+        is_lesson && !self.script().holds_time && driver.lab().is_some() && age_ms > LAB_AGE_MAX_MS
     }
 
     fn finish_job(self, driver: &LabDriver, problem: Option<Problem>) {

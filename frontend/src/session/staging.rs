@@ -5,7 +5,7 @@ use std::ops::Range;
 use frontend_core::explain::caption;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
-use lessons::focus::{Focus, StepFocus, count_commands, is_timer};
+use lessons::focus::{Focus, StepFocus, count_commands};
 
 use crate::session::Session;
 
@@ -18,7 +18,8 @@ pub(crate) struct Staged {
     pub(crate) snapshot: Memo<Snapshot>,
     /// What came of the step, once it is at rest.
     pub(crate) caption: Signal<Option<String>>,
-    /// Whether the clock stops, so that a lock does not expire in a step that has ended as scripted.
+    /// Whether a real clock stops, so that its lock does not expire in a step that has ended as
+    /// scripted.
     pub(crate) is_frozen: Memo<bool>,
 }
 
@@ -129,7 +130,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
 fn finish_experiment(log: &Playback, events: Range<usize>, cursor: usize) -> Finished {
     let is_client = |index: &usize| log.event(*index).is_some_and(|event| event.node.is_client());
     let last_client = events.clone().rfind(is_client).unwrap_or(events.start);
-    let timer = (last_client..events.end).find(|index| log.event(*index).is_some_and(is_timer));
+    let timer = (last_client..events.end).find(|index| log.is_real_timer(*index));
     let end = timer.unwrap_or(events.end);
     Finished {
         events: events.start..end.max(cursor),

@@ -90,7 +90,7 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
     // Invalid text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
     if !script::lines(&text).any(has_clients)
-        && (text.trim().is_empty() || script::parse(&text).is_err())
+        && (text.trim().is_empty() || script::parse_timed(&text).is_err())
     {
         return Err(
             "This file is not a script: it has no `clients` line, such as `clients A B`. The \

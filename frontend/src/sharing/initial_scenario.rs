@@ -3,7 +3,7 @@
 use frontend_core::running::Run;
 use frontend_core::what_if::Ready;
 use lessons::former_names;
-use lessons::script::{Script, parse};
+use lessons::script::{ScriptError, TimedScript, parse_timed};
 
 use crate::browser::history::replace_url;
 use crate::browser::storage::scenarios;
@@ -17,7 +17,7 @@ const IN_THIS_TAB: &str = "#this-tab";
 /// A script and the position at which to open it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct InitialScenario {
-    pub(crate) script: Script,
+    pub(crate) script: TimedScript,
     pub(crate) variant: String,
     /// The number of steps to run before the scenario is shown.
     pub(crate) step: usize,
@@ -39,7 +39,7 @@ pub(crate) async fn from_url() -> Result<InitialScenario, String> {
 }
 
 /// Puts a scenario in the sandbox's URL, so that a reload or a copied URL restores it.
-pub(crate) async fn save_in_url(script: &Script, variant: &str, step: usize) {
+pub(crate) async fn save_in_url(script: &TimedScript, variant: &str, step: usize) {
     let Some(fragment) = link::fragment(script, variant, step).await else { return };
     scenarios::set_oversized(fragment.excess.as_ref().map(|_| fragment.text.as_str()));
     match fragment.excess {
@@ -63,7 +63,7 @@ impl InitialScenario {
                 let slug = former_names::lesson_with(&slug, &step);
                 let step = former_names::current_step(slug, &step);
                 let lesson = lesson::load(slug.to_owned()).await?;
-                let mut opening = Self::from_text(&lesson.script)?;
+                let mut opening = Self::at_start(lesson.timed_script())?;
                 opening.script.title = lesson.entry.title;
                 let found = opening.script.find_step(&variant, step);
                 let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {
@@ -75,14 +75,18 @@ impl InitialScenario {
     }
 
     /// Opens a script after the last step of its default variant.
-    pub(crate) fn at_end(script: Script) -> Self {
+    pub(crate) fn at_end(script: TimedScript) -> Self {
         let variant = script.default_variant().to_owned();
         Self { step: script.steps_of(&variant).count(), script, variant }
     }
 
     /// Parses a script, and opens it at the start of its default variant.
     pub(crate) fn from_text(text: &str) -> Result<Self, String> {
-        let script = parse(text).map_err(|error| format!("This script is invalid: {error}."))?;
+        Self::at_start(parse_timed(text))
+    }
+
+    fn at_start(parsed: Result<TimedScript, ScriptError>) -> Result<Self, String> {
+        let script = parsed.map_err(|error| format!("This script is invalid: {error}."))?;
         let variant = script.default_variant().to_owned();
         Ok(Self { script: without_predictions(script), variant, step: 0 })
     }
@@ -98,7 +102,7 @@ impl InitialScenario {
 
 /// The script of a ready scenario, or of a run. On the sandbox's own page, `run=` opens the running
 /// system instead, so `edit=` asks for its script.
-fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
+fn generated_script(fragment: &str) -> Option<Result<TimedScript, String>> {
     let of_run = |record: &str| Ok(Run::simulate(&record.parse()?)?.script());
     let [(_, lock), (_, transfer)] = Ready::ALL;
     match fragment.trim_start_matches('#').split_once('=')? {
@@ -110,7 +114,7 @@ fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
 }
 
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
-pub(crate) fn without_predictions(mut script: Script) -> Script {
+pub(crate) fn without_predictions(mut script: TimedScript) -> TimedScript {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
 }

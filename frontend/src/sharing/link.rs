@@ -11,7 +11,7 @@
 //! Invariant: a link from any release opens in every later one.
 
 use frontend_core::wording::thousands;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 
 use super::deflate::{DecompressError, compress, decompress};
 
@@ -73,7 +73,7 @@ pub(crate) enum LinkTarget {
 
 /// Builds the URL fragment that opens `script` after `step` steps. Returns `None` if the browser
 /// cannot compress.
-pub(crate) async fn fragment(script: &Script, variant: &str, step: usize) -> Option<Fragment> {
+pub(crate) async fn fragment(script: &TimedScript, variant: &str, step: usize) -> Option<Fragment> {
     let script = script.to_string();
     let payload = compress(&script).await?;
     let encoded = js_sys::encode_uri_component(variant);

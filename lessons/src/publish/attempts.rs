@@ -3,6 +3,7 @@
 use super::page::Page;
 use super::talk_text::Kind;
 use super::{focus, maps, simulate};
+use crate::catalogue::parse_script;
 use crate::focus::Attempts;
 use crate::lesson::Lesson;
 use crate::script::parse;
@@ -54,11 +55,11 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
         })
         .chain(what_ifs)
         .collect();
-    let script = parse(text).map_err(|error| error.to_string())?;
+    let script = parse_script(&lesson.entry.slug, text).map_err(|error| error.to_string())?;
     if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
         return Err(format!("variant {} is not one of {}", variant.id, ids.join(", ")));
     }
-    let problems = simulate::problems("script", text);
+    let problems = simulate::problems("script", Ok(script.clone()));
     if !problems.is_empty() {
         return Err(problems.join("\n"));
     }
@@ -66,10 +67,10 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     let lesson_script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
     let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
-    let mut steps = focus::steps(text, &page.attempts, &maps)?;
+    let mut steps = focus::steps(&script, &page.attempts, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
-    Ok(Attempts { script: text.to_owned(), steps })
+    Ok(Attempts { script: text.to_owned(), holds_time: script.holds_time, steps })
 }
 
 #[cfg(test)]

@@ -5,13 +5,13 @@ use protocol::invariant::Checkers;
 
 use super::directive::Directive;
 use super::page::Page;
-use super::simulate::run_at_reading_pace;
+use super::simulate::run_timed_at_reading_pace;
 use super::{goals, listing, maps};
 use crate::catalogue::FIRST_LESSON;
 use crate::focus::{Focus, INVARIANTS_MAX, RowLabel, StepFocus};
 use crate::lesson::Lesson;
 use crate::picture::{Map, Picture};
-use crate::script::{Command, parse};
+use crate::script::{Command, TimedScript};
 
 /// A longer caption takes a third line on a laptop.
 pub(super) const CAPTION_CHARS_MAX: usize = 110;
@@ -20,12 +20,12 @@ const ACTION_CHARS_MAX: usize = 22;
 
 pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
     let front_matter = &page.front_matter;
-    let mut focus = build(&lesson.script, &front_matter.invariants)?;
+    let script = lesson.timed_script().map_err(|error| error.to_string())?;
+    let mut focus = build(&script, &front_matter.invariants)?;
     for (id, (title, text)) in &page.listings {
         let listing = listing::read(id, title, text);
         focus.listings.push(listing.map_err(|problem| format!("code {id}: {problem}"))?);
     }
-    let script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let maps = maps::read(page, &script).map_err(|problem| format!("map: {problem}"))?;
     let shared = page.directives.iter().map(|directive| (None, directive));
     let own = page.steps.iter().flat_map(|(id, text)| {
@@ -54,7 +54,7 @@ pub(super) fn check_listings(steps: &[StepFocus], page: &Page) -> Result<(), Str
 
 /// The steps of another script, with `directives` applied to all of them.
 pub(super) fn steps(
-    script: &str,
+    script: &TimedScript,
     directives: &[Directive],
     maps: &[(String, Map)],
 ) -> Result<Vec<StepFocus>, String> {
@@ -172,14 +172,13 @@ fn add_damage(step: &mut StepFocus, entry: (NodeId, String)) -> Result<(), Strin
     Ok(())
 }
 
-fn build(script: &str, invariants: &[String]) -> Result<Focus, String> {
+fn build(script: &TimedScript, invariants: &[String]) -> Result<Focus, String> {
     if invariants.len() > INVARIANTS_MAX {
         return Err(format!("list at most {INVARIANTS_MAX} invariants, not {}", invariants.len()));
     }
-    let script = parse(script).map_err(|error| error.to_string())?;
     let (mut steps, mut checked) = (Vec::new(), Vec::new());
     for variant in &script.variants {
-        let log = run_at_reading_pace(&script, &variant.id)?;
+        let log = run_timed_at_reading_pace(script, &variant.id)?;
         for (mut step, scripted) in
             StepFocus::from_log(&variant.id, &log).into_iter().zip(script.steps_of(&variant.id))
         {
@@ -207,6 +206,7 @@ fn build(script: &str, invariants: &[String]) -> Result<Focus, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::script::parse_timed;
 
     const SCRIPT: &str = r#"variant only "Only"
 variant other "Other"
@@ -222,7 +222,7 @@ step first "A acquires"
 
     #[test]
     fn a_step_involves_the_nodes_that_act_in_it() {
-        let steps = build(SCRIPT, &[]).unwrap().steps_of("only");
+        let steps = build(&parse_timed(SCRIPT).unwrap(), &[]).unwrap().steps_of("only");
         let names = |step: &StepFocus| step.nodes.iter().map(ToString::to_string).collect();
         let names: Vec<Vec<String>> = steps.iter().map(names).collect();
         assert_eq!(names, [["client/A", "lease/orders"], ["client/B", "lease/orders"]]);
@@ -232,7 +232,12 @@ step first "A acquires"
         let script = format!(
             "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
         );
-        build(&script, &[]).unwrap().steps.iter().map(|step| step.n_commands).collect()
+        build(&parse_timed(&script).unwrap(), &[])
+            .unwrap()
+            .steps
+            .iter()
+            .map(|step| step.n_commands)
+            .collect()
     }
 
     #[test]
@@ -242,7 +247,7 @@ step first "A acquires"
     }
 
     fn directed(step: &str, lines: &str) -> Result<Vec<StepFocus>, String> {
-        let mut steps = build(SCRIPT, &[]).unwrap().steps;
+        let mut steps = build(&parse_timed(SCRIPT).unwrap(), &[]).unwrap().steps;
         for line in lines.lines() {
             apply(&mut steps, Some(step), &Directive::parse(line).unwrap(), &[])?;
         }
@@ -289,7 +294,8 @@ step first "A acquires"
 
     #[test]
     fn invariants_must_be_few_and_apply_to_the_lesson() {
-        let build = |keyword: &str, n| build(SCRIPT, &vec![keyword.to_owned(); n]);
+        let build =
+            |keyword: &str, n| build(&parse_timed(SCRIPT).unwrap(), &vec![keyword.to_owned(); n]);
         assert!(build("one_holder", 1).is_ok());
         assert!(build("one_holder", 4).unwrap_err().contains("at most 3"));
         assert!(build("agreement", 1).unwrap_err().contains("agreement is not"));

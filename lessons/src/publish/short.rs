@@ -8,9 +8,10 @@ use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::Section;
 use super::{SOURCES, check, estimates, step_prose, variant_prose};
+use crate::catalogue::parse_script;
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
-use crate::script::{Command, Script, VariantFilter, parse};
+use crate::script::{Command, Script, TimedScript, VariantFilter};
 
 const VOTES_MAX: usize = 2;
 
@@ -48,7 +49,7 @@ pub(super) fn read(
     };
     selection.drop_questions(&mut script, &mut lesson);
     screens::reword(page, &mut script, &mut lesson)?;
-    lesson.script = script.to_string();
+    lesson.script = script.script.to_string();
 
     let mut problems = renderer.problems;
     problems.extend(check::behavior(&script, &mut lesson));
@@ -62,7 +63,7 @@ pub(super) fn read(
     let mut focus = screens::focus(page, &script, &lesson)?;
     (focus.attempts, focus.what_ifs) = (full_focus.attempts.clone(), full_focus.what_ifs.clone());
     remove_unused_nodes(&mut script, &focus);
-    lesson.script = script.to_string();
+    lesson.script = script.script.to_string();
     Ok((lesson, focus))
 }
 
@@ -91,7 +92,7 @@ impl Selection {
     }
 
     /// The selected steps of the version's own script, or else of the lesson's.
-    fn script(&self, text: &Section, page: &Page, full: &Lesson) -> Result<Script, String> {
+    fn script(&self, text: &Section, page: &Page, full: &Lesson) -> Result<TimedScript, String> {
         let extended = || {
             // A part can end with a step that the full lesson lacks.
             let last_steps = self.steps.iter().filter_map(|(_, steps)| steps.last());
@@ -102,7 +103,8 @@ impl Selection {
             full.script.clone() + &added.collect::<String>()
         };
         let source = text.script().map_or_else(extended, str::to_owned);
-        let mut script = parse(&source).map_err(|error| error.to_string())?;
+        let mut script =
+            parse_script(&full.entry.slug, &source).map_err(|error| error.to_string())?;
         self.cut(&mut script);
         self.check_names(&script)?;
         Ok(script)
@@ -190,7 +192,7 @@ mod tests {
     #[test]
     fn a_dropped_question_leaves_its_explanation() {
         let lesson = shorten(SELECTION).unwrap();
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         let (step, prose) = (script.steps.last().unwrap(), lesson.steps.last().unwrap());
         assert!(step.prediction("unguarded").is_some() && step.prediction("strict").is_none());
         assert!(prose.in_variant("strict").unwrap().contains("$120 is safe"));

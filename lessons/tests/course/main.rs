@@ -5,6 +5,7 @@ mod cases;
 mod coverage;
 mod faults;
 mod former_steps;
+mod held_time;
 mod injected;
 mod name_errors;
 mod path_terms;

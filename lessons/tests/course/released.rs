@@ -27,6 +27,9 @@ fn every_released_variant_and_step_opens() {
         let [slug, variant, ref steps @ ..] = record[..] else { panic!("{record:?}") };
         assert!(lesson(slug).variants.iter().any(|known| known.id == variant), "{slug} {variant}");
         for step in steps {
+            if lesson(slug).step(step).is_some() {
+                continue;
+            }
             // A short version may select other steps, but its lesson keeps them.
             let slug = lesson_with(full_slug(slug), step);
             let script = parse(&lesson(slug).script).unwrap();

@@ -12,9 +12,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use lessons::catalogue::parse_script;
 use lessons::driver::Driver;
 use lessons::runner::{Runner, StepReport};
-use lessons::script::{Command, Script, parse};
+use lessons::script::{Command, Script, TimedScript, parse, parse_timed};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::{DeltaEncoder, Records, TraceEvent};
@@ -26,7 +27,7 @@ fn folder(name: &str) -> PathBuf {
 }
 
 /// Loads the lesson scripts, and the test scripts for object kinds that no lesson covers.
-fn scripts() -> Vec<(String, Script)> {
+fn scripts() -> Vec<(String, TimedScript)> {
     let mut found: Vec<_> = ["scripts", "tests/scripts"]
         .into_iter()
         .flat_map(|name| fs::read_dir(folder(name)).unwrap())
@@ -36,7 +37,9 @@ fn scripts() -> Vec<(String, Script)> {
     found.sort();
     let read = |path: PathBuf| {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-        let script = parse(&fs::read_to_string(&path).unwrap());
+        let text = fs::read_to_string(&path).unwrap();
+        let is_lesson = path.starts_with(folder("scripts"));
+        let script = if is_lesson { parse_script(&name, &text) } else { parse_timed(&text) };
         (name.clone(), script.unwrap_or_else(|error| panic!("{name}: {error}")))
     };
     found.into_iter().map(read).collect()
@@ -53,17 +56,17 @@ fn failed_assertions(name: &str, variant: &str, reports: &[StepReport]) -> Vec<S
 
 /// Runs a script with a pause of `pause_ms` after each step, to simulate a reader.
 fn play(
-    script: &Script,
+    script: &TimedScript,
     variant: &str,
     pause_ms: u64,
 ) -> Result<(Vec<StepReport>, Rc<SimDriver>), String> {
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
-    let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
+    let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
     let run = async {
         let mut reports = Vec::new();
         while let Some(report) = runner.run_step().await.map_err(|error| error.to_string())? {
             reports.push(report);
-            runner.perform(Command::Wait(pause_ms)).await.map_err(|error| error.to_string())?;
+            runner.idle(pause_ms).await.map_err(|error| error.to_string())?;
         }
         Ok(reports)
     };
@@ -148,6 +151,17 @@ fn scripts_pass_with_long_pauses_between_steps() {
     }
 }
 
+/// A caller of `parse` runs a lesson's text on real time.
+#[test]
+fn held_scripts_also_pass_on_real_time() {
+    for (name, held) in scripts().into_iter().filter(|(_, script)| script.holds_time) {
+        for variant in variants(&held) {
+            let (reports, _) = play(&held.script.clone().into(), &variant, 0).unwrap();
+            assert_eq!(failed_assertions(&name, &variant, &reports), [""; 0]);
+        }
+    }
+}
+
 /// Returns a seeded sequence of latencies from 1 to `max_ms`.
 fn jitter(seed: u64, max_ms: u64) -> impl Fn() -> u64 {
     let state = Cell::new(seed);
@@ -165,7 +179,7 @@ fn no_script_depends_on_message_order_or_latency() {
             for (seed, max_ms) in (0..60).zip([10, 50, 150].into_iter().cycle()) {
                 let driver = SimDriver::new(START_MS, script.preset(&variant));
                 let driver = Rc::new(driver.with_jitter(jitter(seed, max_ms)));
-                let mut runner = Runner::with_variant(script.clone(), &variant, driver);
+                let mut runner = Runner::timed(script.clone(), &variant, driver);
                 let first_problem = match block_on(runner.run_to_end()) {
                     Ok(reports) => failed_assertions(&name, &variant, &reports).into_iter().next(),
                     Err(error) => Some(format!("{name} [{variant}] {error}")),
@@ -195,12 +209,12 @@ fn scripts_resume_after_a_reload_between_steps() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant)));
-            let mut runner = Runner::with_variant(script.clone(), &variant, Rc::clone(&driver));
+            let mut runner = Runner::timed(script.clone(), &variant, Rc::clone(&driver));
             let mut reports = Vec::new();
             while let Some(report) = block_on(runner.run_step()).unwrap() {
                 reports.push(report);
                 let log = driver.world().log().to_vec();
-                runner = Runner::restore(script.clone(), Rc::clone(&driver), &log);
+                runner = Runner::restore_timed(script.clone(), Rc::clone(&driver), &log);
             }
             assert_eq!(reports.len(), script.steps_of(&variant).count());
             let problems = failed_assertions(&name, &variant, &reports);
@@ -263,7 +277,7 @@ fn failed_assertions_report_their_line_and_actual_value() {
         A acquire orders ttl=1h\n  -> granted token=2\n  -> refused\n  -> granted tokens=1\n\
         expect orders.token=7\nexpect broken tokens_rise\n";
     let script = parse(text).unwrap();
-    let (reports, _) = play(&script, "", 0).unwrap();
+    let (reports, _) = play(&script.into(), "", 0).unwrap();
     let unmet: Vec<_> = reports[0].checks().filter(|check| !check.met).collect();
     let found: Vec<_> = unmet.iter().map(|check| (check.line, check.found.as_str())).collect();
     assert_eq!(

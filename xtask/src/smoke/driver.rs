@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, anyhow};
 use lessons::driver::{Answer, Driver, DriverError};
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::{Request, RequestBody};
@@ -81,6 +82,11 @@ impl Driver for HttpDriver {
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {
         let (to, control) = (to.clone(), control.clone());
         self.call(move |lab| lab.control(&to, &control)).await
+    }
+
+    async fn hold_time(&self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, DriverError> {
+        let call = request.to_call(to);
+        self.call(move |lab| lab.call(call)).await
     }
 
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {

@@ -10,6 +10,7 @@ use protocol::ids::NodeId;
 use protocol::object::{Reply, RequestBody};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use ureq::{Agent, Proxy};
 
@@ -134,7 +135,13 @@ impl Lab {
     }
 
     pub(super) fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply> {
-        let ControlCall { method, path, body } = control.to_call(to)?;
+        self.call(control.to_call(to)?)
+    }
+
+    pub(super) fn call<T: DeserializeOwned>(
+        &self,
+        ControlCall { method, path, body }: ControlCall,
+    ) -> Result<T> {
         let body = self.fetch(method, &path, body, None)?.expect(200)?;
         serde_json::from_value(body).context("an unknown reply to a control")
     }

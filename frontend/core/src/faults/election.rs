@@ -23,6 +23,9 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
     let candidate = lab.client(Some(&leader))?;
     let protected = Protected::find(lab, server, record.map_or(0, |record| record.version) + 1);
     let (name, old, new) = (server.name(), leader.name(), candidate.name());
+    // 15 seconds is the default in Kubernetes.
+    let (short_s, long, wait) =
+        if lab.script.holds_time { (15, "15s", "20s") } else { (1, "1h", "1100ms") };
     let elect = |ttl: &str| format!("elect {name} ttl={ttl}");
     let lead = |ttl: &str| {
         let mut experiment = lab.begin();
@@ -33,7 +36,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
         experiment
     };
     let take_over = |mut experiment: Experiment| {
-        experiment.require(&candidate, elect("1h"), "stored");
+        experiment.require(&candidate, elect(long), "stored");
         if let Some(protected) = &protected {
             protected.update(&mut experiment, &candidate)?;
         }
@@ -44,13 +47,14 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
     let mut faults = Vec::new();
 
     if !is_paused {
-        let mut pause = lead("1s");
+        let mut pause = lead(&format!("{short_s}s"));
         pause.pause(&leader);
         // A candidate counts the duration from when it first sees the Lease.
-        pause.send(&candidate, elect("1h"));
-        pause.push("wait 1100ms".to_owned());
-        let description =
-            format!("{old} leads with a 1-second Lease and pauses. {new} takes over{work}.");
+        pause.send(&candidate, elect(long));
+        pause.push(format!("wait {wait}"));
+        let description = format!(
+            "{old} leads with a {short_s}-second Lease and pauses. {new} takes over{work}."
+        );
         let title = format!("Pause leader {old}");
         faults.push(take_over(pause)?.promising(Promise::Pause, title, description));
     }
@@ -62,7 +66,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
         faults.extend(protected.finish_late(lab.begin(), &stale.node, String::new()));
     }
 
-    let mut delete = if is_paused { lab.begin() } else { lead("1h") };
+    let mut delete = if is_paused { lab.begin() } else { lead(long) };
     delete.require(&candidate, format!("delete {name} name={name}"), "deleted");
     let description = format!("{new} deletes it, then takes over{work}. {old} is not told.");
     if !is_paused || record.is_some_and(|record| !record.leases.is_empty()) {

@@ -23,6 +23,9 @@ pub struct Experiment {
     pub(super) schedule: Schedule,
     /// An idempotency key that no earlier experiment has used.
     pub(super) key: String,
+    pub(super) ttl_ms: u64,
+    /// Whether objects may be sending messages. If not, a wait for them would only spend held time.
+    pub(super) has_messages: bool,
     /// The clients and objects that the script may not declare yet.
     pub(super) nodes: Vec<NodeId>,
     /// The coordinators that the commands so far have used.
@@ -101,7 +104,9 @@ impl Experiment {
 
     /// Lets the messages between objects arrive, so that the next experiment starts after them.
     pub(super) fn settle(&mut self) {
-        self.push("wait 300ms".to_owned());
+        if self.has_messages {
+            self.push("wait 300ms".to_owned());
+        }
     }
 
     /// Names the outcome that the commands lead to, and the entry's text.
@@ -130,7 +135,9 @@ impl Experiment {
         // The setup measures the connection.
         runner.ensure_set_up().await?;
         let (mut schedule, cast) = (self.schedule, runner.script().cast.clone());
-        schedule.fit_ttl(runner.experiment_request_ms());
+        if !runner.timed_script().holds_time {
+            schedule.fit_ttl(runner.experiment_request_ms());
+        }
         let mut parsed = Ok(());
         let mut next = |outcome: Option<&Outcome>| {
             let (text, expected) = schedule.advance(outcome)?;

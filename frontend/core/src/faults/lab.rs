@@ -1,19 +1,20 @@
 //! The state from which experiments are planned.
 
 use lessons::focus::Focus;
-use lessons::script::{ClientCommand, Command, Declarations, Script};
+use lessons::listing::Clock;
+use lessons::script::{ClientCommand, Command, Declarations, TimedScript};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
-use super::Experiment;
+use super::{Experiment, WAIT_MAX_MS};
 use crate::playback::verdict::Promise;
 use crate::playback::{Client, Code, Object, Playback, Snapshot};
-use crate::program::{Line, Program, Response};
+use crate::program::{Line, Program, Response, TTL_MS};
 
 /// A lab after its latest event.
 pub struct Lab<'a> {
     pub(super) log: &'a Playback,
-    pub(super) script: &'a Script,
+    pub(super) script: &'a TimedScript,
     pub(super) variant: &'a str,
     pub(super) state: Snapshot,
     pub(super) now_ms: u64,
@@ -23,13 +24,15 @@ pub struct Lab<'a> {
     staged: Snapshot,
     /// The client's function that the open step shows.
     listed: Option<Program>,
+    /// The clock of the watchdog that it shows.
+    pub(super) watchdog: Option<Clock>,
 }
 
 impl<'a> Lab<'a> {
     /// `step` is the ID of the open step.
     pub fn new(
         log: &'a Playback,
-        script: &'a Script,
+        script: &'a TimedScript,
         variant: &'a str,
         focus: &Focus,
         step: Option<&str>,
@@ -40,8 +43,9 @@ impl<'a> Lab<'a> {
         let steps = focus.steps_of(variant);
         log.stage(&mut staged, step, &steps);
         let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
-        let listed =
-            focus.listings_at(variant, position + 1).into_iter().find_map(Program::of_listing);
+        let listings = focus.listings_at(variant, position + 1);
+        let watchdog = listings.iter().find_map(|listing| listing.watchdog);
+        let listed = listings.into_iter().find_map(Program::of_listing);
         Self {
             log,
             script,
@@ -51,7 +55,18 @@ impl<'a> Lab<'a> {
             shows_anatomy: focus.shows_anatomy,
             staged,
             listed,
+            watchdog,
         }
+    }
+
+    /// The TTL of a lock that is not meant to expire. On real time, it must outlast the user's reading.
+    pub(super) fn ttl_ms(&self) -> u64 {
+        if self.script.holds_time { TTL_MS } else { 3_600_000 }
+    }
+
+    /// Whether a lock with this much time left will expire by itself during an experiment.
+    pub(super) fn expires_soon(&self, left_ms: u64) -> bool {
+        !self.script.holds_time && left_ms <= WAIT_MAX_MS
     }
 
     /// The objects that have a place in the diagram, including those of the scenario's later steps.
@@ -170,6 +185,9 @@ impl<'a> Lab<'a> {
         let paused = self.clients().filter(|client| client.is_paused());
         Experiment {
             key: format!("k{}", self.log.steps().len() + 1),
+            ttl_ms: self.ttl_ms(),
+            has_messages: !self.script.holds_time
+                || self.placed(ObjectKind::Account).next().is_some(),
             nodes: self.nodes().cloned().collect(),
             paused: paused.map(|client| client.node.clone()).collect(),
             ..Experiment::default()

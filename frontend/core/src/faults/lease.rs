@@ -43,11 +43,12 @@ struct Situation<'a> {
 impl<'a> Situation<'a> {
     fn new(lab: &'a Lab<'a>, authority: &'a Object) -> Option<Self> {
         let (node, State::Lease(lease)) = (&authority.node, &authority.state) else { return None };
-        let current = lease.holder_at(lab.now_ms).cloned().map(NodeId::Client);
+        let now_ms = lab.state.clocks.time_ms(node, lab.now_ms);
+        let current = lease.holder_at(now_ms).cloned().map(NodeId::Client);
         let knows_token = |holder| tokens_of(lab, holder, node).any(|token| token == lease.token);
         let is_available = current.as_ref().is_none_or(knows_token)
             && lease.waiters.is_empty()
-            && lease.delayed_until_ms.is_none_or(|until_ms| until_ms < lab.now_ms);
+            && lease.delayed_until_ms.is_none_or(|until_ms| until_ms <= now_ms);
         let is_held = current.is_some();
         let believer = lab.clients().find(|client| token_of(client, node) == Some(lease.token));
         let next_token = if authority.is_on("keep_token") { lease.token + 1 } else { 1 };
@@ -97,8 +98,9 @@ impl<'a> Situation<'a> {
             return None;
         }
         let (mut experiment, name) = (self.lab.begin(), self.node.name());
-        let is_long = self.lease.ttl_ms > WAIT_MAX_MS
-            || self.lease.expires_at_ms > self.lab.now_ms + WAIT_MAX_MS;
+        let holds_time = self.lab.script.holds_time;
+        let left_ms = self.lease.expires_at_ms.saturating_sub(self.lab.now_ms);
+        let is_long = !holds_time && self.lease.ttl_ms.max(left_ms) > WAIT_MAX_MS;
         let keeps_grant = self.holder_is_paused()
             && !(self.is_held && is_long)
             && self.protected.as_ref().is_none_or(|protected| protected.has_begun(&self.holder));
@@ -121,10 +123,11 @@ impl<'a> Situation<'a> {
         } else {
             acquire(&mut experiment, &self.successor, self.node);
         }
+        let lease = if holds_time { "the lease" } else { "a short lease" };
         let how = match (keeps_grant, &self.protected) {
-            (true, _) => "stays paused",
-            (false, Some(Protected::Ledger(_))) => "takes a short lease, reads and pauses",
-            (false, _) => "takes a short lease and pauses",
+            (true, _) => "stays paused".to_owned(),
+            (false, Some(Protected::Ledger(_))) => format!("takes {lease}, reads and pauses"),
+            (false, _) => format!("takes {lease} and pauses"),
         };
         let (holder, successor) = (self.holder.name(), self.successor.name());
         Some((experiment, format!("{holder} {how}. {successor} takes over{work}.")))

@@ -15,8 +15,6 @@ use crate::wording::is_money;
 const OPENING_VALUE: i64 = 100;
 pub(super) const DEPOSIT: i64 = 20;
 pub(super) const DEBIT: i64 = -5;
-/// Outlasts the time that a learner spends on a result.
-pub(super) const LONG_TTL_MS: u64 = 3_600_000;
 
 /// The key that a resource's card shows, under one lease.
 pub(super) struct Ledger<'a> {
@@ -142,7 +140,7 @@ impl<'a> Ledger<'a> {
             ..Options::default()
         };
         let target = Target::new(self.node.clone(), self.key);
-        target.with_lock(self.lease.clone(), LONG_TTL_MS).with_options(options)
+        target.with_lock(self.lease.clone(), self.lab.ttl_ms()).with_options(options)
     }
 
     /// Runs `call` up to its write. An empty ledger gets its first value on the way.

@@ -3,7 +3,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::lab::is_healthy;
-use super::ledger::{DEPOSIT, LONG_TTL_MS, Ledger};
+use super::ledger::{DEPOSIT, Ledger};
 use super::schedule::{CallId, Turn};
 use super::transfer::Transfer;
 use super::{Experiment, Lab};
@@ -123,8 +123,9 @@ pub(super) fn acquire(experiment: &mut Experiment, client: &NodeId, lease: &Node
     let lines = Vec::from_iter(is_authority.then_some(Line::Acquire));
     let program = Program { lines, ..Program::default() };
     let options = Options { acquire_number: Some(1), ..Options::default() };
-    let target =
-        Target::new(lease.clone(), "").with_lock(lease.clone(), LONG_TTL_MS).with_options(options);
+    let target = Target::new(lease.clone(), "")
+        .with_lock(lease.clone(), experiment.ttl_ms)
+        .with_options(options);
     let call =
         experiment.add_call(Call::new(program, target, client.name(), 0, &experiment.next_key()));
     experiment.give_turn(client, Turn::RunTo(call, Line::Release));

@@ -1,10 +1,11 @@
 //! A lock server's faults, each of which frees its lock while the holder still counts on it.
 
+use lessons::script::duration_text;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::server::LockServer;
 
 use super::lab::is_healthy;
-use super::{Experiment, Lab, WAIT_MAX_MS};
+use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::verdict::Promise;
 
@@ -21,7 +22,7 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
     let with_fault = |fault: String, title: String, effect: &str| {
         let mut experiment = setup.clone();
         experiment.push(fault);
-        experiment.send(&contender, "redlock ttl=1h".to_owned());
+        experiment.send(&contender, request(lab));
         let (holder, contender) = (holder.name(), contender.name());
         experiment.promising(
             Promise::LostLock,
@@ -45,13 +46,17 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
     ])
 }
 
+fn request(lab: &Lab<'_>) -> String {
+    format!("redlock ttl={}", duration_text(lab.ttl_ms()))
+}
+
 fn servers<'a>(lab: &'a Lab<'_>) -> impl Iterator<Item = &'a Object> {
     lab.shown().filter(|object| object.kind == ObjectKind::Server)
 }
 
 /// The value of a server's lock, and the time that it has left.
 fn lock_at<'a>(lab: &Lab<'_>, server: &'a Object) -> Option<(&'a Label, u64)> {
-    let clock_ms = lab.now_ms.saturating_add_signed(server.host.clock_offset_ms);
+    let clock_ms = lab.state.clock_ms(server, lab.now_ms);
     let held = server.record_of::<LockServer>()?.held_at(clock_ms)?;
     Some((&held.value, held.expires_at_ms - clock_ms))
 }
@@ -62,8 +67,9 @@ fn held_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
     let (holder, majority) = majorities.max_by_key(|(_, majority)| majority.index)?;
     let locked = servers(lab).filter(|server| {
         !server.host.is_down()
-            && lock_at(lab, server)
-                .is_some_and(|(value, left_ms)| *value == majority.value && left_ms > WAIT_MAX_MS)
+            && lock_at(lab, server).is_some_and(|(value, left_ms)| {
+                *value == majority.value && !lab.expires_soon(left_ms)
+            })
     });
     Some((lab.begin(), holder.node.clone(), locked.max_by_key(|server| is_healthy(server))?))
 }
@@ -72,13 +78,15 @@ fn held_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
 fn new_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
     let left_ms = |server: &Object| lock_at(lab, server).map_or(0, |(_, left_ms)| left_ms);
     let free: Vec<_> = servers(lab)
-        .filter(|server| is_healthy(server) && left_ms(server) <= WAIT_MAX_MS)
+        .filter(|server| {
+            is_healthy(server) && (lab.script.holds_time || lab.expires_soon(left_ms(server)))
+        })
         .collect();
     let server = *free.last().filter(|_| free.len() * 2 > servers(lab).count())?;
     let (mut setup, holder) = (lab.begin(), lab.client(None)?);
     if let Some(wait_ms @ 1..) = free.iter().map(|server| left_ms(server)).max() {
         setup.push(format!("wait {}ms", wait_ms.next_multiple_of(100) + 100));
     }
-    setup.require(&holder, "redlock ttl=1h".to_owned(), "majority");
+    setup.require(&holder, request(lab), "majority");
     Some((setup, holder, server))
 }

@@ -1,13 +1,13 @@
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
-use lessons::scenarios::{READY_SCENARIOS, all_scenarios};
-use lessons::script::{Script, parse};
+use lessons::scenarios::READY_SCENARIOS;
+use lessons::script::{TimedScript, parse_timed};
 use lessons::sim_driver::block_on;
 
 use crate::playback::Playback;
 use crate::session::end_of_step;
 use crate::sweep;
-use crate::test_logs::{COURSE, START_MS, random};
+use crate::test_logs::{COURSE, START_MS, random, scenarios_on_both_times};
 
 mod books;
 mod captions;
@@ -28,7 +28,7 @@ use run::Run;
 
 /// Returns from the experiments in `log` as the page does, and finishes the lesson.
 fn return_and_finish(
-    script: &Script,
+    script: &TimedScript,
     variant: &str,
     step: usize,
     log: Playback,
@@ -49,7 +49,7 @@ fn return_and_finish(
 fn every_lesson_survives_every_entry_at_every_step() {
     let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
     for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let steps: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
             for n_run in 0..=steps.len() {
@@ -98,9 +98,9 @@ fn random_experiments_in_each_example_record_a_script_that_replays() {
         let count = |tag| log.events().filter(|event| event.kind.tag() == tag).count();
         ["lease_granted", "write_applied", "write_refused", "hold_committed", "crashed"].map(count)
     };
-    for text in all_scenarios() {
+    for script in scenarios_on_both_times() {
         for seed in sweep::cases(0..12) {
-            let (script, next) = (parse(text).unwrap(), random(seed));
+            let next = random(seed);
             let mut run = Run::at(&script, "", script.steps.len(), seed);
             run.runner.start_recording();
             for _ in 0..6 {
@@ -111,7 +111,7 @@ fn random_experiments_in_each_example_record_a_script_that_replays() {
                 run.try_entry(entry)
                     .unwrap_or_else(|problem| panic!("{problem}\n{}", run.runner.script()));
             }
-            let recorded = parse(&run.runner.script().to_string()).unwrap();
+            let recorded = parse_timed(&run.runner.timed_script().to_string()).unwrap();
             let replay = Run::at(&recorded, "", recorded.steps.len(), seed);
             assert_eq!(effects(&replay.log), effects(&run.log), "{recorded}");
         }
@@ -124,7 +124,7 @@ fn reading_while_a_participant_is_in_doubt_records_no_wait() {
         ("Crash the coordinator before it tells", "Restart", "restart tx-1"),
         ("Partition Bob", "Heal", "heal bob"),
     ] {
-        let mut run = Run::at(&parse(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
+        let mut run = Run::at(&parse_timed(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
         run.runner.start_recording();
         run.choose(fault);
         while run.driver.now_ms() < START_MS + 30_000 {

@@ -6,10 +6,7 @@ use lessons::script::parse_command;
 use protocol::ids::NodeId;
 use protocol::trace::TraceEvent;
 
-use crate::program::{Call, Program, Response, Target};
-
-/// Long enough that only [`Lab::expire_lease`] ends a lease, however slowly the learner plays.
-const TTL_MS: u64 = 3_600_000;
+use crate::program::{Call, Program, Response, TTL_MS, Target};
 
 /// A call of `program` on the ledger's balance.
 pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
@@ -45,11 +42,6 @@ impl<D: Driver + 'static> Lab<'_, D> {
         let response = self.run(&call.request().unwrap_or_default()).await?;
         call.receive(response);
         Ok(response)
-    }
-
-    /// Skips past the TTL on the lock service's clock, and then sets that clock right again.
-    pub(super) async fn expire_lease(&mut self) -> Result<(), String> {
-        self.run("clock job-lock +1h\nalarm job-lock fire\nclock job-lock 0").await.map(drop)
     }
 
     /// The events of the goal's step.

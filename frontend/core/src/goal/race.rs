@@ -4,7 +4,7 @@ use lessons::driver::Driver;
 
 use super::lab::{Lab, call};
 use super::{Board, Choice, Control};
-use crate::program::{Call, Line, Program, Response};
+use crate::program::{Call, LONG_PAUSE, Line, Program, Response};
 use crate::wording::dollars;
 
 pub(super) const A: usize = 0;
@@ -99,7 +99,7 @@ impl Race {
         let Choice::Run(client) = *choice else {
             (self.expired_at, self.is_paused) = (Some(self.history.len()), true);
             lab.run("pause A").await?;
-            return lab.expire_lease().await;
+            return lab.run(LONG_PAUSE).await.map(drop);
         };
         if client == A && std::mem::take(&mut self.is_paused) {
             lab.run("resume A").await?;

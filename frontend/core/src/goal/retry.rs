@@ -59,7 +59,7 @@ impl Retry {
             lab.run_line(&mut self.call).await?;
             // A lost grant or release leaves the lease taken until it expires.
             if self.lost == Some(if is_reply { Line::Acquire } else { Line::Release }) {
-                lab.expire_lease().await?;
+                lab.run("wait until job-lock expires").await?;
             }
             return Ok(());
         }

@@ -60,7 +60,7 @@ impl Run {
         let script = (*plan.script).clone();
         let (variant, _) = plan.script.find_step("", goal).unwrap();
         let driver = Rc::new(SimDriver::new(1_000_000, script.preset(variant)));
-        let mut runner = Runner::with_variant(script, variant, Rc::clone(&driver));
+        let mut runner = Runner::timed(script, variant, Rc::clone(&driver));
         while runner.next_step().unwrap().id != goal {
             block_on(runner.run_step()).unwrap();
         }
@@ -78,7 +78,7 @@ impl Run {
             let is_first = (moves.len() as u64) < seed % 6;
             let choice = &choices[if is_first { 0 } else { next() as usize % choices.len() }];
             moves.push(choice.clone());
-            block_on(lab.run(&format!("wait {}s", next() % 2 * 60))).unwrap();
+            block_on(lab.runner.idle(next() % 2 * 60_000)).unwrap();
             block_on(game.play(choice, &mut lab)).unwrap_or_else(|it| panic!("{it}: {moves:?}"));
             assert!(game.board().caption.chars().count() <= 110, "{}", game.board().caption);
         }
@@ -94,7 +94,7 @@ impl Run {
 
     fn staged(&self, focus: &Focus, goal: &str) -> (Playback, Snapshot) {
         let variant = self.runner.variant();
-        let mut log = Playback::for_script(self.runner.script(), variant);
+        let mut log = Playback::for_script(self.runner.timed_script(), variant);
         self.driver.world().log().iter().for_each(|event| log.push(event.clone()));
         let mut snapshot = log.snapshot_at(log.len());
         log.stage(&mut snapshot, Some(goal), &focus.steps_of(variant));

@@ -10,7 +10,7 @@ use crate::wording::{clock_offset_label, countdown, round_span};
 pub struct Moment<'a> {
     pub snapshot: &'a Snapshot,
     pub now_ms: u64,
-    /// Whether the clock advances. A card never shows a countdown that stands still.
+    /// Whether the real clock advances.
     pub is_running: bool,
 }
 
@@ -104,11 +104,19 @@ impl Card {
     }
 
     /// The card of a lock that `holder` has for another `left_ms`. `ttl_ms` fills the ring.
-    pub(super) fn held(holder: &str, left_ms: u64, ttl_ms: u64, moment: Moment<'_>) -> Self {
+    pub(super) fn held(
+        lock: &NodeId,
+        holder: &str,
+        left_ms: u64,
+        ttl_ms: u64,
+        moment: Moment<'_>,
+    ) -> Self {
         let fraction = left_ms as f64 / ttl_ms.max(left_ms).max(1) as f64;
         let mut card = Self { icon: Some(Icon::Ring(fraction)), ..Self::new(holder, Tone::Held) };
         card.holder = moment.snapshot.emphasis.names.badge(holder);
-        match (moment.snapshot.emphasis.hides_timers, moment.is_running) {
+        // A countdown that stands still is true only of a held clock.
+        let has_countdown = moment.is_running || moment.snapshot.clocks.held_ms(lock).is_some();
+        match (moment.snapshot.emphasis.hides_timers, has_countdown) {
             (true, _) => {}
             (false, true) => card.add(format!("{} left", countdown(left_ms)), Tone::Held),
             (false, false) => card.add(format!("TTL {}", round_span(ttl_ms)), Tone::Held),

@@ -66,7 +66,9 @@ fn paused(client: &Client, belief: Option<Card>, since_ms: u64, moment: Moment<'
         let state = if tone == Tone::Held { "valid" } else { "stale" };
         card.add_either(format!("{value}: {state}"), state, tone);
     }
-    if moment.is_running && !moment.snapshot.emphasis.hides_timers {
+    // On held time, the row of the skip says how long the pause is.
+    if moment.is_running && !moment.snapshot.emphasis.hides_timers && !moment.snapshot.holds_time()
+    {
         card.add(format!("for {}", countdown(moment.now_ms.saturating_sub(since_ms))), Tone::Fault);
     }
     card
@@ -135,7 +137,7 @@ fn without_belief(
         return card;
     }
     let has = |kind| snapshot.objects.iter().any(|object| object.kind == kind);
-    match snapshot.leases().any(|lease| lease.is_held_by(client.node.name(), now_ms)) {
+    match snapshot.objects.iter().any(|lease| snapshot.holds(&client.node, &lease.node, now_ms)) {
         // The card must not deny what the lease's card shows.
         true => {
             let mut card =

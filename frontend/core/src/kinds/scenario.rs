@@ -1,19 +1,20 @@
 //! The actors and requests of one script variant, so that menus offer the script's own amounts.
 
-use lessons::script::{ClientCommand, Command, Declarations, Script};
+use lessons::script::{ClientCommand, Command, Declarations, TimedScript};
 
 /// What the action menus need from a script.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scenario {
     /// The clients and objects.
     pub cast: Declarations,
+    pub holds_time: bool,
     /// The clients' requests, in script order.
     pub(super) acts: Vec<ClientCommand>,
 }
 
 impl Scenario {
     /// Collects the requests that `variant` makes.
-    pub fn new(script: &Script, variant: &str) -> Self {
+    pub fn new(script: &TimedScript, variant: &str) -> Self {
         let lines =
             script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
         let acts = lines.filter(|line| line.only.includes(variant)).filter_map(|line| match &line
@@ -22,13 +23,13 @@ impl Scenario {
             Command::Act { act, .. } => Some(act.clone()),
             _ => None,
         });
-        Self { cast: script.cast.clone(), acts: acts.collect() }
+        Self { cast: script.cast.clone(), holds_time: script.holds_time, acts: acts.collect() }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::{parse, parse_command};
+    use lessons::script::{parse_command, parse_timed};
     use protocol::ids::ObjectKind::{self, Account, Transaction};
 
     use super::*;
@@ -46,7 +47,7 @@ step pay "Pay"
 "#;
 
     fn last_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
-        let scenario = Scenario::new(&parse(SCRIPT).expect("a script"), variant);
+        let scenario = Scenario::new(&parse_timed(SCRIPT).expect("a script"), variant);
         let Some(MenuAction::Button { label, command }) =
             kinds::menu_actions(kind, "App", name, &scenario).pop()
         else {

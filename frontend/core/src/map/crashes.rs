@@ -2,7 +2,7 @@
 
 use lessons::picture::Map;
 use lessons::runner::delivery::{HeldMessage, held_messages};
-use lessons::script::{Script, parse_command};
+use lessons::script::{TimedScript, parse_command};
 use protocol::ids::NodeId;
 
 use super::transfers;
@@ -18,7 +18,7 @@ fn failure_domain(map: &Map, node: &NodeId) -> Vec<NodeId> {
 /// Runs a variant's first step, which leaves its decisions held. Then crashes the failure domain of
 /// each of `crashed`, and lets every object that is still up send its messages.
 pub fn run(
-    script: &Script,
+    script: &TimedScript,
     variant: &str,
     map: &Map,
     crashed: &[NodeId],

@@ -97,7 +97,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
     let history = History::read(log, snapshot.cursor, &tool.node, &lock.node);
     let is_platform_down = snapshot.object(&lock.node).is_some_and(|it| it.host.is_partitioned());
     let is_deadlocked = history.has_cycle() && history.is_tool_stuck;
-    let holder = snapshot.lease(&lock.node).and_then(|lease| lease.holder_at(snapshot.at_ms));
+    let holder = snapshot.holder_of(&lock.node, snapshot.at_ms);
     let tool_has_lock = holder.is_some_and(|holder| holder.as_str() == tool.node.name());
 
     let tool_state = match history.gateway {

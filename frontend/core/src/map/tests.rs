@@ -1,5 +1,4 @@
 use lessons::picture::Picture;
-use lessons::script::parse;
 
 use super::*;
 use crate::sweep;
@@ -8,7 +7,7 @@ use crate::test_logs::{COURSE, lesson};
 #[test]
 fn crashes_block_exactly_the_transfers_that_need_their_nodes() {
     let index = COURSE.lessons.iter().position(|it| it.entry.slug == "blast-radius").unwrap();
-    let script = parse(&COURSE.lessons[index].script).unwrap();
+    let script = COURSE.lessons[index].timed_script().unwrap();
     for variant in ["shared", "own"] {
         let picture = &COURSE.focus[index].step(variant, 1).unwrap().picture;
         let Some(Picture::Map(map)) = picture else { panic!("no map") };

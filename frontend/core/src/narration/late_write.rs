@@ -37,8 +37,9 @@ pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String>
             | TraceKind::LeaseRenewed { token: granted, expires_at_ms, clock_ms, .. }
                 if granted == token =>
             {
-                let ends_at_ms = event.at_ms + expires_at_ms.saturating_sub(*clock_ms);
-                return (ends_at_ms < write.at_ms).then(|| {
+                let ends_at_ms = log.time_ms(log.index_of_seq(event.seq)?)
+                    + expires_at_ms.saturating_sub(*clock_ms);
+                return (ends_at_ms <= log.time_at_node_ms(event, index)).then(|| {
                     "The lease had already expired, but a fence compares tokens, not clocks."
                         .to_owned()
                 });
@@ -51,7 +52,7 @@ pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String>
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::parse;
+    use lessons::script::parse_timed;
 
     use super::*;
     use crate::test_logs::play;
@@ -59,7 +60,7 @@ mod tests {
     fn last_write(steps: &str) -> Option<String> {
         let head = "clients A B\nlease orders\nresource ledger\nrules ledger guard=at_least\n\
                     step one \"One\"\n  A acquire orders ttl=1s\n";
-        let log = play(parse(&format!("{head}{steps}")).expect("a script"), "");
+        let log = play(parse_timed(&format!("{head}{steps}")).expect("a script"), "");
         let is_write = |index: &usize| {
             log.event(*index)
                 .is_some_and(|event| matches!(event.kind, TraceKind::WriteApplied { .. }))

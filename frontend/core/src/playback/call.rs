@@ -17,11 +17,12 @@ impl Snapshot {
         let Some(node) = event.request.as_ref().and_then(sender_of).map(NodeId::Client) else {
             return;
         };
+        let time_ms = self.clocks.time_ms(&event.node, event.at_ms);
         let is_new = self.client(&node).is_none();
         let client = self.client_mut(&node);
         client.is_untraced |= is_new;
         if client.is_untraced {
-            update_beliefs(&mut client.beliefs, event);
+            update_beliefs(&mut client.beliefs, event, time_ms);
             // An untraced client runs no script, so no step marker will set this.
             self.has_begun = true;
             self.spotlight.get_or_insert_with(|| event.clone());
@@ -30,12 +31,12 @@ impl Snapshot {
 }
 
 /// Updates a client's beliefs to match the object's response.
-fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent) {
+fn update_beliefs(beliefs: &mut Vec<Belief>, event: &TraceEvent, time_ms: u64) {
     if let TraceKind::ElectionStored { holder, since, lasts_ms, .. } = &event.kind {
         beliefs.retain(|belief| belief.lease != event.node);
         if let (Some(_), Ok(token)) = (holder, FencingToken::try_from(*since)) {
             let (lease, gained_ms) = (event.node.clone(), event.at_ms);
-            beliefs.push(Belief { lease, token, until_ms: gained_ms + lasts_ms, gained_ms });
+            beliefs.push(Belief { lease, token, until_ms: time_ms + lasts_ms, gained_ms });
         }
         return;
     }

@@ -19,6 +19,14 @@ impl Snapshot {
         let event = &entry.event;
         let index = self.cursor;
         self.cursor += 1;
+        self.skip_ms = self.clocks.observe(event);
+        if self.skip_ms.is_some() {
+            self.spotlight = Some(event.clone());
+        }
+        // A marker has no real timestamp, and changes nothing but its clock.
+        if event.kind.is_time_marker() {
+            return;
+        }
         self.at_ms = self.at_ms.max(event.at_ms);
         let begins_step = event.kind.step().is_some();
         self.has_begun |= begins_step || matches!(event.kind, TraceKind::RequestSent { .. });

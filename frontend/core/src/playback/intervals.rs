@@ -108,13 +108,14 @@ impl Intervals {
     /// Observes the event at `index`. `snapshot` already includes it.
     pub(super) fn observe(&mut self, index: usize, event: &TraceEvent, snapshot: &Snapshot) {
         self.expire_silently(index, snapshot);
-        if let Some((lease, token, expiry_ms)) = renewal(event)
+        let time_ms = snapshot.clocks.time_ms(&event.node, event.at_ms);
+        if let Some((lease, token, expiry_ms)) = renewal(event, time_ms)
             && let Some(renewed) = self.open_tenure(&event.node, lease, token)
         {
             renewed.term_ms.end = expiry_ms;
             return;
         }
-        let begun = begun_by(event);
+        let begun = begun_by(event, time_ms);
         self.open.retain(|position| {
             let interval = &mut self.all[*position];
             let is_ended = interval.node == event.node && ends(&event.kind, &interval.kind, &begun);
@@ -185,9 +186,9 @@ impl Intervals {
             else {
                 return true;
             };
-            let offset_ms = snapshot.object(&interval.node).map_or(0, |it| it.host.clock_offset_ms);
-            interval.has_expired_silently =
-                snapshot.at_ms.saturating_add_signed(offset_ms) >= expiry_ms;
+            interval.has_expired_silently = snapshot
+                .object(&interval.node)
+                .is_some_and(|object| snapshot.clock_ms(object, snapshot.at_ms) >= expiry_ms);
             interval.end = interval.has_expired_silently.then_some(index);
             interval.end.is_none()
         });
@@ -207,20 +208,20 @@ fn unreachable(event: &TraceEvent) -> Option<&NodeId> {
 }
 
 /// The Lease, the token and the new expiry, if `event` may extend a tenure.
-fn renewal(event: &TraceEvent) -> Option<(&str, u64, u64)> {
+fn renewal(event: &TraceEvent, time_ms: u64) -> Option<(&str, u64, u64)> {
     match &event.kind {
         TraceKind::LeaseRenewed { token, expires_at_ms, .. } => {
             Some(("", token.get(), *expires_at_ms))
         }
         TraceKind::ElectionStored { lease, holder: Some(_), since, lasts_ms, .. } => {
-            Some((lease, *since, event.at_ms + lasts_ms))
+            Some((lease, *since, time_ms + lasts_ms))
         }
         _ => None,
     }
 }
 
 /// The states that `event` puts its node in. The node may be in some of them already.
-fn begun_by(event: &TraceEvent) -> Vec<IntervalKind> {
+fn begun_by(event: &TraceEvent, time_ms: u64) -> Vec<IntervalKind> {
     let held = |holder: &str, token: u64, lease: &str, term_ms: Range<u64>| {
         let (holder, lease) = (holder.to_owned(), lease.to_owned());
         IntervalKind::Held(Tenure { holder, token, lease, term_ms })
@@ -239,7 +240,7 @@ fn begun_by(event: &TraceEvent) -> Vec<IntervalKind> {
             )
         }
         TraceKind::ElectionStored { lease, holder: Some(holder), since, lasts_ms, .. } => {
-            held(holder, *since, lease, event.at_ms..event.at_ms + lasts_ms)
+            held(holder, *since, lease, time_ms..time_ms + lasts_ms)
         }
         TraceKind::ClientPaused => IntervalKind::Paused,
         TraceKind::WorkBegun { .. } => IntervalKind::Busy,

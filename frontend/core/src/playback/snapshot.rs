@@ -1,12 +1,14 @@
 //! A lab's state at one position in its log.
 //!
-//! Times are Unix milliseconds in real time. Times from an object's skewed clock are corrected by
-//! its offset, so they can be compared with event timestamps.
+//! Times are Unix milliseconds, without any clock skew. A parameter `now_ms` is real time, and a
+//! held clock ignores it.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use protocol::apiserver::ApiServer;
-use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::held_time::HeldClocks;
+use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::rules::Preset;
 use protocol::server::LockServer;
 use protocol::trace::TraceEvent;
@@ -26,6 +28,9 @@ pub struct Snapshot {
     pub cursor: usize,
     /// The latest event timestamp. Never decreases.
     pub at_ms: u64,
+    pub clocks: HeldClocks,
+    /// The held time that the latest event has skipped, if any.
+    pub skip_ms: Option<Range<u64>>,
     /// The event to highlight.
     pub spotlight: Option<Arc<TraceEvent>>,
     /// Clients in the order in which they appeared.
@@ -56,6 +61,8 @@ impl Snapshot {
         Self {
             cursor: 0,
             at_ms: 0,
+            clocks: HeldClocks::default(),
+            skip_ms: None,
             spotlight: None,
             clients: Vec::new(),
             objects: Vec::new(),
@@ -70,9 +77,33 @@ impl Snapshot {
         }
     }
 
-    /// The lease authorities.
-    pub fn leases(&self) -> impl Iterator<Item = &Lease> {
-        self.objects.iter().filter_map(|object| as_lease(object))
+    /// Whether the run holds its clocks.
+    pub fn holds_time(&self) -> bool {
+        self.clocks.run_ms().is_some()
+    }
+
+    /// The state when the latest event's skip has reached `held_ms`. The run logs a skip before it
+    /// advances its objects, so their locks are still there to drain.
+    pub fn during_skip(&self, held_ms: u64) -> Option<Self> {
+        let is_runs = self.spotlight.as_ref()?.node == NodeId::Lab;
+        let skip_ms = self.skip_ms.as_ref().filter(|_| is_runs)?;
+        let mut during = self.clone();
+        during.clocks.set_all(held_ms.clamp(skip_ms.start, skip_ms.end));
+        Some(during)
+    }
+
+    /// What the object's own clock reads, with its skew.
+    pub(crate) fn clock_ms(&self, object: &Object, now_ms: u64) -> u64 {
+        self.clocks.time_ms(&object.node, now_ms).saturating_add_signed(object.host.clock_offset_ms)
+    }
+
+    /// The client whose grant of this lease has not expired.
+    pub(crate) fn holder_of(&self, lease: &NodeId, now_ms: u64) -> Option<&Label> {
+        self.lease(lease)?.holder_at(self.clocks.time_ms(lease, now_ms))
+    }
+
+    pub(crate) fn holds(&self, client: &NodeId, lease: &NodeId, now_ms: u64) -> bool {
+        self.holder_of(lease, now_ms).is_some_and(|holder| holder.as_str() == client.name())
     }
 
     /// The object with this node.
@@ -147,17 +178,17 @@ impl Snapshot {
             // An API server grants nothing. A candidate leads while the Lease object names it and
             // its last renewal has not expired.
             let leads = server.leads(client.name(), belief.token.get());
-            return leads && now_ms <= belief.until_ms;
+            return leads && self.clocks.time_ms(client, now_ms) < belief.until_ms;
         }
         self.lease(&belief.lease).is_some_and(|lease| {
-            lease.token == belief.token.get() && lease.is_held_by(client.name(), now_ms)
+            lease.token == belief.token.get() && self.holds(client, &belief.lease, now_ms)
         })
     }
 
     /// Whether a majority of the lock servers still hold this value, each by its own clock.
     pub fn has_majority(&self, majority: &Majority, now_ms: u64) -> bool {
         let holds = |object: &&Arc<Object>| {
-            let clock_ms = now_ms.saturating_add_signed(object.host.clock_offset_ms);
+            let clock_ms = self.clock_ms(object, now_ms);
             let record = object.record_of::<LockServer>();
             let held = record.and_then(|record| record.held_at(clock_ms));
             held.is_some_and(|held| held.value == majority.value)
@@ -165,16 +196,19 @@ impl Snapshot {
         self.objects.iter().filter(holds).count() as u64 * 2 > majority.n_servers
     }
 
-    /// When the next lease or lock server's lock expires after `now_ms`.
+    /// When the next lease or lock server's lock expires after `now_ms`, by a real clock.
     pub fn next_expiry_ms(&self, now_ms: u64) -> Option<u64> {
-        let leases =
-            self.leases().filter(|lease| lease.holder.is_some()).map(|it| it.expires_at_ms);
-        let locks = self.objects.iter().filter_map(|object| {
+        let real =
+            || self.objects.iter().filter(|object| self.clocks.held_ms(&object.node).is_none());
+        let leases = real().filter_map(|object| as_lease(object));
+        let leases = leases.filter(|lease| lease.holder.is_some()).map(|it| it.expires_at_ms);
+        let locks = real().filter_map(|object| {
             let held = object.record_of::<LockServer>()?.held.as_ref()?;
             Some(held.expires_at_ms.saturating_add_signed(-object.host.clock_offset_ms))
         });
         // An API server expires nothing: a leader's term ends by its own deadline.
-        let beliefs = self.clients.iter().flat_map(|client| &client.beliefs);
+        let beliefs =
+            self.clients.iter().filter(|_| !self.holds_time()).flat_map(|client| &client.beliefs);
         let terms = beliefs.filter(|it| it.lease.object_kind() == Some(ObjectKind::Apiserver));
         leases
             .chain(locks)

@@ -37,8 +37,9 @@ impl Playback {
             introduced.extend(spans.flat_map(|span| &span.involved).chain(&involved).cloned());
             keep_scenario(snapshot, &self.checkpoints[0], scenario, &introduced);
         }
-        match position.map(|it| &scripted[it]).filter(|it| it.hides_timers && experiment.is_none())
-        {
+        // A held clock does not show how fast the learner reads, so there is nothing to hide.
+        let may_hide = experiment.is_none() && !snapshot.holds_time();
+        match position.map(|it| &scripted[it]).filter(|it| it.hides_timers && may_hide) {
             Some(open) if open.shows_clocks => snapshot.emphasis.hides_timers = true,
             Some(_) => snapshot.hide_timers(),
             None => {}

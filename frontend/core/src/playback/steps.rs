@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lessons::focus::{add_involved, is_command, is_timer};
+use lessons::focus::{add_involved, is_command};
 use lessons::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -103,12 +103,12 @@ impl Playback {
     pub(crate) fn end_before_timers(&self, events: Range<usize>) -> usize {
         let event = |index: usize| self.entries[index].event.as_ref();
         let is_foreground = |index: &usize| {
-            let is_restart_by_alarm = self.event(index + 1).is_some_and(is_timer)
+            let is_restart_by_alarm = self.is_real_timer(index + 1)
                 && matches!(event(*index).kind, TraceKind::Restarted { .. });
             event(*index).node.is_client() || is_command(event(*index)) && !is_restart_by_alarm
         };
         let last = events.clone().rfind(is_foreground).unwrap_or(events.start);
-        (last..events.end).find(|index| is_timer(event(*index))).unwrap_or(events.end)
+        (last..events.end).find(|index| self.is_real_timer(*index)).unwrap_or(events.end)
     }
 
     /// The steps that have begun before `cursor`.
@@ -127,7 +127,9 @@ impl Playback {
     /// The events from the last command before `cursor`. Requests that were sent together count as
     /// one command.
     pub fn latest_action(&self, cursor: usize) -> Range<usize> {
-        let is_command_at = |index: &usize| self.event(*index).is_some_and(is_command);
+        let is_command_at = |index: &usize| {
+            self.event(*index).is_some_and(is_command) || self.skipped_ms(*index).is_some()
+        };
         let recent = cursor.saturating_sub(ACTION_EVENTS_MAX)..cursor;
         let last = recent.clone().rfind(is_command_at).unwrap_or(recent.start);
         (recent.start..last).rev().take_while(is_command_at).last().unwrap_or(last)..cursor

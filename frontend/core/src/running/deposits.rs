@@ -18,12 +18,11 @@ use super::player::Plan;
 use super::system::{Effect, Model, Repeat};
 use super::{Actor, Design, Gap, Guard, Move};
 use crate::playback::Code;
-use crate::program::{Call, Line, Program, Response, Target};
+use crate::program::watchdog::PERIOD_MS;
+use crate::program::{Call, LONG_PAUSE, Line, Program, Response, TTL_MS, Target};
 
 const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
 pub(super) const AMOUNTS: [i64; 2] = [5, 20];
-/// Outlasts the longest program at the page's pace, and is still short enough to wait for.
-const TTL_MS: u64 = 6_000;
 
 #[derive(Clone, Debug)]
 pub(super) struct Deposits {
@@ -34,8 +33,8 @@ pub(super) struct Deposits {
     balance: i64,
     /// The lock's holder, according to the lock service.
     holder: Option<Actor>,
-    /// The TTL of the latest grant, which the runner lengthens on a slow connection.
-    ttl_ms: u64,
+    /// What is left of the holder's TTL.
+    left_ms: u64,
     /// The client that runs next if both can.
     turn: Actor,
     /// The lines that have run since the lock was granted or renewed.
@@ -69,7 +68,7 @@ struct Story {
     cues: Vec<Cue>,
     /// Each fault, with its gap if it is a pause.
     faults: Vec<Option<Gap>>,
-    /// The client whose lock expired although it was not paused.
+    /// The client whose lock expired although it was not paused, as when it waits for a crashed ledger.
     lapse: Option<Actor>,
     /// The client whose lock last expired.
     expired: Option<Actor>,
@@ -139,7 +138,7 @@ impl Deposits {
             conditions: Conditions::default(),
             balance,
             holder: None,
-            ttl_ms: TTL_MS,
+            left_ms: 0,
             turn: Actor::A,
             n_unrenewed: 0,
             story: Story { opening_balance: balance, ..Story::default() },
@@ -157,6 +156,11 @@ impl Deposits {
 
     fn client(&self, actor: Actor) -> &Client {
         &self.clients[actor.index()]
+    }
+
+    /// Whether the client is in the middle of a call, and not paused.
+    fn is_working(&self, actor: Actor) -> bool {
+        self.client(actor).call.position() > 0 && !self.conditions.is_halted(actor)
     }
 
     /// The Durable Objects. A partition cuts a client off from the first.
@@ -207,7 +211,7 @@ impl Deposits {
         let blocked = |safeguard| Some(Verdict::Blocked(actor, safeguard));
         match event {
             LeaseGranted { ttl_ms, .. } => {
-                (self.holder, self.ttl_ms, self.n_unrenewed) = (Some(actor), *ttl_ms, 0);
+                (self.holder, self.left_ms, self.n_unrenewed) = (Some(actor), *ttl_ms, 0);
                 None
             }
             LeaseReleased { .. } => {
@@ -238,10 +242,23 @@ impl Deposits {
         (lost != 0 || is_repeat).then_some(Verdict::Damage(damage))
     }
 
+    /// Whether the client's watchdog fires again before its lock expires.
+    fn has_timer_ahead(&self, actor: Actor) -> bool {
+        self.holder == Some(actor) && self.allows(Move::Renew(actor)) && self.left_ms > PERIOD_MS
+    }
+
+    fn renew(&mut self, actor: Actor, effect: Effect<'_>) {
+        self.n_unrenewed = 0;
+        if effect.outcome.map(Response::from) == Some(Response::Accepted) {
+            self.left_ms = TTL_MS;
+        } else if self.has_timer_ahead(actor) {
+            self.left_ms -= PERIOD_MS;
+        }
+    }
+
     fn expire(&mut self) {
         let Some(holder) = self.holder.take().filter(|_| !self.is_damaged()) else { return };
-        let client = self.client(holder);
-        let is_lapse = client.call.position() > 0 && !self.conditions.is_halted(holder);
+        let is_lapse = self.is_working(holder);
         self.story.expired = Some(holder);
         if is_lapse {
             // Only a pause can repeat this in a replay.
@@ -321,7 +338,13 @@ impl Model for Deposits {
                 let fault = loses.then(|| format!("drop reply to {actor}"));
                 fault.into_iter().chain(client.call.request()).collect()
             }
-            Move::Renew(actor) => self.client(actor).call.renewal().into_iter().collect(),
+            Move::Renew(actor) => {
+                let wait = self.has_timer_ahead(actor).then(|| format!("wait {PERIOD_MS}ms"));
+                wait.into_iter().chain(self.client(actor).call.renewal()).collect()
+            }
+            Move::Expire if self.holder.is_some_and(|it| self.conditions.is_halted(it)) => {
+                vec![LONG_PAUSE.to_owned()]
+            }
             Move::Expire => vec!["wait until lock expires".to_owned()],
             Move::Halt(actor) if actor.is_client() => vec![format!("pause {actor}")],
             Move::Recover(actor) if actor.is_client() => vec![format!("resume {actor}")],
@@ -343,11 +366,11 @@ impl Model for Deposits {
             self.story = Story { opening_balance, ..Story::default() };
         }
         self.conditions.apply(done);
-        // The lock can expire while the learner is reading a verdict.
+        // In a saved record, the lock can expire after the verdict.
         let mut verdict = self.verdict.filter(|it| done == Move::Expire && *it != Verdict::Stalled);
         match done {
             Move::Run(actor) => verdict = self.run_line(actor, effect),
-            Move::Renew(_) => self.n_unrenewed = 0,
+            Move::Renew(actor) => self.renew(actor, effect),
             Move::Expire => self.expire(),
             Move::Recover(actor) | Move::Heal(actor) => self.repair(done, actor),
             fault => self.note_fault(fault),

@@ -161,8 +161,8 @@ impl Player {
         }
     }
 
-    /// The move to make now. Call [`Self::finish`] once it is done. An expiry or a timeout takes
-    /// time, and is returned again until it has happened.
+    /// The move to make now. Call [`Self::finish`] once it is done. A vote timeout takes time, and
+    /// is returned again until it has happened.
     pub fn next(&mut self, system: &System) -> Option<Move> {
         while let Some(&pressed) = self.pressed.front() {
             if system.allows(pressed) {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::Runner;
-use lessons::script::{Command, Script, parse, parse_command};
+use lessons::script::{Command, TimedScript, parse_command, parse_timed};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
@@ -32,7 +32,8 @@ pub struct Run<D> {
 impl<D: Driver + 'static> Run<D> {
     /// Sets up an empty lab, and performs the moves of `record`.
     pub async fn start(record: &Record, driver: Rc<D>) -> Result<Self, String> {
-        let mut runner = Runner::new(record.design.script(record.balance), Rc::clone(&driver));
+        let mut runner =
+            Runner::timed(record.design.script(record.balance), "", Rc::clone(&driver));
         runner.run_step().await.map_err(|error| error.problem)?;
         let system = System::at_start_of(record);
         let mut run =
@@ -53,13 +54,11 @@ impl<D: Driver + 'static> Run<D> {
         log.events().next_back().is_some_and(|last| last.seq > self.seq)
     }
 
-    /// Records what has happened without a move, and returns whether the lock has expired.
-    pub async fn catch_up(&mut self) -> Result<bool, String> {
-        let has_expired = self.read_log().await?.iter().any(is_expiry);
-        if has_expired {
-            self.record_expiry();
-        }
-        Ok(has_expired)
+    /// Reads what has happened without a move.
+    pub async fn catch_up(&mut self) -> Result<(), String> {
+        let events = self.read_log().await?;
+        self.system.has_diverged |= events.iter().any(|event| event.kind.is_time_marker());
+        Ok(())
     }
 
     /// Logs the response to an open request as soon as it arrives. It is cancel safe.
@@ -76,57 +75,35 @@ impl<D: Driver + 'static> Run<D> {
         if let Some(object) = object.filter(|it| !self.runner.script().cast.objects.contains(it)) {
             self.runner.declare(object, RulesUpdate::default()).await?;
         }
-        let (mut lines, mut outcome) = (Vec::new(), None);
+        let mut outcome = None;
         for command in self.system.model().commands(next) {
-            outcome = self.execute(command, &mut lines).await?;
+            outcome = self.execute(command).await?;
         }
         let events = self.read_log().await?;
-        // The lock can expire during any move. A replay must see it on the same side of a request.
-        let expiry = events.iter().position(is_expiry).filter(|_| next != Move::Expire);
-        let is_expiry_first = expiry.map(|index| {
-            events[index..].iter().any(|it| it.node == events[index].node && it.request.is_some())
-        });
-        if is_expiry_first == Some(true) {
-            self.record_expiry();
-        }
         let effect = Effect { outcome: outcome.as_ref(), events: &events };
         if let Some(command) = self.system.apply(next, effect) {
-            self.execute(command, &mut lines).await?;
-        }
-        self.lines.append(&mut lines);
-        if is_expiry_first == Some(false) {
-            self.record_expiry();
+            self.execute(command).await?;
         }
         Ok(())
     }
 
     /// An ordinary script that repeats the run, and asserts each response.
-    pub fn script(&self) -> Script {
+    pub fn script(&self) -> TimedScript {
         let Record { design, balance, .. } = self.system.record;
-        let head = Script { cast: self.runner.script().cast.clone(), ..design.script(balance) };
-        parse(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
+        let mut head = design.script(balance);
+        head.cast.clone_from(&self.runner.script().cast);
+        parse_timed(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
     }
 
-    fn record_expiry(&mut self) {
-        if self.system.allows(Move::Expire) {
-            self.lines.extend(self.system.model().commands(Move::Expire));
-            self.system.apply(Move::Expire, Effect::default());
-        }
-    }
-
-    async fn execute(
-        &mut self,
-        text: String,
-        lines: &mut Vec<String>,
-    ) -> Result<Option<Outcome>, String> {
+    async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
         let command = parse_command(&self.runner.script().cast, &text).map_err(|it| it.problem)?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
         let is_request = matches!(command, Command::Act { .. });
         let report = self.runner.perform(command).await.map_err(|error| error.problem)?;
         report.accepted().map_err(|error| error.problem)?;
         let outcome = report.outcome.filter(|_| is_request);
-        lines.push(text);
-        lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
+        self.lines.push(text);
+        self.lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
         Ok(outcome)
     }
 
@@ -142,10 +119,6 @@ impl<D: Driver + 'static> Run<D> {
         }
         Ok(events)
     }
-}
-
-fn is_expiry(event: &TraceEvent) -> bool {
-    matches!(event.kind, TraceKind::LeaseExpired { .. })
 }
 
 impl Run<SimDriver> {

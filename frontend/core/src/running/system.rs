@@ -28,7 +28,7 @@ pub(super) enum State {
 }
 
 /// What a move did.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(super) struct Effect<'a> {
     /// The response to its last request.
     pub outcome: Option<&'a Outcome>,
@@ -90,9 +90,14 @@ impl System {
         }
     }
 
-    /// A lock can expire before and after the last move, so two places stay free.
+    /// A saved record can have an expiry before and after its last move, so two places stay free.
     pub(super) fn is_full(&self) -> bool {
         self.record.moves.len() + 2 >= MOVES_MAX
+    }
+
+    /// Whether a deposit or a transfer is under way, with no fault to keep it from finishing.
+    pub fn is_mid_round(&self) -> bool {
+        self.model().conditions().is_clear() && self.model().balance_at_rest().is_none()
     }
 
     /// Whether only a new run can follow.

@@ -202,12 +202,14 @@ impl<'a> Context<'a, '_> {
                 self.responses_to(trip).all(is_own).then(|| row(index, true, tone, End::Arrived))
             }
             (Some((index, None)), None) => {
-                let handled_ms = self.log.at(trip.result.unwrap_or(index)).at_ms;
-                let is_slow = self.log.at(index).at_ms >= handled_ms + SLOW_RESPONSE_MS;
+                let handled_ms = self.log.time_ms(trip.result.unwrap_or(index));
+                let took_ms = self.log.time_ms(index).saturating_sub(handled_ms);
+                let is_slow = took_ms >= SLOW_RESPONSE_MS;
                 let is_worth_a_row = trip.message.operation == "run"
                     || is_slow && trip.result.is_some_and(|result| is_grant(self.log.at(result)));
                 is_worth_a_row.then(|| Row {
                     index: self.sent_before_crash(trip, index).unwrap_or(index),
+                    took_ms: (trip.message.operation != "run").then_some(took_ms),
                     ..row(index, false, Tone::Plain, End::Arrived)
                 })
             }

@@ -16,7 +16,7 @@ pub(super) fn add(log: &Playback, snapshot: &Snapshot, rows: &mut [Row<'_>]) {
         let Some(end) = interval.end.filter(|end| (first..snapshot.cursor).contains(end)) else {
             continue;
         };
-        let elapsed_ms = log.at(end).at_ms.saturating_sub(log.at(interval.start).at_ms);
+        let elapsed_ms = log.time_ms(end).saturating_sub(log.time_ms(interval.start));
         // An object can notice an expiry long after it.
         let took_ms =
             interval.tenure().map_or(elapsed_ms, |tenure| elapsed_ms.min(tenure.term_ms()));
@@ -47,6 +47,6 @@ fn ends(row: &Row<'_>, interval: &Interval, end: usize) -> bool {
                         _ => false,
                     }
             }
-            Content::Gap(_) => false,
+            Content::Gap(_) | Content::Skip(_) => false,
         }
 }

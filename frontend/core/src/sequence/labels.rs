@@ -26,7 +26,15 @@ pub fn label(rows: &[Row<'_>], position: usize, snapshot: &Snapshot) -> String {
         let n_before = is_meant(&row).then(|| rows[..position].iter().filter(is_meant).count())?;
         own.labels.get(n_before).filter(|label| !label.is_empty())
     });
-    authored.cloned().unwrap_or_else(|| derived(row, snapshot))
+    let label = authored.cloned().unwrap_or_else(|| derived(row, snapshot));
+    match row.skipped_ms {
+        Some(ms) => format!("{} · {label}", skipped(ms)),
+        None => label,
+    }
+}
+
+fn skipped(ms: u64) -> String {
+    format!("{} skipped", round_span(ms))
 }
 
 /// A label for a reader who does not see its lifelines: `A to ledger: write $95`.
@@ -45,7 +53,7 @@ pub(crate) fn with_names(row: &Row<'_>, label: &str, names: &Names) -> String {
             format!("{from} to {to}: {label}{}", took.unwrap_or_default())
         }
         Content::Note(nodes, _) => format!("{}: {label}", list(nodes.iter().collect())),
-        Content::Gap(_) => label.to_owned(),
+        Content::Gap(_) | Content::Skip(_) => label.to_owned(),
     }
 }
 
@@ -63,14 +71,16 @@ fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {
 
 fn derived(row: &Row<'_>, snapshot: &Snapshot) -> String {
     let label = match &row.content {
-        Content::Arrow(arrow) if arrow.part == Part::Response => response(arrow),
+        Content::Arrow(arrow) if arrow.part == Part::Response => response(arrow, row.took_ms),
         Content::Arrow(arrow) if row.is_stale_write() => request(arrow, snapshot) + " (stale)",
         Content::Arrow(arrow) => request(arrow, snapshot),
         Content::Note(nodes, note) => {
-            let after = row.took_ms.map(|ms| format!(" after {}", round_span(ms)));
+            let took_ms = row.took_ms.filter(|ms| Some(*ms) != row.skipped_ms);
+            let after = took_ms.map(|ms| format!(" after {}", round_span(ms)));
             note_label(nodes, note, snapshot) + &after.unwrap_or_default()
         }
         Content::Gap(ms) => format!("{} later", round_span(*ms)),
+        Content::Skip(ms) => skipped(*ms),
     };
     if row.n_times > 1 { format!("{label} ×{}", row.n_times) } else { label }
 }
@@ -166,7 +176,7 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
     Some(format!(": {text}"))
 }
 
-fn response(Arrow { call, legs, .. }: &Arrow<'_>) -> String {
+fn response(Arrow { call, legs, .. }: &Arrow<'_>, took_ms: Option<u64>) -> String {
     let rejection = legs[0].result.filter(|result| needs_own_response(&result.kind));
     let label = match (legs[0].end, rejection, call.response.map(|response| &response.kind)) {
         (End::Lost(Loss::Dropped), ..) => "response is lost".to_owned(),
@@ -181,13 +191,7 @@ fn response(Arrow { call, legs, .. }: &Arrow<'_>) -> String {
         (.., Some(TraceKind::ReplyReceived { outcome, .. })) if call.operation == "run" => {
             outcome.replace('_', " ")
         }
-        _ => {
-            let took_ms = call
-                .response
-                .zip(legs[0].result)
-                .map_or(0, |(end, start)| end.at_ms.saturating_sub(start.at_ms));
-            format!("the response takes {}", round_span(took_ms))
-        }
+        _ => format!("the response takes {}", round_span(took_ms.unwrap_or(0))),
     };
     if legs.len() > 1 { format!("{label} ×{}", legs.len()) } else { label }
 }

@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member};
+use super::{Arrow, Content, End, Leg, Note, Part, Row, is_quorum_member, skips};
 use crate::playback::{Playback, Snapshot, Tone};
 
 /// A shorter wait gets no row.
@@ -28,9 +28,11 @@ pub(super) fn merged<'a>(
         may_interleave,
     );
     put_restarts_first(&mut rows);
+    skips::join_results(log, snapshot, &mut rows);
     let rows = join(rows, |earlier, row| step_of(earlier) == step_of(row), join_repeat, is_polling);
     let rows = join_inquiries(rows, step_of);
-    let has_gaps = !snapshot.emphasis.hides_timers && !snapshot.emphasis.is_paced;
+    let has_gaps =
+        !snapshot.emphasis.hides_timers && !snapshot.emphasis.is_paced && !snapshot.holds_time();
     if has_gaps { with_gaps(log, rows, step_of) } else { rows }
 }
 
@@ -251,7 +253,7 @@ fn join_repeat<'a>(earlier: &mut Row<'a>, row: &Row<'a>) -> bool {
 }
 
 fn is_repeat(earlier: &Row<'_>, row: &Row<'_>) -> bool {
-    (earlier.is_news, earlier.tone) == (row.is_news, row.tone)
+    (earlier.is_news, earlier.tone, earlier.skipped_ms) == (row.is_news, row.tone, row.skipped_ms)
         && earlier.nodes() == row.nodes()
         && match (&earlier.content, &row.content) {
             (Content::Arrow(a), Content::Arrow(b)) => {
@@ -283,7 +285,7 @@ fn with_gaps<'a>(
     let mut all: Vec<Row<'a>> = Vec::new();
     let mut last_ms = 0;
     for row in rows {
-        let waited_ms = log.at(row.index).at_ms.saturating_sub(last_ms);
+        let waited_ms = log.elapsed_ms(row.index).saturating_sub(last_ms);
         let is_same_step = all.last().is_some_and(|last| step_of(last) == step_of(&row));
         if waited_ms >= GAP_MIN_MS && is_same_step && row.took_ms.is_none() {
             let gap = Row::new(row.index, false, Tone::Plain, Content::Gap(waited_ms));
@@ -291,7 +293,7 @@ fn with_gaps<'a>(
         }
         // A row that repeats fills the time up to its last repetition.
         let last = if row.n_times > 1 { row.events.iter().max() } else { None };
-        last_ms = last_ms.max(log.at(*last.unwrap_or(&row.index)).at_ms);
+        last_ms = last_ms.max(log.elapsed_ms(*last.unwrap_or(&row.index)));
         all.push(row);
     }
     all

@@ -89,6 +89,9 @@ fn damage<'a>(index: usize, shown: Consequence) -> Row<'a> {
 impl<'a> Context<'a, '_> {
     fn of_event(&self, index: usize) -> Option<Row<'a>> {
         use TraceKind::*;
+        if let Some(ms) = self.log.skipped_ms(index) {
+            return Some(Row::new(index, false, Tone::Plain, Content::Skip(ms)));
+        }
         let event = self.log.at(index);
         let trip = self.trips.get(&index);
         let is_result = trip.is_some_and(|trip| trip.result == Some(index));

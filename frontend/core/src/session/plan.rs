@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lessons::focus::Focus;
 use lessons::goal::{self, Goal};
 use lessons::lesson::Lesson;
-use lessons::script::{Command, ObjectCommand, Predict, Script, Step};
+use lessons::script::{Command, ObjectCommand, Predict, Step, TimedScript};
 use lessons::short::is_short;
 use protocol::control::OutboxAction;
 
@@ -16,7 +16,7 @@ use super::record::{NO_GUESS, Position};
 /// A script, and how it is presented. Steps count from 1 within a variant.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    pub script: Arc<Script>,
+    pub script: Arc<TimedScript>,
     /// Set if the script is a lesson with two parts.
     pub outline: Option<Outline>,
     /// The lesson's slug, or `None` for a scenario.
@@ -28,7 +28,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    pub fn of_scenario(script: Script) -> Self {
+    pub fn of_scenario(script: TimedScript) -> Self {
         Self {
             script: Arc::new(script),
             outline: None,
@@ -38,7 +38,7 @@ impl Plan {
         }
     }
 
-    pub fn of_lesson(script: Script, lesson: &Lesson) -> Self {
+    pub fn of_lesson(script: TimedScript, lesson: &Lesson) -> Self {
         let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
         let repairs = questions.filter(|question| question.is_repair()).filter_map(|question| {
             Some((question.id.clone(), question.options.iter().position(|option| option.right)?))
@@ -52,7 +52,7 @@ impl Plan {
     }
 
     /// The plan of a lesson in which each goal is one step. Changes `lesson` and `focus` to match.
-    pub fn with_goals(mut script: Script, lesson: &mut Lesson, focus: &mut Focus) -> Self {
+    pub fn with_goals(mut script: TimedScript, lesson: &mut Lesson, focus: &mut Focus) -> Self {
         goal::merge_steps(&focus.goals, &mut script, lesson);
         goal::merge_focus(focus);
         Self { goals: focus.goals.as_slice().into(), ..Self::of_lesson(script, lesson) }

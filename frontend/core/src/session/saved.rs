@@ -107,8 +107,17 @@ fn renumber(place: &Place, plan: &Plan, step: usize) -> usize {
     former_names::current_position(step, &former, &plan.step_ids(variant))
 }
 
+/// A room's `step` in today's script, if its lab ran another script and has to be replaced.
+pub fn migrated_step(log: &[TraceEvent], plan: &Plan, variant: &str, step: usize) -> Option<usize> {
+    if is_from_earlier_script(log, plan, variant) {
+        return Some(renumber_by_log(log, plan, variant, step));
+    }
+    let lacks_held_time = plan.script.holds_time && !log.iter().any(|it| it.kind.is_time_marker());
+    lacks_held_time.then_some(step)
+}
+
 /// Like [`renumber`], for a room, which saves no step IDs. Its `log` has those that have run.
-pub fn renumber_by_log(log: &[TraceEvent], plan: &Plan, variant: &str, step: usize) -> usize {
+fn renumber_by_log(log: &[TraceEvent], plan: &Plan, variant: &str, step: usize) -> usize {
     let logged = logged_steps(log, plan);
     let listed = plan.lesson.as_deref().and_then(|slug| former_names::former_steps(slug, variant));
     let current = plan.step_ids(variant);
@@ -120,7 +129,7 @@ pub fn renumber_by_log(log: &[TraceEvent], plan: &Plan, variant: &str, step: usi
 }
 
 /// Whether a lesson's `log` has other steps than today's script.
-pub fn is_from_earlier_script(log: &[TraceEvent], plan: &Plan, variant: &str) -> bool {
+fn is_from_earlier_script(log: &[TraceEvent], plan: &Plan, variant: &str) -> bool {
     !plan.step_ids(variant).starts_with(&logged_steps(log, plan))
 }
 

@@ -8,7 +8,7 @@ mod facts;
 pub(super) mod released;
 
 use lessons::focus::StepFocus;
-use lessons::script::{ClientCommand, Command, MessageFault, ObjectCommand, Script};
+use lessons::script::{ClientCommand, Command, MessageFault, ObjectCommand, TimedScript};
 use protocol::ids::ObjectKind;
 use protocol::object::Request;
 use protocol::rules::RuleValue;
@@ -64,7 +64,7 @@ impl LockScenario {
     };
 
     /// Reads the settings from a script. The caller checks that they generate it.
-    pub(super) fn guess(script: &Script) -> Option<Self> {
+    pub(super) fn guess(script: &TimedScript) -> Option<Self> {
         let (pause_s, amounts) = (first_wait_s(script)?, Amounts::guess(script)?);
         let mut scenario = Self { amounts, pause_s, ..Self::REDIS };
         match script.cast.objects.first()?.object_kind()? {

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use lessons::client::Outcome;
-use lessons::script::{Declarations, Script, parse, parse_command};
+use lessons::script::{Declarations, TimedScript, parse_command, parse_timed};
 use protocol::trace::TraceEvent;
 
 use crate::playback::Playback;
@@ -13,7 +13,7 @@ use crate::simulation::Simulation;
 pub(super) const START_MS: u64 = 1_000_000;
 
 /// The log of the script's default variant. `None` if a command or an assertion fails.
-pub fn simulate(script: &Script) -> Option<Playback> {
+pub fn simulate(script: &TimedScript) -> Option<Playback> {
     let mut simulation = Simulation::new(script.clone(), START_MS);
     let steps = simulation.run_to_end().ok()?;
     steps.iter().all(|step| step.is_as_expected()).then(|| simulation.playback())
@@ -29,7 +29,7 @@ pub(super) struct ScriptWriter {
 impl ScriptWriter {
     /// `head` is a script that ends with a `step` line.
     pub(super) fn new(head: String) -> Result<Self, String> {
-        let script = parse(&head).map_err(|error| error.to_string())?;
+        let script = parse_timed(&head).map_err(|error| error.to_string())?;
         Ok(Self { text: head + "\n", simulation: Simulation::new(script, START_MS) })
     }
 
@@ -58,9 +58,9 @@ impl ScriptWriter {
         self.simulation.has_logged(matches)
     }
 
-    pub(super) fn finish(self) -> Result<Script, String> {
+    pub(super) fn finish(self) -> Result<TimedScript, String> {
         // Line numbers in errors refer to the script as the editor prints it.
-        let script = parse(&self.text).and_then(|script| parse(&script.to_string()));
+        let script = parse_timed(&self.text).and_then(|script| parse_timed(&script.to_string()));
         script.map_err(|error| error.to_string())
     }
 }

@@ -3,7 +3,7 @@
 mod caption;
 
 use lessons::focus::StepFocus;
-use lessons::script::{ClientCommand, Command, ObjectCommand, Script};
+use lessons::script::{ClientCommand, Command, ObjectCommand, TimedScript};
 use protocol::ids::ObjectKind;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use protocol::transaction::Decision;
@@ -52,7 +52,7 @@ impl TransferScenario {
     };
 
     /// Reads the settings from a script. The caller checks that they generate it.
-    pub(super) fn guess(script: &Script) -> Option<Self> {
+    pub(super) fn guess(script: &TimedScript) -> Option<Self> {
         let spends_again = script.cast.of_kind(ObjectKind::Transaction).count() > 1;
         let mut scenario =
             Self { downtime_s: first_wait_s(script)?, spends_again, ..Self::DEFAULT };
@@ -71,7 +71,7 @@ impl TransferScenario {
         Some(scenario)
     }
 
-    pub(super) fn script(self) -> Result<Script, String> {
+    pub(super) fn script(self) -> Result<TimedScript, String> {
         let Self { amount, crash_point, downtime_s, spends_again, reserves } = self;
         let mut script = ScriptWriter::new(format!(
             "title \"A transfer whose coordinator crashes\"\nclients App\naccount alice bob\n\

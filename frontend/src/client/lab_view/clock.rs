@@ -2,7 +2,7 @@
 //!
 //! It shows the lab's current time when the cursor is at the latest event, and the current event's
 //! timestamp during playback. After playback it catches up smoothly. With reduced motion, it ticks
-//! instead of animating.
+//! instead of animating. A held clock moves only while the cursor is on a skip.
 //!
 //! Invariant: animation frames are requested only while the diagram depends on the time.
 
@@ -16,6 +16,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::Closure;
 
 use super::LabView;
+use crate::browser::clock::uptime_ms;
 use crate::browser::screen::prefers_reduced_motion;
 
 /// The fraction of the lag recovered per frame.
@@ -35,11 +36,13 @@ pub struct Time {
     /// The Unix time.
     pub(crate) now_ms: u64,
     pub(crate) is_running: bool,
+    /// The held time that a skip has reached. Any time outside the skip stands for its nearer end.
+    pub(crate) skipped_to_ms: u64,
 }
 
 impl Time {
     pub(crate) fn still(now_ms: u64) -> Self {
-        Self { now_ms, is_running: false }
+        Self { now_ms, is_running: false, skipped_to_ms: 0 }
     }
 }
 
@@ -50,11 +53,28 @@ pub(crate) fn diagram_clock(
     is_frozen: Signal<bool>,
 ) -> Signal<Time> {
     let shown = RwSignal::new(Time::still(0));
-    let show = move |now_ms: f64| shown.try_set(Time { now_ms: now_ms as u64, is_running: true });
+    let show =
+        move |now_ms: f64| shown.try_set(Time { is_running: true, ..Time::still(now_ms as u64) });
     let frame = Rc::new(Frame::default());
     let holder = StoredValue::new_local(Rc::clone(&frame));
+    // The cursor of the latest tick, and when it was first shown.
+    let arrival = Cell::new((0, 0.0));
     let tick = move || {
         let snapshot = snapshot.try_get_untracked()?;
+        if arrival.get().0 != snapshot.cursor {
+            arrival.set((snapshot.cursor, uptime_ms()));
+        }
+        if let Some(skip_ms) = &snapshot.skip_ms {
+            let drain_ms = lab_view.playback.try_read_untracked()?.drain_ms(snapshot.cursor - 1)?;
+            let share = match prefers_reduced_motion() {
+                true => 1.0,
+                false => (uptime_ms() - arrival.get().1) / drain_ms as f64,
+            };
+            let skipped_to_ms =
+                skip_ms.start + (share * (skip_ms.end - skip_ms.start) as f64) as u64;
+            shown.try_set(Time { skipped_to_ms, ..Time::still(snapshot.at_ms) });
+            return Some(if share < 1.0 { Redraw::NextFrame } else { Redraw::Never });
+        }
         let at_ms = snapshot.at_ms as f64;
         // A recording has no live clock.
         let is_now = lab_view.driver().is_some()
@@ -108,7 +128,9 @@ enum Redraw {
 fn next_redraw(snapshot: &Snapshot, now_ms: f64) -> Redraw {
     match snapshot.next_expiry_ms(now_ms as u64) {
         Some(expiry_ms) if expiry_ms as f64 - now_ms < RING_MOVES_MS => Redraw::NextFrame,
-        _ if snapshot.clients.iter().any(Client::is_paused) => Redraw::AfterMs(PAUSE_TICK_MS),
+        _ if !snapshot.holds_time() && snapshot.clients.iter().any(Client::is_paused) => {
+            Redraw::AfterMs(PAUSE_TICK_MS)
+        }
         Some(_) => Redraw::AfterMs(1_000),
         None => Redraw::Never,
     }

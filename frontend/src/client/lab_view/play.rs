@@ -36,6 +36,23 @@ impl LabView {
         self.jump_and_pause(n, n);
     }
 
+    /// Shows the new events immediately, as far as a skip of held time, and plays from there.
+    pub(crate) fn jump_to_next_skip(self) {
+        let cursor = self.cursor.get_untracked();
+        let skip = self.playback.with_untracked(|log| {
+            (cursor.saturating_sub(1)..log.len()).find(|index| log.skipped_ms(*index).is_some())
+        });
+        match skip {
+            Some(index) if index < cursor => {}
+            Some(index) => {
+                self.stop_timer();
+                self.cursor.set(index + 1);
+                self.play();
+            }
+            None => self.jump(usize::MAX),
+        }
+    }
+
     /// Jumps to the decisive event of the step that ends at `n`.
     pub(crate) fn jump_to_end(self, n: usize) {
         self.jump_and_pause(
@@ -170,6 +187,9 @@ impl LabView {
     fn dwell_ms(self, cursor: usize, goal: usize) -> f64 {
         let pace = self.pace.get_untracked();
         self.playback.with_untracked(|log| {
+            if let Some(drain_ms) = log.drain_ms(cursor - 1) {
+                return drain_ms as f64;
+            }
             if log.is_decisive(cursor - 1) {
                 return DECISIVE_MS * pace;
             }
@@ -191,6 +211,7 @@ fn display_ms(log: &Playback, index: usize) -> f64 {
         TraceKind::LabCreated | TraceKind::ObjectAdded { .. } | TraceKind::RulesChanged { .. } => {
             0.0
         }
+        kind if kind.is_time_marker() => log.drain_ms(index).unwrap_or(0) as f64,
         TraceKind::Noted { .. } if !is_text(&event.kind) => 0.0,
         // A message is animated when it is delivered or held.
         TraceKind::MessageSent { .. } | TraceKind::MessageReleased { .. } => 0.0,

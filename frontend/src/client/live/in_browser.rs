@@ -15,6 +15,7 @@ use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::RequestBody;
@@ -52,6 +53,8 @@ pub(crate) trait Simulator {
     fn answer(&self, ticket: Ticket) -> Option<Answer>;
     /// Applies a control command to an object.
     fn control(&mut self, to: &NodeId, control: &Control) -> Result<ControlReply, String>;
+    /// Holds or advances an object's clock.
+    fn hold_time(&mut self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, String>;
     /// Appends client events and notes to the log.
     fn report(&mut self, events: Vec<TraceEvent>);
     /// Serializes a response.

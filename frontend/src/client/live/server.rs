@@ -8,6 +8,7 @@ use std::rc::Rc;
 use futures_util::future::try_join;
 use lessons::driver::{Answer, DriverError};
 use protocol::control::{Control, ControlReply};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::RequestBody;
@@ -98,6 +99,17 @@ impl ServerLab {
         let recover = |events: Vec<TraceEvent>| lost_response::of_control(control, &events);
         let attempt = async || api::control(&self.lab, to, control).await;
         self.send_once(to, attempt, recover).await.map_err(|error| self.driver_error(error))
+    }
+
+    pub(super) async fn hold_time(
+        &self,
+        to: &NodeId,
+        request: HoldTime,
+    ) -> Result<TimeHeld, DriverError> {
+        let attempt = async || api::control_call(&self.lab, request.to_call(to)).await;
+        let (reply, seq) = self.send_idempotent(attempt).await?;
+        self.log.set_server_seq(seq);
+        Ok(reply)
     }
 
     pub(super) async fn report(&self, events: &[TraceEvent]) -> Result<(), DriverError> {

@@ -109,7 +109,7 @@ fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
     let Some(object) = snapshot.object(node) else { return title };
     let state = match object.host.is_down() {
         true => "down".to_owned(),
-        false => kinds::describe_state(object, snapshot.at_ms),
+        false => kinds::describe_state(object, snapshot),
     };
     match snapshot.emphasis.consequence(node) {
         Some(consequence) => {

@@ -42,8 +42,9 @@ pub(super) fn svg(
     };
     let cards = Memo::new(move |_| {
         let (grid, snapshot, time) = (grid.read(), snapshot.read(), time.get());
-        let moment =
-            Moment { snapshot: &snapshot, now_ms: time.now_ms, is_running: time.is_running };
+        let draining = snapshot.during_skip(time.skipped_to_ms);
+        let snapshot = draining.as_ref().unwrap_or(&snapshot);
+        let moment = Moment { snapshot, now_ms: time.now_ms, is_running: time.is_running };
         let columns = grid.columns.iter();
         columns.flat_map(|column| cards::draw(&grid, column, moment)).collect::<Vec<_>>()
     });

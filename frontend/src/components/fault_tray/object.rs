@@ -83,7 +83,13 @@ pub(super) fn object_row(
         button(on_command, "Heal", for_object("heal @")),
     ];
     let mut groups = Vec::new();
-    if kind == Some(ObjectKind::Lease) {
+    let has_ttl =
+        matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server | ObjectKind::Apiserver));
+    if has_ttl && scenario.holds_time {
+        let skips = [("Skip 10 s", "wait 10s"), ("Skip 1 min", "wait 1min")];
+        let buttons = skips.map(|(label, command)| button(on_command, label, command.to_owned()));
+        groups.push(group("time", buttons.into()));
+    } else if kind == Some(ObjectKind::Lease) {
         let command = for_object("wait until @ expires");
         let skip =
             move || group("time", vec![button(on_command, "Skip to expiry", command.clone())]);

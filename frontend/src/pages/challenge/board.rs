@@ -44,7 +44,7 @@ fn slots(choices: &[Choice]) -> Vec<Slot> {
 
 pub(in crate::pages) fn cards(view: &View) -> AnyView {
     // The same colors as in the diagram of the attempt's script.
-    let log = script::parse(&view.replay.script).map(|it| Playback::for_script(&it, ""));
+    let log = script::parse_timed(&view.replay.script).map(|it| Playback::for_script(&it, ""));
     let log = log.unwrap_or_default();
     let actors = view.actors.iter().chain(&view.services);
     actors.map(|it| card(it.clone(), log.names().badge(&it.id))).collect_view().into_any()

@@ -10,7 +10,7 @@ use frontend_core::playback::Playback;
 use frontend_core::simulation::Simulation;
 use leptos::prelude::*;
 use lessons::runner::Runner;
-use lessons::script::{self, Script};
+use lessons::script::{self, TimedScript};
 use protocol::invariant::Invariant;
 use wasm_bindgen_futures::spawn_local;
 
@@ -45,7 +45,7 @@ pub(super) struct Lab {
     pub(super) pane: RwSignal<&'static str>,
     /// The index of each step's first event.
     step_starts: Memo<Vec<usize>>,
-    script: StoredValue<Script>,
+    script: StoredValue<TimedScript>,
 }
 
 impl Lab {
@@ -61,13 +61,13 @@ impl Lab {
             live_run: RwSignal::new(LiveRun::NotStarted),
             pane: initial_pane(),
             step_starts,
-            script: StoredValue::new(Script::default()),
+            script: StoredValue::new(TimedScript::default()),
         }
     }
 
     /// Shows a simulated run of the script. Animates the steps after the first `n_seen`, or none.
     pub(super) fn simulate(self, text: &str, n_seen: Option<usize>) -> Result<(), String> {
-        let script = script::parse(text).map_err(|error| error.to_string())?;
+        let script = script::parse_timed(text).map_err(|error| error.to_string())?;
         let mut simulation = Simulation::new(script.clone(), js_sys::Date::now() as u64);
         let result = simulation.run_to_end();
         self.view.reset(Playback::for_script(&script, script.default_variant()));
@@ -125,11 +125,11 @@ impl Lab {
         });
     }
 
-    async fn run_script(self, script: &Script, generation: u32) -> Result<Finished, LiveRun> {
+    async fn run_script(self, script: &TimedScript, generation: u32) -> Result<Finished, LiveRun> {
         let preset = script.preset(script.default_variant());
         let created = api::create_lab(preset).await.map_err(LiveRun::Unavailable)?;
         let driver = Rc::new(LabDriver::live(created.lab.clone(), created.now_ms));
-        let mut runner = Runner::new(script.clone(), Rc::clone(&driver));
+        let mut runner = Runner::timed(script.clone(), "", Rc::clone(&driver));
         let mut is_as_expected = true;
         while self.view.is_current(generation) {
             match runner.run_step().await.map_err(|error| LiveRun::Stopped(error.problem))? {
@@ -141,7 +141,7 @@ impl Lab {
         Ok(Finished { lab: created.lab, driver, is_as_expected })
     }
 
-    fn show_live(self, script: &Script, run: Finished) -> LiveRun {
+    fn show_live(self, script: &TimedScript, run: Finished) -> LiveRun {
         let simulated = self.violated();
         self.view.reset(Playback::for_script(script, script.default_variant()));
         self.view.attach(run.driver, Mode::Live(run.lab));

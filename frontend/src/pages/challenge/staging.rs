@@ -71,7 +71,7 @@ mod tests {
         let moves =
             ["prepare-alice", "prepare-bob", "commit-alice", "timeout-bob"].map(str::to_owned);
         let view = Attempt::new("strand-a-reservation", Some("expire"), &moves).unwrap().view();
-        let script = script::parse(&view.replay.script).unwrap();
+        let script = script::parse_timed(&view.replay.script).unwrap();
         let log = play(script.clone(), script.default_variant());
         let staged = stage(&log, log.snapshot_at(log.len()), &view, Some(4));
         let rows = sequence::rows(&log, &staged, 0);

@@ -4,7 +4,6 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
 use lessons::focus::{Attempts, Focus};
-use lessons::script::parse;
 
 use super::code::code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
@@ -36,9 +35,10 @@ pub(super) struct Run {
 impl Run {
     pub(super) fn start(mut focus: Focus, variant: &str, pace: f64) -> Option<Self> {
         let attempts = focus.attempts.take()?;
+        let script = attempts.timed_script().ok()?;
         focus.steps = attempts.steps;
         provide_context(focus.clone());
-        let session = Session::new(Role::Learner, parse(&attempts.script).ok()?);
+        let session = Session::new(Role::Learner, script);
         session.open(Record::after(variant, 1), Runtime::Simulator, Intent::Look);
         let has_run = Memo::new(move |_| session.n_run.get() == 1 && !session.is_busy());
         Effect::new(move |_| {

@@ -6,23 +6,23 @@ use leptos::html::Figure;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::picture::{Map, Picture};
-use lessons::script::{Script, Variant};
+use lessons::script::{TimedScript, Variant};
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::observe::size_of;
 use crate::components::picture::picture;
 
-pub(super) fn figure(script: Script, focus: Focus) -> AnyView {
+pub(super) fn figure(script: TimedScript, focus: Focus) -> AnyView {
     view! {
         <section class="figure crash-maps" id="stage" aria-label="Both designs, simulated">
-            {lazy_view!(simulator, |script: Script, focus: Focus| content(&script, &focus))}
+            {lazy_view!(simulator, |script: TimedScript, focus: Focus| content(&script, &focus))}
         </section>
     }
     .into_any()
 }
 
-fn content(script: &Script, focus: &Focus) -> AnyView {
+fn content(script: &TimedScript, focus: &Focus) -> AnyView {
     let crashed = RwSignal::new(Vec::new());
     let side = |variant: &Variant| {
         let Picture::Map(map) = focus.step(&variant.id, 1)?.picture.clone()? else { return None };
@@ -46,7 +46,7 @@ fn content(script: &Script, focus: &Focus) -> AnyView {
 
 /// Also returns whether every transfer is stuck in this design.
 fn side(
-    script: Script,
+    script: TimedScript,
     variant: Variant,
     map: Map,
     crashed: RwSignal<Vec<NodeId>>,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use lessons::script::{Command, ObjectCommand, Script};
+use lessons::script::{Command, ObjectCommand, TimedScript};
 use protocol::control::Crash;
 use protocol::trace::CrashPoint;
 
@@ -21,7 +21,7 @@ const PARTICIPANT_X: [f64; 2] = [228.0, 280.0];
 
 /// The y position of a variant's crash. `None` unless exactly one of the variant's own commands
 /// crashes at a point that the diagram shows.
-pub(super) fn crash_y(script: &Script, variant: &str) -> Option<f64> {
+pub(super) fn crash_y(script: &TimedScript, variant: &str) -> Option<f64> {
     let lines = script.steps_of(variant).flat_map(|step| &step.lines);
     let mut positions = lines.filter_map(|line| match &line.command {
         Command::Object(_, ObjectCommand::Crash(Crash { at, n, .. }))

@@ -4,7 +4,6 @@ use frontend_core::session::record::Answers;
 use leptos::prelude::*;
 use lessons::goal::Goal;
 use lessons::lesson::Lesson;
-use lessons::script;
 
 use crate::client::lesson;
 
@@ -21,7 +20,7 @@ pub(super) struct Question {
 
 /// A lesson's questions, each linked to the first variant that asks it. A goal asks none.
 pub(super) fn questions(lesson: &Lesson, goals: &[Goal], answers: &Answers) -> Vec<Question> {
-    let Ok(script) = script::parse(&lesson.script) else { return Vec::new() };
+    let Ok(script) = lesson.timed_script() else { return Vec::new() };
     let mut found: Vec<Question> = Vec::new();
     for variant in &lesson.variants {
         let is_played = |step: &str| goals.iter().any(|goal| goal.replaces(&variant.id, step));
@@ -78,7 +77,7 @@ mod tests {
     fn every_question_on_the_path_is_graded_once_and_named_by_its_content() {
         for lesson in lessons::publish::lessons().unwrap().iter().filter(|one| one.entry.in_an_hour)
         {
-            let script = script::parse(&lesson.script).unwrap();
+            let script = lesson.timed_script().unwrap();
             let ids: Vec<_> =
                 script.steps.iter().flat_map(|step| &step.predicts).map(|it| &it.id).collect();
             let mut asked: Vec<_> =

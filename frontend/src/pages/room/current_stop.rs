@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
-use lessons::script::{self, Script, Step};
+use lessons::script::{self, Step, TimedScript};
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
@@ -48,7 +48,7 @@ pub(super) struct CurrentStop {
     stop: Memo<Option<Stop>>,
     source: Memo<Option<Result<Source, String>>>,
     retry: Trigger,
-    pub(super) script: Memo<Option<Script>>,
+    pub(super) script: Memo<Option<TimedScript>>,
     /// The ID of the presenter's variant, and the step.
     pub(super) position: Memo<Option<(String, usize)>>,
     /// The screens of a lesson or a scenario.
@@ -83,8 +83,8 @@ impl CurrentStop {
             }
         });
         let script = Memo::new(move |_| match (stop.get()?.content, &*source.read()) {
-            (Content::Scenario(text), _) => script::parse(&text).ok(),
-            (_, Some(Ok(Source::Lesson(lesson, _)))) => script::parse(&lesson.script).ok(),
+            (Content::Scenario(text), _) => script::parse_timed(&text).ok(),
+            (_, Some(Ok(Source::Lesson(lesson, _)))) => lesson.timed_script().ok(),
             _ => None,
         });
         let position = Memo::new(move |_| {
@@ -206,7 +206,8 @@ impl CurrentStop {
             && screen.question.is_none()
             && !focus.shows_anatomy
             && self.what_if.read().is_none();
-        is_shown.then(|| untrack(|| diagram_after(&lesson.script, &focus, &screen)))
+        let script = lesson.timed_script().ok()?;
+        is_shown.then(|| untrack(|| diagram_after(&script, &focus, &screen)))
     }
 
     /// The share of this stop that is still to come, without and with the open screen.

@@ -5,7 +5,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script;
+use lessons::script::TimedScript;
 
 use super::screens::Screen;
 use crate::components::diagram::Diagram;
@@ -14,34 +14,34 @@ use crate::components::picture;
 use crate::session::Session;
 use crate::session::staging::{Staged, staged};
 
-/// The diagram after `screen` of the script `text`, if it is a key diagram.
-pub(super) fn key_diagram(text: &str, focus: &Focus, screen: &Screen) -> Option<AnyView> {
-    screen.has_key_diagram.then(|| diagram_after(text, focus, screen))
+/// The diagram after `screen` of `script`, if it is a key diagram.
+pub(super) fn key_diagram(script: &TimedScript, focus: &Focus, screen: &Screen) -> Option<AnyView> {
+    screen.has_key_diagram.then(|| diagram_after(script, focus, screen))
 }
 
-pub(super) fn diagram_after(text: &str, focus: &Focus, screen: &Screen) -> AnyView {
-    let (text, focus, variant, step) =
-        (text.to_owned(), focus.clone(), screen.variant.clone(), screen.step);
-    view! { <Simulated text focus variant step /> }.into_any()
+pub(super) fn diagram_after(script: &TimedScript, focus: &Focus, screen: &Screen) -> AnyView {
+    let (script, focus, variant, step) =
+        (script.clone(), focus.clone(), screen.variant.clone(), screen.step);
+    view! { <Simulated script focus variant step /> }.into_any()
 }
 
 #[component]
-fn Simulated(text: String, focus: Focus, variant: String, step: usize) -> impl IntoView {
+fn Simulated(script: TimedScript, focus: Focus, variant: String, step: usize) -> impl IntoView {
     provide_context(focus);
-    let session = Session::new(Role::Learner, script::parse(&text).ok()?);
+    let session = Session::new(Role::Learner, script);
     // The later steps run too, so that this one has the responses that arrive after its last command.
     let run = Run { n_reached: session.script().steps_of(&variant).count(), ..Run::default() };
     session.open(Record::new(&variant, step, run), Runtime::Simulator, Intent::Look);
     let Staged { snapshot, caption, .. } =
         staged(session, session.step.into(), session.cursor.into());
     let is_busy = Memo::new(move |_| session.is_busy());
-    Some(move || match (is_busy.get(), session.n_run.get() >= step) {
+    move || match (is_busy.get(), session.n_run.get() >= step) {
         (true, _) => drawing_placeholder(),
         (_, false) => {
             view! { <p role="alert">"This diagram could not be simulated."</p> }.into_any()
         }
         _ => untrack(|| still(session.playback.get(), snapshot.get(), caption.get())),
-    })
+    }
 }
 
 pub(super) fn drawing_placeholder() -> AnyView {

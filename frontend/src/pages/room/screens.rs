@@ -8,7 +8,7 @@ use lessons::focus::Focus;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
 use lessons::listing::Listing;
-use lessons::script::{self, Script};
+use lessons::script::TimedScript;
 use lessons::talk::{Notes, WhatIf};
 
 use crate::components::code_card::code_card;
@@ -104,7 +104,7 @@ pub(super) fn listing(Listing { title, lines, .. }: &Listing) -> AnyView {
 }
 
 /// A scenario's introduction and steps.
-pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
+pub(super) fn of_scenario(script: &TimedScript) -> Vec<Screen> {
     let variant = script.default_variant();
     let steps = script.steps_of(variant).zip(1..).map(|(step, number)| Screen {
         is_drawn: true,
@@ -116,7 +116,7 @@ pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
 
 /// The screens that Next goes through in a run that includes `variant`, or else the default run.
 pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -> Vec<Screen> {
-    let Ok(script) = script::parse(&lesson.script) else { return Vec::new() };
+    let Ok(script) = lesson.timed_script() else { return Vec::new() };
     let (outline, variant) =
         (Outline::of(lesson, &script), variant.unwrap_or(script.default_variant()));
     let n_steps = |variant: &str| script.steps_of(variant).count();
@@ -152,7 +152,7 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
 fn step_screen(
     lesson: &Lesson,
     focus: &Focus,
-    script: &Script,
+    script: &TimedScript,
     variant: &str,
     outline: Option<&Outline>,
     number: usize,

@@ -6,7 +6,7 @@
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::plan::PresenterGuide;
-use lessons::script;
+use lessons::script::{self, TimedScript};
 use protocol::room::plan::{Content, Plan, Stop};
 use web_sys::UrlSearchParams;
 
@@ -157,8 +157,8 @@ impl Writer<'_> {
                 view! { <p class="text">"Page through " <a href=format!("/{slug}")>"the article"</a> "."</p> }
                     .into_any()
             }
-            Content::Scenario(text) => match script::parse(text) {
-                Ok(script) => all(&screens::of_scenario(&script), text, &Focus::default(), later),
+            Content::Scenario(text) => match script::parse_timed(text) {
+                Ok(script) => all(&screens::of_scenario(&script), &script, &Focus::default(), later),
                 Err(error) => plain_text(&format!("The scenario's script is invalid: {error}.")),
             },
             Content::Lesson(slug) => self.lesson(slug.as_str(), later),
@@ -176,15 +176,18 @@ impl Writer<'_> {
             );
         }
         match self.material.lesson_with_focus(slug) {
-            Some((lesson, focus)) => {
-                all(&screens::of_lesson(lesson, focus, None), &lesson.script, focus, later)
-            }
+            Some((lesson, focus)) => all(
+                &screens::of_lesson(lesson, focus, None),
+                &lesson.timed_script().unwrap_or_default(),
+                focus,
+                later,
+            ),
             None => plain_text("The course no longer has this lesson."),
         }
     }
 }
 
-fn all(screens: &[Screen], script: &str, focus: &Focus, later: &[Stop]) -> AnyView {
+fn all(screens: &[Screen], script: &TimedScript, focus: &Focus, later: &[Stop]) -> AnyView {
     let one = |(index, screen): (usize, &Screen)| {
         let question = screen.question.clone().map(|it| answer_key(it, Signal::default()));
         view! {

@@ -1,7 +1,7 @@
 //! The form for one stop. Its draft survives closing the dialog and reloading the page.
 
 use leptos::prelude::*;
-use lessons::scenarios::all_scenarios;
+use lessons::scenarios::timed_scenarios;
 use lessons::script;
 use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
@@ -115,7 +115,7 @@ fn finish(mut stop: Stop) -> Result<Stop, String> {
         if text.trim().is_empty() {
             return Err("The script is empty. Choose a scenario, or paste a script.".to_owned());
         }
-        script::parse(text).map_err(|error| format!("The script is invalid: {error}."))?;
+        script::parse_timed(text).map_err(|error| format!("The script is invalid: {error}."))?;
     }
     Ok(stop)
 }
@@ -195,7 +195,11 @@ fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
             .into_iter()
             .filter_map(|saved| catalog::scenario(&saved.script));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
-        saved.chain(all_scenarios().filter_map(catalog::scenario).map(labeled)).collect()
+        saved
+            .chain(
+                timed_scenarios().filter_map(|it| catalog::scenario(&it.to_string())).map(labeled),
+            )
+            .collect()
     };
     let options = RwSignal::new(available());
     let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));

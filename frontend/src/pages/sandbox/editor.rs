@@ -2,7 +2,7 @@
 
 use leptos::html::Textarea;
 use leptos::prelude::*;
-use lessons::script::{ScriptError, parse};
+use lessons::script::{ScriptError, parse_timed};
 
 use super::saved::confirm_unload;
 use super::{SandboxState, reference};
@@ -32,7 +32,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             problem.set(None);
         }
     });
-    let play = move |to_end: bool| match parse(&text.get_untracked()) {
+    let play = move |to_end: bool| match parse_timed(&text.get_untracked()) {
         Ok(script) => {
             let script = without_predictions(script);
             let n_steps = script.steps_of(&sandbox.session.variant.get_untracked()).count();

@@ -1,8 +1,7 @@
 //! The sandbox's Open tab: saved scenarios, examples and files.
 
 use leptos::prelude::*;
-use lessons::scenarios::all_scenarios;
-use lessons::script::parse;
+use lessons::scenarios::timed_scenarios;
 use web_sys::File;
 
 use super::saved::saved_scenarios;
@@ -12,11 +11,10 @@ use crate::sharing::initial_scenario::InitialScenario;
 
 #[component]
 pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl IntoView {
-    let examples = all_scenarios().filter_map(|text| {
-        let script = parse(text).ok()?;
+    let examples = timed_scenarios().map(|script| {
         let title = title_of(&script);
         let open = move |_| sandbox.open(InitialScenario::at_end(script.clone()));
-        Some(view! { <li><button class="link-button" type="button" on:click=open>{title}</button></li> })
+        view! { <li><button class="link-button" type="button" on:click=open>{title}</button></li> }
     });
     view! {
         // The list parses every saved script, so it waits until it is seen.

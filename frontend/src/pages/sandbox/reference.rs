@@ -1,7 +1,7 @@
 //! The script language reference, shown below the editor and by the `help` command.
 
 use leptos::prelude::*;
-use lessons::script::{REFERENCE, parse, parse_command};
+use lessons::script::{REFERENCE, parse_command, parse_timed};
 
 /// Renders the entries whose example passes `include`, grouped by section.
 pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
@@ -22,7 +22,7 @@ pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
 /// Whether the command line accepts this example. Declarations are valid only in scripts.
 pub(super) fn is_command(example: &str) -> bool {
     const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
-    parse(DECLARATIONS).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
+    parse_timed(DECLARATIONS).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
 }
 
 /// Whether the input asks for help.

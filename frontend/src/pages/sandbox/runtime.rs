@@ -8,7 +8,7 @@ use frontend_core::session::record::Record;
 use frontend_core::what_if::{LIVE_WAIT_MAX_MS, Ready};
 use frontend_core::wording::span;
 use leptos::prelude::*;
-use lessons::script::{ClientCommand, Command, Script};
+use lessons::script::{ClientCommand, Command, TimedScript};
 use protocol::ids::Name;
 use protocol::object::Request;
 
@@ -24,7 +24,7 @@ const LIVE_PACE: f64 = 0.1;
 pub(super) struct RuntimeChoice {
     session: Session,
     /// The script that the session was given, or has last recorded.
-    running: StoredValue<Script>,
+    running: StoredValue<TimedScript>,
     /// The runtime that the user last switched to.
     preferred: StoredValue<Runtime>,
     /// Why the scenario is simulated although the user did not ask for that.
@@ -74,7 +74,7 @@ impl RuntimeChoice {
     }
 
     /// Opens `script` after its first `n_steps`, in the runtime that suits it.
-    pub(super) fn open(self, script: Script, variant: &str, n_steps: usize, intent: Intent) {
+    pub(super) fn open(self, script: TimedScript, variant: &str, n_steps: usize, intent: Intent) {
         let (wait_ms, preferred) = (total_wait_ms(&script, variant), self.preferred.get_value());
         let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
             format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
@@ -85,14 +85,14 @@ impl RuntimeChoice {
     }
 
     /// Runs a ready scenario's script to its end.
-    pub(super) fn run(self, script: Script, runtime: Runtime, scaling: Option<String>) {
+    pub(super) fn run(self, script: TimedScript, runtime: Runtime, scaling: Option<String>) {
         let record = Record::after("", script.steps.len());
         self.start(script, record, runtime, Intent::Run);
         self.session.pace.set(LIVE_PACE);
         self.scaling.set(scaling);
     }
 
-    fn start(self, script: Script, record: Record, runtime: Runtime, intent: Intent) {
+    fn start(self, script: TimedScript, record: Record, runtime: Runtime, intent: Intent) {
         self.reason.set(None);
         self.scaling.set(None);
         self.running.set_value(script.clone());
@@ -100,7 +100,7 @@ impl RuntimeChoice {
     }
 
     /// The session's script, if an action has extended it since the last call.
-    pub(super) fn take_recorded(self) -> Option<Script> {
+    pub(super) fn take_recorded(self) -> Option<TimedScript> {
         let script = self.session.script();
         (*script != *self.running.read_value()).then(|| {
             self.scaling.set(None);
@@ -156,7 +156,10 @@ impl RuntimeChoice {
 }
 
 /// An estimate of the time that a variant spends in `wait` commands for durations and expiries.
-fn total_wait_ms(script: &Script, variant: &str) -> u64 {
+fn total_wait_ms(script: &TimedScript, variant: &str) -> u64 {
+    if script.holds_time {
+        return 0;
+    }
     let variant = if variant.is_empty() { script.default_variant() } else { variant };
     let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
     let (mut ttls_ms, mut total_ms) = (Vec::new(), 0_u64);
@@ -190,7 +193,7 @@ fn requested_ttl_ms(command: &ClientCommand) -> Option<(Option<&Name>, u64)> {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::COURSE;
-    use lessons::script::parse;
+    use lessons::script::parse_timed;
 
     use super::*;
 
@@ -198,14 +201,14 @@ mod tests {
     fn a_wait_for_an_expiry_lasts_for_the_latest_ttl_of_that_lease() {
         let text = "clients A\nlease a b\nstep one \"One\"\nA acquire a ttl=1h\nA renew a ttl=1min\n\
                     A acquire b ttl=1s\nwait until a expires\nwait 2s";
-        assert_eq!(total_wait_ms(&parse(text).unwrap(), ""), 62_000);
+        assert_eq!(total_wait_ms(&parse_timed(text).unwrap(), ""), 62_000);
     }
 
     #[test]
     fn every_lesson_and_example_can_open_live() {
-        let lessons = COURSE.lessons.iter().map(|lesson| lesson.script.as_str());
-        for text in lessons.chain(lessons::scenarios::all_scenarios()) {
-            assert!(total_wait_ms(&parse(text).unwrap(), "") <= LIVE_WAIT_MAX_MS, "{text}");
+        let lessons = COURSE.lessons.iter().map(|lesson| lesson.timed_script().unwrap());
+        for script in lessons.chain(lessons::scenarios::timed_scenarios()) {
+            assert!(total_wait_ms(&script, "") <= LIVE_WAIT_MAX_MS, "{script}");
         }
     }
 }

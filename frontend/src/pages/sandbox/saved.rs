@@ -1,7 +1,7 @@
 //! Saves the open scenario after every change, and lists the saved ones.
 
 use leptos::prelude::*;
-use lessons::script::{Script, Step, parse};
+use lessons::script::{Step, TimedScript, parse_timed};
 use protocol::ids::NodeId;
 
 use super::{SandboxState, title_of};
@@ -13,7 +13,7 @@ use crate::sharing::initial_scenario::InitialScenario;
 #[derive(Clone, Copy)]
 pub(super) struct Autosave {
     /// The script as last opened or saved.
-    base: StoredValue<Script>,
+    base: StoredValue<TimedScript>,
     /// The stored entry that the next save replaces.
     entry: RwSignal<Option<SavedScenario>>,
     /// Whether an edit has created `entry`.
@@ -27,9 +27,9 @@ pub(super) struct Autosave {
 
 impl Autosave {
     /// Saves `script` whenever it changes. A failed save is retried when the list changes.
-    pub(super) fn start(script: Memo<Script>) -> Self {
+    pub(super) fn start(script: Memo<TimedScript>) -> Self {
         let autosave = Self {
-            base: StoredValue::new(Script::default()),
+            base: StoredValue::new(TimedScript::default()),
             entry: RwSignal::new(None),
             is_new: StoredValue::new(false),
             copy_reason: RwSignal::new(None),
@@ -49,7 +49,7 @@ impl Autosave {
     }
 
     /// Starts from another scenario, which is not saved until it changes.
-    pub(super) fn open(self, script: &Script) {
+    pub(super) fn open(self, script: &TimedScript) {
         let text = script.to_string();
         self.entry.set(scenarios::all().into_iter().find(|saved| saved.script == text));
         self.is_new.set_value(false);
@@ -59,14 +59,14 @@ impl Autosave {
     }
 
     /// Saves an edited script in place of the open one, even if it drops steps.
-    pub(super) fn rewrite(self, script: &Script) {
+    pub(super) fn rewrite(self, script: &TimedScript) {
         let is_changed = self.base.read_value().to_string() != script.to_string();
-        self.base.set_value(if is_changed { Script::default() } else { script.clone() });
+        self.base.set_value(if is_changed { TimedScript::default() } else { script.clone() });
     }
 
     /// Takes back an edit. If that edit created the saved entry, the entry goes too.
     /// `is_edit` says whether `previous` was itself an edit.
-    pub(super) fn revert(self, previous: &Script, is_edit: bool) {
+    pub(super) fn revert(self, previous: &TimedScript, is_edit: bool) {
         let (list, text) = (scenarios::all(), previous.to_string());
         let was_first_edit = !is_edit || list.iter().any(|saved| saved.script == text);
         match self.entry.get_untracked().filter(|entry| list.contains(entry)) {
@@ -79,8 +79,8 @@ impl Autosave {
     }
 
     /// Saves a scenario that has not changed since it was opened.
-    fn save_now(self, script: &Script) {
-        self.base.set_value(Script::default());
+    fn save_now(self, script: &TimedScript) {
+        self.base.set_value(TimedScript::default());
         self.save(script);
         self.is_new.set_value(false);
     }
@@ -91,7 +91,7 @@ impl Autosave {
             || window().confirm_with_message("This scenario is not saved. Discard it?") == Ok(true)
     }
 
-    fn save(self, script: &Script) {
+    fn save(self, script: &TimedScript) {
         let base = self.base.get_value();
         if *script == base {
             return;
@@ -150,7 +150,7 @@ impl Autosave {
 
 /// Whether `script` keeps every command of `base`. Acting in the middle of a scenario drops its later
 /// steps, which the original must keep.
-fn extends(script: &Script, base: &Script) -> bool {
+fn extends(script: &TimedScript, base: &TimedScript) -> bool {
     let commands =
         |step: &Step| step.lines.iter().map(|line| line.command.clone()).collect::<Vec<_>>();
     let is_kept =
@@ -175,7 +175,7 @@ pub(super) fn saved_scenarios(sandbox: SandboxState) -> AnyView {
     let open_entry = entry.get();
     let others = scenarios::all().into_iter().filter(|saved| Some(saved) != open_entry.as_ref());
     let rows = others.filter_map(|saved| {
-        let script = parse(&saved.script).ok()?;
+        let script = parse_timed(&saved.script).ok()?;
         let title = saved_title(&script);
         let n_steps = script.steps.len();
         let unit = if n_steps == 1 { "step" } else { "steps" };
@@ -220,7 +220,7 @@ pub(super) fn saved_scenarios(sandbox: SandboxState) -> AnyView {
 }
 
 /// A saved scenario's title, with its last step, because all copies of an example share a title.
-fn saved_title(script: &Script) -> String {
+fn saved_title(script: &TimedScript) -> String {
     let objects: Vec<_> = script.cast.objects.iter().map(NodeId::name).collect();
     match script.steps.last() {
         Some(step) => format!("{} ({})", title_of(script), step.title),

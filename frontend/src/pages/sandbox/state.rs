@@ -6,7 +6,7 @@
 use frontend_core::session::machine::{Intent, Runtime};
 use frontend_core::what_if::{Outcome, Ready};
 use leptos::prelude::*;
-use lessons::script::Script;
+use lessons::script::TimedScript;
 
 use super::runtime::RuntimeChoice;
 use super::saved::Autosave;
@@ -32,7 +32,7 @@ pub(super) struct Version {
 
 impl Version {
     /// The replay of a run that ended as `before` says.
-    pub(super) fn replay(script: Script, before: Outcome) -> Self {
+    pub(super) fn replay(script: TimedScript, before: Outcome) -> Self {
         Self { before: Some(before), ..Self::of(InitialScenario::at_end(script)) }
     }
 
@@ -49,7 +49,7 @@ pub(super) struct SandboxState {
     pub(super) session: Session,
     pub(super) version: RwSignal<Version>,
     /// The script to show, save and share. The session may be running a scaled copy.
-    pub(super) script: Memo<Script>,
+    pub(super) script: Memo<TimedScript>,
     pub(super) ready: Memo<Option<Ready>>,
     pub(super) autosave: Autosave,
     pub(super) runtime: RuntimeChoice,
@@ -149,7 +149,7 @@ impl SandboxState {
     }
 
     /// Replaces this scenario's script and runs its first `step` steps.
-    pub(super) fn replace_script(self, script: Script, step: usize) {
+    pub(super) fn replace_script(self, script: TimedScript, step: usize) {
         self.remember();
         self.autosave.rewrite(&script);
         let scenario =

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::scenarios::all_scenarios;
-use lessons::script::{Script, parse};
+use lessons::script::TimedScript;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
@@ -19,7 +18,7 @@ use crate::faults::Experiment;
 use crate::layout::grid::tests::all_rows;
 use crate::playback::Tone;
 use crate::sweep;
-use crate::test_logs::{COURSE, random};
+use crate::test_logs::{COURSE, random, scenarios_on_both_times};
 
 const CHAIN_LENGTH: usize = 6;
 const CHAINS_PER_SCENARIO: u64 = 24;
@@ -34,7 +33,7 @@ const DIRECTED: [(&str, &str, usize, &[&str]); 2] = [
 /// Where a chain starts.
 struct Start<'a> {
     name: String,
-    script: &'a Script,
+    script: &'a TimedScript,
     variant: &'a str,
     focus: &'a Focus,
     n_steps: usize,
@@ -222,6 +221,11 @@ fn is_protected(run: &Run) -> bool {
         TraceKind::Crashed { storage: Some(_), .. } => stores_money(&event.node),
         // A heuristic decision, and a timeout in three-phase commit, which assumes no partitions.
         TraceKind::HoldResolved { .. } | TraceKind::DecidedAlone { .. } => true,
+        // No rule can recognize the retry of a write that has no idempotency key.
+        TraceKind::ReplyDropped { .. } => run.log.events().any(|write| {
+            write.request == event.request
+                && matches!(write.kind, TraceKind::WriteApplied { write_id: None, .. })
+        }),
         _ => false,
     });
     is_repaired && !has_wrong_tokens && !is_beyond_rules
@@ -285,13 +289,13 @@ impl Report {
 #[test]
 fn every_verdict_agrees_with_the_books() {
     let (mut report, next) = (Report::default(), random(81));
-    for script in all_scenarios().map(|text| parse(text).unwrap()) {
+    for script in scenarios_on_both_times() {
         let (name, n_steps) = (format!("{:?}", script.title), script.steps.len());
         let start = Start { name, script: &script, variant: "", focus: &Focus::default(), n_steps };
         sweep::cases(0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
     }
     for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let (slug, n_all) = (&lesson.entry.slug, script.steps_of(variant).count());
             let after = |n_steps| {

@@ -3,7 +3,7 @@
 use lessons::focus::Focus;
 use lessons::listing::Listing;
 use lessons::scenarios::SCENARIOS;
-use lessons::script::parse;
+use lessons::script::parse_timed;
 use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
 use serde_json::Value::Null;
@@ -70,7 +70,7 @@ fn next_operation<'a>(run: &Run, listed: &[&'a str], index: usize) -> &'a str {
 fn a_scripted_step_sends_only_what_the_listing_says() {
     let (mut found, mut n_steps) = (Vec::new(), 0);
     for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             for (number, step) in (1..).zip(script.steps_of(variant)) {
                 let Some(listing) = client_listing(focus, variant, number) else { continue };
@@ -90,7 +90,7 @@ fn a_scripted_step_sends_only_what_the_listing_says() {
 fn a_client_sends_only_what_the_listing_says() {
     let (next, mut n_steps) = (random(101), 0);
     for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let n_all = script.steps_of(variant).count();
             // A step is open both before and after it runs.
@@ -186,7 +186,7 @@ fn a_resumed_client_writes_the_amount_of_its_next_scripted_write() {
         let mut run = lesson(slug, variant, "pause");
         run.choose_at(focus_of(slug), Some("pause"), "Resume A").draws(&["A to Ledger: write $40"]);
     }
-    let script = parse(
+    let script = parse_timed(
         "clients A B\nlease orders\nresource ledger\nrules ledger published guard=none\n\
          step one \"One\"\nA acquire orders ttl=1h\nA write ledger balance=100\n\
          A read ledger balance\npause A\n\

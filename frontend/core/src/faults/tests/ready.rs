@@ -1,7 +1,7 @@
 //! Compares what the sandbox says about its ready scenarios with the oracle's books, across the
 //! sliders' ranges, the faults and every change that it offers.
 
-use lessons::script::{Command, Script, parse};
+use lessons::script::{Command, TimedScript, parse_timed};
 use protocol::trace::{ObjectRecord, TraceKind};
 
 use super::books::Books;
@@ -47,7 +47,11 @@ fn has_fault(ready: Ready, label: &str) -> bool {
 }
 
 /// Runs the script with other latencies. Returns the stored balances, and whether money is wrong.
-fn audit(script: &Script, latency_ms: u64, [opening, debit, deposit]: Amounts) -> (Vec<i64>, bool) {
+fn audit(
+    script: &TimedScript,
+    latency_ms: u64,
+    [opening, debit, deposit]: Amounts,
+) -> (Vec<i64>, bool) {
     let next = crate::test_logs::random(latency_ms);
     let run = Run::with_latency(script, "", 1, move || 1 + next() % latency_ms);
     let world = run.driver.world();
@@ -79,7 +83,7 @@ fn verify(ready: Ready) -> (bool, Vec<(String, Ready)>) {
 
 fn verify_with(ready: Ready, amounts: Amounts) -> (bool, Vec<(String, Ready)>) {
     let script = ready.script().unwrap();
-    let shared = parse(&script.to_string()).unwrap();
+    let shared = parse_timed(&script.to_string()).unwrap();
     assert_eq!(Ready::recognize(&shared).expect("sliders").script().unwrap(), script);
     let log = simulate(&shared).unwrap_or_else(|| panic!("{script}"));
     let (outcome, advice) = (ready.outcome(&log), ready.advice(&log));
@@ -234,7 +238,7 @@ fn an_edited_amount_keeps_the_sliders_and_fixes() {
             .replace("=100", &format!("={opening}"))
             .replace("-5", &format!("-{debit}"))
             .replace("+20", &format!("+{deposit}"));
-        let ready = Ready::recognize(&parse(&text).unwrap()).expect(&text);
+        let ready = Ready::recognize(&parse_timed(&text).unwrap()).expect(&text);
         assert_eq!(ready.script().unwrap().to_string(), text);
         let description = ready.description();
         assert!(description.contains(&format!("takes ${debit} from ${opening},")));

@@ -2,18 +2,19 @@
 
 use lessons::focus::Focus;
 use lessons::scenarios::{READY_SCENARIOS, SCENARIOS};
-use lessons::script::parse;
+use lessons::script::parse_timed;
 use lessons::sim_driver::block_on;
 use protocol::invariant::Invariant;
 
 use super::run::Run;
+use crate::faults::{Lab, skip_with_watchdogs};
 use crate::playback::Tone;
 use crate::test_logs::COURSE;
 
 const STALE: &str = "Write with a stale token";
 
 pub(super) fn scenario(text: &str) -> Run {
-    let script = parse(text).unwrap();
+    let script = parse_timed(text).unwrap();
     Run::at(&script, "", script.steps.len(), 1)
 }
 
@@ -25,7 +26,7 @@ const UNKEYED_LEDGER: &str = "clients A\nlease orders\nresource ledger\n\
 /// A lesson after its step with the ID `step`.
 pub(super) fn lesson(slug: &str, variant: &str, step: &str) -> Run {
     let lesson = COURSE.lessons.iter().find(|lesson| lesson.entry.slug == slug).unwrap();
-    let script = parse(&lesson.script).unwrap();
+    let script = lesson.timed_script().unwrap();
     let position = script.steps_of(variant).position(|other| other.id == step).unwrap();
     Run::at(&script, variant, position + 1, 1)
 }
@@ -102,7 +103,7 @@ fn a_reelected_leader_writes_with_a_new_token() {
     let mut run = lesson("two-leaders", "kept", "leads");
     run.choose("Resume A").says("95");
     run.choose("Delete the Lease").says("There are now two leaders. [jobs: two leaders]");
-    run.choose("Pause leader B").says("Client A takes over with token 6, and writes $135.");
+    run.choose("Pause leader B").says("Client A takes over with token 4, and writes $135.");
 }
 
 #[test]
@@ -248,4 +249,18 @@ fn an_experiment_that_names_no_outcome_still_has_a_caption() {
 fn names_that_an_expression_cannot_contain_still_work() {
     let script = READY_SCENARIOS[0].replace("clients A B", "clients web-1 web-2");
     scenario(&script).choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
+}
+
+#[test]
+fn a_skip_by_hand_runs_the_watchdog_on_the_clock_that_the_step_shows() {
+    let position = COURSE.lessons.iter().position(|it| it.entry.slug == "the-clock-jumps");
+    let focus = &COURSE.focus[position.unwrap()];
+    for (step, keeps_lease) in [("own", false), ("stopwatch", true)] {
+        let mut run = lesson("the-clock-jumps", "fenced", step);
+        run.enter("clock A -3h");
+        let lab = Lab::new(&run.log, run.runner.timed_script(), "fenced", focus, Some(step), 0);
+        block_on(skip_with_watchdogs(&lab, 60_000).unwrap().run(&mut run.runner)).unwrap();
+        run.read_log();
+        assert_eq!(run.log.snapshot_at(run.log.len()).has_stale_holder(), !keeps_lease, "{step}");
+    }
 }

@@ -26,10 +26,10 @@ fn commands(index: usize, _: &[usize]) -> String {
         ("A write ledger price=95\npause A", "resume A"),
     ][index];
     format!(
-        "A acquire job-lock ttl=1s
+        "A acquire job-lock ttl=30s
          {before}
          wait until job-lock expires
-         B acquire job-lock ttl=1h
+         B acquire job-lock ttl=30s
          B write ledger price=120
          {after}"
     )

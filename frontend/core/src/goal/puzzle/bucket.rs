@@ -21,11 +21,7 @@ fn commands(index: usize, played: &[usize]) -> String {
     let Some(price) = [15, 35, 30].get(index) else {
         return "resume A\nA write prices ticket=15 if=read".to_owned();
     };
-    let takeover = if played.is_empty() {
-        "wait until job-lock expires\nB acquire job-lock ttl=1h"
-    } else {
-        ""
-    };
+    let takeover = if played.is_empty() { "wait 40s\nB acquire job-lock ttl=30s" } else { "" };
     format!("{takeover}\nB read prices ticket token=none\nB write prices ticket={price} if=read")
 }
 

@@ -22,7 +22,7 @@ fn commands(index: usize, _: &[usize]) -> String {
         return "Tool write gateway route=1 token=none".to_owned();
     };
     format!(
-        "{holder} acquire deploy-lock ttl=1h
+        "{holder} acquire deploy-lock ttl=30s
          {holder} claim gateway
          {holder} write gateway route=1
          {holder} release deploy-lock"

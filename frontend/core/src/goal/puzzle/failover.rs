@@ -19,9 +19,9 @@ pub(in crate::goal) const RULES: Rules = Rules {
 fn commands(index: usize, _: &[usize]) -> String {
     let action = ["", "crash jobs at now\nrestart jobs", "Ops delete jobs name=jobs"][index];
     format!(
-        "wait 2s
+        "wait 20s
          {action}
-         B elect jobs ttl=1h wait
+         B elect jobs ttl=15s wait
          B claim ledger token=B.transitions+1
          B read ledger balance token=none
          B write ledger balance=B.balance+20 token=B.transitions+1"

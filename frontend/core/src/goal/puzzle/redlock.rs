@@ -24,7 +24,7 @@ fn commands(index: usize, _: &[usize]) -> String {
         "clock three +2h",
         "clock three -2h",
     ];
-    format!("{}\nB redlock ttl=1h", faults[index])
+    format!("{}\nB redlock ttl=30s", faults[index])
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {

@@ -4,6 +4,8 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
 use super::{Move, Rules};
+use crate::program::TTL_MS;
+use crate::program::watchdog::{Watchdog, skip};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Which clock jumps while A computes?",
@@ -19,18 +21,16 @@ pub(in crate::goal) const RULES: Rules = Rules {
 
 fn commands(index: usize, _: &[usize]) -> String {
     let (client, hours) = [("A", 1), ("A", -1), ("B", 1), ("B", -1)][index];
-    // The watchdog returns early for as long as `now - last` is negative.
-    let (ttl, watchdog) = match client == "A" && hours < 0 {
-        true => ("2s", "wait until job-lock expires"),
-        false => ("1h", "A renew job-lock ttl=1h"),
-    };
+    // The watchdog reads A's wall clock, and no other time has passed since the grant.
+    let elapsed_ms = if client == "A" { hours * 3_600_000 } else { 0 };
+    let watchdog = skip(TTL_MS, &mut [Watchdog::new("A", "job-lock", elapsed_ms)]).join("\n");
     format!(
-        "A acquire job-lock ttl={ttl}
+        "A acquire job-lock ttl=30s
          A claim ledger
          A read ledger balance token=none
          clock {client} {hours:+}h
          {watchdog}
-         B acquire job-lock ttl=1h"
+         B acquire job-lock ttl=30s"
     )
 }
 

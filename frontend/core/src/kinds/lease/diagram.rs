@@ -40,11 +40,15 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
 
 pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     let State::Lease(lease) = &object.state else { return Card::default() };
-    let now_ms = moment.now_ms;
+    let now_ms = moment.snapshot.clocks.time_ms(&object.node, moment.now_ms);
     let mut card = match lease.holder_at(now_ms) {
-        Some(holder) => {
-            Card::held(holder.as_str(), lease.expires_at_ms - now_ms, lease.ttl_ms, moment)
-        }
+        Some(holder) => Card::held(
+            &object.node,
+            holder.as_str(),
+            lease.expires_at_ms - now_ms,
+            lease.ttl_ms,
+            moment,
+        ),
         None if lease.delayed_until_ms.is_some_and(|until_ms| now_ms < until_ms) => {
             Card::free("delay")
         }

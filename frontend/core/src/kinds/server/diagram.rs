@@ -18,11 +18,11 @@ pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String>
 }
 
 pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
-    let clock_ms = moment.now_ms.saturating_add_signed(object.host.clock_offset_ms);
+    let clock_ms = moment.snapshot.clock_ms(object, moment.now_ms);
     let held = object.record_of::<LockServer>().and_then(|record| record.held_at(clock_ms));
     let (Some(held), State::Server(lock)) = (held, &object.state) else {
         return Card::free("free");
     };
     let holder = lock.holder.as_ref().unwrap_or(&held.value);
-    Card::held(holder.as_str(), held.expires_at_ms - clock_ms, lock.ttl_ms, moment)
+    Card::held(&object.node, holder.as_str(), held.expires_at_ms - clock_ms, lock.ttl_ms, moment)
 }

@@ -163,7 +163,8 @@ fn draw_label(
 
 /// The class and the text that explain the bar which an arrow begins or ends.
 fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str, String)> {
-    match (row.took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
+    let took_ms = row.took_ms.filter(|_| arrow.part == Part::Request);
+    match (took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
         (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
         (Some(took), _) => Some(("duration", format!("held for {took}"))),
         (None, _) => row.begins_doubt.then(|| ("duration doubt", "in doubt".to_owned())),

@@ -23,7 +23,7 @@ pub(super) fn draw(
         _ if entry.is_summary => draw_summary(grid, row.nodes()[0], label),
         Content::Arrow(arrow) => arrows::draw(grid, row, arrow, (label, change), entry),
         Content::Note(nodes, note) => draw_note(grid, row.tone, nodes, note, label),
-        Content::Gap(_) => across(grid, label),
+        Content::Gap(_) | Content::Skip(_) => across(grid, label),
     };
     entry.group = grid.shows(entry).then(|| group.of(grid.badge_of(row)));
 }

@@ -27,11 +27,6 @@ impl Lease {
         self.holder.as_ref().filter(|_| now_ms < self.expires_at_ms)
     }
 
-    /// Whether the client named `client` is the holder at `now_ms`.
-    pub(crate) fn is_held_by(&self, client: &str, now_ms: u64) -> bool {
-        self.holder_at(now_ms).is_some_and(|holder| holder.as_str() == client)
-    }
-
     /// `offset_before_ms` is the authority's clock offset before this event.
     pub(super) fn apply(&mut self, event: &TraceKind, offset_before_ms: i64) {
         match event {

@@ -1,8 +1,8 @@
 //! The clients' code and controls, and what they are doing.
 
-use super::{CLIENTS, Deposits, TTL_MS};
+use super::{CLIENTS, Deposits};
 use crate::playback::Tone;
-use crate::program::{Line, Program};
+use crate::program::{Line, Program, TTL_MS};
 use crate::running::moves::Cue;
 use crate::running::player::Plan;
 use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
@@ -46,8 +46,7 @@ impl Deposits {
             return Some(text.to_owned());
         }
         Some(format!(
-            "{}'s lock expired while the run was stopped or slow. To the lock service, that is the \
-             same as a pause.",
+            "{}'s lock expired in the middle of its call, which has the same effect as a pause.",
             self.story.lapse?
         ))
     }
@@ -64,8 +63,7 @@ impl Deposits {
         };
         let ttl = match self.guard {
             Guard::OneObject => "no lock".to_owned(),
-            _ if self.ttl_ms > TTL_MS => "a longer TTL, for a slow connection".to_owned(),
-            _ => format!("TTL {}", round_span(self.ttl_ms)),
+            _ => format!("TTL {}", round_span(TTL_MS)),
         };
         Listing {
             title: format!("{} · {ttl}", self.guard.title()),

@@ -6,7 +6,7 @@ use crate::running::moves::Cue;
 use crate::running::system::{Model as _, Repeat};
 use crate::running::{Actor, Move};
 
-/// At the page's pace, this many lines take about a third of the TTL.
+/// A watchdog is for slow work, so with one, this many lines take a third of the TTL.
 const LINES_PER_RENEWAL: usize = 2;
 
 pub(super) fn next(system: &Deposits) -> Option<Move> {
@@ -21,7 +21,8 @@ fn renewal(system: &Deposits) -> Option<Move> {
 }
 
 pub(super) fn due_renewal(system: &Deposits) -> Option<Move> {
-    renewal(system).filter(|_| system.n_unrenewed >= LINES_PER_RENEWAL)
+    let holder = system.holder.filter(|holder| system.has_timer_ahead(*holder))?;
+    (system.n_unrenewed >= LINES_PER_RENEWAL).then_some(Move::Renew(holder))
 }
 
 fn is_ready(system: &Deposits, actor: Actor) -> bool {
@@ -45,6 +46,10 @@ pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
         return Repeat::After(renewal);
     }
     match cue {
+        // Expiring the lock of a client that is at work would add a pause to the learner's faults.
+        Cue::Move(Move::Expire) if system.holder.is_some_and(|it| system.is_working(it)) => {
+            Repeat::Skip
+        }
         Cue::Move(Move::Expire) => Repeat::After(Move::Expire),
         Cue::Move(other) => Repeat::With(other),
         Cue::Line(actor, line) => match system.client(actor).line() {

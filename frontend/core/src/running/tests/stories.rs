@@ -7,7 +7,7 @@ use crate::layout::grid::{Grid, View};
 use crate::recipe::Guarantee;
 use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Guard, Move, Press, Run};
+use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Run};
 
 /// The home page's diagram in a window of 1366×680.
 const LAPTOP: (f64, f64) = (804.0, 500.0);
@@ -106,12 +106,20 @@ fn a_client_whose_stale_token_is_rejected_starts_over() {
 }
 
 #[test]
-fn a_lock_that_expires_in_a_stopped_run_counts_as_a_pause() {
+fn stepping_slowly_spends_none_of_the_ttl() {
     let mut page = Page::open(Design::LOCK);
-    page.press(Press::Step);
-    page.settle().wait(20_000);
-    assert_eq!(page.run.system().record.to_string(), "1.lock.100.A.expire");
-    assert!(page.run.system().scene().note.unwrap().contains("the same as a pause"));
+    for _ in 0..9 {
+        page.press(Press::Step);
+        page.settle().wait(60_000);
+        assert!(page.run.system().scene().verdict.is_none());
+    }
+    assert!(!page.run.playback().events().any(|event| event.kind.tag() == "lease_expired"));
+}
+
+#[test]
+fn an_expiry_in_the_middle_of_a_saved_call_counts_as_a_pause() {
+    let mut page = Page::start(&"1.lock.100.A.expire".parse().unwrap(), Player::default());
+    assert!(page.run.system().scene().note.unwrap().contains("the same effect as a pause"));
     page.press(Press::Run);
     let log = page.settle().says("only by luck").run.playback();
     assert_eq!(Design::LOCK.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");
@@ -198,5 +206,19 @@ fn every_design_has_a_healthy_round() {
     for design in Design::all() {
         let run = Run::healthy_round(design);
         assert!(run.playback().violations().is_empty() && run.system().scene().verdict.is_none());
+    }
+}
+
+#[test]
+fn a_healthy_run_is_soon_between_rounds_where_it_can_stop() {
+    for design in Design::all() {
+        let mut page = Page::open(design);
+        page.press(Press::Run);
+        for _ in 0..3 {
+            assert!(
+                (0..12).any(|_| page.beat() && !page.run.system().is_mid_round()),
+                "{design:?}"
+            );
+        }
     }
 }

@@ -2,11 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use lessons::driver::Driver as _;
+
 use super::{Page, oracle};
 use crate::playback::Tone;
 use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Player, Press, Record, Run};
+use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run};
+use crate::stalls::Screen;
 use crate::test_logs::random;
 use crate::{sequence, sweep, what_if};
 
@@ -20,7 +23,8 @@ const RARE_RUNS: &[&str] = &[
 ];
 
 impl Page {
-    /// The record and its script repeat the run, and the diagram agrees with the report.
+    /// The record and its script repeat the run without its stalls, and the diagram agrees with the
+    /// report.
     fn check_replays(&self) {
         let system = self.run.system();
         let record: Record = system.record.to_string().parse().unwrap();
@@ -33,6 +37,14 @@ impl Page {
         assert_eq!(scripted.violations().len(), log.violations().len(), "{record}");
 
         let snapshot = record.design.snapshot(&log, log.len());
+        if record.design != Design::Transfers {
+            let (calm, now_ms) = (replay.playback(), self.driver.now_ms());
+            let reloaded =
+                Screen::new(&calm, &record.design.snapshot(&calm, calm.len()), calm.end_ms());
+            assert_eq!(Screen::new(&log, &snapshot, now_ms), reloaded, "{record}");
+            let has_lapse = system.scene().note.is_some_and(|it| it.contains("expired"));
+            assert!(!has_lapse || record.moves.contains(&Move::Halt(Actor::Ledger)), "{record}");
+        }
         let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);
         let is_red = rows.iter().any(|row| row.tone == Tone::Harm);
         match self.report().tone {
@@ -56,7 +68,7 @@ impl Page {
             9 => Press::Step,
             10 if is_moving => Press::Stop,
             10 => Press::Run,
-            11 => return self.wait(next() % 8_000),
+            11 => return self.wait(next() % 60_001),
             _ => return,
         };
         if self.player.clone().press(press.clone(), self.run.system()).is_some() {

@@ -100,3 +100,14 @@ fn a_position_at_or_after_the_former_compare_page_opens_the_takeaways() {
         }
     }
 }
+
+#[test]
+fn a_room_whose_lab_runs_on_real_time_gets_a_new_lab_at_the_same_step() {
+    let plan = lesson_plan("the-paused-holder");
+    for (script, expected) in
+        [((*plan.script).clone(), None), (plan.script.script.clone().into(), Some(3))]
+    {
+        let log: Vec<_> = crate::test_logs::play(script, "strict").events().cloned().collect();
+        assert_eq!(migrated_step(&log, &plan, "strict", 3), expected);
+    }
+}

@@ -1,6 +1,6 @@
 //! The money in the lock scenario. It has no sliders: the user changes it in the script.
 
-use lessons::script::{ClientCommand, Command, Script, Term, Value};
+use lessons::script::{ClientCommand, Command, Term, TimedScript, Value};
 
 use crate::what_if::commands;
 
@@ -20,7 +20,7 @@ impl Amounts {
     pub(super) const DEFAULT: Self = Self { opening: 100, debit: 5, deposit: 20 };
 
     /// Reads a script's first write, and the first debit and deposit after it.
-    pub(super) fn guess(script: &Script) -> Option<Self> {
+    pub(super) fn guess(script: &TimedScript) -> Option<Self> {
         let written = commands(script).filter_map(|command| match command {
             Command::Act {
                 act: ClientCommand::Write { value, .. } | ClientCommand::Apply { value, .. },

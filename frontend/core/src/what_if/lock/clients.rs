@@ -1,6 +1,6 @@
 //! The two clients' program in each design, and the order in which they run it.
 
-use lessons::script::{Declarations, Script};
+use lessons::script::{Declarations, TimedScript};
 
 use super::{Design, LockScenario};
 use crate::program::{Call, Line, Program, Response, Target};
@@ -19,7 +19,7 @@ struct Client {
 }
 
 impl LockScenario {
-    pub(in crate::what_if) fn script(self) -> Result<Script, String> {
+    pub(in crate::what_if) fn script(self) -> Result<TimedScript, String> {
         let mut script = ScriptWriter::new(self.head())?;
         let target = self.target(script.cast()).ok_or("the scenario declares no store")?;
         let client = |name, amount, key, will_lose_response| {

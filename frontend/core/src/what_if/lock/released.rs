@@ -3,7 +3,7 @@
 //! A link holds a script, not its settings. Apart from their numbers, the released scripts have few
 //! shapes, so a hash of each shape is enough to tell them from scripts that a user has edited.
 
-use lessons::script::{Script, duration_text};
+use lessons::script::{TimedScript, duration_text};
 use protocol::hash::fnv1a_64;
 
 use super::{Amounts, LockScenario};
@@ -42,12 +42,12 @@ pub(in crate::what_if) const FINGERPRINTS: &[u64] = &[
 
 impl LockScenario {
     /// Whether an earlier release generated `script`, from which these settings were guessed.
-    pub(in crate::what_if) fn was_released_as(self, script: &Script) -> bool {
+    pub(in crate::what_if) fn was_released_as(self, script: &TimedScript) -> bool {
         FINGERPRINTS.contains(&self.fingerprint(script))
     }
 
     /// Hashes the script without these settings' numbers. Any other number stays, and changes the hash.
-    pub(in crate::what_if) fn fingerprint(self, script: &Script) -> u64 {
+    pub(in crate::what_if) fn fingerprint(self, script: &TimedScript) -> u64 {
         let Amounts { opening, debit, deposit } = self.amounts;
         let numbers = [
             ("ttl=", duration_text(self.ttl_s * 1_000)),

@@ -1,4 +1,4 @@
-use lessons::script::parse;
+use lessons::script::parse_timed;
 use lessons::sim_driver::block_on;
 
 use super::*;
@@ -12,8 +12,8 @@ const LATE_VOTE: &str = "clients A\naccount alice bob\ntransaction tx-1\n\
 
 /// Each offer's label, with the log of its script as the page would load it.
 fn offers(text: &str) -> Vec<(String, Playback)> {
-    let advice = block_on(advice(&parse(text).unwrap(), "", async || {})).expect(text);
-    let run = |replay: Replay| simulate(&parse(&replay.script.to_string()).unwrap()).unwrap();
+    let advice = block_on(advice(&parse_timed(text).unwrap(), "", async || {})).expect(text);
+    let run = |replay: Replay| simulate(&parse_timed(&replay.script.to_string()).unwrap()).unwrap();
     advice.offers.into_iter().map(|(label, replay)| (label, run(replay))).collect()
 }
 
@@ -47,7 +47,7 @@ fn a_safeguard_can_be_turned_off_although_the_script_awaits_its_effect() {
 
 #[test]
 fn an_adapted_replay_is_judged_after_its_held_messages_arrive() {
-    let script = parse(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
+    let script = parse_timed(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
     let (replay, judged) = Baseline { script, log: Playback::default() }.replay(&[]).unwrap();
     assert!(simulate(&replay.script).unwrap().violations().is_empty());
     assert!(!judged.violations().is_empty());

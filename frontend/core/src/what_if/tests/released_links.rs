@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use lessons::script::{Script, parse};
+use lessons::script::{TimedScript, parse_timed};
 use miniz_oxide::inflate::decompress_to_vec_zlib;
 use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
@@ -17,10 +17,10 @@ use crate::what_if::lock::released::FINGERPRINTS;
 use crate::what_if::{Ready, rules, simulate};
 
 /// Decodes a link's payload, which the page leaves to the browser's Compression Streams API.
-fn script_in(link: &str) -> Script {
+fn script_in(link: &str) -> TimedScript {
     let (_, payload) = link.rsplit_once('.').expect("a payload");
     let bytes = decompress_to_vec_zlib(&URL_SAFE_NO_PAD.decode(payload).unwrap()).unwrap();
-    parse(str::from_utf8(&bytes).unwrap()).unwrap()
+    parse_timed(str::from_utf8(&bytes).unwrap()).unwrap()
 }
 
 fn controls(ready: Ready) -> String {
@@ -30,7 +30,7 @@ fn controls(ready: Ready) -> String {
     format!("sliders [{}], faults {faults:?}", sliders.join(", "))
 }
 
-fn balances(script: &Script, log: &Playback) -> Vec<i64> {
+fn balances(script: &TimedScript, log: &Playback) -> Vec<i64> {
     let balance = |node: &NodeId| {
         let events = log.events().rev().filter(|event| event.node == *node);
         match events.filter_map(|event| event.record.as_ref()).next()? {
@@ -44,7 +44,7 @@ fn balances(script: &Script, log: &Playback) -> Vec<i64> {
 }
 
 /// What a script opens as, in the fixture's format.
-fn summary(script: &Script) -> String {
+fn summary(script: &TimedScript) -> String {
     let log = simulate(script).unwrap_or_else(|| panic!("an assertion fails:\n{script}"));
     let ready = Ready::recognize(script);
     let outcome = ready.map_or_else(|| rules::outcome(&log), |ready| ready.outcome(&log));
@@ -63,7 +63,7 @@ fn entries() -> impl Iterator<Item = (&'static str, &'static str)> {
     entries.map(|entry| entry.trim().split_once('\n').expect("a summary and a link"))
 }
 
-fn lock_scripts() -> impl Iterator<Item = (LockScenario, Script)> {
+fn lock_scripts() -> impl Iterator<Item = (LockScenario, TimedScript)> {
     let scripts = entries().map(|(_, link)| script_in(link));
     scripts.filter_map(|script| Some((LockScenario::guess(&script)?, script)))
 }
@@ -98,7 +98,7 @@ fn a_released_script_keeps_its_sliders_with_other_numbers() {
         let edits =
             [("=30s", "=1min"), ("40s", "61s"), ("+20", "+7"), ("+=20", "+=7"), ("-5", "-50")];
         let text = edits.iter().fold(script.to_string(), |text, (old, new)| text.replace(old, new));
-        let ready = Ready::recognize(&parse(&text).unwrap()).expect(&text);
+        let ready = Ready::recognize(&parse_timed(&text).unwrap()).expect(&text);
         assert_eq!(ready.sliders()[0].value, "60 s");
     }
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use lessons::driver::{Driver, DriverError};
 use lessons::runner::Runner;
-use lessons::script::parse;
 use lessons::sim_driver::{SimDriver, block_on};
+use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 
@@ -79,6 +79,10 @@ impl Driver for Checked {
         Ok(real)
     }
 
+    async fn hold_time(&self, to: &NodeId, request: HoldTime) -> Result<TimeHeld, DriverError> {
+        self.lab.hold_time(to, request).await
+    }
+
     async fn report(&self, events: Vec<TraceEvent>) -> Result<(), DriverError> {
         self.lab.report(events).await
     }
@@ -96,11 +100,11 @@ impl Driver for Checked {
 fn a_recovered_response_is_the_real_one_and_an_empty_log_recovers_nothing() {
     let mut n_found = 0;
     for lesson in &COURSE.lessons {
-        let script = parse(&lesson.script).unwrap();
+        let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| &variant.id) {
             let lab = SimDriver::new(START_MS, script.preset(variant));
             let driver = Rc::new(Checked { lab, n_found: Cell::new(0) });
-            let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
+            let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
             let reports = block_on(runner.run_to_end()).unwrap();
             let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
             assert_eq!(unmet, None, "{} {variant}", lesson.entry.slug);

@@ -143,7 +143,7 @@ fn LiveTrial(fault: TimingFault, ms: RwSignal<u64>, has_fence: RwSignal<bool>) -
         let generation = lab_view.reset(Playback::for_script(&script, ""));
         spawn_local(async move {
             let Some(driver) = lab_view.create_and_attach(generation).await else { return };
-            let mut runner = Runner::new(script, driver);
+            let mut runner = Runner::timed(script, "", driver);
             let result = trial::run(&mut runner, fault, ms).await;
             lab_view.catch_up().await;
             lab_view.wait_for_arrival().await;

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
-use lessons::script;
 use lessons::short::full_slug;
 use protocol::room::{Round, Topic};
 
@@ -64,7 +63,8 @@ fn lesson_notes(
     is_current: bool,
 ) -> AnyView {
     let (mut parts, mut written, mut rest) = (Vec::new(), Vec::<Screen>::new(), Vec::new());
-    let diagram = |screen: &Screen| key_diagram(&lesson.script, focus, screen).into_any();
+    let script = lesson.timed_script().unwrap_or_default();
+    let diagram = |screen: &Screen| key_diagram(&script, focus, screen).into_any();
     for round in rounds {
         let Some((url, mut before, asking, after)) = locate(lesson, focus, round) else {
             parts.extend(entry(round, material));
@@ -97,7 +97,7 @@ fn locate(
     let Topic::Lesson { variant, .. } = &round.topic else { return None };
     let mut steps = lesson.steps.iter();
     let step = steps.find(|step| step.prediction(round.poll.question.id.as_str()).is_some())?;
-    let script = script::parse(&lesson.script).ok()?;
+    let script = lesson.timed_script().ok()?;
     let (variant, index) = script.find_step(variant.as_str(), &step.id)?;
     let mut before = screens::of_lesson(lesson, focus, Some(variant));
     let position = before.iter().position(|it| it.variant == variant && it.step == index + 1)?;

@@ -1,6 +1,6 @@
 //! What fits in the short drawing below a lesson's text on a phone.
 
-use lessons::script::parse;
+use lessons::script::parse_timed;
 
 use super::*;
 use crate::test_logs::play;
@@ -24,7 +24,7 @@ fn held_messages_stay_in_view_in_any_order_of_delivery() {
                 }
             }
         }
-        let log = play(parse(&script).unwrap(), "");
+        let log = play(parse_timed(&script).unwrap(), "");
         for cursor in 0..=log.len() {
             let grid = Grid::new(&log, &log.snapshot_at(cursor), view(FRAME));
             check_buttons(&grid, order);

@@ -1,6 +1,6 @@
 //! What a reader sees in particular steps: what fits, what shrinks, and what the cards say.
 
-use lessons::script::parse;
+use lessons::script::parse_timed;
 
 use super::*;
 use crate::explain::why;
@@ -127,7 +127,7 @@ fn a_card_reports_only_on_the_latest_transfer_that_is_drawn() {
 fn a_stale_holder_without_a_token_is_described_in_words() {
     assert_eq!(card("the-paused-holder unguarded", "wakes", "Client A"), "lost its lease");
     let script = "clients A B\nserver s\nA lock s ttl=1s\nwait 2s\nB lock s ttl=1h";
-    let log = play(parse(script).unwrap(), "");
+    let log = play(parse_timed(script).unwrap(), "");
     let snapshot = log.snapshot_at(log.len());
     let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
     let values = ["client/A", "client/B"].map(|it| kinds::card(&node(it), moment, &[]).value);
@@ -146,7 +146,7 @@ fn a_client_is_never_stale_while_it_releases() {
     for lines in
         ["lease l\nA acquire l ttl=1h\nA release l", "server s\nA lock s ttl=1h\nA unlock s"]
     {
-        let log = play(parse(&format!("clients A\n{lines}")).unwrap(), "");
+        let log = play(parse_timed(&format!("clients A\n{lines}")).unwrap(), "");
         assert!((0..=log.len()).all(|it| !log.snapshot_at(it).has_stale_holder()), "{lines}");
     }
 }
@@ -173,7 +173,7 @@ fn long_and_equal_names_never_look_alike() {
 fn a_client_does_not_remember_a_read_whose_response_was_lost() {
     let text = "clients A B\nresource r\nrules r published guard=none\nB write r balance=1\n\
         A read r balance\nB write r balance=2\ndrop reply to A\nA read r balance";
-    let log = play(parse(text).unwrap(), "");
+    let log = play(parse_timed(text).unwrap(), "");
     assert_eq!(log.snapshot_at(log.len()).clients[0].last_read().unwrap().1, "$1");
 }
 

@@ -7,7 +7,7 @@
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::Runner;
-use lessons::script::{self, Script};
+use lessons::script::{self, TimedScript};
 use protocol::lease::LeaseReply;
 use protocol::object::Reply;
 
@@ -41,13 +41,13 @@ impl TrialResult {
 }
 
 /// A script that declares the clients and objects, and has no steps.
-pub(crate) fn setup_script(has_fence: bool) -> Script {
+pub(crate) fn setup_script(has_fence: bool) -> TimedScript {
     let guard = if has_fence { "at_least" } else { "none" };
     let text = format!(
         "clients A B\nlease orders\nresource ledger\nrules orders repaired\n\
          rules ledger published guard={guard} atomic_write=on\n"
     );
-    script::parse(&text).expect("a test parses this script")
+    script::parse_timed(&text).expect("a test parses this script")
 }
 
 /// Runs a trial in which `fault` has a duration of `ms` milliseconds.
