@@ -196,3 +196,9 @@ fn an_impossible_skip_moves_no_clock() {
     assert!(error.problem.contains("shorter duration"));
     assert_eq!(run.skipped_ms(), 0);
 }
+
+#[test]
+fn a_candidate_sees_that_the_leader_has_renewed() {
+    run("A elect jobs ttl=15s; B elect jobs ttl=15s; wait 10s; A elect jobs ttl=15s
+        wait 10s; B elect jobs ttl=15s; -> follows");
+}
