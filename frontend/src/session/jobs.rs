@@ -26,8 +26,7 @@ use crate::client::live::LabDriver;
 use crate::client::retry::Retry;
 use crate::client::socket::ConnectionState;
 
-/// On real time, a lesson relies on timers that last an hour, so after a longer break it needs a new
-/// lab.
+/// A real lease lasts an hour at most, so after a longer break a counterexample needs a new lab.
 const LAB_AGE_MAX_MS: u64 = 50 * 60_000;
 
 type LabRunner = Runner<LabDriver>;
@@ -200,7 +199,7 @@ impl Session {
         while let Some(job) = next_job(&mut runner, &mut jobs).await {
             match job {
                 Job::Step | Job::Move { .. } if self.is_too_old(driver) => {
-                    return Err(Failure::Unusable("The lab's timers are about to expire.".into()));
+                    return Err(Failure::Unusable("The lab's leases are about to expire.".into()));
                 }
                 Job::Step => {
                     let step = self.n_run.get_untracked() + 1;

@@ -95,7 +95,7 @@ impl System {
         self.record.moves.len() + 2 >= MOVES_MAX
     }
 
-    /// Whether a deposit or a transfer is under way, with no fault to keep it from finishing.
+    /// Whether a deposit or a transfer is in progress, with no fault to keep it from finishing.
     pub fn is_mid_round(&self) -> bool {
         self.model().conditions().is_clear() && self.model().balance_at_rest().is_none()
     }
