@@ -85,16 +85,19 @@ pub(super) fn object_row(
     let mut groups = Vec::new();
     let has_ttl =
         matches!(kind, Some(ObjectKind::Lease | ObjectKind::Server | ObjectKind::Apiserver));
-    if has_ttl && scenario.holds_time {
-        let skips = [("Skip 10 s", "wait 10s"), ("Skip 1 min", "wait 1min")];
-        let buttons = skips.map(|(label, command)| button(on_command, label, command.to_owned()));
-        groups.push(group("time", buttons.into()));
-    } else if kind == Some(ObjectKind::Lease) {
-        let command = for_object("wait until @ expires");
-        let skip =
-            move || group("time", vec![button(on_command, "Skip to expiry", command.clone())]);
-        groups.push((move || can_skip_time.get().then(&skip)).into_any());
-    }
+    let (is_held, to_expiry) = (has_ttl && scenario.holds_time, for_object("wait until @ expires"));
+    let time = move || {
+        let mut buttons = Vec::new();
+        if is_held {
+            buttons.push(button(on_command, "Skip 10 s", "wait 10s".to_owned()));
+            buttons.push(button(on_command, "Skip 1 min", "wait 1min".to_owned()));
+        }
+        if kind == Some(ObjectKind::Lease) && can_skip_time.get() {
+            buttons.push(button(on_command, "Skip to expiry", to_expiry.clone()));
+        }
+        (!buttons.is_empty()).then(|| group("time", buttons))
+    };
+    groups.push(time.into_any());
     if kind.is_some_and(sends_messages) {
         groups.push(group(
             "next message",
