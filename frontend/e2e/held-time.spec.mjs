@@ -102,3 +102,20 @@ test("a user's script keeps its held time in a link", () =>
     await sandboxTab(other, "Script");
     assert.match(await other.getByRole("tabpanel", { name: "Script" }).getByRole("textbox").inputValue(), /^time held/);
   }));
+
+test("a lock on real time keeps counting down after another lock's skip", () =>
+  browser.visit({}, async (page) => {
+    const { lab } = await (await page.request.post("/api/labs", { data: {} })).json();
+    const hold = (at_ms) => page.request.put(`/api/labs/${lab}/objects/lease/held/time`, { data: { at_ms } });
+    const { held_at_ms } = await (await hold(Date.now())).json();
+    for (const [name, ttl_ms] of Object.entries({ held: 30_000, real: 55_000 })) {
+      await page.request.post(`/api/labs/${lab}/leases/${name}/acquire`, { data: { holder: "A", ttl_ms } });
+    }
+    await hold(held_at_ms + 12_000);
+    await page.clock.install();
+    await page.goto(`/labs/${lab}`);
+    await drawn(page, "18 s left");
+    await page.clock.fastForward(20_000);
+    await drawn(page, /[23]\d s left/);
+    await drawn(page, "18 s left");
+  }));

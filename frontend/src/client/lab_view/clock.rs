@@ -53,8 +53,6 @@ pub(crate) fn diagram_clock(
     is_frozen: Signal<bool>,
 ) -> Signal<Time> {
     let shown = RwSignal::new(Time::still(0));
-    let show =
-        move |now_ms: f64| shown.try_set(Time { is_running: true, ..Time::still(now_ms as u64) });
     let frame = Rc::new(Frame::default());
     let holder = StoredValue::new_local(Rc::clone(&frame));
     // The cursor of the latest tick, and when it was first shown.
@@ -72,15 +70,22 @@ pub(crate) fn diagram_clock(
             };
             let skipped_to_ms =
                 skip_ms.start + (share * (skip_ms.end - skip_ms.start) as f64) as u64;
-            shown.try_set(Time { skipped_to_ms, ..Time::still(snapshot.at_ms) });
-            return Some(if share < 1.0 { Redraw::NextFrame } else { Redraw::Never });
+            if share < 1.0 {
+                shown.try_set(Time { skipped_to_ms, ..Time::still(snapshot.at_ms) });
+                return Some(Redraw::NextFrame);
+            }
         }
+        // A lock on real time keeps counting down after another one's skip.
+        let skipped_to_ms = snapshot.skip_ms.as_ref().map_or(0, |skip_ms| skip_ms.end);
+        let show = |now_ms: f64| {
+            shown.try_set(Time { now_ms: now_ms as u64, is_running: true, skipped_to_ms })
+        };
         let at_ms = snapshot.at_ms as f64;
         // A recording has no live clock.
         let is_now = lab_view.driver().is_some()
             && !untrack(|| is_frozen.get() || lab_view.is_replay() || lab_view.is_playing());
         if !is_now {
-            shown.try_set(Time::still(snapshot.at_ms));
+            shown.try_set(Time { skipped_to_ms, ..Time::still(snapshot.at_ms) });
             return Some(Redraw::Never);
         }
         let real_ms = lab_view.now_ms() as f64;
