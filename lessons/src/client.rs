@@ -301,15 +301,22 @@ impl Client {
         self.log_event(now_ms, None, TraceKind::noted_with_outcome(text, outcome));
     }
 
+    /// How long the lease lasts by one of the client's clocks, if the client believes that it holds it.
+    pub(crate) fn left_ms(&self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Option<u64> {
+        let belief = self.belief(lease)?;
+        Some(match by_stopwatch {
+            true => belief.steady_until_ms.saturating_sub(self.monotonic_ms(now_ms)),
+            false => belief.until_ms.saturating_sub(self.clock_ms(now_ms)),
+        })
+    }
+
     /// Checks locally whether the lease is still valid, by the wall clock or, with `by_stopwatch`,
     /// by the monotonic clock.
     pub fn check(&mut self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Outcome {
-        let Some(belief) = self.belief(lease) else { return Outcome::Checked("unknown") };
-        let (clock, left_ms) = if by_stopwatch {
-            ("stopwatch", belief.steady_until_ms.saturating_sub(self.monotonic_ms(now_ms)))
-        } else {
-            ("own clock", belief.until_ms.saturating_sub(self.clock_ms(now_ms)))
+        let Some(left_ms) = self.left_ms(now_ms, lease, by_stopwatch) else {
+            return Outcome::Checked("unknown");
         };
+        let clock = if by_stopwatch { "stopwatch" } else { "own clock" };
         if left_ms > 0 {
             // Round the remaining time for display.
             let left = match left_ms.div_ceil(1_000) {

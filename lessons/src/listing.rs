@@ -12,20 +12,6 @@ pub struct Listing {
     pub title: String,
     /// The code.
     pub lines: Vec<ListingLine>,
-    /// The clock by which a timer renews the lock, if the code has such a timer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub watchdog: Option<Clock>,
-}
-
-/// One of a client's clocks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum Clock {
-    /// The time of day, which can be set: `Date.now()` in the code.
-    Wall,
-    /// Elapsed time.
-    Monotonic,
 }
 
 /// One line of a [`Listing`].

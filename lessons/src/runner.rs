@@ -37,6 +37,7 @@ mod polling;
 mod step_id;
 mod step_title;
 mod ttl_scaling;
+mod watchdog;
 mod redlock;
 mod report;
 mod request;
@@ -64,6 +65,7 @@ use held_time::HeldTime;
 use recording::Recording;
 use request::RequestContext;
 use ttl_scaling::TtlScaler;
+use watchdog::Watchdog;
 
 /// The polling interval of a client that is queued for a lease.
 const POLL_MS: u64 = 150;
@@ -82,6 +84,7 @@ pub struct Runner<D> {
     scaler: TtlScaler,
     /// `Some` once a script that holds time has been set up.
     held: Option<HeldTime>,
+    watchdogs: Vec<Watchdog>,
     /// The objects that have been given a delay since they were last healed.
     delayed_objects: Vec<NodeId>,
     log: Vec<TraceEvent>,
@@ -124,6 +127,7 @@ impl<D: Driver + 'static> Runner<D> {
             expiries_ms: BTreeMap::new(),
             scaler: TtlScaler::new(driver.normal_rtt_ms()),
             held: None,
+            watchdogs: Vec::new(),
             delayed_objects: Vec::new(),
             log: Vec::new(),
             lab_seq: now_ms * 1_000,
@@ -192,6 +196,7 @@ impl<D: Driver + 'static> Runner<D> {
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
         runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.held = HeldTime::restore(log);
+        runner.restore_watchdogs();
         runner.log = log.to_vec();
         runner
     }
@@ -363,6 +368,9 @@ impl<D: Driver + 'static> Runner<D> {
     }
 
     async fn perform_command(&mut self, command: &Command) -> Result<CommandResult, String> {
+        if self.start_watchdog(command) {
+            return Ok((None, None, Vec::new()));
+        }
         // Client commands need no flush here: their events are reported with a later command.
         let is_client_command = matches!(
             command,
@@ -424,8 +432,7 @@ impl<D: Driver + 'static> Runner<D> {
                 let fault = self.stretch_fault(*fault);
                 self.client_mut(client)?.set_fault(fault);
             }
-            Command::Wait(ms) if self.held.is_some() => self.wait_held(*ms).await?,
-            Command::Wait(ms) => self.sleep(self.scaler.stretch(*ms)).await,
+            Command::Wait(ms) => self.wait(*ms).await?,
             Command::WaitExpiry(lease) => self.wait_for_expiry(lease).await?,
             Command::Note(text) => {
                 self.queue_lab_event(TraceKind::user_note(text));

@@ -256,7 +256,8 @@ pub const WAIT_FIELD_MAX_MS: u64 = 30_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Command {
     /// A client command: `A acquire orders ttl=2s`. With a `start` prefix, the script does not wait
-    /// for the reply.
+    /// for the reply. A [`ClientCommand::Check`] has no reply, and starting one leaves it running as
+    /// a timer that renews the lease: `A watchdog orders`.
     Act {
         /// The client that runs the command.
         client: Label,
@@ -296,6 +297,20 @@ pub enum Command {
     Expect(Expectation),
     /// `note "text"`: adds a note to the log.
     Note(String),
+}
+
+impl Command {
+    /// The client and the lease of a `watchdog` command, and whether it reads the monotonic clock.
+    pub(crate) fn as_watchdog(&self) -> Option<(&Label, &Name, bool)> {
+        match self {
+            Self::Act {
+                client,
+                act: ClientCommand::Check { lease, by_stopwatch },
+                start: true,
+            } => Some((client, lease, *by_stopwatch)),
+            _ => None,
+        }
+    }
 }
 
 /// A network fault injected into a client's next request.

@@ -19,12 +19,10 @@ mod recovery;
 mod redlock;
 mod schedule;
 mod shard;
-mod skip;
 mod transfer;
 
 pub use experiment::Experiment;
 pub use lab::Lab;
-pub use skip::skip_with_watchdogs;
 pub use transfer::open_account;
 
 const ENTRIES_MAX: usize = 6;

@@ -9,13 +9,14 @@ mod call;
 mod lesson;
 mod listing;
 pub mod markers;
-pub(crate) mod watchdog;
 
 pub(crate) use call::Options;
 pub use call::{Call, Response, Target};
 
 /// The TTL of a lock on held time, as in the lessons' scripts.
 pub(crate) const TTL_MS: u64 = 30_000;
+/// How often a watchdog renews such a lock.
+pub(crate) const RENEWAL_MS: u64 = TTL_MS / 3;
 /// The command that lets a pause outlast that TTL.
 pub(crate) const LONG_PAUSE: &str = "wait 40s";
 

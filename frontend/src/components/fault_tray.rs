@@ -4,17 +4,12 @@
 
 mod object;
 
-use std::sync::Arc;
-
-use frontend_core::faults::skip_with_watchdogs;
 use frontend_core::kinds;
 use frontend_core::kinds::menu_action::MenuAction;
 use frontend_core::kinds::scenario::Scenario;
 use frontend_core::playback::{Client, Snapshot};
 use frontend_core::session::machine::Runtime;
 use leptos::prelude::*;
-use lessons::focus::Focus;
-use lessons::script::{Command, parse_command};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::message::Message;
 
@@ -113,7 +108,7 @@ pub(crate) fn all_controls(session: Session, snapshot: Memo<Snapshot>) -> AnyVie
         snapshot.track();
         scenario(session)
     });
-    let on_command = command_runner(session);
+    let on_command = Callback::new(move |text: String| session.run_command(&text));
     let can_skip_time = can_skip_time(session);
     let is_open = RwSignal::new(false);
     view! {
@@ -137,23 +132,6 @@ pub(crate) fn scenario(session: Session) -> Scenario {
         variant.map(|variant| Scenario::new(&session.script(), &variant)).unwrap_or_default();
     scenario.cast = session.declarations();
     scenario
-}
-
-/// Runs the command of a control. A skip stops for the watchdogs in the lesson's code.
-pub(crate) fn command_runner(session: Session) -> Callback<String> {
-    let focus = Arc::new(use_context::<Focus>().unwrap_or_default());
-    Callback::new(move |text: String| {
-        let Ok(Command::Wait(ms)) = parse_command(&session.declarations(), &text) else {
-            return session.run_command(&text);
-        };
-        let focus = Arc::clone(&focus);
-        let plan = move || session.plan(&focus, |lab| skip_with_watchdogs(lab, ms));
-        match untrack(&plan) {
-            // An earlier command may still change who holds the lease, so plan again.
-            Some(_) => session.run_experiment(move || plan().unwrap_or_default()),
-            None => session.run_command(&text),
-        }
-    })
 }
 
 /// Whether real time can be fast-forwarded to a lease's expiry, which only the simulator can do.

@@ -32,9 +32,8 @@ pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
                             session: Session,
                             newest: Memo<Snapshot>,
                             on_run: Callback<()>| {
-            let run = fault_tray::command_runner(session);
-            let on_command = Callback::new(move |text| {
-                run.run(text);
+            let on_command = Callback::new(move |text: String| {
+                session.run_command(&text);
                 on_run.run(());
             });
             move || {

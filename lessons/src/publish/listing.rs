@@ -3,7 +3,7 @@
 use protocol::object::Operation;
 
 use crate::highlight::{JAVASCRIPT, line_html};
-use crate::listing::{Argument, Clock, Listing, ListingLine};
+use crate::listing::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;
@@ -23,9 +23,7 @@ pub(super) fn read(id: &str, title: &str, text: &str) -> Result<Listing, String>
         }
         lines.push(line);
     }
-    let clock = if code.contains("Date.now()") { Clock::Wall } else { Clock::Monotonic };
-    let watchdog = (code.contains("setInterval(") && code.contains(".renew(")).then_some(clock);
-    Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines, watchdog })
+    Ok(Listing { id: id.to_owned(), title: title.to_owned(), lines })
 }
 
 fn read_line(line: &str, keywords: &[&str]) -> Result<ListingLine, String> {

@@ -53,6 +53,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     pub(super) async fn wait_for_expiry(&mut self, lease: &Name) -> Result<(), String> {
         let until_ms = self.expiry_ms(lease).await?;
+        self.renew_until(until_ms).await?;
         if self.held.is_some() {
             return self.skip_to(until_ms).await;
         }

@@ -11,6 +11,9 @@ use crate::script::{ClientCommand, Command, MessageFault, ObjectCommand, duratio
 /// Describes a command in one sentence, without its options.
 pub(super) fn step_title(command: &Command) -> String {
     match command {
+        _ if let Some((client, lease, _)) = command.as_watchdog() => {
+            format!("{client} starts a watchdog for {lease}")
+        }
         Command::Act { client, act, .. } => format!("{client} {}", action(act)),
         Command::Finish(client) => format!("{client} waits for its response"),
         Command::Pause(client) => format!("{client} pauses"),

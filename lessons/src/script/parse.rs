@@ -16,11 +16,11 @@ use protocol::trace::DeliveryMode;
 use super::decode;
 use super::tokens::{Place, Tokens};
 use super::{
-    Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault, Predict,
-    ReplyExpected, Script, ScriptError, Step, TimedScript, Value, Variant, VariantFilter,
+    ClientCommand, Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault,
+    Predict, ReplyExpected, Script, ScriptError, Step, TimedScript, Value, Variant, VariantFilter,
     parse_duration,
 };
-use client_commands::parse_client_command;
+use client_commands::{parse_client_command, parse_watchdog};
 use lookup::{find_client, find_ignoring_case, find_object, is_name};
 use name_errors::{
     CLIENT, closest_match, describe, example_declaration, unresolved, with_later_declarations,
@@ -295,7 +295,9 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "start" => {
             let client = client(declarations, tokens)?;
             let act = parse_client_command(declarations, &client, tokens)?;
-            Command::Act { client, act, start: true }
+            // A check is local, so it has no reply to wait for.
+            let start = !matches!(act, ClientCommand::Check { .. });
+            Command::Act { client, act, start }
         }
         "finish" => Command::Finish(client(declarations, tokens)?),
         "pause" => Command::Pause(client(declarations, tokens)?),
@@ -323,6 +325,9 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
         "note" => Command::Note(tokens.next("the text, in quotation marks")?),
         name if find_client(declarations, name).is_some() => {
             let client = label(tokens, first.clone())?;
+            if tokens.take("watchdog") {
+                return parse_watchdog(declarations, client, tokens);
+            }
             let act = parse_client_command(declarations, &client, tokens)?;
             Command::Act { client, act, start: false }
         }

@@ -101,6 +101,13 @@ impl Display for FieldExpected {
 impl Display for Command {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
+            _ if let Some((client, lease, by_stopwatch)) = self.as_watchdog() => {
+                write!(
+                    f,
+                    "{client} watchdog {lease}{}",
+                    if by_stopwatch { " by=stopwatch" } else { "" }
+                )
+            }
             Self::Act { client, act, start } => {
                 write!(f, "{}{client} {act}", if *start { "start " } else { "" })
             }

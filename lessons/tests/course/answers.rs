@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use lessons::answer::answer;
 use lessons::runner::Runner;
-use lessons::script::{Command, Script, parse};
+use lessons::script::{ Script, parse};
 use lessons::sim_driver::{SimDriver, block_on};
 
 fn scripts() -> Vec<(String, Script)> {
@@ -28,7 +28,7 @@ fn answers(script: &Script, variant: &str, pause_ms: u64) -> Vec<(String, [Optio
     let mut reports = Vec::new();
     while let Some(report) = block_on(runner.run_step()).unwrap() {
         reports.push(report);
-        block_on(runner.perform(Command::Wait(pause_ms))).unwrap();
+        block_on(runner.idle(pause_ms)).unwrap();
     }
     let log = driver.world().log().to_vec();
     let step_start = |id: &str| log.iter().position(|event| event.kind.step() == Some(id));

@@ -16,3 +16,4 @@ mod script_properties;
 mod shortcuts;
 mod track_style;
 mod tracks;
+mod watchdog;

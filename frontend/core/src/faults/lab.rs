@@ -1,7 +1,6 @@
 //! The state from which experiments are planned.
 
 use lessons::focus::Focus;
-use lessons::listing::Clock;
 use lessons::script::{ClientCommand, Command, Declarations, TimedScript};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
@@ -24,8 +23,6 @@ pub struct Lab<'a> {
     staged: Snapshot,
     /// The client's function that the open step shows.
     listed: Option<Program>,
-    /// The clock of the watchdog that it shows.
-    pub(super) watchdog: Option<Clock>,
 }
 
 impl<'a> Lab<'a> {
@@ -44,7 +41,6 @@ impl<'a> Lab<'a> {
         log.stage(&mut staged, step, &steps);
         let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
         let listings = focus.listings_at(variant, position + 1);
-        let watchdog = listings.iter().find_map(|listing| listing.watchdog);
         let listed = listings.into_iter().find_map(Program::of_listing);
         Self {
             log,
@@ -55,7 +51,6 @@ impl<'a> Lab<'a> {
             shows_anatomy: focus.shows_anatomy,
             staged,
             listed,
-            watchdog,
         }
     }
 

@@ -18,8 +18,7 @@ use super::player::Plan;
 use super::system::{Effect, Model, Repeat};
 use super::{Actor, Design, Gap, Guard, Move};
 use crate::playback::Code;
-use crate::program::watchdog::PERIOD_MS;
-use crate::program::{Call, LONG_PAUSE, Line, Program, Response, TTL_MS, Target};
+use crate::program::{Call, LONG_PAUSE, Line, Program, RENEWAL_MS, Response, TTL_MS, Target};
 
 const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
 pub(super) const AMOUNTS: [i64; 2] = [5, 20];
@@ -244,7 +243,7 @@ impl Deposits {
 
     /// Whether the client's watchdog fires again before its lock expires.
     fn has_timer_ahead(&self, actor: Actor) -> bool {
-        self.holder == Some(actor) && self.allows(Move::Renew(actor)) && self.left_ms > PERIOD_MS
+        self.holder == Some(actor) && self.allows(Move::Renew(actor)) && self.left_ms > RENEWAL_MS
     }
 
     fn renew(&mut self, actor: Actor, effect: Effect<'_>) {
@@ -252,7 +251,7 @@ impl Deposits {
         if effect.outcome.map(Response::from) == Some(Response::Accepted) {
             self.left_ms = TTL_MS;
         } else if self.has_timer_ahead(actor) {
-            self.left_ms -= PERIOD_MS;
+            self.left_ms -= RENEWAL_MS;
         }
     }
 
@@ -339,7 +338,7 @@ impl Model for Deposits {
                 fault.into_iter().chain(client.call.request()).collect()
             }
             Move::Renew(actor) => {
-                let wait = self.has_timer_ahead(actor).then(|| format!("wait {PERIOD_MS}ms"));
+                let wait = self.has_timer_ahead(actor).then(|| format!("wait {RENEWAL_MS}ms"));
                 wait.into_iter().chain(self.client(actor).call.renewal()).collect()
             }
             Move::Expire if self.holder.is_some_and(|it| self.conditions.is_halted(it)) => {

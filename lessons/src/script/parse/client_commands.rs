@@ -11,10 +11,10 @@ use super::name_errors::{none_declared, unresolved, unspecified_lease, with_late
 use super::names::{declared, declared_lease, object_of_kind};
 use super::{Parsed, assignment, label, optional_label, optional_number, value};
 use crate::script::tokens::Tokens;
-use crate::script::{ClientCommand, Declarations, GrantRef, parse_duration};
+use crate::script::{ClientCommand, Command, Declarations, GrantRef, parse_duration};
 
 const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, lock, unlock, \
-     redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget or through";
+     redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget, watchdog or through";
 
 pub(super) fn parse_client_command(
     declarations: &Declarations,
@@ -35,6 +35,9 @@ pub(super) fn parse_client_command(
         "acquire" | "await" | "renew" | "release" | "force-release" => {
             let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
             parse_lease_command(declarations, &verb, lease, tokens)?
+        }
+        "watchdog" => {
+            return Err(tokens.error("a watchdog is not a request. Write: A watchdog orders"));
         }
         "through" => {
             let gateway = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
@@ -82,6 +85,16 @@ pub(super) fn parse_client_command(
         }
         _ => parse_generic_request(declarations, &verb, Map::new(), tokens)?,
     })
+}
+
+pub(super) fn parse_watchdog(
+    declarations: &Declarations,
+    client: Label,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<Command> {
+    let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
+    let act = ClientCommand::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") };
+    Ok(Command::Act { client, act, start: true })
 }
 
 /// Parses the only form of `apply` that a resource takes: `apply ledger balance+=20 id=r1`, in a

@@ -7,7 +7,6 @@ use lessons::sim_driver::block_on;
 use protocol::invariant::Invariant;
 
 use super::run::Run;
-use crate::faults::{Lab, skip_with_watchdogs};
 use crate::playback::Tone;
 use crate::test_logs::COURSE;
 
@@ -253,14 +252,10 @@ fn names_that_an_expression_cannot_contain_still_work() {
 
 #[test]
 fn a_skip_by_hand_runs_the_watchdog_on_the_clock_that_the_step_shows() {
-    let position = COURSE.lessons.iter().position(|it| it.entry.slug == "the-clock-jumps");
-    let focus = &COURSE.focus[position.unwrap()];
     for (step, keeps_lease) in [("own", false), ("stopwatch", true)] {
         let mut run = lesson("the-clock-jumps", "fenced", step);
         run.enter("clock A -3h");
-        let lab = Lab::new(&run.log, run.runner.timed_script(), "fenced", focus, Some(step), 0);
-        block_on(skip_with_watchdogs(&lab, 60_000).unwrap().run(&mut run.runner)).unwrap();
-        run.read_log();
+        run.enter("wait 1min");
         assert_eq!(run.log.snapshot_at(run.log.len()).has_stale_holder(), !keeps_lease, "{step}");
     }
 }

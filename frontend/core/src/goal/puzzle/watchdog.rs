@@ -4,8 +4,6 @@ use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
 use super::{Move, Rules};
-use crate::program::TTL_MS;
-use crate::program::watchdog::{Watchdog, skip};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Which clock jumps while A computes?",
@@ -21,15 +19,12 @@ pub(in crate::goal) const RULES: Rules = Rules {
 
 fn commands(index: usize, _: &[usize]) -> String {
     let (client, hours) = [("A", 1), ("A", -1), ("B", 1), ("B", -1)][index];
-    // The watchdog reads A's wall clock, and no other time has passed since the grant.
-    let elapsed_ms = if client == "A" { hours * 3_600_000 } else { 0 };
-    let watchdog = skip(TTL_MS, &mut [Watchdog::new("A", "job-lock", elapsed_ms)]).join("\n");
     format!(
         "A acquire job-lock ttl=30s
          A claim ledger
          A read ledger balance token=none
          clock {client} {hours:+}h
-         {watchdog}
+         wait 30s
          B acquire job-lock ttl=30s"
     )
 }
