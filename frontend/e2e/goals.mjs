@@ -36,7 +36,7 @@ export const GOALS = {
   "cut-cycle": { miss: ["Cut: Deploy tool"], win: ["Cut: Deploy lock"] },
   "same-token": { miss: ["Wait"], win: ["Delete"] },
   "stop-watchdog": { miss: ["A's clock.*ahead"], win: ["A's clock.*back"] },
-  "lose-sales": { miss: ["A sells", "Cut", "B sells", "Restore"], win: ["Cut", "B sells", "A sells", "Restore"] },
+  "lose-sales": { miss: ["Cut", "B sells", "Restore", "A sells"], win: ["Cut", "B sells", "A sells", "Restore"] },
   "split-decision": { miss: ["Tell Bob", "Crash"], win: ["Cut", "Tell Alice", "Crash"] },
   "reach-majority": { win: ["Connect.*West", "Connect.*North"] },
   "match-etag": { miss: ["Start", "Resume"], win: ["Start", "End.*35", "End.*30", "Resume"] },

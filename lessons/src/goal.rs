@@ -27,6 +27,9 @@ pub struct Goal {
     pub task: String,
     /// What to try after a miss.
     pub hint: Option<String>,
+    /// Each way to miss: the ID that the game gives it, and its caption.
+    #[serde(default)]
+    pub misses: Vec<(String, String)>,
     /// The caption of every win.
     pub caption: String,
     /// What every win teaches.

@@ -3,7 +3,6 @@
 //!
 //! Invariant: every win leaves the script's state, as far as a later step shows it.
 
-mod crash_point;
 mod lab;
 mod load;
 mod plain_transfer;
@@ -14,14 +13,14 @@ mod retry;
 mod tests;
 mod two_phase;
 
-use lessons::driver::Driver;
+use lessons::goal::Goal;
 use lessons::runner::delivery::HeldMessage;
 use protocol::control::OutboxAction;
 
-pub use lab::Lab;
+pub use lab::{Lab, LessonLab};
+pub use puzzle::Button;
 
 use crate::program::Program;
-use crash_point::CrashPoint;
 use load::Load;
 use plain_transfer::PlainTransfer;
 use puzzle::Puzzle;
@@ -38,18 +37,11 @@ pub enum Choice {
     Expire,
     LoseRequest,
     LoseReply,
-    /// Crashes the account, or the coordinator at the crash point, with this index.
+    /// Crashes the account with this index.
     Crash(usize),
     Restart,
     /// Makes one of a puzzle's moves.
-    Puzzle {
-        index: usize,
-        is_fault: bool,
-    },
-    /// Does without the dependency of the node with this name.
-    Cut(&'static str),
-    /// Crashes the node of the object with this name.
-    CrashNode(&'static str),
+    Puzzle(Button),
     /// Runs a round of work.
     Load {
         n_shops: usize,
@@ -74,7 +66,7 @@ impl Choice {
                 | Self::LoseRequest
                 | Self::LoseReply
                 | Self::Crash(_)
-                | Self::Puzzle { is_fault: true, .. }
+                | Self::Puzzle(Button::Bar { is_fault: true, .. })
         )
     }
 }
@@ -114,6 +106,8 @@ pub struct Board {
     pub held: Vec<HeldMessage>,
     /// The moves whose buttons are on the map.
     pub on_map: Vec<Choice>,
+    /// The ID under which the lesson explains the miss.
+    miss: Option<&'static str>,
 }
 
 impl Board {
@@ -121,8 +115,8 @@ impl Board {
         Self { caption: caption.into(), controls, ..Self::default() }
     }
 
-    fn missed(reason: impl Into<String>) -> Self {
-        Self { standing: Standing::Missed, caption: reason.into(), ..Self::default() }
+    fn missed(id: &'static str) -> Self {
+        Self { standing: Standing::Missed, miss: Some(id), ..Self::default() }
     }
 
     fn won() -> Self {
@@ -138,23 +132,26 @@ impl Board {
     }
 }
 
-pub struct Game(Kind);
+pub struct Game {
+    kind: Kind,
+    /// The lesson's [`Goal::misses`].
+    misses: Vec<(String, String)>,
+}
 
 enum Kind {
     Race(Box<Race>),
     Retry(Box<Retry>),
     PlainTransfer(PlainTransfer),
     TwoPhase(TwoPhase),
-    CrashPoint(CrashPoint),
     Puzzle(Puzzle),
     Load(Load),
 }
 
 impl Game {
-    /// The game of the goal with this ID, before its first move.
-    pub fn new(goal: &str) -> Option<Self> {
+    /// The game of a goal, before its first move.
+    pub fn new(goal: &Goal) -> Option<Self> {
         let with_token = Program { sends_token: true, ..Program::locking() };
-        Some(Self(match goal {
+        let kind = match goal.id.as_str() {
             "lose-deposit" => Kind::Race(Race::new(&Program::locking(), [-5, 20], race::B).into()),
             "beat-fence" => Kind::Race(Race::new(&with_token, [-60, -30], race::A).into()),
             "pay-twice" => Kind::Retry(Retry::new(false).into()),
@@ -162,7 +159,7 @@ impl Game {
             "lose-transfer" => Kind::PlainTransfer(PlainTransfer::default()),
             "phase-one" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::One)),
             "phase-two" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::Two)),
-            "freeze-money" => Kind::CrashPoint(CrashPoint::default()),
+            "freeze-money" => Kind::Puzzle(Puzzle::new(puzzle::crash_point::RULES)),
             "two-holders" => Kind::Puzzle(Puzzle::new(puzzle::redlock::RULES)),
             "same-token" => Kind::Puzzle(Puzzle::new(puzzle::failover::RULES)),
             "stop-watchdog" => Kind::Puzzle(Puzzle::new(puzzle::watchdog::RULES)),
@@ -178,36 +175,35 @@ impl Game {
             "freeze-all" => Kind::Puzzle(Puzzle::new(puzzle::outage::RULES)),
             "serve-rush" => Kind::Load(Load::new()),
             _ => return None,
-        }))
+        };
+        Some(Self { kind, misses: goal.misses.clone() })
     }
 
     pub fn board(&self) -> Board {
-        match &self.0 {
+        let mut board = match &self.kind {
             Kind::Race(game) => game.board(),
             Kind::Retry(game) => game.board(),
             Kind::PlainTransfer(game) => game.board(),
             Kind::TwoPhase(game) => game.board(),
-            Kind::CrashPoint(game) => game.board(),
             Kind::Puzzle(game) => game.board(),
             Kind::Load(game) => game.board(),
+        };
+        if let Some((_, text)) = self.misses.iter().find(|(id, _)| board.miss == Some(id)) {
+            board.caption.clone_from(text);
         }
+        board
     }
 
     /// Does nothing if the move is no longer possible, which happens when presses queue up.
-    pub async fn play<D: Driver + 'static>(
-        &mut self,
-        choice: &Choice,
-        lab: &mut Lab<'_, D>,
-    ) -> Result<(), String> {
+    pub async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         if !self.board().choices().contains(choice) {
             return Ok(());
         }
-        match &mut self.0 {
+        match &mut self.kind {
             Kind::Race(game) => game.play(choice, lab).await,
             Kind::Retry(game) => game.play(choice, lab).await,
             Kind::PlainTransfer(game) => game.play(choice, lab).await,
             Kind::TwoPhase(game) => game.play(choice, lab).await,
-            Kind::CrashPoint(game) => game.play(choice, lab).await,
             Kind::Puzzle(game) => game.play(choice, lab).await,
             Kind::Load(game) => game.play(choice, lab).await,
         }

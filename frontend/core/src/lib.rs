@@ -9,6 +9,8 @@
 
 pub mod explain;
 pub mod faults;
+#[cfg(test)]
+mod fidelity;
 pub mod goal;
 pub mod kinds;
 pub mod layout;

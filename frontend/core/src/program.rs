@@ -70,6 +70,8 @@ pub struct Program {
     pub sends_key: bool,
     /// Whether an update without a response is sent again as it is, instead of starting over.
     pub resends: bool,
+    /// Whether a release that times out fails the call, as an `await` in a `finally` block does.
+    pub fails_with_release: bool,
     /// Whether a timer in the client's process renews the lock.
     pub has_watchdog: bool,
 }

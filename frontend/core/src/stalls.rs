@@ -201,17 +201,18 @@ fn stalls_and_reloads_change_no_script() {
 fn stalls_and_reloads_change_no_goal() {
     for (plan, _) in played_lessons().into_iter().filter(|(plan, _)| plan.script.holds_time) {
         for (goal, walk) in
-            plan.goals.iter().flat_map(|it| sweep::cases(0..16).map(move |walk| (&it.id, walk)))
+            plan.goals.iter().flat_map(|it| sweep::cases(0..16).map(move |walk| (it, walk)))
         {
-            let (variant, n_steps) = plan.script.find_step("", goal).unwrap();
-            assert_unchanged(&format!("{goal}, walk {walk}"), |seed| {
+            let (variant, n_steps) = plan.script.find_step("", &goal.id).unwrap();
+            assert_unchanged(&format!("{}, walk {walk}", goal.id), |seed| {
                 let mut page = Page::open(&plan.script, variant, n_steps, seed);
                 let (mut game, next, mut screens) =
                     (Game::new(goal).unwrap(), random(walk), Vec::new());
                 block_on(page.runner.enter_next_step()).unwrap();
                 while game.board().standing == Standing::Open {
                     let choices = game.board().choices();
-                    let mut lab = goal::Lab { runner: &mut page.runner, driver: &*page.driver };
+                    let mut lab =
+                        goal::LessonLab { runner: &mut page.runner, driver: &*page.driver };
                     block_on(game.play(&choices[next() as usize % choices.len()], &mut lab))
                         .unwrap();
                     screens.push((game.board().caption, page.screen()));

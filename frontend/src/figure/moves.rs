@@ -1,6 +1,6 @@
 //! The buttons with which the learner plays a goal.
 
-use frontend_core::goal::{Board, Choice, Standing};
+use frontend_core::goal::{Board, Button, Choice, Standing};
 use frontend_core::layout::picture::Drawing;
 use leptos::prelude::*;
 
@@ -63,8 +63,8 @@ pub(super) fn on_map(session: Session, drawing: Memo<Drawing>) -> AnyView {
     });
     let button = move |(index, choice): (usize, Choice)| {
         let (verb, node, is_box) = match choice {
-            Choice::Cut(node) => ("Cut", node, false),
-            Choice::CrashNode(node) => ("Crash", node, true),
+            Choice::Puzzle(Button::Cut(node)) => ("Cut", node, false),
+            Choice::Puzzle(Button::Crash(node)) => ("Crash", node, true),
             _ => return None,
         };
         let target = move || {

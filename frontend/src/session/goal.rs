@@ -1,6 +1,6 @@
 //! Plays the open goal's game in the session's lab.
 
-use frontend_core::goal::{Board, Choice, Game, Lab};
+use frontend_core::goal::{Board, Choice, Game, LessonLab};
 use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
@@ -20,7 +20,7 @@ type Played<'a> = LocalBoxFuture<'a, Result<(String, Board), String>>;
 /// The code of the games. Calling through pointers keeps it in the chunk that shows their moves.
 #[derive(Clone, Copy)]
 pub(super) struct Games {
-    first_board: fn(goal: &str) -> Option<Board>,
+    first_board: fn(&Goal) -> Option<Board>,
     pub(super) run_move: for<'a> fn(
         Session,
         &'a mut Playing,
@@ -59,15 +59,13 @@ impl Session {
 
     /// The open goal's board. It changes only once the diagram has shown the move.
     pub(crate) fn board(self) -> Memo<Option<Board>> {
-        let id = Memo::new(move |_| {
-            self.goal(self.step.get()).filter(|_| !self.is_off_script()).map(|goal| goal.id)
-        });
+        let goal = Memo::new(move |_| self.goal(self.step.get()).filter(|_| !self.is_off_script()));
         Memo::new(move |shown: Option<&Option<Board>>| {
-            let id = id.get()?;
-            match (self.played.get().filter(|(goal, _)| *goal == id), shown) {
+            let goal = goal.get()?;
+            match (self.played.get().filter(|(id, _)| *id == goal.id), shown) {
                 (Some(_), Some(Some(shown))) if self.is_playing() => Some(shown.clone()),
                 (Some((_, board)), _) => Some(board),
-                (None, _) => (self.games.get()?.first_board)(&id),
+                (None, _) => (self.games.get()?.first_board)(&goal),
             }
         })
     }
@@ -90,11 +88,15 @@ impl Session {
     ) -> Result<(String, Board), String> {
         if game.is_none() {
             let step = runner.enter_next_step().await.map_err(|error| error.problem)?;
-            *game = step.and_then(|step| Some((step.id.clone(), Game::new(&step.id)?)));
+            *game = step.and_then(|step| {
+                let machine = self.machine.try_read_untracked()?;
+                let goal = machine.plan.goals.iter().find(|goal| goal.id == step.id)?;
+                Some((step.id, Game::new(goal)?))
+            });
         }
         let (id, game) = game.as_mut().ok_or("This page has no game for the goal. Reload it.")?;
         self.pace.set(MOVE_PACE);
-        game.play(choice, &mut Lab { runner, driver }).await?;
+        game.play(choice, &mut LessonLab { runner, driver }).await?;
         Ok((id.clone(), game.board()))
     }
 }

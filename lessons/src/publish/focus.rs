@@ -124,14 +124,17 @@ fn apply_to(
     Ok(())
 }
 
+pub(super) fn check_length(text: &str, chars_max: usize) -> Result<(), String> {
+    let fits = (1..=chars_max).contains(&text.chars().count());
+    fits.then_some(()).ok_or_else(|| format!("write 1 to {chars_max} characters"))
+}
+
 pub(super) fn set_once(
     field: &mut Option<String>,
     text: &str,
     chars_max: usize,
 ) -> Result<(), String> {
-    if !(1..=chars_max).contains(&text.chars().count()) {
-        return Err(format!("write 1 to {chars_max} characters"));
-    }
+    check_length(text, chars_max)?;
     field.replace(text.to_owned()).map_or(Ok(()), |_| Err("a variant has two".to_owned()))
 }
 

@@ -1,7 +1,7 @@
 //! Builds a lesson's goals from its `## goal ID: Title` sections.
 
 use super::SOURCES;
-use super::focus::{CAPTION_CHARS_MAX, add_label, set_once};
+use super::focus::{CAPTION_CHARS_MAX, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
 use crate::goal::Goal;
@@ -34,6 +34,7 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
             ("task", [], text) => set_once(&mut task, text, CAPTION_CHARS_MAX)?,
             ("hint", [], text) => set_once(&mut goal.hint, text, CAPTION_CHARS_MAX)?,
             ("caption", [], text) => set_once(&mut caption, text, CAPTION_CHARS_MAX)?,
+            ("miss", [], _) => add_miss(&mut goal, directive.pair()?)?,
             ("label", [], _) => add_label(&mut goal.row_labels, directive.pair()?)?,
             (name, ..) => {
                 return Err(format!(
@@ -47,6 +48,15 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
         return Err("add ### won".to_owned());
     }
     if renderer.problems.is_empty() { Ok(goal) } else { Err(renderer.problems.join("\n")) }
+}
+
+fn add_miss(goal: &mut Goal, (id, text): (&str, &str)) -> Result<(), String> {
+    if goal.misses.iter().any(|(other, _)| other == id) {
+        return Err(format!("@miss {id} appears twice"));
+    }
+    check_length(text, CAPTION_CHARS_MAX).map_err(|problem| format!("@miss {id}: {problem}"))?;
+    goal.misses.push((id.to_owned(), text.to_owned()));
+    Ok(())
 }
 
 fn check(goal: &Goal, script: &Script, others: &[Goal]) -> Result<(), String> {

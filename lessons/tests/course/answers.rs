@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use lessons::answer::answer;
 use lessons::runner::Runner;
-use lessons::script::{ Script, parse};
+use lessons::script::{Script, parse};
 use lessons::sim_driver::{SimDriver, block_on};
 
 fn scripts() -> Vec<(String, Script)> {

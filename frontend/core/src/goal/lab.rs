@@ -4,9 +4,12 @@ use lessons::driver::Driver;
 use lessons::runner::Runner;
 use lessons::script::parse_command;
 use protocol::ids::NodeId;
-use protocol::trace::TraceEvent;
+use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::program::{Call, Program, Response, TTL_MS, Target};
+
+const POLL_MS: u64 = 50;
+const SETTLE_MAX_MS: u64 = 15_000;
 
 /// A call of `program` on the ledger's balance.
 pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
@@ -15,42 +18,86 @@ pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
     Call::new(program, target.with_lock(node("lease/job-lock"), TTL_MS), client, amount, "refund-7")
 }
 
-/// A runner that has begun the goal's step, and its driver.
-pub struct Lab<'a, D> {
-    pub runner: &'a mut Runner<D>,
-    pub driver: &'a D,
-}
+/// Where a game's commands run. A test withholds the faults here, without the game's knowledge.
+#[allow(async_fn_in_trait, reason = "every future runs on one thread")]
+pub trait Lab {
+    /// Runs one command. Returns its response, if it is a request.
+    async fn perform(&mut self, command: &str) -> Result<Response, String>;
 
-impl<D: Driver + 'static> Lab<'_, D> {
-    /// Runs each line of `commands`. Returns the response to the last, if that is a request.
-    pub(super) async fn run(&mut self, commands: &str) -> Result<Response, String> {
-        let mut response = Response::Missing;
-        for text in commands.lines().map(str::trim).filter(|line| !line.is_empty()) {
-            let command =
-                parse_command(&self.runner.script().cast, text).map_err(|it| it.problem)?;
-            let report = self.runner.perform(command).await.map_err(|it| it.problem)?;
-            report.accepted().map_err(|it| it.problem)?;
-            if report.checks.iter().any(|check| !check.met) {
-                return Err(format!("“{text}” timed out"));
-            }
-            response = report.outcome.as_ref().map_or(Response::Missing, Response::from);
-        }
-        Ok(response)
-    }
+    /// Waits until no message between objects is on its way.
+    async fn settle(&mut self) -> Result<(), String>;
 
-    pub(super) async fn run_line(&mut self, call: &mut Call) -> Result<Response, String> {
-        let response = self.run(&call.request().unwrap_or_default()).await?;
-        call.receive(response);
-        Ok(response)
-    }
+    async fn log(&self) -> Result<Vec<TraceEvent>, String>;
 
     /// The events of the goal's step.
-    pub(super) async fn own_events(&self) -> Result<Vec<TraceEvent>, String> {
+    async fn own_events(&self) -> Result<Vec<TraceEvent>, String> {
         let mut log = self.log().await?;
         Ok(log.split_off(log.iter().rposition(|event| event.kind.step().is_some()).unwrap_or(0)))
     }
 
-    pub(super) async fn log(&self) -> Result<Vec<TraceEvent>, String> {
+    /// Runs each line of `commands`, and returns the last response.
+    async fn run(&mut self, commands: &str) -> Result<Response, String> {
+        let mut response = Response::Missing;
+        for command in commands.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            response = self.perform(command).await?;
+        }
+        Ok(response)
+    }
+
+    async fn run_line(&mut self, call: &mut Call) -> Result<Response, String> {
+        let response = self.run(&call.request().unwrap_or_default()).await?;
+        call.receive(response);
+        Ok(response)
+    }
+}
+
+/// A runner that has begun the goal's step, and its driver.
+pub struct LessonLab<'a, D> {
+    pub runner: &'a mut Runner<D>,
+    pub driver: &'a D,
+}
+
+impl<D: Driver + 'static> Lab for LessonLab<'_, D> {
+    async fn perform(&mut self, text: &str) -> Result<Response, String> {
+        let command = parse_command(&self.runner.script().cast, text).map_err(|it| it.problem)?;
+        let report = self.runner.perform(command).await.map_err(|it| it.problem)?;
+        report.accepted().map_err(|it| it.problem)?;
+        if report.checks.iter().any(|check| !check.met) {
+            return Err(format!("“{text}” timed out"));
+        }
+        Ok(report.outcome.as_ref().map_or(Response::Missing, Response::from))
+    }
+
+    async fn settle(&mut self) -> Result<(), String> {
+        let deadline_ms = self.driver.now_ms() + SETTLE_MAX_MS;
+        while has_message_in_flight(&self.own_events().await?) {
+            if self.driver.now_ms() > deadline_ms {
+                return Err("a message between two Durable Objects timed out".to_owned());
+            }
+            self.runner.idle(POLL_MS).await?;
+        }
+        Ok(())
+    }
+
+    async fn log(&self) -> Result<Vec<TraceEvent>, String> {
         Ok(self.driver.log_after(0).await?)
     }
+}
+
+/// A message stays in the outbox of a sender that has crashed, so it doesn't count.
+fn has_message_in_flight(events: &[TraceEvent]) -> bool {
+    use TraceKind::*;
+    let departures = |event: &TraceEvent| match event.kind {
+        MessageSent { .. } | MessageReleased { .. } => 1,
+        MessageHeld { .. }
+        | MessageDropped { .. }
+        | MessageFailed { .. }
+        | MessageDelivered { .. } => -1,
+        _ => 0,
+    };
+    events.iter().filter(|event| departures(event) > 0).any(|sent| {
+        let own = events.iter().filter(|event| event.request == sent.request);
+        let is_crash = |it: &TraceEvent| it.node == sent.node && matches!(it.kind, Crashed { .. });
+        own.map(departures).sum::<i32>() > 0 && !events.iter().any(is_crash)
+    })
 }

@@ -1,7 +1,5 @@
 //! The learner crashes an account during a transfer that is two separate calls.
 
-use lessons::driver::Driver;
-
 use super::{Board, Choice, Control, Lab};
 use crate::program::Response::{self, Accepted};
 
@@ -21,14 +19,12 @@ impl PlainTransfer {
             ([], true) => ("The account is down, and App doesn't know.", "debit Alice"),
             ([Accepted], _) => ("Alice has paid. The $30 is in neither account.", "credit Bob"),
             ([_], _) => {
-                return Board::missed("No harm: the debit failed, so App never sent the credit.");
+                return Board::missed("no-debit");
             }
             ([_, Accepted], true) => {
-                return Board::missed(
-                    "No harm: Alice had stored her debit, and a crash keeps storage.",
-                );
+                return Board::missed("stored");
             }
-            ([_, Accepted], false) => return Board::missed("No harm: both calls succeeded."),
+            ([_, Accepted], false) => return Board::missed("no-crash"),
             _ => return Board::won(),
         };
         let controls = vec![
@@ -39,11 +35,7 @@ impl PlainTransfer {
         Board::open(caption, controls)
     }
 
-    pub(super) async fn play<D: Driver + 'static>(
-        &mut self,
-        choice: &Choice,
-        lab: &mut Lab<'_, D>,
-    ) -> Result<(), String> {
+    pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         if let Choice::Crash(account) = *choice {
             self.has_crashed = true;
             lab.run(&format!("crash {} at now and stay down", ACCOUNTS[account].0)).await?;

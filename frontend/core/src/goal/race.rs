@@ -1,19 +1,15 @@
 //! The learner schedules two clients line by line, so that one erases the other's update.
 
-use lessons::driver::Driver;
-
 use super::lab::{Lab, call};
 use super::{Board, Choice, Control};
 use crate::program::{Call, LONG_PAUSE, Line, Program, Response};
-use crate::wording::dollars;
 
 pub(super) const A: usize = 0;
 pub(super) const B: usize = 1;
 const NAMES: [&str; 2] = ["A", "B"];
 
 pub(super) struct Race {
-    pub(super) calls: [Call; 2],
-    amounts: [i64; 2],
+    calls: [Call; 2],
     /// The client whose update has to be lost.
     victim: usize,
     /// Each line that has run, with its client and its response.
@@ -26,7 +22,7 @@ pub(super) struct Race {
 impl Race {
     pub(super) fn new(program: &Program, amounts: [i64; 2], victim: usize) -> Self {
         let calls = [A, B].map(|it| call(program.clone(), NAMES[it], amounts[it]));
-        Self { calls, amounts, victim, history: Vec::new(), expired_at: None, is_paused: false }
+        Self { calls, victim, history: Vec::new(), expired_at: None, is_paused: false }
     }
 
     /// When the client's line succeeded.
@@ -36,25 +32,16 @@ impl Race {
 
     fn result(&self) -> Option<Board> {
         if self.history.contains(&(A, Line::Write, Response::Rejected)) {
-            return Some(Board::missed(
-                "The fence held. B's write had already raised the mark, so A's older token was rejected.",
-            ));
+            return Some(Board::missed("fenced"));
         }
         let writes = [self.when(A, Line::Write)?, self.when(B, Line::Write)?];
         let (first, last) = if writes[A] < writes[B] { (A, B) } else { (B, A) };
-        let (early, late) = (NAMES[first], NAMES[last]);
         Some(match self.when(last, Line::Read)? < writes[first] {
             true if first == self.victim => Board::won(),
-            true => Board::missed(format!(
-                "Close: {late} wrote last, so it is {early}'s {} that was lost. Remember this order for the next lesson.",
-                dollars(self.amounts[first].abs())
-            )),
-            false if self.expired_at.is_none() => Board::missed(
-                "No harm: the lock worked. B got it only after A, and read A's result.",
-            ),
-            false => Board::missed(format!(
-                "No harm this time: {late} read after {early} had written, so it saw {early}'s change."
-            )),
+            true => Board::missed("other-victim"),
+            false if self.expired_at.is_none() => Board::missed("locked"),
+            false if first == A => Board::missed("a-first"),
+            false => Board::missed("b-first"),
         })
     }
 
@@ -91,11 +78,7 @@ impl Race {
         self.result().unwrap_or_else(|| Board::open(self.caption(), controls))
     }
 
-    pub(super) async fn play<D: Driver + 'static>(
-        &mut self,
-        choice: &Choice,
-        lab: &mut Lab<'_, D>,
-    ) -> Result<(), String> {
+    pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         let Choice::Run(client) = *choice else {
             (self.expired_at, self.is_paused) = (Some(self.history.len()), true);
             lab.run("pause A").await?;

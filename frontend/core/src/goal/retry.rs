@@ -1,7 +1,6 @@
 //! The learner loses one message of a job, so that the ledger receives its refund twice. Without an
 //! idempotency key, it also pays twice.
 
-use lessons::driver::Driver;
 use protocol::trace::TraceKind;
 
 use super::lab::{Lab, call};
@@ -12,7 +11,7 @@ use crate::program::{Call, Line, Program};
 const LINES_MAX: usize = 10;
 
 pub(super) struct Retry {
-    pub(super) call: Call,
+    call: Call,
     /// The line that has timed out.
     lost: Option<Line>,
     /// How often the ledger has received the refund, once the job is done.
@@ -21,7 +20,8 @@ pub(super) struct Retry {
 
 impl Retry {
     pub(super) fn new(sends_key: bool) -> Self {
-        let program = Program { sends_key, ..Program::locking().fenced() };
+        let program =
+            Program { sends_key, fails_with_release: true, ..Program::locking().fenced() };
         Self { call: call(program, "A", 20), lost: None, n_received: None }
     }
 
@@ -29,7 +29,9 @@ impl Retry {
         let next = self.call.line().map_or("", Line::name);
         let (caption, run, fault) = match (self.n_received, self.lost) {
             (Some(2), _) => return Board::won(),
-            (Some(_), lost) => return Board::missed(reason(lost)),
+            (Some(_), None) => return Board::missed("no-loss"),
+            (Some(_), Some(Line::Write)) => return Board::missed("lost-write"),
+            (Some(_), Some(_)) => return Board::missed("before-write"),
             (None, Some(line)) => {
                 (format!("A's {} times out, so the job fails.", line.name()), "retry the job", "")
             }
@@ -47,25 +49,12 @@ impl Retry {
         Board::open(caption, controls)
     }
 
-    pub(super) async fn play<D: Driver + 'static>(
-        &mut self,
-        choice: &Choice,
-        lab: &mut Lab<'_, D>,
-    ) -> Result<(), String> {
+    pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         if choice.is_fault() {
             let is_reply = *choice == Choice::LoseReply;
             lab.run(if is_reply { "drop reply to A" } else { "drop request from A" }).await?;
             self.lost = self.call.line();
-            lab.run_line(&mut self.call).await?;
-            // A lost grant or release leaves the lease taken until it expires.
-            if self.lost == Some(if is_reply { Line::Acquire } else { Line::Release }) {
-                lab.run("wait until job-lock expires").await?;
-            }
-            return Ok(());
-        }
-        // In the lesson's code, a release that times out fails the job too.
-        if self.lost == Some(Line::Release) {
-            self.call = Self::new(self.call.program().sends_key).call;
+            return lab.run_line(&mut self.call).await.map(drop);
         }
         for _ in 0..if self.lost.is_some() { LINES_MAX } else { 1 } {
             lab.run_line(&mut self.call).await?;
@@ -80,20 +69,5 @@ impl Retry {
             self.n_received = Some(writes.count());
         }
         Ok(())
-    }
-}
-
-fn reason(lost: Option<Line>) -> String {
-    match lost {
-        None => "No harm: no message was lost, so the job ran once.".to_owned(),
-        Some(Line::Write) => {
-            "No harm: the first write never reached the ledger, so only the retry paid.".to_owned()
-        }
-        Some(line) => {
-            format!(
-                "No harm: the job failed at its {}, before it paid. Only the retry paid.",
-                line.name()
-            )
-        }
     }
 }

@@ -1,6 +1,5 @@
 //! The learner delivers or drops the messages of one phase of a two-phase commit, in any order.
 
-use lessons::driver::Driver;
 use lessons::runner::delivery::held_messages;
 use protocol::control::OutboxAction;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -40,9 +39,7 @@ impl TwoPhase {
     fn result(&self) -> Option<Board> {
         self.log.iter().find_map(|event| match (self.phase, &event.kind) {
             (_, TraceKind::DecisionRecorded { decision: Decision::Abort, .. }) => {
-                Some(Board::missed(
-                    "A vote was missing, so the coordinator timed out and aborted. No money moved.",
-                ))
+                Some(Board::missed("aborted"))
             }
             (Phase::One, TraceKind::DecisionRecorded { .. })
             | (Phase::Two, TraceKind::TransactionDone { .. }) => Some(Board::won()),
@@ -80,11 +77,7 @@ impl TwoPhase {
         self.result().unwrap_or_else(|| Board { held, ..Board::open(caption, controls) })
     }
 
-    pub(super) async fn play<D: Driver + 'static>(
-        &mut self,
-        choice: &Choice,
-        lab: &mut Lab<'_, D>,
-    ) -> Result<(), String> {
+    pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         let commands = match (choice, self.phase) {
             (Choice::Message(OutboxAction::Deliver, selector), _) => &format!("deliver {selector}"),
             (Choice::Message(_, selector), _) => &format!("drop waiting {selector}"),

@@ -1,7 +1,6 @@
 //! Simulates the same crashes in each of a lesson's designs.
 
 use lessons::picture::Map;
-use lessons::runner::delivery::{HeldMessage, held_messages};
 use lessons::script::{TimedScript, parse_command};
 use protocol::ids::NodeId;
 
@@ -28,11 +27,7 @@ pub fn run(
     let is_down = |node: &NodeId| failure_domain(map, node).iter().any(|it| crashed.contains(it));
     let down = map.places.iter().filter(|place| is_down(&place.node));
     let crashes = down.map(|place| format!("crash {} at now and stay down", place.node.name()));
-    let sent =
-        held_messages(simulation.events().iter()).into_iter().filter(|it| !is_down(&it.from));
-    let deliveries = sent.map(|HeldMessage { from, operation, to, .. }| {
-        format!("deliver {} {operation} to={}", from.name(), to.name())
-    });
+    let deliveries = ["delivery auto", "wait 300ms"].map(String::from);
     for line in crashes.chain(deliveries) {
         simulation.run(async |runner| {
             let command = parse_command(&script.cast, &line).map_err(|error| error.problem)?;

@@ -134,6 +134,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
     if history.has_operator {
         states.push((operator, (Tone::Warning, "paged")));
         links.push(link(gateway, "is repaired by", operator, false));
+        links.push(link(operator, "has emergency access to", lock, false));
     }
     if history.bypasses_gateway {
         let state = if is_platform_down {

@@ -134,6 +134,7 @@ impl Call {
         }
         self.position = match (line, response) {
             (Line::Release, _) if std::mem::take(&mut self.has_failed) => 0,
+            (Line::Release, Response::Missing) if self.program.fails_with_release => 0,
             (Line::Release, _) | (_, Response::Accepted) => self.position + 1,
             (Line::Acquire, _) => self.position,
             (_, Response::Missing) if line.updates() && self.program.resends => self.position,

@@ -7,7 +7,7 @@ use super::{Line, Program};
 impl Program {
     /// `None` unless the listing is a client's function that updates a balance.
     pub fn of_listing(listing: &Listing) -> Option<Self> {
-        let mut program = Self::default();
+        let mut program = Self { fails_with_release: true, ..Self::default() };
         for shown in &listing.lines {
             let Some(operation) = &shown.operation else { continue };
             let line = Line::sending(operation)?;

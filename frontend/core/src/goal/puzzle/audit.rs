@@ -3,48 +3,38 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Rules, fault};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Where is A's request when B takes over and writes?",
+    setup: "A acquire job-lock ttl=30s",
     moves: &[
-        Move::fault("Stall it", "before the check"),
-        Move::fault("Stall it", "in the audit call"),
-        Move::fault("Stall it", "after it returns"),
+        fault("Stall it", "before the check")
+            .runs("delay request from A 40s\nstart A write ledger price=95"),
+        fault("Stall it", "in the audit call").runs(
+            "slow ledger write 1min times=1
+             start A write ledger price=95
+             wait until ledger.mark=2",
+        ),
+        fault("Stall it", "after it returns")
+            .runs("delay reply to A 40s\nstart A write ledger price=95"),
     ],
-    commands,
+    then: |_| {
+        "wait until job-lock expires
+        B acquire job-lock ttl=30s
+        B write ledger price=120
+        heal ledger
+        finish A"
+    },
     judge,
 };
-
-fn commands(index: usize, _: &[usize]) -> String {
-    let (before, after) = [
-        ("pause A", "resume A\nA write ledger price=95"),
-        (
-            "slow ledger write 1min times=1\nstart A write ledger price=95\nwait until ledger.mark=2",
-            "heal ledger\nfinish A",
-        ),
-        ("A write ledger price=95\npause A", "resume A"),
-    ][index];
-    format!(
-        "A acquire job-lock ttl=30s
-         {before}
-         wait until job-lock expires
-         B acquire job-lock ttl=30s
-         B write ledger price=120
-         {after}"
-    )
-}
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().rev().find_map(|event| match event.kind {
         TraceKind::WriteApplied { value: 95, .. } => Some(Won),
-        TraceKind::WriteApplied { .. } => {
-            Some(Missed("A's $95 was stored first, so B's $120 rightly replaces it."))
-        }
+        TraceKind::WriteApplied { .. } => Some(Missed("ordered")),
         _ => None,
     });
     let is_rejected = events.iter().any(|it| matches!(it.kind, TraceKind::WriteRefused { .. }));
-    verdict.filter(|_| !is_rejected).unwrap_or(Missed(
-        "The fence is built for this: token 2 is below the mark, so A is rejected.",
-    ))
+    verdict.filter(|_| !is_rejected).unwrap_or(Missed("fenced"))
 }

@@ -3,26 +3,26 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Move, Rules, action};
+
+const START_SALE: Move = action("Start sale", "B writes $15").computes(|_| set_price(15));
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. A is paused, with the ETag of a $30 file.",
+    setup: "wait 40s
+        B acquire job-lock ttl=30s",
     moves: &[
-        Move::action("Start sale", "B writes $15"),
-        Move::action("End it", "B writes $35").after(0),
-        Move::action("End it", "B writes $30").after(0),
-        Move::action("Resume A", "it writes $15"),
+        START_SALE,
+        action("End it", "B writes $35").computes(|_| set_price(35)).after(START_SALE),
+        action("End it", "B writes $30").computes(|_| set_price(30)).after(START_SALE),
+        action("Resume A", "it writes $15").runs("resume A\nA write prices ticket=15 if=read"),
     ],
-    commands,
+    then: |_| "",
     judge,
 };
 
-fn commands(index: usize, played: &[usize]) -> String {
-    let Some(price) = [15, 35, 30].get(index) else {
-        return "resume A\nA write prices ticket=15 if=read".to_owned();
-    };
-    let takeover = if played.is_empty() { "wait 40s\nB acquire job-lock ttl=30s" } else { "" };
-    format!("{takeover}\nB read prices ticket token=none\nB write prices ticket={price} if=read")
+fn set_price(price: u32) -> String {
+    format!("B read prices ticket token=none\nB write prices ticket={price} if=read")
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {
@@ -33,9 +33,7 @@ fn judge(events: &[TraceEvent]) -> Verdict {
     let is_write = |event: &TraceEvent| matches!(event.kind, TraceKind::WriteApplied { .. });
     match (before.iter().any(is_write), after.iter().any(is_write)) {
         (true, true) => Won,
-        (true, false) => {
-            Missed("The file's content differs from what A read, so the bucket rejects this write.")
-        }
-        (false, _) => Missed("B hasn't done anything yet, so A simply starts the sale."),
+        (true, false) => Missed("changed"),
+        (false, _) => Missed("untouched"),
     }
 }

@@ -3,40 +3,30 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Rules, action, fault};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. You are on call, and billing has stopped.",
+    setup: "wait 20s",
     moves: &[
-        Move::action("Wait", "for B to take over"),
-        Move::fault("Restart", "the API server"),
-        Move::fault("Delete", "the Lease"),
+        action("Wait", "for B to take over").runs(""),
+        fault("Restart", "the API server").runs("crash jobs at now\nrestart jobs"),
+        fault("Delete", "the Lease").runs("Ops delete jobs name=jobs"),
     ],
-    commands,
+    then: |_| {
+        "B elect jobs ttl=15s wait
+        B claim ledger token=B.transitions+1
+        B read ledger balance token=none
+        B write ledger balance=B.balance+20 token=B.transitions+1"
+    },
     judge,
 };
-
-fn commands(index: usize, _: &[usize]) -> String {
-    let action = ["", "crash jobs at now\nrestart jobs", "Ops delete jobs name=jobs"][index];
-    format!(
-        "wait 20s
-         {action}
-         B elect jobs ttl=15s wait
-         B claim ledger token=B.transitions+1
-         B read ledger balance token=none
-         B write ledger balance=B.balance+20 token=B.transitions+1"
-    )
-}
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().find_map(|event| match event.kind {
         TraceKind::Claimed { token, .. } if token.get() == 1 => Some(Won),
-        TraceKind::Crashed { .. } => Some(Missed(
-            "The Lease and its count survive a restart. B adds 1, and fences A out with token 2.",
-        )),
+        TraceKind::Crashed { .. } => Some(Missed("restarted")),
         _ => None,
     });
-    verdict.unwrap_or(Missed(
-        "B takes over A's Lease and adds 1 to its count. Token 2 fences A out, as designed.",
-    ))
+    verdict.unwrap_or(Missed("waited"))
 }

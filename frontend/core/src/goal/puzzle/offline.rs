@@ -4,38 +4,35 @@ use protocol::shard::Op;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Move, Rules, action, fault};
+
+const CUT: Move = fault("Cut", "the link").runs("unreachable shard-a from=B");
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. All four will happen. You choose the order.",
+    setup: "",
     moves: &[
-        Move::action("A sells 5", "in London"),
-        Move::action("B sells 3", "in Sydney"),
-        Move::fault("Cut", "the link"),
-        Move::action("Restore", "the link").after(CUT),
+        action("A sells 5", "in London").runs("A apply shard-a sold+=5"),
+        action("B sells 3", "in Sydney").runs("B apply shard-a sold+=3"),
+        CUT,
+        action("Restore", "the link").runs("heal shard-a").after(CUT),
     ],
-    commands,
+    then,
     judge,
 };
 
-const LONDON: usize = 0;
-const SYDNEY: usize = 1;
-const CUT: usize = 2;
-const RESTORE: usize = 3;
-
-fn commands(index: usize, played: &[usize]) -> String {
-    let cut_at = played.iter().position(|it| *it == CUT).unwrap_or(played.len());
-    let (before_cut, since_cut) = played.split_at(cut_at);
-    let is_offline = !since_cut.is_empty() && !since_cut.contains(&RESTORE);
-    let total = 3 + if before_cut.contains(&LONDON) { 15 } else { 10 };
-    match index {
-        LONDON => "A apply shard-a sold+=5".to_owned(),
-        SYDNEY if is_offline => format!("B apply shard-a sold+=3\nB apply shard-b total={total}"),
-        SYDNEY => "B apply shard-a sold+=3".to_owned(),
-        CUT => "unreachable shard-a from=B".to_owned(),
-        _ if since_cut.contains(&SYDNEY) => format!("heal shard-a\nB apply shard-a sold={total}"),
-        _ => "heal shard-a".to_owned(),
-    }
+/// B's offline mode. B knows of the first 10 tickets, and no message tells it about A's sales.
+fn then(events: &[TraceEvent]) -> &'static str {
+    let has_total = events.iter().any(|event| event.node.name() == "shard-b");
+    let latest = events.iter().rev().find_map(|event| match &event.kind {
+        TraceKind::ReplyFailed { .. } => Some("B apply shard-b total=10+3"),
+        TraceKind::FaultsSet { faults, .. } if faults.is_empty() && has_total => {
+            Some("B apply shard-a sold=10+3")
+        }
+        TraceKind::ReplyReceived { .. } => Some(""),
+        _ => None,
+    });
+    latest.unwrap_or_default()
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {
@@ -47,7 +44,7 @@ fn judge(events: &[TraceEvent]) -> Verdict {
             TraceKind::RequestSent { asked: Some(asked), .. } => latest = asked.op.as_ref(),
             TraceKind::OperationApplied { .. } if event.node.name() == "shard-a" => {
                 applied.extend(latest);
-                caption = "The counter is updated, and every connected shop sees its total.";
+                caption = "The counter is updated, and tells only that shop its total.";
             }
             TraceKind::ReplyFailed { .. } => {
                 was_offline = true;
@@ -66,12 +63,8 @@ fn judge(events: &[TraceEvent]) -> Verdict {
     }
     match applied[..] {
         _ if applied.len() < 2 || n_link_changes < 2 => Open(caption),
-        [_, Op::Put { value, .. }] if value.get() < 18 => Won,
-        _ if was_offline => Missed(
-            "All 18 are counted. B's total was right, because London sold nothing during the partition.",
-        ),
-        _ => Missed(
-            "All 18 are counted. B sold while it was connected, so its offline mode never ran.",
-        ),
+        [Op::Add { .. }, Op::Put { .. }] => Won,
+        _ if was_offline => Missed("nothing-missed"),
+        _ => Missed("online"),
     }
 }

@@ -3,38 +3,42 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Move, Rules, action};
+
+const PREPARE_BOB: Move = action("Prepare", "$80 to Bob").computes(|_| prepare("tx-1", "bob"));
+const PREPARE_CAROL: Move =
+    action("Prepare", "$80 to Carol").computes(|_| prepare("tx-2", "carol"));
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Each purchase first collects votes, and then commits.",
+    setup: "",
     moves: &[
-        Move::action("Prepare", "$80 to Bob"),
-        Move::action("Commit", "$80 to Bob").after(0),
-        Move::action("Prepare", "$80 to Carol"),
-        Move::action("Commit", "$80 to Carol").after(2),
+        PREPARE_BOB,
+        action("Commit", "$80 to Bob").computes(|_| commit("tx-1", "bob")).after(PREPARE_BOB),
+        PREPARE_CAROL,
+        action("Commit", "$80 to Carol").computes(|_| commit("tx-2", "carol")).after(PREPARE_CAROL),
     ],
-    commands,
+    then: |_| "",
     judge,
 };
 
-fn commands(index: usize, _: &[usize]) -> String {
-    let (transfer, payee) = [("tx-1", "bob"), ("tx-2", "carol")][index / 2];
-    match index % 2 {
-        0 => format!(
-            "start App run {transfer} alice-80 {payee}+80 within=10min
-             deliver {transfer} prepare to={payee}
-             deliver {payee} vote
-             deliver {transfer} prepare to=alice"
-        ),
-        _ => format!(
-            "deliver alice vote to={transfer}
-             deliver {transfer} commit to=alice
-             deliver {transfer} commit to={payee}
-             deliver alice ack
-             deliver {payee} ack
-             wait until {transfer}.phase=done_commit"
-        ),
-    }
+fn prepare(transfer: &str, payee: &str) -> String {
+    format!(
+        "start App run {transfer} alice-80 {payee}+80 within=10min
+         deliver {transfer} prepare to={payee}
+         deliver {payee} vote
+         deliver {transfer} prepare to=alice"
+    )
+}
+
+fn commit(transfer: &str, payee: &str) -> String {
+    format!(
+        "deliver alice vote to={transfer}
+         deliver {transfer} commit to=alice
+         deliver {transfer} commit to={payee}
+         deliver alice ack
+         deliver {payee} ack"
+    )
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {
@@ -42,9 +46,7 @@ fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = own.map(|event| &event.kind).find_map(|kind| match kind {
         TraceKind::HoldCommitted { balance, .. } if *balance < 0 => Some(Won),
         TraceKind::HoldCommitted { .. } => Some(Open("Alice pays $80, which leaves $20.")),
-        TraceKind::PrepareRefused { .. } => Some(Missed(
-            "Alice has only $20 left, so she votes no. One purchase at a time, the check works.",
-        )),
+        TraceKind::PrepareRefused { .. } => Some(Missed("serial")),
         _ => None,
     });
     verdict.unwrap_or(Open("Alice's balance of $100 covers $80, so she votes yes."))

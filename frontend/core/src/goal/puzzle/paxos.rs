@@ -3,27 +3,28 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Move, Played, Rules, action};
+
+const NORTH: Move = action("Connect", "North").computes(connect);
+const SOUTH: Move = action("Connect", "South").computes(connect);
+const WEST: Move = action("Connect", "West, restarted")
+    .computes(|played| format!("restart west\n{}", connect(played)));
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. After each link that you restore, Bob tries again.",
-    moves: &[
-        Move::action("Connect", "North"),
-        Move::action("Connect", "South"),
-        Move::action("Connect", "West, restarted"),
-    ],
-    commands,
+    setup: "",
+    moves: &[NORTH, SOUTH, WEST],
+    then: |_| "alarm bob fire",
     judge,
 };
 
-const ACCEPTORS: [&str; 3] = ["north", "south", "west"];
-
-fn commands(index: usize, played: &[usize]) -> String {
-    let restart = if ACCEPTORS[index] == "west" { "restart west" } else { "" };
-    let cut = (0..ACCEPTORS.len()).filter(|it| *it != index && !played.contains(it));
-    let drops: Vec<_> = cut.map(|it| format!("drop bob * to={}", ACCEPTORS[it])).collect();
-    let wait = if played.is_empty() { "wait 300ms" } else { "wait until bob.tx-1=committed" };
-    format!("{restart}\nheal bob\n{}\nalarm bob fire\n{wait}", drops.join("\n"))
+/// Leaves Bob cut off from only those acceptors that the learner has yet to connect.
+fn connect(played: &Played) -> String {
+    let acceptors = [(NORTH, "north"), (SOUTH, "south"), (WEST, "west")];
+    let cut = acceptors.into_iter().filter(|(connection, _)| !played.has(*connection));
+    cut.fold("heal bob".to_owned(), |commands, (_, name)| {
+        format!("{commands}\ndrop bob * to={name}")
+    })
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {

@@ -3,42 +3,27 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Rules, fault};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. What happens to server 3 before B tries again?",
+    setup: "",
     moves: &[
-        Move::fault("Crash it", "it stays down"),
-        Move::fault("Restart it", "from its disk"),
-        Move::fault("Set its clock", "2 h ahead"),
-        Move::fault("Set its clock", "2 h back"),
+        fault("Crash it", "it stays down").runs("crash three at now and stay down"),
+        fault("Restart it", "from its disk").runs("crash three at now"),
+        fault("Set its clock", "2 h ahead").runs("clock three +2h"),
+        fault("Set its clock", "2 h back").runs("clock three -2h"),
     ],
-    commands,
+    then: |_| "B redlock ttl=30s",
     judge,
 };
-
-fn commands(index: usize, _: &[usize]) -> String {
-    let faults = [
-        "crash three at now and stay down",
-        "crash three at now",
-        "clock three +2h",
-        "clock three -2h",
-    ];
-    format!("{}\nB redlock ttl=30s", faults[index])
-}
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().rev().find_map(|event| match event.kind {
         TraceKind::MajorityGained { .. } => Some(Won),
-        TraceKind::Crashed { stays_down: true, .. } => Some(Missed(
-            "Redlock is built for this: a server that is down grants nothing, so B still has only two.",
-        )),
-        TraceKind::Crashed { .. } => Some(Missed(
-            "Close: this server had persisted A's lock, so it rejects B again after its restart.",
-        )),
+        TraceKind::Crashed { stays_down: true, .. } => Some(Missed("down")),
+        TraceKind::Crashed { .. } => Some(Missed("persisted")),
         _ => None,
     });
-    verdict.unwrap_or(Missed(
-        "By that clock, A's lock has even longer to live, so server 3 rejects B again.",
-    ))
+    verdict.unwrap_or(Missed("behind"))
 }

@@ -1,54 +1,50 @@
 //! Two deposits cross a rolling deploy, so that one wallet ends up in two shards.
 
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Move, Rules, action, fault};
+
+const DEPLOY_A: Move = fault("Deploy", "to A").runs("note \"A has the new map\"");
+const DEPLOY_B: Move = fault("Deploy", "to B").runs("note \"B has the new map\"");
 
 pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Both Workers still divide by 4.",
+    prompt: "Your move. Both Workers still send Alice to shard 1.",
+    setup: "",
     moves: &[
-        Move::action("Deposit $10", "through A"),
-        Move::action("Deposit $20", "through B"),
-        Move::fault("Deploy", "to A"),
-        Move::fault("Deploy", "to B"),
+        action("Deposit $10", "through A")
+            .computes(|played| deposit("A", 10, played.has(DEPLOY_A))),
+        action("Deposit $20", "through B")
+            .computes(|played| deposit("B", 20, played.has(DEPLOY_B))),
+        DEPLOY_A,
+        DEPLOY_B,
     ],
-    commands,
+    then: |_| "",
     judge,
 };
 
-const WORKERS: [(&str, u32); 2] = [("A", 10), ("B", 20)];
-
-fn commands(index: usize, played: &[usize]) -> String {
-    let (worker, amount) = WORKERS[index % WORKERS.len()];
-    if index >= WORKERS.len() {
-        return format!("note \"{worker} now divides by 8\"");
-    }
-    let (n_shards, epoch) = if played.contains(&(index + WORKERS.len())) { (8, 2) } else { (4, 1) };
-    format!("{worker} apply shard-{} balance+={amount} epoch={epoch}", 13 % n_shards)
+fn deposit(worker: &str, amount: u32, has_new_map: bool) -> String {
+    let (shard, epoch) = if has_new_map { (5, 2) } else { (1, 1) };
+    format!("{worker} apply shard-{shard} balance+={amount} id=deposit-{amount} epoch={epoch}")
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {
-    let uses_new_shard = |worker| {
-        events.iter().filter(|it| it.node.name() == worker).find_map(|event| match &event.kind {
-            TraceKind::RequestSent { to, .. } => Some(to.name() == "shard-5"),
+    // `None` until a deposit has changed it.
+    let balance = |shard| {
+        let mut own = events.iter().rev().filter(|event| event.node.name() == shard);
+        own.find_map(|event| match event.record.as_ref()? {
+            ObjectRecord::Shard(record) => record.state.get("balance").copied(),
             _ => None,
         })
     };
-    match uses_new_shard("A").zip(uses_new_shard("B")) {
-        Some((false, true)) => Won,
-        Some((false, false)) => {
-            Missed("Both Workers used the old map, so her $130 is in one place.")
+    match (balance("shard-1"), balance("shard-5")) {
+        (Some(110), Some(20)) => Won,
+        (Some(130), _) => Missed("old-map"),
+        (_, Some(30)) => Missed("new-map"),
+        (Some(120), Some(10)) => Missed("reversed"),
+        _ if events.last().is_some_and(|it| matches!(it.kind, TraceKind::Noted { .. })) => {
+            Open("That Worker now sends Alice to shard 5.")
         }
-        Some((true, true)) => Missed(
-            "Both used shard 5. Her first $100 is stranded, but the Workers agree with each other.",
-        ),
-        Some((true, false)) => {
-            Missed("Close: her wallet has split, with the Workers the other way around.")
-        }
-        None if events.last().is_some_and(|it| matches!(it.kind, TraceKind::Noted { .. })) => {
-            Open("That Worker now divides by 8, and 13 % 8 is 5.")
-        }
-        None => Open("The deposit succeeds. One is left."),
+        _ => Open("One deposit is left."),
     }
 }

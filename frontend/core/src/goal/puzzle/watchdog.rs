@@ -3,41 +3,31 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules};
+use super::{Rules, fault};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Which clock jumps while A computes?",
+    setup: "A acquire job-lock ttl=30s
+        A claim ledger
+        A read ledger balance token=none",
     moves: &[
-        Move::fault("A's clock", "1 h ahead"),
-        Move::fault("A's clock", "1 h back"),
-        Move::fault("B's clock", "1 h ahead"),
-        Move::fault("B's clock", "1 h back"),
+        fault("A's clock", "1 h ahead").runs("clock A +1h"),
+        fault("A's clock", "1 h back").runs("clock A -1h"),
+        fault("B's clock", "1 h ahead").runs("clock B +1h"),
+        fault("B's clock", "1 h back").runs("clock B -1h"),
     ],
-    commands,
+    then: |_| {
+        "wait 30s
+        B acquire job-lock ttl=30s"
+    },
     judge,
 };
-
-fn commands(index: usize, _: &[usize]) -> String {
-    let (client, hours) = [("A", 1), ("A", -1), ("B", 1), ("B", -1)][index];
-    format!(
-        "A acquire job-lock ttl=30s
-         A claim ledger
-         A read ledger balance token=none
-         clock {client} {hours:+}h
-         wait 30s
-         B acquire job-lock ttl=30s"
-    )
-}
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().rev().find_map(|event| match &event.kind {
         TraceKind::LeaseGranted { holder, .. } if holder.as_str() == "B" => Some(Won),
-        TraceKind::ClockSet { .. } if event.node.name() == "A" => Some(Missed(
-            "The watchdog believes that an hour has passed, and renews at once. Early is harmless.",
-        )),
+        TraceKind::ClockSet { .. } if event.node.name() == "A" => Some(Missed("early")),
         _ => None,
     });
-    verdict.unwrap_or(Missed(
-        "Here, B's clock decides nothing. The lock service measures the TTL, and A renews on time.",
-    ))
+    verdict.unwrap_or(Missed("other-clock"))
 }

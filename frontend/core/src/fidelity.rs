@@ -1,0 +1,10 @@
+//! Checks that the course's runs establish what they show: a fault causes the outcome that is blamed
+//! on it, a client runs the code on screen, and a label shows only values from the log.
+
+mod causes;
+mod exemptions;
+mod labels;
+mod listings;
+pub(crate) mod plays;
+mod recorder;
+pub(crate) mod run;

@@ -1,0 +1,82 @@
+//! Runs each client's JavaScript against the responses that the client got, and compares the
+//! requests. `tests/listings/replay.mjs` does that in Node.js.
+
+use std::io::Write as _;
+use std::process::{Command, Stdio};
+
+use lessons::focus::StepFocus;
+use lessons::short::full_slug;
+use protocol::trace::TraceKind;
+use serde_json::{Value, json};
+
+use super::exemptions::{self, assert_exempt};
+use super::plays::GOALS;
+use super::run::{Run, attempts, lessons};
+
+/// What the clients did, and the code on screen at the time. `open` is the step at which the learner
+/// has taken over, and can leave a client anywhere in its code.
+pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) -> Value {
+    let (log, mut step, mut events) = (run.log(), None, Vec::new());
+    for (index, event) in log.events().enumerate() {
+        if let Some(id) = event.kind.step() {
+            step = run.story.focus.steps.iter().find(|step| step.step == id).or(open);
+        }
+        if event.node.is_client() {
+            let (body, reply) = run.driver.exchange(event);
+            let mut own = log.events().filter(|other| other.request == event.request);
+            let is_received = own.any(|it| matches!(it.kind, TraceKind::ReplyReceived { .. }));
+            let mut fields = json!(event.kind);
+            fields["client"] = event.node.name().into();
+            fields["time"] = log.time_ms(index).into();
+            fields["step"] = json!(step.map(|step| &step.step));
+            fields["shown"] = json!(step.map_or(&[][..], |step| &step.listings));
+            (fields["body"], fields["reply"]) = (body, json!(is_received.then_some(reply)));
+            events.push(fields);
+        }
+    }
+    let slug = full_slug(&run.story.slug);
+    json!({ "name": name, "slug": slug, "isPlayed": open.is_some(), "events": events })
+}
+
+pub(super) fn deviations(transcripts: &[Value]) -> Vec<String> {
+    let mut node = Command::new("node")
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/listings/replay.mjs"))
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("Node.js is on the PATH");
+    node.stdin.take().unwrap().write_all(&serde_json::to_vec(transcripts).unwrap()).unwrap();
+    serde_json::from_slice(&node.wait_with_output().unwrap().stdout).unwrap()
+}
+
+#[test]
+fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
+    let stories = lessons().chain(attempts());
+    let mut all: Vec<_> =
+        stories.map(|it| transcript(&it.name(), &it.run_to_end(), None)).collect();
+    for goal in GOALS.iter().filter(|goal| !goal.step().listings.is_empty()) {
+        let runs = goal.plays.iter().map(|play| goal.replay(play));
+        all.extend(runs.map(|run| transcript(&goal.story.name(), &run, Some(goal.step()))));
+    }
+    assert_exempt(deviations(&all), exemptions::LISTINGS);
+}
+
+#[test]
+fn a_planted_deviation_is_found() {
+    for (variant, old, new, expected) in [
+        ("gap-3", "ttl=30s", "ttl=20s", "ttl_ms 20000"),
+        ("gap-3", "A.balance-60", "A.balance-61", "value 39"),
+        ("gap-2", "[gap-2] B read ledger balance token=none", "", "write instead of read"),
+        ("swap", " if=read", "", "if_version"),
+        ("half-transfer-3", "App release job-lock", "wait 1ms", "stops before its release"),
+        ("elapsed-3", " by=stopwatch", "", "renews at"),
+    ] {
+        let mut story = attempts().find(|story| story.variant == variant).unwrap();
+        let text = story.script.to_string().replace(old, new);
+        story.script = lessons::script::parse_timed(&text).unwrap();
+        let mut run = story.run(0);
+        lessons::sim_driver::block_on(run.runner.run_to_end()).unwrap();
+        let found = deviations(&[transcript("", &run, None)]);
+        assert!(found.iter().any(|it| it.contains(expected)), "{expected}: {found:#?}");
+    }
+}
