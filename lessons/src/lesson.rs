@@ -137,15 +137,17 @@ impl Prediction {
         self.options.iter().all(|option| option.outcome.is_empty())
     }
 
-    /// The option indices in display order: a deterministic shuffle by FNV-1a hash. Saved answers
+    /// The option indices in display order, which depends only on the question's ID. Saved answers
     /// use the original indices.
     pub fn shown_order(&self) -> Vec<usize> {
-        let hash = |index: &usize| {
-            let text = self.options[*index].text_html.bytes();
-            fnv1a_64(self.id.bytes().chain(text))
-        };
+        // FNV's lowest bits are poorly mixed.
+        let mut seed = fnv1a_64(self.id.bytes()) >> 16;
         let mut order: Vec<usize> = (0..self.options.len()).collect();
-        order.sort_by_key(hash);
+        // A Fisher-Yates shuffle.
+        for n in (2..=order.len()).rev() {
+            order.swap(n - 1, usize::try_from(seed % n as u64).unwrap_or(0));
+            seed /= n as u64;
+        }
         order
     }
 }

@@ -126,3 +126,30 @@ fn planted_shortcuts_are_found() {
         assert!(found.iter().any(|line| line == expected), "{expected} is not in {found:#?}");
     }
 }
+
+#[test]
+fn the_paths_right_answers_are_spread_over_the_positions() {
+    let mut questions = Vec::new();
+    for lesson in publish::lessons().unwrap().iter().filter(|lesson| lesson.entry.in_an_hour) {
+        let script = lesson.timed_script().unwrap();
+        let part_two = lesson.then.as_ref().map(|then| then.variant.as_str());
+        for variant in [script.default_variant()].into_iter().chain(part_two) {
+            let asked = script.steps_of(variant).filter_map(|step| {
+                lesson.step(&step.id)?.prediction(&step.prediction(variant)?.id)
+            });
+            questions.extend(asked.map(Question::new));
+        }
+    }
+    let counts = [0, 1, 2, 3].map(|at| questions.iter().filter(|it| it.correct == at).count());
+    assert!(counts.iter().all(|n| (2..=2 * questions.len() / 5).contains(n)), "{counts:?}");
+}
+
+#[test]
+fn rewording_an_answer_does_not_move_it() {
+    let steps = publish::lessons().unwrap().into_iter().flat_map(|lesson| lesson.steps);
+    for mut question in steps.flat_map(|step| step.predictions) {
+        let order = question.shown_order();
+        question.options[0].text_html.clear();
+        assert_eq!(question.shown_order(), order);
+    }
+}
