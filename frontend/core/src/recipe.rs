@@ -50,8 +50,8 @@ impl Recipe {
     pub(crate) fn suggestion(self) -> &'static str {
         match self {
             Self::CompareAndSwap => {
-                "To prevent a lost update, use compare-and-swap: each write carries the version that \
-                 its client read, and fails if that version has changed."
+                "To prevent a lost update, let one SQL statement add the amount. If the client must \
+                 compute the value, use compare-and-swap: a write fails if the row's version has changed."
             }
             Self::IdempotencyKeys => {
                 "To make retries safe, use idempotency keys: every attempt carries the same key, \
@@ -65,8 +65,8 @@ impl Recipe {
                 "To give each key a single writer, send all of its operations to one Durable Object."
             }
             Self::FencedRedisLock | Self::FencedLease => {
-                "To stop a former holder, use fencing tokens that never repeat: each write carries \
-                 its token, and the database rejects older ones."
+                "To stop a former holder, use fencing tokens that never repeat: each holder claims the \
+                 row with its token before it reads, and the database rejects older ones."
             }
         }
     }
@@ -86,7 +86,7 @@ impl Guarantee {
     pub(crate) fn of(program: &Program) -> Option<Self> {
         if program.position(Line::Add).is_some() {
             Some(Self {
-                choice: "Choose this if the data can move into the object.",
+                choice: "If the data must stay in SQL, one UPDATE that adds the amount does the same.",
                 condition: "the object awaits no other service between its read and its write",
                 recipe: Recipe::OneObject,
             })

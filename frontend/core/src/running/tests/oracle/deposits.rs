@@ -189,7 +189,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "It stored the key together with the deposit, so that lands once" if program.sends_key;
         "Each lease has a higher token, and its holder first claims the ledger with it" if has(Line::Claim);
         "Choose this if clients should take turns at slow work on one row" if has(Line::Claim);
-        "Choose this if the data can move into the object" if !has(Line::Acquire);
+        "If the data must stay in SQL, one UPDATE that adds the amount does the same" if !has(Line::Acquire);
         "For one row, this is the smallest change" if program.sends_version;
         "The lock service is down" if is_down("lock");
         "The ledger is down" if is_down("ledger");
