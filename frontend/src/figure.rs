@@ -61,13 +61,14 @@ pub(crate) fn Details(
     #[prop(optional)]
     tray: RwSignal<bool>,
 ) -> impl IntoView {
+    let is_at_goal = Memo::new(move |_| session.is_at_goal());
     let fault_tray = move || {
         lazy_view!(panels, |session: Session, newest: Memo<Snapshot>, tray: RwSignal<bool>| {
             view! { <FaultTray session snapshot=newest open=tray /> }
         })
     };
     view! {
-        <Dock lab_view=session.lab_view snapshot pane step=session.step on_seek=move |n: usize| session.show_event(n) />
+        <Dock lab_view=session.lab_view snapshot pane step=session.step is_at_goal on_seek=move |n: usize| session.show_event(n) />
         {move || tray.get().then(fault_tray)}
     }
 }

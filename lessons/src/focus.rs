@@ -184,6 +184,9 @@ pub struct StepFocus {
     /// Whether the diagram doesn't call a participant stuck, because the next question asks that.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_verdict: bool,
+    /// Whether a fault acts only on objects, because the front end cannot run the clients' code.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub has_scripted_clients: bool,
     /// What the presenter of a short version says.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<Notes>,
@@ -276,6 +279,7 @@ impl StepFocus {
                 shows_crash_maps: false,
                 is_slide: false,
                 hides_verdict: false,
+                has_scripted_clients: false,
                 notes: None,
                 picture: None,
                 action: None,

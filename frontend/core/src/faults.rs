@@ -39,25 +39,36 @@ pub struct FaultList {
 }
 
 pub fn list(lab: &Lab<'_>) -> FaultList {
-    let mut follow_ups = recovery::follow_ups(lab);
+    let mut follow_ups = offered(lab, recovery::follow_ups(lab));
     follow_ups.truncate(FOLLOW_UPS_MAX);
     let mut by_kind =
         [redlock::faults, election::faults, lease::faults, commit::faults, shard::faults]
-            .map(|faults| faults(lab));
+            .map(|faults| offered(lab, faults(lab)));
     // Each kind lists its most typical faults first, and the longest list gives way.
     while by_kind.iter().map(Vec::len).sum::<usize>() + follow_ups.len() > ENTRIES_MAX {
         by_kind.iter_mut().rev().max_by_key(|faults| faults.len()).and_then(Vec::pop);
     }
     let mut faults: Vec<_> = by_kind.into_iter().flatten().collect();
-    if faults.is_empty() {
-        faults.extend(
-            lab.shown()
-                .filter(|object| !object.host.is_down())
-                .take(2)
-                .map(|object| lab.crash(object)),
-        );
+    // A map is about what depends on what, so any of its boxes can crash.
+    if faults.is_empty() || lab.map().is_some() {
+        let running = lab.shown().filter(|object| !object.host.is_down());
+        faults.extend(running.map(|object| lab.crash(object)));
+        faults = offered(lab, faults);
+        faults.truncate(ENTRIES_MAX - follow_ups.len());
     }
     FaultList { follow_ups, faults }
+}
+
+/// The entries that stay inside the lesson's system, without duplicates.
+fn offered(lab: &Lab<'_>, entries: Vec<Experiment>) -> Vec<Experiment> {
+    let mut kept = Vec::<Experiment>::new();
+    for entry in entries {
+        let is_new = kept.iter().all(|it| it.title != entry.title && it.schedule != entry.schedule);
+        if is_new && lab.can_host(&entry) {
+            kept.push(entry);
+        }
+    }
+    kept
 }
 
 #[cfg(test)]

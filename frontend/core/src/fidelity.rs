@@ -3,6 +3,7 @@
 
 mod causes;
 mod exemptions;
+mod experiments;
 mod labels;
 mod listings;
 pub(crate) mod plays;

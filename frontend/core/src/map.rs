@@ -85,6 +85,9 @@ impl Scene {
             Subject::Partition => partition::scene(map, log, &snapshot),
             _ => Self::default(),
         };
+        for tile in scene.tiles.iter_mut().filter(|tile| is_down(&snapshot, &tile.place.node)) {
+            *tile = Tile::new(&tile.place, Tone::Fault, "down");
+        }
         for frame in &map.frames {
             let (tone, state) = match frame.members.iter().all(|node| is_down(&snapshot, node)) {
                 true => (Tone::Fault, ": down"),

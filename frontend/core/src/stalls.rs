@@ -170,7 +170,7 @@ fn the_same_stalls_do_change_a_script_on_real_time() {
 }
 
 #[test]
-fn stalls_and_reloads_change_no_script() {
+fn sweep_stalls_and_reloads_change_no_script() {
     for (name, script) in scripts().into_iter().filter(|(_, script)| script.holds_time) {
         let others = script.variants.iter().skip(1).map(|variant| variant.id.as_str());
         for variant in others.chain([script.default_variant()]) {
@@ -198,7 +198,7 @@ fn stalls_and_reloads_change_no_script() {
 }
 
 #[test]
-fn stalls_and_reloads_change_no_goal() {
+fn sweep_stalls_and_reloads_change_no_goal() {
     for (plan, _) in played_lessons().into_iter().filter(|(plan, _)| plan.script.holds_time) {
         for (goal, walk) in
             plan.goals.iter().flat_map(|it| sweep::cases(0..16).map(move |walk| (it, walk)))
@@ -225,7 +225,7 @@ fn stalls_and_reloads_change_no_goal() {
 }
 
 #[test]
-fn stalls_and_reloads_change_no_fault() {
+fn sweep_stalls_and_reloads_change_no_fault() {
     let lessons = COURSE.lessons.iter().zip(&COURSE.focus);
     let steps =
         lessons.flat_map(|(lesson, focus)| focus.steps.iter().map(move |it| (lesson, focus, it)));

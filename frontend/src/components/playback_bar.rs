@@ -126,20 +126,21 @@ pub(crate) fn PlaybackBar(
                     <Icon name="pause" />
                     <span>"Pause"</span>
                 </button>
-                {tray.map(tray_button)}
+                {tray.map(|tray| tray_button(session, tray))}
                 <MoreMenu session items=children.map(|children| children()) />
             </div>
         </footer>
     }
 }
 
-fn tray_button(tray: RwSignal<bool>) -> impl IntoView {
+fn tray_button(session: Session, tray: RwSignal<bool>) -> impl IntoView {
     view! {
         <button
             class="button"
             type="button"
             id="tray-button"
             data-testid="break"
+            hidden=move || session.is_at_goal()
             aria-expanded=move || tray.get().to_string()
             aria-controls="fault-tray"
             on:click=move |_| tray.update(|open| *open = !*open)

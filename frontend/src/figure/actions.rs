@@ -14,8 +14,7 @@ pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
     let selection = Selection::new(move |node| {
         session.track_script();
         match node {
-            // An action would end the attempt, and so apply to another state than its menu shows.
-            _ if session.is_mid_goal() => false,
+            _ if session.is_at_goal() => false,
             NodeId::Client(name) => session.declarations().clients.contains(&name),
             node => session.declarations().objects.contains(&node),
         }

@@ -72,8 +72,11 @@ pub(crate) fn Dock(
     /// The open step, if the page follows a script.
     #[prop(optional, into)]
     step: Option<Signal<usize>>,
+    /// Whether a goal is open, whose moves are the only way to change the lab.
+    #[prop(optional, into)]
+    is_at_goal: Signal<bool>,
 ) -> impl IntoView {
-    let inspector = LazyInspector::new(lab_view, on_seek);
+    let inspector = LazyInspector::new(lab_view, on_seek, is_at_goal);
     saved::keep_across_reloads(lab_view);
     let on_open = Callback::new(move |id: String| {
         pane.set("requests");

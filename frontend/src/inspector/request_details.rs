@@ -65,7 +65,7 @@ pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl Int
                 </button>
                 <h3>{heading}</h3>
                 {move || {
-                    let request = request.get().filter(|_| !is_editing.get())?;
+                    let request = request.get().filter(|_| !is_editing.get() && !inspector.is_at_goal.get())?;
                     Some(actions(inspector, key.get_value(), &request))
                 }}
             </div>

@@ -31,6 +31,7 @@ pub(super) struct Inspector {
     pub(super) lab_view: LabView,
     pub(super) access: Memo<Access>,
     pub(super) is_in_room: bool,
+    pub(super) is_at_goal: Signal<bool>,
     /// The lab's generation and its calls.
     calls: Memo<(u32, Calls)>,
     pub(super) rows: Memo<Vec<Row>>,
@@ -42,7 +43,7 @@ pub(super) struct Inspector {
 }
 
 impl Inspector {
-    fn new(LazyInspector { lab_view, on_seek, selected, .. }: LazyInspector) -> Self {
+    fn new(LazyInspector { lab_view, on_seek, is_at_goal, selected, .. }: LazyInspector) -> Self {
         let access = Memo::new(move |_| match lab_view.mode.get() {
             Mode::Ready | Mode::Starting => Access::Starting,
             Mode::Live(lab) if lab.len() == READ_ONLY_ID_LENGTH => Access::ReadOnly,
@@ -67,7 +68,7 @@ impl Inspector {
         // A new lab reuses the IDs of RPCs.
         Effect::watch(move || lab_view.mode.track(), move |(), _, _| selected.set(None), false);
         let is_in_room = use_context::<InRoom>().is_some();
-        Self { lab_view, access, is_in_room, calls, rows, selected, draft, on_seek }
+        Self { lab_view, access, is_in_room, is_at_goal, calls, rows, selected, draft, on_seek }
     }
 
     /// Selects the call that a request or response ID belongs to.
@@ -89,6 +90,7 @@ impl Inspector {
 pub(super) struct LazyInspector {
     lab_view: LabView,
     on_seek: Callback<usize>,
+    is_at_goal: Signal<bool>,
     /// The key of the open call.
     pub(super) selected: RwSignal<Option<String>>,
     /// Owns the inspector, which must outlive the tab that first uses it.
@@ -97,10 +99,15 @@ pub(super) struct LazyInspector {
 }
 
 impl LazyInspector {
-    pub(super) fn new(lab_view: LabView, on_seek: Callback<usize>) -> Self {
+    pub(super) fn new(
+        lab_view: LabView,
+        on_seek: Callback<usize>,
+        is_at_goal: Signal<bool>,
+    ) -> Self {
         Self {
             lab_view,
             on_seek,
+            is_at_goal,
             selected: RwSignal::new(None),
             owner: StoredValue::new(Owner::new()),
             created: StoredValue::new(None),

@@ -197,7 +197,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         KeyAction::Next => next::press_key(session, narrow),
         KeyAction::Chapter(nth) if next::select_option(session, &lesson_for_keys, nth) => {}
         KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
-        KeyAction::InjectFaults => tray.update(|open| *open = !*open),
+        KeyAction::InjectFaults => tray.set(untrack(|| !tray.get() && !session.is_at_goal())),
         KeyAction::ShowShortcuts => keys_open.set(true),
         KeyAction::Present => is_presenting.update(|on| *on = !*on),
         KeyAction::Close if tray.get_untracked() => tray.set(false),

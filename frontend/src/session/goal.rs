@@ -52,6 +52,11 @@ impl Session {
         self.machine.read().awaits_goal(step)
     }
 
+    /// Whether the lab is at an open goal, whose moves are then the only faults.
+    pub(crate) fn is_at_goal(self) -> bool {
+        self.machine.read().is_at_goal()
+    }
+
     /// Whether the lab has moves that have not led to a win.
     pub(crate) fn is_mid_goal(self) -> bool {
         self.machine.read().is_mid_goal()

@@ -107,6 +107,7 @@ fn apply_to(
         ("no-tokens", "") => step.hides_tokens = true,
         ("no-timers", "") => step.hides_timers = true,
         ("no-verdict", "") => step.hides_verdict = true,
+        ("scripted-clients", "") => step.has_scripted_clients = true,
         ("slide", "") => step.is_slide = true,
         ("clocks", "") => step.shows_clocks = true,
         ("two-runs", "") => step.shows_two_runs = true,

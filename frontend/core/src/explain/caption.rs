@@ -82,6 +82,7 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
     // A finding's sentence already describes its event.
     let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
     let mut sentences = Vec::from_iter(opening(log, names, outcome).filter(|_| is_untold(&fault)));
+    sentences.extend(companions(log, names, outcome));
     match &outcome.effect {
         Effect::None => {}
         Effect::Takeover { grant, write } => {
@@ -103,6 +104,23 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
     }
     sentences.extend(headline.map(|finding| damage::sentences(log, names, finding)));
     sentences.join(" ")
+}
+
+/// The objects that crash or restart together with the first one, because they share its node.
+fn companions(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
+    let first = log.at(outcome.fault);
+    let events = log.slice(outcome.verdict.events.clone());
+    let alike = events.filter(|it| it.kind.tag() == first.kind.tag() && it.node != first.node);
+    let others: Vec<_> = alike.map(|event| names.phrase(&event.node)).collect();
+    (matches!(outcome.promise, Promise::Crash | Promise::Restart) && !others.is_empty()).then(
+        || {
+            format!(
+                "The {} also affects {}.",
+                if outcome.promise == Promise::Crash { "crash" } else { "restart" },
+                others.join(" and ")
+            )
+        },
+    )
 }
 
 /// The event's sentence from the transcript. For a late write, also why it was accepted.
@@ -213,13 +231,15 @@ fn takeover(log: &Playback, grant: usize, write: Option<usize>) -> Option<String
         TraceKind::ElectionStored { holder, version, .. } => (holder.as_deref()?, *version),
         _ => return None,
     };
-    let work = match write.and_then(|write| log.event(write)).map(|event| &event.kind) {
-        Some(TraceKind::WriteApplied { key, value, .. }) => {
-            format!(", and writes {}", keyed_value(key.as_str(), *value))
-        }
-        _ => String::new(),
-    };
-    Some(format!("Client {client} takes over with token {token}{work}."))
+    let (work, sends_token) =
+        match write.and_then(|write| log.event(write)).map(|event| &event.kind) {
+            Some(TraceKind::WriteApplied { key, value, token, .. }) => {
+                (format!(", and writes {}", keyed_value(key.as_str(), *value)), token.get() > 0)
+            }
+            _ => (String::new(), true),
+        };
+    let token = if sends_token { format!(" with token {token}") } else { String::new() };
+    Some(format!("Client {client} takes over{token}{work}."))
 }
 
 /// The client that most recently lost a lease without noticing.

@@ -26,8 +26,10 @@ pub struct Experiment {
     pub(super) ttl_ms: u64,
     /// Whether objects may be sending messages. If not, a wait for them would only spend held time.
     pub(super) has_messages: bool,
-    /// The clients and objects that the script may not declare yet.
+    /// The lab's clients and objects, which the script may not declare yet.
     pub(super) nodes: Vec<NodeId>,
+    /// The clients that the commands run, and the objects that they are the first to use.
+    pub(super) actors: Vec<NodeId>,
     /// The coordinators that the commands so far have used.
     pub(super) coordinators: Vec<String>,
     /// The clients that are paused after the commands so far.
@@ -45,7 +47,7 @@ impl Experiment {
     /// Appends a client's turn. A paused client resumes first.
     pub(super) fn give_turn(&mut self, client: &NodeId, turn: Turn) {
         self.resume(client);
-        self.nodes.push(client.clone());
+        self.actors.push(client.clone());
         self.schedule.turns.push_back(turn);
     }
 
@@ -76,11 +78,15 @@ impl Experiment {
         }
     }
 
-    /// Loses the response to the call's next line, an update, and lets the program retry. Returns how
-    /// it retries, as the end of a sentence.
+    /// Loses the response to the call's next line, an update, and continues with [`Self::retry`].
     pub(super) fn lose_response(&mut self, client: &NodeId, call: CallId) -> &'static str {
         self.push(format!("drop reply to {}", client.name()));
         self.give_turn(client, Turn::Attempt(call));
+        self.retry(client, call)
+    }
+
+    /// Lets a call that has failed try again. Returns how it does, as the end of a sentence.
+    pub(super) fn retry(&mut self, client: &NodeId, call: CallId) -> &'static str {
         self.give_turn(client, Turn::Attempt(call));
         match self.schedule.calls[call].program().sends_key {
             true => "retries with the same idempotency key",
@@ -98,6 +104,7 @@ impl Experiment {
     pub(super) fn resume(&mut self, client: &NodeId) {
         if self.paused.contains(client) {
             self.paused.retain(|paused| paused != client);
+            self.actors.push(client.clone());
             self.push(format!("resume {}", client.name()));
         }
     }
@@ -127,7 +134,7 @@ impl Experiment {
     /// Declares the missing nodes, and runs the commands as one step.
     pub async fn run<D: Driver + 'static>(self, runner: &mut Runner<D>) -> Result<(), RunError> {
         let failed = |problem| RunError { line: 0, command: self.title.clone(), problem };
-        for node in self.nodes {
+        for node in self.nodes.into_iter().chain(self.actors) {
             if !super::lab::is_declared(&runner.script().cast, node.name()) {
                 runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
             }

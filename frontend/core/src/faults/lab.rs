@@ -1,7 +1,8 @@
 //! The state from which experiments are planned.
 
-use lessons::focus::Focus;
-use lessons::script::{ClientCommand, Command, Declarations, TimedScript};
+use lessons::focus::{Focus, StepFocus};
+use lessons::picture::{Map, Picture};
+use lessons::script::{ClientCommand, Command, Declarations, Machine, TimedScript};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
@@ -21,8 +22,10 @@ pub struct Lab<'a> {
     pub(super) shows_anatomy: bool,
     /// What the diagram draws. A lesson's other objects belong to its other steps.
     staged: Snapshot,
-    /// The client's function that the open step shows.
+    /// The client's function that the lesson has shown most recently.
     listed: Option<Program>,
+    /// The open step, if the lab is a lesson's.
+    step: Option<StepFocus>,
 }
 
 impl<'a> Lab<'a> {
@@ -40,8 +43,10 @@ impl<'a> Lab<'a> {
         let steps = focus.steps_of(variant);
         log.stage(&mut staged, step, &steps);
         let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
-        let listings = focus.listings_at(variant, position + 1);
-        let listed = listings.into_iter().find_map(Program::of_listing);
+        let mut listings =
+            (1..=position + 1).rev().flat_map(|step| focus.listings_at(variant, step));
+        let listed = listings.find_map(Program::of_listing);
+        let step = steps.into_iter().nth(position).filter(|_| !variant.is_empty());
         Self {
             log,
             script,
@@ -51,6 +56,46 @@ impl<'a> Lab<'a> {
             shows_anatomy: focus.shows_anatomy,
             staged,
             listed,
+            step,
+        }
+    }
+
+    pub(super) fn is_lesson(&self) -> bool {
+        self.step.is_some()
+    }
+
+    pub(super) fn map(&self) -> Option<&Map> {
+        match self.step.as_ref()?.picture.as_ref()? {
+            Picture::Map(map) => Some(map),
+            _ => None,
+        }
+    }
+
+    fn fits_map(&self, node: &NodeId) -> bool {
+        self.map().is_none_or(|map| map.places.iter().any(|place| place.node == *node))
+    }
+
+    /// Whether the lesson's clients could run `experiment`, and its map could show it.
+    pub(super) fn can_host(&self, experiment: &Experiment) -> bool {
+        // A slide shows code that the lab doesn't run yet.
+        let is_scripted =
+            self.step.as_ref().is_some_and(|step| step.has_scripted_clients || step.is_slide);
+        let mut objects = experiment.actors.iter().filter(|node| !node.is_client());
+        // A crash point would take down one object of a shared node, and spare the others.
+        let fits = |node| self.fits_map(node) && self.shared_node(node).is_none();
+        (!is_scripted || experiment.actors.is_empty()) && objects.all(fits)
+    }
+
+    fn shared_node(&self, object: &NodeId) -> Option<&Machine> {
+        let mut all = self.script.machines.iter().filter(|it| it.only.includes(self.variant));
+        all.find(|machine| self.is_lesson() && machine.objects.contains(object))
+    }
+
+    /// The name of what crashes and restarts together with `object`, and its objects.
+    pub(super) fn failure_domain(&self, object: &Object) -> (String, Vec<NodeId>) {
+        match self.shared_node(&object.node) {
+            Some(machine) => ("the shared node".to_owned(), machine.objects.clone()),
+            None => (self.name(&object.node), vec![object.node.clone()]),
         }
     }
 
@@ -73,6 +118,7 @@ impl<'a> Lab<'a> {
     pub(super) fn shown(&self) -> impl Iterator<Item = &Object> {
         self.staged.objects.iter().map(AsRef::as_ref).filter(|object: &&Object| {
             !self.staged.emphasis.upcoming.contains(&object.node)
+                && self.fits_map(&object.node)
                 && (!self.shows_anatomy || object.kind == ObjectKind::Shard)
         })
     }
@@ -209,8 +255,13 @@ impl<'a> Lab<'a> {
     /// Crashes an object, which stays down.
     pub(super) fn crash(&self, object: &Object) -> Experiment {
         let mut experiment = self.begin();
-        experiment.push(format!("crash {} at now and stay down", object.node.name()));
-        let title = format!("Crash {}", self.name(&object.node));
+        let (name, nodes) = self.failure_domain(object);
+        for node in
+            nodes.iter().filter(|it| self.state.object(it).is_none_or(|it| !it.host.is_down()))
+        {
+            experiment.push(format!("crash {} at now and stay down", node.name()));
+        }
+        let title = format!("Crash {name}");
         experiment.promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
     }
 }

@@ -143,7 +143,9 @@ impl<'a> Situation<'a> {
     }
 
     fn stale_token(&self) -> Option<Experiment> {
-        let protected = self.protected.as_ref()?;
+        // Code that renews first never writes with its old token.
+        let protected =
+            self.protected.as_ref().filter(|_| self.lab.listed_with(Line::Renew).is_none())?;
         let stale = self.lab.clients().find(|client| {
             token_of(client, self.node).is_some_and(|token| token < self.lease.token)
                 && protected.has_begun(&client.node)

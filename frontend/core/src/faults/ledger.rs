@@ -155,7 +155,7 @@ impl<'a> Ledger<'a> {
 
     fn open(&self, experiment: &mut Experiment, client: &NodeId, call: CallId) {
         if self.object.is_none() {
-            experiment.nodes.push(self.node.clone());
+            experiment.actors.push(self.node.clone());
             let name = self.node.name();
             experiment.push(format!("rules {name} repaired guard=at_least fence_reads=off"));
         }

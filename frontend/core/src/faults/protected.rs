@@ -25,6 +25,7 @@ impl<'a> Protected<'a> {
         }
         match lab.placed(ObjectKind::Account).nth(1) {
             Some(_) => Some(Self::Accounts(Transfer::new(lab)?, lease)),
+            None if lab.is_lesson() => None,
             None => Ledger::added(lab, lease).map(Self::Ledger),
         }
     }

@@ -64,18 +64,17 @@ fn awaited<'a>(lab: &'a Lab<'_>, account: &'a Object) -> impl Iterator<Item = &'
 
 fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
     let mut experiment = lab.begin();
-    experiment.push(format!("restart {}", object.node.name()));
+    let (name, nodes) = lab.failure_domain(object);
+    let down: Vec<_> =
+        lab.shown().filter(|it| nodes.contains(&it.node) && it.host.is_down()).collect();
+    down.iter().for_each(|object| experiment.push(format!("restart {}", object.node.name())));
     let mut description = format!("It {}.", lab.log.restart_phrase(&object.node, lab.log.len()));
     if object.kind == ObjectKind::Transaction {
-        hasten_alarm(lab, &mut experiment, object);
+        down.iter().for_each(|coordinator| hasten_alarm(lab, &mut experiment, coordinator));
         experiment.settle();
         description += " Recovery runs on its alarm, if it has one.";
     }
-    experiment.promising(
-        Promise::Restart,
-        format!("Restart {}", lab.name(&object.node)),
-        description,
-    )
+    experiment.promising(Promise::Restart, format!("Restart {name}"), description)
 }
 
 fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {

@@ -38,10 +38,15 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     crash.push(format!("crash {name} at before_persist on apply"));
     let interrupted = crash.add_call(call(Program::adding()));
     crash.give_turn(&client, Turn::Attempt(interrupted));
+    // A lesson's function is retried whenever it fails.
+    let mut retry = String::new();
+    if lab.listed_with(Line::Add).is_some() {
+        retry = format!(" {sender} {}.", crash.retry(&client, interrupted));
+    }
     let crash = crash.promising(
         Promise::Crash,
         format!("Crash {subject} during a write"),
-        format!("{sender} adds 1, and the Durable Object crashes before that is durable."),
+        format!("{sender} adds 1, and the Durable Object crashes before that is durable.{retry}"),
     );
     if lab.shows_anatomy {
         ready.push(format!("crash {name} at now"));

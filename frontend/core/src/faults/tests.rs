@@ -46,7 +46,7 @@ fn return_and_finish(
 }
 
 #[test]
-fn every_lesson_survives_every_entry_at_every_step() {
+fn sweep_every_lesson_survives_every_entry_at_every_step() {
     let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
     for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
         let script = lesson.timed_script().unwrap();
@@ -93,7 +93,7 @@ fn every_lesson_survives_every_entry_at_every_step() {
 }
 
 #[test]
-fn random_experiments_in_each_example_record_a_script_that_replays() {
+fn sweep_random_experiments_in_each_example_record_a_script_that_replays() {
     let effects = |log: &Playback| {
         let count = |tag| log.events().filter(|event| event.kind.tag() == tag).count();
         ["lease_granted", "write_applied", "write_refused", "hold_committed", "crashed"].map(count)

@@ -19,7 +19,7 @@ pub fn open_account(lab: &Lab<'_>, account: NodeId) -> Option<Experiment> {
     let mut experiment = lab.begin();
     experiment.send(&lab.client(None)?, open_request(&account));
     let title = format!("Open account `{}` with {}", account.name(), dollars(OPENING_BALANCE));
-    experiment.nodes.push(account);
+    experiment.actors.push(account);
     Some(Experiment { title, ..experiment })
 }
 
@@ -109,7 +109,7 @@ impl<'a> Transfer<'a> {
         };
         let name = node.name().to_owned();
         experiment.coordinators.push(name.clone());
-        experiment.nodes.push(node);
+        experiment.actors.push(node);
         Some(name)
     }
 

@@ -136,6 +136,7 @@ impl Grid {
         grid.n_slots = grid.metrics.n_slots(height);
         let story = slots::story_start(log, snapshot);
         slots::shrink(&grid, log, snapshot, &all, story, &mut slots);
+        slots::shrink_votes(&grid, snapshot, &all, &mut slots);
         let n_setup = slots::n_before(&slots, &all, story);
         let n_all = slots::count(&slots);
         // A button must stay under the pointer when a row is added.
@@ -269,7 +270,7 @@ impl Grid {
             slot: self.end_slot(),
             end_slot: self.end_slot() + slot.span,
             events: own.iter().flat_map(|row| &row.events).copied().collect(),
-            text: change.iter().fold(text, |text, change| format!("{text}; {change}")),
+            text: rows::joined(&text, change.as_deref()),
             request: row.arrow().filter(|_| !is_summary).map(|arrow| arrow.call.id.clone()),
             is_in_step: snapshot.emphasis.step_start.is_some_and(|start| row.index >= start),
             is_summary,

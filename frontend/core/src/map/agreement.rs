@@ -7,7 +7,7 @@ use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::account::HoldState;
 use protocol::transaction::message::Vote;
 
-use super::{Link, Scene, Tally, Tile, is_down, objects, transfers};
+use super::{Link, Scene, Tally, Tile, objects, transfers};
 use crate::playback::trip::Fate;
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::wording::dollars;
@@ -15,7 +15,6 @@ use crate::wording::dollars;
 pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
     let tally = tally(map, snapshot);
     let tile = |place: &Place| match place.node.object_kind() {
-        _ if is_down(snapshot, &place.node) => Tile::new(place, Tone::Fault, "down"),
         Some(ObjectKind::Account) => account(place, tally.tone == Tone::Harm, snapshot),
         Some(ObjectKind::Acceptor) => acceptor(place, snapshot),
         _ => transfers::coordinator(place, snapshot),

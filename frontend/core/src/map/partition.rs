@@ -6,7 +6,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::shard::Op;
 use protocol::trace::TraceKind;
 
-use super::{Link, Scene, Tally, Tile, clients, objects};
+use super::{Link, Scene, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, State, Tone, is_partition};
 use crate::wording::keyed_value;
 
@@ -20,19 +20,27 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
                 scene.links.push(Link::unreachable(client, shard));
                 tile = Tile::new(client, Tone::Warning, "running, but cut off");
             } else if index == 0 || frame.is_some_and(|it| it.members.contains(&shard.node)) {
-                scene.links.push(Link::new(client, "reaches", shard, Tone::Plain));
+                scene.links.push(match is_down(snapshot, &shard.node) {
+                    true => Link::unreachable(client, shard),
+                    false => Link::new(client, "reaches", shard, Tone::Plain),
+                });
             }
         }
         scene.tiles.push(tile);
     }
     scene.tiles.extend(objects(map, ObjectKind::Shard).map(|place| shard(place, snapshot)));
-    let is_partitioned = scene.links.iter().any(|link| link.is_cut);
+    let is_partitioned = clients(map).any(|client| {
+        objects(map, ObjectKind::Shard).any(|shard| is_cut_off(client, shard, snapshot))
+    });
     let counter = objects(map, ObjectKind::Shard).next().map(|place| &place.node);
     let n_counted: i64 =
         counter.into_iter().flat_map(|it| values(it, snapshot)).map(|it| it.1).sum();
     let n_sold = counter.map_or(0, |counter| n_sold(counter, log, snapshot.cursor));
     let (tone, detail) = match snapshot.emphasis.shown().find(|shown| shown.tone == Tone::Harm) {
         Some(damage) => (Tone::Harm, damage.label.as_str()),
+        None if counter.is_some_and(|it| is_down(snapshot, it)) => {
+            (Tone::Warning, "The counter is down")
+        }
         None if is_partitioned => (Tone::Warning, "The network is partitioned"),
         None if n_counted == n_sold => (Tone::Protection, "Both sides are connected"),
         None => (Tone::Plain, "Both sides are connected"),

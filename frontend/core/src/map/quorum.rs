@@ -67,7 +67,6 @@ fn server(place: &Place, snapshot: &Snapshot) -> Tile {
     let host = snapshot.object(&place.node).map(|object| &object.host);
     let moment = Moment { snapshot, now_ms: snapshot.at_ms, is_running: false };
     let mut tile = match kinds::card(&place.node, moment, &[]).holder {
-        _ if host.is_some_and(|host| host.is_down()) => Tile::new(place, Tone::Fault, "down"),
         client @ Some(badge) => {
             Tile { client, ..Tile::new(place, Tone::Held, format!("{}'s lock", badge.letter)) }
         }

@@ -7,7 +7,7 @@ use lessons::picture::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::{Link, Scene, Tally, Tile, clients, objects};
+use super::{Link, Scene, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, Tone};
 
 /// What has happened since the setup.
@@ -145,12 +145,17 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
         states.push((platform, state));
         links.push(link(lock, "is found by name via", platform, false));
     }
+    let tally = match [gateway, lock].map(|place| is_down(snapshot, &place.node)) {
+        [true, _] => Tally::new(Tone::Harm, "The site is down", "Its gateway has crashed"),
+        [_, true] => Tally::new(Tone::Warning, "The tool can't deploy", "Its lock has crashed"),
+        _ => history.tally(is_platform_down),
+    };
     let cycle = [tool, lock, gateway].map(|place| place.node.clone());
     Some(Scene {
         tiles: states.into_iter().map(|(it, (tone, state))| Tile::new(it, tone, state)).collect(),
         links,
         cycle: if is_deadlocked { cycle.into() } else { Vec::new() },
-        tally: history.tally(is_platform_down),
+        tally,
         ..Scene::default()
     })
 }

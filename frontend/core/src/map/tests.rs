@@ -5,7 +5,7 @@ use crate::sweep;
 use crate::test_logs::{COURSE, lesson};
 
 #[test]
-fn crashes_block_exactly_the_transfers_that_need_their_nodes() {
+fn sweep_crashes_block_exactly_the_transfers_that_need_their_nodes() {
     let index = COURSE.lessons.iter().position(|it| it.entry.slug == "blast-radius").unwrap();
     let script = COURSE.lessons[index].timed_script().unwrap();
     for variant in ["shared", "own"] {

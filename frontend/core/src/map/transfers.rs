@@ -65,9 +65,6 @@ fn legs<'a>(map: &'a Map, snapshot: &'a Snapshot) -> Vec<Leg<'a>> {
 }
 
 fn account(place: &Place, legs: &[Leg<'_>], snapshot: &Snapshot) -> Tile {
-    if is_down(snapshot, &place.node) {
-        return Tile::new(place, Tone::Fault, "down");
-    }
     let mut own = legs.iter().filter(|leg| leg.account == place);
     let Some(leg) = own.rfind(|leg| leg.hold.state != HoldState::Aborted) else {
         let balance = snapshot.account(&place.node).and_then(|it| it.balance);
@@ -91,7 +88,6 @@ pub(super) fn coordinator(place: &Place, snapshot: &Snapshot) -> Tile {
         _ => Phase::None,
     };
     match phase.decision() {
-        _ if is_down(snapshot, &place.node) => Tile::new(place, Tone::Fault, "down"),
         _ if phase == Phase::DoneAbort => Tile::new(place, Tone::Plain, "aborted"),
         _ if phase.is_over() => Tile::new(place, Tone::Protection, "done"),
         Some(it) => Tile::new(place, Tone::Plain, format!("logged {}", decision_name(it))),

@@ -9,6 +9,10 @@ use crate::playback::Playback;
 pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String> {
     let write = log.event(index)?;
     let TraceKind::WriteApplied { lease, token, .. } = &write.kind else { return None };
+    // A write without a token belongs to no grant.
+    if token.get() == 0 {
+        return None;
+    }
     let earlier = || (0..index).rev().filter_map(|index| log.event(index));
     let is_lease_event = |event: &&TraceEvent| {
         let NodeId::Object(ObjectKind::Lease, name) = &event.node else { return false };

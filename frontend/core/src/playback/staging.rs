@@ -54,10 +54,8 @@ impl Playback {
         }
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
-            // A fault can be about tokens.
-            emphasis.hides_tokens = open.hides_tokens && experiment.is_none();
-            // It can also involve nodes that have no place in the picture.
-            emphasis.picture = open.picture.clone().filter(|_| experiment.is_none());
+            emphasis.hides_tokens = open.hides_tokens;
+            emphasis.picture.clone_from(&open.picture);
             emphasis.names.set_story(&open.names);
         }
         emphasis.step_start = span.map(|span| span.start).filter(|start| *start < snapshot.cursor);

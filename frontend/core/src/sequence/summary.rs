@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
+use protocol::transaction::Decision;
 
 use super::{Arrow, Content, End, Note, Part, Row};
 use crate::playback::{Object, Snapshot, Tone};
@@ -45,6 +46,16 @@ pub(crate) fn all(rows: &[Row<'_>], snapshot: &Snapshot) -> Vec<Summary> {
         start = end;
     }
     summaries
+}
+
+/// The undisturbed vote that starts at `rows[start]`: a transfer's request and its phase one, without
+/// the decision.
+pub(crate) fn vote(rows: &[Row<'_>], start: usize, snapshot: &Snapshot) -> Option<Summary> {
+    let (_, own) = routine_rows(&rows[start..])?;
+    let own = &own[..own.iter().position(|row| decision_of(row).is_some())?];
+    let client = own.first()?.nodes()[0].name();
+    let labels = vote_parts(own, snapshot)?.map(|parts| format!("{client}: {parts}"));
+    Some(Summary { rows: start..start + own.len(), labels, is_finished: false })
 }
 
 /// The row's message, if it arrived once and on time.
@@ -123,10 +134,8 @@ fn part(arrow: &Arrow<'_>, snapshot: &Snapshot) -> Option<(String, String)> {
 
 /// The number of rows of the finished transfer at the start of `rows`, and its parts.
 fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
-    let request = undisturbed(&rows[0]).filter(|it| it.call.operation == "run")?;
-    let coordinator = &request.legs[0].to;
-    let n_rows = 1 + rows[1..].iter().take_while(|row| is_routine(row, coordinator)).count();
-    let (own, later) = rows.split_at(n_rows);
+    let (coordinator, own) = routine_rows(rows)?;
+    let later = &rows[own.len()..];
     let continues = |row: &Row<'_>| row.nodes().contains(&coordinator) && row.client().is_none();
     let is_whole = snapshot.object(coordinator).is_some_and(Object::is_finished)
         && !later.iter().any(continues);
@@ -134,16 +143,34 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
     if !is_whole && !snapshot.emphasis.is_paced {
         return None;
     }
-    let decision = own.iter().find_map(|row| match row.noted()?.kind {
-        TraceKind::DecisionRecorded { decision, .. } => Some(decision_name(decision)),
+    let decision = decision_name(own.iter().find_map(decision_of)?);
+    let decision = if is_whole { decision } else { format!("{decision} logged") };
+    Some((own.len(), vote_parts(own, snapshot)?.map(|parts| format!("{parts}, {decision}"))))
+}
+
+/// The coordinator of the transfer at the start of `rows`, and its rows up to the first disturbance.
+fn routine_rows<'a, 'b>(rows: &'b [Row<'a>]) -> Option<(&'b NodeId, &'b [Row<'a>])> {
+    let request = undisturbed(&rows[0]).filter(|it| it.call.operation == "run")?;
+    let coordinator = &request.legs[0].to;
+    let n_rows = 1 + rows[1..].iter().take_while(|row| is_routine(row, coordinator)).count();
+    Some((coordinator, &rows[..n_rows]))
+}
+
+fn decision_of(row: &Row<'_>) -> Option<Decision> {
+    match row.noted()?.kind {
+        TraceKind::DecisionRecorded { decision, .. } => Some(decision),
         _ => None,
-    })?;
+    }
+}
+
+/// The amount and the votes of the transfer in `own`, with its route and without.
+fn vote_parts(own: &[Row<'_>], snapshot: &Snapshot) -> Option<[String; 2]> {
     let (mut payers, mut payees, mut refusers, mut amount) = (vec![], vec![], vec![], 0);
     let arrows = own.iter().filter_map(Row::arrow);
     for prepare in arrows.filter(|it| (it.part, it.call.operation) == (Part::Request, "prepare")) {
         let (leg, delta) = (&prepare.legs[0], prepare.call.sent.kind.message_params()?.delta?);
         let name = snapshot.emphasis.names.short(&leg.to);
-        if !matches!(leg.result?.kind, TraceKind::Prepared { .. }) {
+        if leg.result.is_some_and(|it| !matches!(it.kind, TraceKind::Prepared { .. })) {
             refusers.push(name.clone());
         }
         amount += delta.max(0);
@@ -154,15 +181,12 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
         false => format!("NO from {}", refusers.join(" and ")),
     };
     let route = format!(" from {} to {}", payers.join(" and "), payees.join(" and "));
-    let decision = if is_whole { decision } else { format!("{decision} logged") };
-    let label = |route: &str| format!("transfer {}{route}, {votes}, {decision}", dollars(amount));
-    Some((n_rows, [label(&route), label("")]))
+    Some([&*route, ""].map(|route| format!("transfer {}{route}, {votes}", dollars(amount))))
 }
 
 /// Whether the row belongs to an undisturbed two-phase commit by `coordinator`.
 fn is_routine(row: &Row<'_>, coordinator: &NodeId) -> bool {
-    let is_decision =
-        row.noted().is_some_and(|it| matches!(it.kind, TraceKind::DecisionRecorded { .. }));
+    let is_decision = decision_of(row).is_some();
     let is_message = undisturbed(row).is_some_and(|arrow| {
         matches!(
             (arrow.part, arrow.call.operation),

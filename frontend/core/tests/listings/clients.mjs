@@ -48,10 +48,17 @@ function bucket({ token }, send) {
   return { file: { read, write }, tokenIn: (old) => old.token };
 }
 
-function kubernetes({ earlier }, send) {
-  const asLease = ({ lease }) => ({ spec: { leaseTransitions: 0, ...lease.spec }, metadata: { resourceVersion: lease.version } });
+function kubernetes({ earlier, client }, send) {
+  const asLease = ({ lease }) => ({
+    spec: { leaseTransitions: 0, ...lease.spec },
+    metadata: { resourceVersion: lease.version },
+  });
   const elected = earlier.findLast((event) => event.operation === "put");
-  return { won: elected && asLease(elected.reply), api: { readLease: () => send("get", "jobs", {}).then(asLease) } };
+  return {
+    me: client,
+    won: elected && asLease(elected.reply),
+    api: { readLease: () => send("get", "jobs", {}).then(asLease) },
+  };
 }
 
 const LESSONS = {
@@ -107,7 +114,11 @@ const LESSONS = {
     call: "(runBilling = (token) => adjust(argument, token), won && onElected(won))",
     outside: /^apiserver/,
     scope: kubernetes,
-    listings: { latest: ADJUST },
+    listings: {
+      latest: ADJUST,
+      // A call starts at its first request to the ledger, and this code reads the Lease before that.
+      elected: { scope: (scope) => kubernetes(scope, async () => scope.earlier.findLast((it) => it.operation).reply) },
+    },
   },
   "somebody-elses-store": {
     call: "buy({ price: argument }, token)",
@@ -120,7 +131,12 @@ const LESSONS = {
       warehouse: { ship: () => shard(send, "warehouse").add(1) },
     }),
   },
-  "a-file-in-a-bucket": { call: "setPrice(argument, token)", arguments: [15, 30, 35], outside: /^lease/, scope: bucket },
+  "a-file-in-a-bucket": {
+    call: "setPrice(argument, token)",
+    arguments: [15, 30, 35],
+    outside: /^lease/,
+    scope: bucket,
+  },
   "a-transfer-under-a-lease": {
     call: "pay(argument)",
     arguments: ["dec19", "dec20"],

@@ -19,7 +19,14 @@ function accepted(reply, ...outcomes) {
 export function store(send, name, defaultKey) {
   const get = async () => accepted(await send("read", name, { key: defaultKey, token: null }), "value");
   const put = (value, { token = 0, key = defaultKey, id, amount, if: version } = {}) =>
-    send("write", name, { key, value, token: Number(token), write_id: id, if_version: version, operation: amount && `add ${amount}` });
+    send("write", name, {
+      key,
+      value,
+      token: Number(token),
+      write_id: id,
+      if_version: version,
+      operation: amount && `add ${amount}`,
+    });
   return {
     get,
     put,
@@ -37,7 +44,8 @@ export const versioned = ({ get, put }) => ({
 
 /** A shard whose `add` takes an amount, after an optional idempotency key. */
 export const shard = (send, name) => ({
-  add: async (...all) => accepted(await send("apply", name, { amount: all.at(-1), op_id: all.at(-2) }), "applied", "duplicate"),
+  add: async (...all) =>
+    accepted(await send("apply", name, { amount: all.at(-1), op_id: all.at(-2) }), "applied", "duplicate"),
 });
 
 /** The names that most listings share, for a call that starts at `events[start]`. */

@@ -39,7 +39,7 @@ fn every_step_has_a_short_answer_with_evidence() {
 }
 
 #[test]
-fn an_answer_never_depends_on_later_events() {
+fn sweep_an_answer_never_depends_on_later_events() {
     for lesson in scripted_lessons() {
         for cursor in sweep::cases(0..=lesson.log.len()) {
             let (prefix, snapshot) = (lesson.log.prefix(cursor), lesson.log.snapshot_at(cursor));

@@ -126,7 +126,7 @@ impl Workload {
 }
 
 #[test]
-fn every_write_is_judged_correctly_under_delays_and_duplicates() {
+fn sweep_every_write_is_judged_correctly_under_delays_and_duplicates() {
     let mut cases = BTreeSet::new();
     for seed in sweep::cases(0..520) {
         let workload = Workload::new(seed);

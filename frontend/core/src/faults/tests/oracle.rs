@@ -287,7 +287,7 @@ impl Report {
 }
 
 #[test]
-fn every_verdict_agrees_with_the_books() {
+fn sweep_every_verdict_agrees_with_the_books() {
     let (mut report, next) = (Report::default(), random(81));
     for script in scenarios_on_both_times() {
         let (name, n_steps) = (format!("{:?}", script.title), script.steps.len());

@@ -72,6 +72,10 @@ pub(super) fn check(entry: &Experiment, names: &Names, log: &[TraceEvent], start
             in_order(transfer, &[(payee, "prepared"), ("", "hold_committed"), crashed])?;
             ensure(in_order(transfer, &[(payee, "hold_committed")]).is_err(), "the payee was told")
         }
+        [verb, "the", "shared", "node", ..] => {
+            let tag = if verb == "Crash" { "crashed" } else { "restarted" };
+            in_order(events, &["tx-1", "tx-2", "tx-3"].map(|name| (name, tag)))
+        }
         ["Crash", ..] if description.contains("lock") => {
             lost_lock(description, object, "crashed", log)
         }
@@ -163,7 +167,11 @@ fn stale_request(description: &str, log: &[TraceEvent], tags: &str) -> Check {
 fn lost_lock(description: &str, server: &str, fault: &str, log: &[TraceEvent]) -> Check {
     let at = log.iter().rposition(|event| is(event, server, fault)).ok_or("no fault")?;
     let changes = "locked|unlocked|clock_set|crashed";
-    let lock = log[..at].iter().rfind(|event| is(event, server, changes)).ok_or("no lock")?;
+    let keeps_storage = |it: &TraceEvent| matches!(it.kind, TraceKind::Crashed { storage, .. } if storage != Some(protocol::trace::Storage::Lost));
+    let lock = log[..at]
+        .iter()
+        .rfind(|it| is(it, server, changes) && !keeps_storage(it))
+        .ok_or("no lock")?;
     let TraceKind::Locked { ttl_ms, .. } = lock.kind else { return Err("no lock") };
     let holder = lock.request.as_ref().and_then(sender_of).ok_or("no holder")?;
     ensure(lock.at_ms + ttl_ms > log[at].at_ms, "the lock had expired")?;

@@ -120,7 +120,7 @@ fn verify_live(ready: Ready) {
 }
 
 #[test]
-fn a_redis_lock_loses_the_update_exactly_when_the_pause_reaches_the_ttl() {
+fn sweep_a_redis_lock_loses_the_update_exactly_when_the_pause_reaches_the_ttl() {
     let edges = (1..=60).flat_map(|ttl| [ttl - 1, ttl, 120].map(|pause| (ttl, pause)));
     let all = edges.chain((1..=120).map(|pause| (30, pause))).filter(|it| it.1 > 0);
     for (ttl_s, pause_s) in sweep::cases(all) {
@@ -133,7 +133,7 @@ fn a_redis_lock_loses_the_update_exactly_when_the_pause_reaches_the_ttl() {
 }
 
 #[test]
-fn every_offered_change_does_what_it_says() {
+fn sweep_every_offered_change_does_what_it_says() {
     let times = [(30, 40), (30, 29), (60, 60), (1, 1), (2, 1), (5, 6), (14, 7)];
     let mut pending: Vec<_> = times
         .into_iter()
@@ -180,7 +180,7 @@ fn every_offered_change_does_what_it_says() {
 }
 
 #[test]
-fn the_transfer_is_true_at_every_amount_and_downtime() {
+fn sweep_the_transfer_is_true_at_every_amount_and_downtime() {
     let spending = TRANSFER.faults()[0].toggled;
     for slider in spending.sliders() {
         sweep::cases(slider.stops).for_each(|ready| assert!(!verify(ready).0));
@@ -230,7 +230,7 @@ fn a_fix_has_a_warning_until_its_retries_are_safe() {
 }
 
 #[test]
-fn an_edited_amount_keeps_the_sliders_and_fixes() {
+fn sweep_an_edited_amount_keeps_the_sliders_and_fixes() {
     let mut runs = Vec::new();
     for amounts in [[100, 5, 50], [100, 20, 20], [7_000, 45, 3], [0, 30, 10]] {
         let [opening, debit, deposit] = amounts;

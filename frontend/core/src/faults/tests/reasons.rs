@@ -38,7 +38,7 @@ fn a_violation_names_the_missing_safeguard() {
         ("the-fence", "per-key", "has a separate fence for each key"),
         ("the-fencepost", "strict", "doesn't raise its fence on a read"),
         ("the-lease", "forgotten", "doesn't keep its token counter"),
-        ("a-transfer-under-a-lease", "bare", "checks no fencing tokens"),
+        ("unfenced-accounts", "bare", "checks no fencing tokens"),
         ("overdraft-by-two-honest-votes", "published", "reserves nothing for a yes vote"),
     ] {
         let log = test_logs::lesson(slug, variant);

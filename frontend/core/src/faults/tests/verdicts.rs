@@ -7,6 +7,7 @@ use lessons::sim_driver::block_on;
 use protocol::invariant::Invariant;
 
 use super::run::Run;
+use crate::explain::stake::standings;
 use crate::playback::Tone;
 use crate::test_logs::COURSE;
 
@@ -87,10 +88,13 @@ fn a_violation_that_leaves_the_balance_correct_is_no_damage() {
 
 #[test]
 fn a_violation_from_the_lesson_is_not_blamed_on_a_fault() {
-    let mut run = lesson("a-transfer-under-a-lease", "bare", "repair");
+    let mut run =
+        scenario(include_str!("../../../../../lessons/tests/scripts/unfenced-accounts.txt"));
     for title in ["Pause B", "Pause A"] {
         let screen = run.choose(title);
         assert!(screen.violated.is_empty() && !screen.snapshot.emphasis.has_harm(), "{title}");
+        let all = standings(&run.log, &screen.snapshot, &[Invariant::NoOlderEffect]);
+        assert_eq!(all[0].list_line(), (Tone::Earlier, "stale write earlier".to_owned()));
     }
 }
 
@@ -110,7 +114,7 @@ fn a_clock_jumps_only_at_a_server_that_has_the_lock() {
     let mut run = lesson("redlock", "jump", "taken");
     run.choose("Jump the clock of server `three`").says("[B: two holders]");
     let second = run.choose("Jump the clock of server `three`").says("`three` jumps");
-    second.draws(&["B: 3 of 5: has the lock", "three: clock is set"]);
+    second.draws(&["B: 3 of 5: has the lock", "three: clock is set", "A: 1 of 5: no quorum"]);
     assert_eq!(run.entry("Jump the clock of server `three`"), None);
 }
 

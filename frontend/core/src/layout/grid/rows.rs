@@ -22,10 +22,17 @@ pub(super) fn draw(
     let group = match &row.content {
         _ if entry.is_summary => draw_summary(grid, row.nodes()[0], label),
         Content::Arrow(arrow) => arrows::draw(grid, row, arrow, (label, change), entry),
-        Content::Note(nodes, note) => draw_note(grid, row.tone, nodes, note, label),
+        Content::Note(nodes, note) => {
+            draw_note(grid, row.tone, nodes, note, &joined(label, change))
+        }
         Content::Gap(_) | Content::Skip(_) => across(grid, label),
     };
     entry.group = grid.shows(entry).then(|| group.of(grid.badge_of(row)));
+}
+
+/// The text of a slot that may have a `second` row.
+pub(super) fn joined(first: &str, second: Option<&str>) -> String {
+    second.map_or_else(|| first.to_owned(), |second| format!("{first}; {second}"))
 }
 
 /// Truncates `text` to the frame, and returns it with its width.

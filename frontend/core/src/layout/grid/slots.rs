@@ -1,5 +1,5 @@
-//! Assigns the rows to slots. A slot has one row, a request with the change that it caused, or a
-//! summary.
+//! Assigns the rows to slots. A slot has one row, a request with the change that it caused, two kinds
+//! of damage at one node, or a summary.
 //!
 //! Invariant: the slots have every row once, in order.
 
@@ -9,7 +9,8 @@ use protocol::trace::TraceKind;
 
 use super::{Grid, arrows, held, rows};
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::sequence::{Content, End, Note, Part, Row, labels, summary};
+use crate::sequence::summary::{self, Summary};
+use crate::sequence::{Content, End, Note, Part, Row, labels};
 
 #[derive(Clone, Debug)]
 pub(super) struct Slot {
@@ -26,19 +27,33 @@ pub(super) fn assign(grid: &Grid, all: &[Row<'_>], snapshot: &Snapshot) -> Vec<S
     for (position, row) in all.iter().enumerate() {
         let fits = |request: usize| {
             let [label, change] = [request, position].map(|it| labels::label(all, it, snapshot));
-            all[request]
-                .arrow()
-                .is_some_and(|it| arrows::has_room_beyond(grid, it, &label, &change))
+            match all[request].arrow() {
+                Some(arrow) => arrows::has_room_beyond(grid, arrow, &label, &change),
+                None => rows::has_room_for_summary(grid, &rows::joined(&label, Some(&change))),
+            }
         };
         let span = if held::has_buttons(grid, row) { 2 } else { 1 };
         match slots.last_mut() {
-            Some(last) if causes(&all[position - 1], row) && fits(position - 1) => {
+            Some(last)
+                if last.rows.len() == 1
+                    && shares_slot(&all[position - 1], row)
+                    && fits(position - 1) =>
+            {
                 last.rows.end += 1
             }
             _ => slots.push(Slot { rows: position..position + 1, summary: None, span }),
         }
     }
     slots
+}
+
+fn shares_slot(first: &Row<'_>, second: &Row<'_>) -> bool {
+    match (&first.content, &second.content) {
+        (Content::Note(own, Note::Damage(_)), Content::Note(other, Note::Damage(_))) => {
+            own == other && first.tone == second.tone
+        }
+        _ => causes(first, second),
+    }
 }
 
 /// Faults, damage and decisions are turning points, and keep their own slots. So does the end of a batch,
@@ -101,22 +116,54 @@ pub(super) fn shrink(
         if must_stay || if is_latest { n_latest } else { n_story } <= grid.n_slots {
             return;
         }
-        let label = run.labels.into_iter().find(|label| rows::has_room_for_summary(grid, label));
-        let first = slots.binary_search_by_key(&run.rows.start, |slot| slot.rows.start);
-        let last = slots.binary_search_by_key(&run.rows.end, |slot| slot.rows.end);
         let is_in_one_part = own[0].index >= if is_latest { latest } else { story };
-        let (Some(label), Ok(first), Ok(last), true) = (label, first, last, is_in_one_part) else {
+        let Some((replaced, slot)) = summarize(grid, &run, slots).filter(|_| is_in_one_part) else {
             continue;
         };
         // A finished run at the top may scroll away, rather than make a later one shrink too.
         if run.is_finished && run.rows.start == top && !snapshot.emphasis.is_paced {
             (top, n_story) = (run.rows.end, n_story - 1);
         }
-        n_story -= last - first;
-        n_latest -= if is_latest { last - first } else { 0 };
+        n_story -= replaced.len() - 1;
+        n_latest -= if is_latest { replaced.len() - 1 } else { 0 };
         // A run that the reader has opened still counts, so that no other one closes in its place.
-        if !own.iter().any(|row| row.has_any(&grid.view.reading.opened)) {
-            slots.splice(first..=last, [Slot { rows: run.rows, summary: Some(label), span: 1 }]);
+        if !is_opened(grid, own) {
+            slots.splice(replaced, [slot]);
         }
     }
+}
+
+/// Shrinks the votes of an open step that still does not fit, because a projector's audience cannot
+/// scroll. A phone's reader can.
+pub(super) fn shrink_votes(
+    grid: &Grid,
+    snapshot: &Snapshot,
+    all: &[Row<'_>],
+    slots: &mut Vec<Slot>,
+) {
+    let Some(step) = snapshot.emphasis.step_start.filter(|_| !grid.metrics.is_compact) else {
+        return;
+    };
+    let starts = all.partition_point(|row| row.index < step)..all.len();
+    for run in starts.filter_map(|start| summary::vote(all, start, snapshot)) {
+        let fits = count(slots) - n_before(slots, all, step) <= grid.n_slots;
+        if fits || is_opened(grid, &all[run.rows.clone()]) {
+            return;
+        }
+        if let Some((replaced, slot)) = summarize(grid, &run, slots) {
+            slots.splice(replaced, [slot]);
+        }
+    }
+}
+
+/// The slots of `run`, and the one that can replace them.
+fn summarize(grid: &Grid, run: &Summary, slots: &[Slot]) -> Option<(Range<usize>, Slot)> {
+    let label = run.labels.iter().find(|label| rows::has_room_for_summary(grid, label))?;
+    let first = slots.binary_search_by_key(&run.rows.start, |slot| slot.rows.start).ok()?;
+    let last = slots.binary_search_by_key(&run.rows.end, |slot| slot.rows.end).ok()?;
+    Some((first..last + 1, Slot { rows: run.rows.clone(), summary: Some(label.clone()), span: 1 }))
+}
+
+fn is_opened(grid: &Grid, rows: &[Row<'_>]) -> bool {
+    rows.iter().any(|row| row.has_any(&grid.view.reading.opened))
 }

@@ -122,13 +122,18 @@ fn check_consecutive(grid: &Grid, rows: &[Row<'_>], place: &str) {
     let shown: Vec<_> = drawn().flat_map(|entry| &entry.events).collect();
     let all: Vec<_> = rows.iter().flat_map(|row| &row.events).collect();
     assert!(all.ends_with(&shown), "{place}: a gap in {:#?}", texts(grid.visible()));
+    // A request shares an event with the row of its response, so find each entry's rows by position.
+    let mut owners = rows
+        .iter()
+        .flat_map(|row| row.events.iter().map(move |_| row))
+        .skip(all.len() - shown.len());
     for entry in drawn() {
         assert!(grid.y_of(entry.end_slot) <= grid.floor(), "{place}: a card covers a row");
-        let mut own = rows.iter().filter(|row| row.has_any(&entry.events));
+        let own: Vec<_> = owners.by_ref().take(entry.events.len()).collect();
         let is_trouble =
             |row: &Row<'_>| matches!(row.tone, Tone::Fault | Tone::Harm | Tone::Earlier);
         assert!(
-            !entry.is_summary || !own.any(is_trouble),
+            !entry.is_summary || !own.into_iter().any(is_trouble),
             "{place}: “{}” hides trouble",
             entry.text
         );
@@ -230,7 +235,7 @@ fn every_step_and_every_win_is_complete_and_fits() {
 }
 
 #[test]
-fn every_golden_log_is_complete_and_fits_at_any_event() {
+fn sweep_every_golden_log_is_complete_and_fits_at_any_event() {
     for (name, log) in sweep::cases(all_lessons()) {
         for cursor in (0..=log.len()).rev().step_by(3) {
             check(&log, &log.snapshot_at(cursor), &format!("{name} at {cursor}"));
@@ -325,7 +330,7 @@ fn a_rejected_client_is_not_shown_as_waiting() {
     );
 }
 
-/// Lets a reviewer read what every step adds to its diagram, and where that does not fit.
+/// Lets a reviewer read what every step adds to its diagram, and where a phone has to scroll.
 #[test]
 fn diagrams_match_the_golden_file() {
     let mut text = String::new();
@@ -347,6 +352,7 @@ fn diagrams_match_the_golden_file() {
                 let grid = Grid::new(&lesson.log, &snapshot, view(frame));
                 let n = grid.above().iter().filter(|it| it.is_in_step).count();
                 if n > 0 && picture.is_none() {
+                    assert_eq!(name, "phone", "{} {} is too long by {n}", lesson.name, step.step);
                     writeln!(text, "  ! too long for a {name} by {n}").unwrap();
                 }
             }

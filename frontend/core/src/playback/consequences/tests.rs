@@ -31,7 +31,7 @@ fn key_steps_name_the_damage_or_what_prevented_it() {
         ("overdraft-by-two-honest-votes", "repaired", "second", Protection, "overdraft prevented"),
         ("where-consensus-is-the-answer", "told", "guess", Harm, "$30 never credited"),
         ("the-coordinator-dies", "decided", "second", Warning, "can't spend money in doubt"),
-        ("a-transfer-under-a-lease", "bare", "wakes", Harm, "paid twice"),
+        ("unfenced-accounts", "bare", "wakes", Harm, "paid twice"),
         ("a-transfer-under-a-lease", "repaired", "wakes", Protection, "stale transfer blocked"),
     ] {
         let shown = after(&lesson(slug, variant), step);

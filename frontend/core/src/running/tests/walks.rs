@@ -79,7 +79,7 @@ impl Page {
 }
 
 #[test]
-fn every_verdict_agrees_with_the_oracle_and_every_record_replays() {
+fn sweep_every_verdict_agrees_with_the_oracle_and_every_record_replays() {
     let (mut tones, mut coverage) = (BTreeSet::new(), oracle::Coverage::default());
     // The transfers have one design, but as many states as several of the others.
     let designs = Design::all().chain([Design::Transfers; 4]);

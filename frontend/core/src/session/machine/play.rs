@@ -20,6 +20,11 @@ impl Machine {
         step > self.record.run().n_reached && self.plan.goal(self.variant(), step).is_some()
     }
 
+    /// Whether the lab is at an open goal, whose moves are then the only faults.
+    pub fn is_at_goal(&self) -> bool {
+        self.awaits_goal(self.latest_page())
+    }
+
     /// Whether the lab on screen has moves that have not led to a win.
     pub fn is_mid_goal(&self) -> bool {
         self.play.as_ref().is_some_and(|play| play.n_started > 0)

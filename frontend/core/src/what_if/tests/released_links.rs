@@ -76,7 +76,7 @@ fn a_released_link_opens_with_the_same_controls_and_outcome() {
 }
 
 #[test]
-fn a_released_links_settings_still_generate_its_outcome() {
+fn sweep_a_released_links_settings_still_generate_its_outcome() {
     for (lock, released) in sweep::cases(lock_scripts()) {
         let [old, new] = [&released, &lock.script().unwrap()].map(|it| simulate(it).unwrap());
         // In some released scripts, B gives up after its retry is rejected.
@@ -104,7 +104,7 @@ fn a_released_script_keeps_its_sliders_with_other_numbers() {
 }
 
 #[test]
-fn an_edited_released_script_is_the_users_own() {
+fn sweep_an_edited_released_script_is_the_users_own() {
     for (_, script) in sweep::cases(lock_scripts()) {
         for (position, line) in script.steps[0].lines.iter().enumerate() {
             let (mut shorter, mut longer) = (script.clone(), script.clone());

@@ -48,7 +48,7 @@ fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
 }
 
 #[test]
-fn two_phase_commit() {
+fn sweep_two_phase_commit() {
     check_all(weakened::<TwoPhaseRules>().map(|rules| Transfer {
         rules,
         n_accounts: 2,
@@ -59,7 +59,7 @@ fn two_phase_commit() {
 }
 
 #[test]
-fn leases_and_fences() {
+fn sweep_leases_and_fences() {
     use Workload::*;
     let leases = weakened().map(|lease| (lease, FenceRules::repaired()));
     let fences = weakened().map(|fence| (LeaseRules::repaired(), fence));
@@ -76,7 +76,7 @@ fn leases_and_fences() {
 }
 
 #[test]
-fn nonblocking_commit() {
+fn sweep_nonblocking_commit() {
     check_all([Protocol::ThreePhase, Protocol::Paxos].map(|protocol| NonblockingModel {
         protocol,
         keep_promise: false,

@@ -85,7 +85,7 @@ fn a_change_shares_its_requests_row_where_it_fits() {
 }
 
 #[test]
-fn scrolling_reaches_every_row_and_changes_none() {
+fn sweep_scrolling_reaches_every_row_and_changes_none() {
     for lesson in sweep::cases(scripted_lessons()) {
         let snapshot = lesson.snapshots().pop().unwrap();
         for frame in FRAMES {

@@ -175,12 +175,12 @@ fn walk(plan: &Plan, seed: u64) {
 }
 
 #[test]
-fn no_walk_loses_a_position_or_an_answer_and_each_can_be_finished() {
+fn sweep_no_walk_loses_a_position_or_an_answer_and_each_can_be_finished() {
     walk_through(&lesson_plans());
 }
 
 #[test]
-fn the_same_holds_with_goals_that_are_won_missed_and_abandoned() {
+fn sweep_the_same_holds_with_goals_that_are_won_missed_and_abandoned() {
     walk_through(&played_lessons().into_iter().map(|(plan, _)| plan).collect::<Vec<_>>());
 }
 
