@@ -34,7 +34,8 @@ pub(super) fn notice(lab_view: LabView, status: RwSignal<Option<LabStatus>>) -> 
     });
     let content = move || {
         Some(match status.read().as_ref()?.guest_usage_left? {
-            0 => view! {
+            // The check that reported one request has used it.
+            0 | 1 => view! {
                 <div class="notice inline" data-kind="amber" role="alert">
                     <p><b>"This guest lab is full. "</b>"It rejects new requests, and keeps its results."</p>
                     <a class="button small" href="/labs">"Create a lab"</a>
