@@ -27,7 +27,6 @@ scripts! {
     "the-clock-jumps",
     "renewal-is-not-acquisition",
     "partition",
-    "blast-radius",
     "the-fence",
     "somebody-elses-store",
     "one-name-one-writer",

@@ -89,7 +89,7 @@ fn sweep_every_lesson_survives_every_entry_at_every_step() {
         }
     }
     assert!(problems.is_empty(), "{} of {n_tried}:\n{}", problems.len(), problems.join("\n"));
-    assert!(n_tried > if sweep::is_full() { 1_000 } else { 50 }, "{n_tried}");
+    assert!(n_tried > if sweep::is_full() { 1_000 } else { 40 }, "{n_tried}");
 }
 
 #[test]

@@ -14,21 +14,22 @@ pub(super) struct Retry {
     call: Call,
     /// The line that has timed out.
     lost: Option<Line>,
-    /// How often the ledger has received the refund, once the job is done.
-    n_received: Option<usize>,
+    /// How often the ledger has paid the refund and recognized a duplicate, once the job is done.
+    writes: Option<(usize, usize)>,
 }
 
 impl Retry {
     pub(super) fn new(sends_key: bool) -> Self {
         let program =
             Program { sends_key, fails_with_release: true, ..Program::locking().fenced() };
-        Self { call: call(program, "A", 20), lost: None, n_received: None }
+        Self { call: call(program, "A", 20), lost: None, writes: None }
     }
 
     pub(super) fn board(&self) -> Board {
         let next = self.call.line().map_or("", Line::name);
-        let (caption, run, fault) = match (self.n_received, self.lost) {
-            (Some(2), _) => return Board::won(),
+        let wanted = if self.call.program().sends_key { (1, 1) } else { (2, 0) };
+        let (caption, run, fault) = match (self.writes, self.lost) {
+            (Some(writes), _) if writes == wanted => return Board::won(),
             (Some(_), None) => return Board::missed("no-loss"),
             (Some(_), Some(Line::Write)) => return Board::missed("lost-write"),
             (Some(_), Some(_)) => return Board::missed("before-write"),
@@ -60,13 +61,11 @@ impl Retry {
             lab.run_line(&mut self.call).await?;
         }
         if self.call.line().is_none() {
-            let writes = lab.own_events().await?.into_iter().filter(|event| {
-                matches!(
-                    event.kind,
-                    TraceKind::WriteApplied { .. } | TraceKind::WriteRepeated { .. }
-                )
-            });
-            self.n_received = Some(writes.count());
+            let events = lab.own_events().await?;
+            let paid = events.iter().filter(|it| matches!(it.kind, TraceKind::WriteApplied { .. }));
+            let repeated =
+                events.iter().filter(|it| matches!(it.kind, TraceKind::WriteRepeated { .. }));
+            self.writes = Some((paid.count(), repeated.count()));
         }
         Ok(())
     }

@@ -26,7 +26,14 @@ pub fn label(rows: &[Row<'_>], position: usize, snapshot: &Snapshot) -> String {
         let n_before = is_meant(&row).then(|| rows[..position].iter().filter(is_meant).count())?;
         own.labels.get(n_before).filter(|label| !label.is_empty())
     });
-    let label = authored.cloned().unwrap_or_else(|| derived(row, snapshot));
+    let label = match (authored, row.arrow().map(|arrow| (arrow, arrow.part, &arrow.legs[..]))) {
+        // Only the log says whether a request arrived.
+        (Some(name), Some((arrow, Part::Request, [Leg { end: End::Lost(loss), .. }]))) => {
+            lost(name, arrow.call.operation, *loss)
+        }
+        (Some(label), _) => label.clone(),
+        (None, _) => derived(row, snapshot),
+    };
     match row.skipped_ms {
         Some(ms) => format!("{} · {label}", skipped(ms)),
         None => label,
@@ -112,15 +119,17 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         End::InTransit => name,
         End::Held(_) => name + " in flight",
         End::Late => name + " sent",
+        End::Lost(loss) => lost(&name, arrow.call.operation, loss),
+    }
+}
+
+fn lost(name: &str, operation: &str, loss: Loss) -> String {
+    match (loss, operation) {
         // These labels can end with a token, which is not what is lost.
-        End::Lost(Loss::Dropped)
-            if matches!(arrow.call.operation, "write" | "claim" | "release" | "renew") =>
-        {
-            format!("lost: {name}")
-        }
-        End::Lost(Loss::Dropped) => name + " is lost",
-        End::Lost(Loss::Withdrawn) => name + " is withdrawn",
-        End::Lost(loss) => format!("{name} fails: {}", loss_name(loss)),
+        (Loss::Dropped, "write" | "claim" | "release" | "renew") => format!("lost: {name}"),
+        (Loss::Dropped, _) => format!("{name} is lost"),
+        (Loss::Withdrawn, _) => format!("{name} is withdrawn"),
+        _ => format!("{name} fails: {}", loss_name(loss)),
     }
 }
 

@@ -23,7 +23,7 @@ pub(in crate::goal) const RULES: Rules = Rules {
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().rev().find_map(|event| match event.kind {
-        TraceKind::HoldCommitted { .. } => Some(Missed("recovered")),
+        TraceKind::HoldCommitted { .. } | TraceKind::HoldAborted { .. } => Some(Missed("decided")),
         TraceKind::Prepared { .. } => Some(Won),
         _ => None,
     });

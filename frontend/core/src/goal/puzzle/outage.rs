@@ -5,6 +5,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use super::Verdict::{self, *};
 use super::{Button, Rules};
 
+const N_ACCOUNTS: usize = 6;
 /// The coordinators share a node.
 const CRASH_NODE_1: &str = "crash tx-1 at now and stay down
     crash tx-2 at now and stay down
@@ -29,9 +30,10 @@ pub(in crate::goal) const RULES: Rules = Rules {
     judge,
 };
 
+/// A win is that the network holds no COMMIT back, and yet none arrives.
 fn judge(events: &[TraceEvent]) -> Verdict {
-    match events.iter().any(|it| matches!(it.kind, TraceKind::HoldCommitted { .. })) {
-        true => Missed("one-transfer"),
-        false => Won,
-    }
+    let count = |is: fn(&TraceKind) -> bool| events.iter().filter(|it| is(&it.kind)).count();
+    let n_released = count(|it| matches!(it, TraceKind::MessageReleased { .. }));
+    let n_committed = count(|it| matches!(it, TraceKind::HoldCommitted { .. }));
+    if n_released == N_ACCOUNTS && n_committed == 0 { Won } else { Missed("one-transfer") }
 }
