@@ -27,11 +27,9 @@ const LIGHT: Selection = Selection {
     packages: &["checker", "frontend-core", "lessons", "protocol", "site", "xtask"],
 };
 
-/// The views, the Worker and the exhaustive tests, on optimized state machines.
-const HEAVY: Selection = Selection {
-    profile: "test",
-    packages: &["fencepost-worker", "frontend", "frontend-core", "search"],
-};
+/// The views, the Worker and the model checker, on optimized state machines.
+const HEAVY: Selection =
+    Selection { profile: "test", packages: &["fencepost-worker", "frontend", "search"] };
 
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
@@ -67,8 +65,11 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     }
     if context.includes(Tier::Extended) {
         let mut command = HEAVY.command(context, &[]);
+        report += run(context, "view and Worker tests", command.arg("--lib"))?;
+        let mut command = LIGHT.command(context, &[]);
+        command.args(["--lib", "--", context.filter.unwrap_or("::sweep_")]);
         report +=
-            run(context, "views and sweeps", command.arg("--lib").env("FENCEPOST_SWEEPS", "full"))?;
+            context.run_tests("full sweeps", command.env("FENCEPOST_SWEEPS", "full"), read)?;
         let mut command = LIGHT.command(context, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;

@@ -88,7 +88,9 @@ pub(super) fn live(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
     let server = TestServer::start(context.project, context.profile)?;
     if context.includes(Tier::Quick) {
-        report += run("lesson scripts", &["smoke", server.url()], context.filter)?;
+        // The extended tier runs every lesson, with evictions.
+        let lesson = context.filter.or(Some(lessons::catalogue::PATH_START));
+        report += run("lesson scripts", &["smoke", server.url()], lesson)?;
     }
     if !context.includes(Tier::Extended) {
         return Ok(report);
