@@ -1,6 +1,7 @@
 // Challenges: breaking and fixing, links, progress, and a workshop stop.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { assertAccessible, browserForTests } from "./pages.mjs";
@@ -231,9 +232,13 @@ test("a win's diagram names the damage, hides timers and is legible on a phone",
 
 test("each challenge's lesson ends with a link to it, unless the path leads there or to another challenge", () =>
   browser.visit({}, async ({ request }) => {
-    const unlinked = ["strand-a-reservation", "get-past-the-fence", "freeze-the-money"];
+    const source = readFileSync(new URL("../../lessons/src/path.rs", import.meta.url), "utf8");
+    const stops = Array.from(source.matchAll(/^ {4}Stop::(\w+)\("(.+)"\),$/gm), ([, kind, slug]) => ({ kind, slug }));
     for (const { slug, lesson } of await (await request.get("/challenges/index.json")).json()) {
       const { debrief_html } = await (await request.get(`/lessons/${lesson}.json`)).json();
-      assert.equal(debrief_html.includes(`href="/challenges/${slug}"`), !unlinked.includes(slug), slug);
+      const position = stops.findIndex((stop) => stop.slug === lesson);
+      const later = position < 0 ? [] : stops.slice(position + 1);
+      const isLed = later[0]?.kind === "Challenge" || later.some((stop) => stop.slug === slug);
+      assert.equal(debrief_html.includes(`href="/challenges/${slug}"`), !isLed, slug);
     }
   }));

@@ -26,10 +26,12 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     await lesson.diagram.getByLabel(/^Anna: balance.*paid twice/).waitFor();
     await lesson.diagram.getByRole("img", { name: "Anna: paid twice" }).waitFor();
     // The total is unchanged, and would seem to deny the damage.
-    assert.equal(await lesson.stake.innerText(), "✕ stale write");
+    assert.equal(await lesson.stake.count(), 0);
     await assertAccessible(page, "damage");
+    await lesson.open("the-fence?rules=per-key&step=repair");
+    assert.equal(await lesson.stake.innerText(), "✕ stale write");
     const invariants = (await lesson.invariants()).split("\n");
-    assert.deepEqual([invariants[0], invariants.length], ["✕ stale write", 11]);
+    assert.deepEqual([invariants[0], invariants.length], ["✕ stale write", 6]);
     await lesson.why(() => assertAccessible(page, "Why?"));
   }));
 

@@ -15,10 +15,15 @@ const caption = (page, text) => page.locator("#stage .stage-caption").getByText(
 const offScript = (page) => page.getByTestId("off-script");
 
 const FAULTS = [
-  { title: "Pause A", slug: "the-fence", result: /A is paused, and doesn't know/, ready: /outlasts its lock/ },
+  {
+    title: "Pause A",
+    slug: "before-the-first-write",
+    result: /A is paused, and doesn't know/,
+    ready: /outlasts its lock/,
+  },
   {
     title: "Write with a stale token",
-    slug: "the-fence",
+    slug: "before-the-first-write",
     result: /with token 1 is rejected/,
     scenario: "Fencing tokens",
     ready: /rejects a write/,

@@ -19,6 +19,7 @@ const SCREENS = [
 ];
 const DOCK_SCREENS = [
   { name: "laptop with the dock", width: 1280, height: 720, textMin: 13 },
+  { name: "phone with the dock", width: 390, height: 844, textMin: 11 },
 ];
 const SCREENSHOTS = process.env.FENCEPOST_SCREENSHOTS;
 /** So many lessons are played side by side: most of their time they wait for a lease to run out. */

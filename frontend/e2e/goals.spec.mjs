@@ -149,3 +149,21 @@ test("on a phone, a step opens at its title, and a tap leaves the balances and t
     await lesson.goOn();
     await waitUntilReadable(caption);
   }));
+
+test("an open goal offers no other fault, and a fault after it keeps the map", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    const inject = page.getByRole("button", { name: "Inject faults" });
+    await lesson.open("blast-radius");
+    await lesson.run();
+    await inject.waitFor();
+    await lesson.goOn();
+    await lesson.goal.getByText("Your goal").waitFor();
+    await page.keyboard.press("i");
+    await play(lesson, GOALS["freeze-all"].miss);
+    assert.deepEqual([await inject.count(), await page.getByTestId("tray").count()], [0, 0]);
+    await play(lesson, ["Try again", ...GOALS["freeze-all"].win]);
+    await inject.click();
+    await page.getByRole("button", { name: /^Restart the shared node/ }).click();
+    await lesson.diagram.getByText("3 of 3 transfers done").first().waitFor();
+  }));

@@ -104,7 +104,7 @@ test("the stale write gets in before the first write, and a claim closes the gap
     assert.equal(await page.locator("[data-testid=trouble]").count(), 0);
     await page.getByRole("button", { name: "A claim with an old read" }).click();
     await lesson.ready();
-    await lesson.answer(/the version has changed/);
+    await lesson.diagram.getByText("the compare-and-swap is rejected").first().waitFor();
     assert.match(await lesson.tables(), /balance\s+200/);
   }));
 

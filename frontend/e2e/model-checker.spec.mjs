@@ -32,13 +32,15 @@ test("one rule off is broken, and real objects break the same way", () =>
     assert.ok(await lesson.debrief.isVisible());
   }));
 
-test("a reload keeps every rule on", () =>
+test("a reload keeps every rule on, and the page searches the model that the model tests count", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open();
     await search.rule("write_once_decision").check();
     await page.reload();
     assert.ok(await search.rule("write_once_decision").isChecked());
+    assert.equal(await search.search(), "clean");
+    assert.match(await search.result.innerText(), /all 298,310 states/);
   }));
 
 test("a search tells how far it is, and what it has shown when it is stopped", () =>
@@ -163,6 +165,14 @@ test("three-phase commit outlives its coordinator, and no late message", () =>
     assert.equal(await search.search(), "broken");
     assert.match(await search.result.innerText(), /money conserved/);
     await replaysAs(page, search, /money conserved/);
+  }));
+
+test("an acceptor that forgets its promise splits Paxos Commit, on real objects too", () =>
+  browser.visit({}, async (page) => {
+    const search = new BreakPage(page);
+    await search.open("?about=silence&protocol=paxos&off=keep_promise");
+    assert.equal(await search.search(), "broken");
+    await replaysAs(page, search, /agreement/);
   }));
 
 /** What the search found breaks in the last step on real objects too. */

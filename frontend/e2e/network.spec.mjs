@@ -147,12 +147,14 @@ test("a step waits out a lost connection, and continues", () =>
     await lesson.run();
     await context.setOffline(true);
     await lesson.lost.waitFor();
+    const failure = page.waitForEvent("requestfailed", (request) => request.method() !== "GET");
     await lesson.next.click();
+    await failure;
     await context.setOffline(false);
     await lesson.lost.waitFor({ state: "detached" });
     await lesson.settled();
     assert.deepEqual([await lesson.step(), await trouble(page).count()], [2, 0]);
-    assert.ok(labs.length <= 2, "a request that failed is replayed in one new lab");
+    assert.equal(labs.length, 1, "the step begins with a skip, which is safe to repeat in the same lab");
 
     // With the socket back, events need no requests.
     const reads = [];

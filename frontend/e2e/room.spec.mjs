@@ -166,7 +166,7 @@ test("somebody acts as a client from another page, and nobody else does", () =>
       const part = other.getByTestId("part");
       await part.getByRole("button", { name: /Acquire/ }).first().click();
       const stage = page.getByRole("region", { name: "Diagram" });
-      await stage.getByText("holder", { exact: true }).waitFor();
+      await stage.getByText("has the lease", { exact: true }).waitFor();
       await part.getByRole("status").getByText(/holds lease job-lock with token \d/).waitFor();
       await part.getByTestId("pause-A").click();
       await stage.getByText(/^paused/).waitFor();

@@ -49,7 +49,7 @@ test("either window of a talk takes the clicker and survives a reload, and the n
     await page.reload();
     await sees(page, "Show of hands");
     await button(speaker, "Show the answer").click();
-    await Promise.all([sees(page, "Why not C:"), sees(speaker, "Ask which client made a mistake")]);
+    await Promise.all([sees(page, "Why not A:"), sees(speaker, "Ask which client made a mistake")]);
     assert.doesNotMatch(await page.locator("body").innerText(), /made a mistake/);
 
     await context.setOffline(true);
@@ -58,7 +58,7 @@ test("either window of a talk takes the clicker and survives a reload, and the n
     await Promise.all([sees(page, "lock.renew"), sees(page, "the lease expires anyway")]);
     await sees(speaker, "returns to the talk");
     await speaker.keyboard.press("PageDown");
-    await sees(page, "Why not C:");
+    await sees(page, "Why not A:");
     await speaker.getByRole("button", { name: /^The coordinator crashes/ }).click();
     await sees(speaker, "A fence protects one store");
     await page.goto("about:blank");

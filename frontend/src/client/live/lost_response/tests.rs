@@ -16,6 +16,7 @@ use super::*;
 struct Checked {
     lab: SimDriver,
     n_found: Cell<usize>,
+    n_controls_found: Cell<usize>,
 }
 
 impl Checked {
@@ -75,6 +76,7 @@ impl Driver for Checked {
         assert_eq!(of_control(control, &[]), None, "the original may arrive late");
         if let Some(found) = of_control(control, &self.events(before, |event| event.node == *to)) {
             assert_eq!(found, real);
+            self.n_controls_found.update(|n| n + 1);
         }
         Ok(real)
     }
@@ -98,18 +100,21 @@ impl Driver for Checked {
 
 #[test]
 fn a_recovered_response_is_the_real_one_and_an_empty_log_recovers_nothing() {
-    let mut n_found = 0;
+    let (mut n_found, mut n_controls_found) = (0, 0);
     for lesson in &COURSE.lessons {
         let script = lesson.timed_script().unwrap();
         for variant in script.variants.iter().map(|variant| &variant.id) {
             let lab = SimDriver::new(START_MS, script.preset(variant));
-            let driver = Rc::new(Checked { lab, n_found: Cell::new(0) });
+            let driver =
+                Rc::new(Checked { lab, n_found: Cell::new(0), n_controls_found: Cell::new(0) });
             let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
             let reports = block_on(runner.run_to_end()).unwrap();
             let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
             assert_eq!(unmet, None, "{} {variant}", lesson.entry.slug);
             n_found += driver.n_found.get();
+            n_controls_found += driver.n_controls_found.get();
         }
     }
     assert!(n_found > 300, "{n_found}");
+    assert!(n_controls_found > 50, "{n_controls_found}");
 }
