@@ -65,6 +65,7 @@ impl Inspector {
             })
         });
         let draft = RwSignal::new(None);
+        Effect::new(move |_| is_at_goal.get().then(|| draft.set(None)));
         // A new lab reuses the IDs of RPCs.
         Effect::watch(move || lab_view.mode.track(), move |(), _, _| selected.set(None), false);
         let is_in_room = use_context::<InRoom>().is_some();

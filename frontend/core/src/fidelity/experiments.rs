@@ -110,3 +110,15 @@ fn coordinators_on_one_node_crash_and_restart_together() {
         assert_eq!(snapshot.objects.iter().filter(|it| it.host.is_down()).count(), n_down);
     }
 }
+
+#[test]
+fn a_partition_shows_on_the_map() {
+    let story = lessons().find(|story| story.name() == "blast-radius own").unwrap();
+    let (mut run, step) = (story.run(1), &story.focus.steps[0]);
+    let entry = entries(&run, step).into_iter().find(|it| it.title == "Partition Frank");
+    assert!(inject(&mut run, step, &entry.unwrap()).is_empty());
+    let ((log, snapshot), Some(Picture::Map(map))) = (run.staged(step), &step.picture) else {
+        panic!("no map")
+    };
+    assert_eq!(Scene::new(map, &log, &snapshot).tally.headline, "1 of 3 transfers stuck");
+}

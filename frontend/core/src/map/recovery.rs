@@ -76,7 +76,7 @@ impl History {
             }
             Gateway::Broken => (Tone::Harm, "The site is down", ""),
             Gateway::Repaired if self.has_operator => {
-                (Tone::Warning, "The site is back", "The repair had to wait for an operator")
+                (Tone::Warning, "The site is back", "The repair needed an operator")
             }
             Gateway::Repaired => (
                 Tone::Protection,
@@ -134,7 +134,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
     if history.has_operator {
         states.push((operator, (Tone::Warning, "paged")));
         links.push(link(gateway, "is repaired by", operator, false));
-        links.push(link(operator, "has emergency access to", lock, false));
+        links.push(link(operator, "directly calls", lock, false));
     }
     if history.bypasses_gateway {
         let state = if is_platform_down {
@@ -147,7 +147,9 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
     }
     let tally = match [gateway, lock].map(|place| is_down(snapshot, &place.node)) {
         [true, _] => Tally::new(Tone::Harm, "The site is down", "Its gateway has crashed"),
-        [_, true] => Tally::new(Tone::Warning, "The tool can't deploy", "Its lock has crashed"),
+        [_, true] if history.gateway != Gateway::Broken => {
+            Tally::new(Tone::Warning, "The tool can't deploy", "Its lock has crashed")
+        }
         _ => history.tally(is_platform_down),
     };
     let cycle = [tool, lock, gateway].map(|place| place.node.clone());

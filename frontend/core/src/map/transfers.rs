@@ -5,7 +5,7 @@ use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::transaction::account::{Hold, HoldState};
 use protocol::transaction::coordinator::Phase;
 
-use super::{Link, Scene, Tally, Tile, is_down, objects};
+use super::{Link, Scene, Tally, Tile, objects};
 use crate::playback::{Snapshot, State, Tone};
 use crate::wording::{decision_name, dollars};
 
@@ -14,7 +14,7 @@ struct Leg<'a> {
     coordinator: &'a Place,
     account: &'a Place,
     hold: &'a Hold,
-    /// Whether it is in doubt, and can't get the decision until a node restarts.
+    /// Whether it is in doubt, and can't get the decision until a node restarts or a partition heals.
     is_stuck: bool,
 }
 
@@ -51,13 +51,16 @@ pub(super) fn is_every_transfer_stuck(map: &Map, snapshot: &Snapshot) -> bool {
 fn legs<'a>(map: &'a Map, snapshot: &'a Snapshot) -> Vec<Leg<'a>> {
     let hold =
         |account: &Place, transfer: &Name| snapshot.account(&account.node)?.holds.get(transfer);
+    let is_cut_off = |node| {
+        snapshot.object(node).is_some_and(|it| it.host.is_down() || it.host.is_partitioned())
+    };
     let mut legs = Vec::new();
     for coordinator in &map.places {
         let NodeId::Object(ObjectKind::Transaction, name) = &coordinator.node else { continue };
         for account in objects(map, ObjectKind::Account) {
             let Some(hold) = hold(account, name) else { continue };
             let is_stuck = hold.state == HoldState::Prepared
-                && [coordinator, account].iter().any(|it| is_down(snapshot, &it.node));
+                && [coordinator, account].iter().any(|it| is_cut_off(&it.node));
             legs.push(Leg { coordinator, account, hold, is_stuck });
         }
     }

@@ -16,7 +16,7 @@ pub(in crate::goal) const RULES: Rules = Rules {
     // The wait outlasts the alarm, if the coordinator has set one.
     then: |_| {
         "App run tx-1 alice-20 bob+20 within=3s
-        wait 2500ms"
+        wait 3500ms"
     },
     judge,
 };

@@ -28,7 +28,7 @@ fn connect(played: &Played) -> String {
 }
 
 fn judge(events: &[TraceEvent]) -> Verdict {
-    match events.iter().any(|event| matches!(event.kind, TraceKind::OutcomeLearned { .. })) {
+    match events.iter().any(|event| matches!(event.kind, TraceKind::HoldCommitted { .. })) {
         true => Won,
         false => {
             Open("One acceptor isn't enough: the other two could have settled on something else.")
