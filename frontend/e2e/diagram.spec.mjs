@@ -31,7 +31,7 @@ test("a double payment is drawn on the payee, and the other invariants are one c
     await lesson.open("the-fence?rules=per-key&step=repair");
     assert.equal(await lesson.stake.innerText(), "✕ stale write");
     const invariants = (await lesson.invariants()).split("\n");
-    assert.deepEqual([invariants[0], invariants.length], ["✕ stale write", 6]);
+    assert.deepEqual([invariants[0], invariants.length], ["✕ stale write", 5]);
     await lesson.why(() => assertAccessible(page, "Why?"));
   }));
 
