@@ -27,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       # The runner image already has PostgreSQL.
-      - run: sudo apt-get update && sudo apt-get install --yes redis-server
+      - run: sudo apt-get update && sudo apt-get install --yes pgbouncer redis-server
       - uses: ./.github/actions/stages
         with:
           stages: format,lint,unit,gate,golden,docs,model,tools,recipes

@@ -10,7 +10,7 @@ mod cache;
 pub(crate) mod chromium;
 mod node;
 pub(crate) mod postgres;
-pub(crate) mod redis;
+pub(crate) mod servers;
 pub(crate) mod tools;
 
 use std::env;

@@ -8,7 +8,7 @@ use crate::project::Profile;
 use crate::release::{deploy, package};
 use crate::report::Report;
 use crate::runtime::TestServer;
-use crate::setup::{browsers, postgres, redis};
+use crate::setup::{browsers, postgres, servers};
 use crate::smoke;
 use crate::test::context::{Context, Tier};
 use crate::test::node::{Listed, NodeTests};
@@ -72,7 +72,7 @@ pub(super) fn worker(context: &Context<'_>) -> Result<Report> {
 
 pub(super) fn recipes(context: &Context<'_>) -> Result<Report> {
     let postgres = postgres::ensure(context.project)?;
-    redis::ensure(context.project)?;
+    servers::ensure(context.project)?;
     let env = &[("POSTGRES_BIN", postgres.as_os_str())];
     let tests = NodeTests { env, ..node_tests(context, "lessons/tests/recipes") };
     tests.run("recipe tests", context.filter)
