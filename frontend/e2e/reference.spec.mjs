@@ -116,6 +116,19 @@ test("a recipe's link downloads its file, and fencepost.sql keeps its URL", () =
     assert.equal(await script.text(), await source("assets/fencepost.sql"));
   }));
 
+test("every code block of the recipes can be copied", () =>
+  browser.visit({ permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {
+    await page.goto("/in-our-system");
+    const blocks = await page.locator("main pre").all();
+    assert.ok(blocks.length > 20);
+    for (const block of blocks) {
+      await block.locator("..").getByRole("button", { name: "Copy" }).press("Enter");
+      await block.locator("..").getByText("Copied").waitFor();
+      const copied = await page.evaluate(() => navigator.clipboard.readText());
+      assert.equal(copied.trim(), (await block.textContent()).trim());
+    }
+  }));
+
 test("an experiment reports a bundle that fails to load", () =>
   browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
     await page.route("**/*.wasm", (route) => route.abort());

@@ -8,6 +8,7 @@
 //
 // Only a returned outcome is final. After an error, the operation may have been
 // applied, or may still be, so retry with the same `id` and arguments.
+// retry.mjs does that, and stops at the errors that a retry can't fix.
 //
 // No update is lost, and no operation is applied twice, provided that:
 //
@@ -20,7 +21,7 @@ export const SCHEMA = `
   CREATE TABLE accounts (
     id text PRIMARY KEY,
     -- In cents. The limit keeps a balance exact as a JavaScript number.
-    balance bigint NOT NULL CHECK (abs(balance) <= ${Number.MAX_SAFE_INTEGER}),
+    balance bigint NOT NULL CHECK (abs(balance) <= 9007199254740991),
     -- The highest fencing token that has claimed this account, and whether that
     -- claim still stands.
     token bigint NOT NULL DEFAULT 0,
@@ -97,7 +98,7 @@ export async function adjust(db, operation) {
   );
   if (write.rowCount === 1) return "applied";
   if (await isDuplicate(db, { account, id, amount })) return "duplicate";
-  throw new Error(`Account ${account} doesn't exist.`);
+  throw coded("not_found", `Account ${account} doesn't exist.`);
 }
 
 /** @typedef {{from: string, to: string, id: string, amount: number}} Transfer */
@@ -112,7 +113,7 @@ export async function adjust(db, operation) {
 export async function transfer(db, { from, to, id, amount }) {
   checkNames({ from, to, id });
   checkPositive({ amount });
-  if (from === to) throw new TypeError(`from and to are both ${from}.`);
+  if (from === to) throw coded("invalid", `from and to are both ${from}.`);
   // Locking in a fixed order keeps opposite transfers from deadlocking.
   const { rows } = await db.query(
     `WITH pair AS (
@@ -150,13 +151,17 @@ const creditKey = (id) => JSON.stringify({ transferCredit: id });
  */
 async function earlierOutcome(db, { from, to, id, amount }) {
   const debit = await findOperation(db, id);
-  if (!debit) throw new Error(`Account ${from} or ${to} doesn't exist.`);
+  if (!debit)
+    throw coded("not_found", `Account ${from} or ${to} doesn't exist.`);
   const credit = await findOperation(db, creditKey(id));
   if (debit.account === from && credit?.account === to) {
     if (credit.amount === amount) return "duplicate";
     if (credit.amount === 0) return "rejected";
   }
-  throw new Error(`Key ${id} was already used for a different operation.`);
+  throw coded(
+    "key_reused",
+    `Key ${id} was already used for a different operation.`,
+  );
 }
 
 /** Another caller got in the way. Retry with backoff and jitter. */
@@ -169,7 +174,7 @@ export class LeaseError extends Error {
  * @param {Database} db
  * @param {Operation} operation
  * @param {Compute} compute
- * @param {number} ttlMs The lease isn't renewed, so allow for `compute`.
+ * @param {number} ttlMs How long the lease outlives a crashed or paused holder.
  */
 export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
   const { account, id, amount } = checked(operation);
@@ -177,6 +182,7 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
   checkPositive({ ttlMs });
 
   const token = await acquire(db, account, ttlMs);
+  const stop = keepRenewing(ttlMs, () => renew(db, account, token, ttlMs));
   try {
     await claim(db, account, token);
     const old = await readBalance(db, account);
@@ -185,6 +191,7 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
     const balance = await compute(old, amount);
     return await fencedWrite(db, { account, id, amount }, token, balance);
   } finally {
+    stop();
     // If the release fails, the lease expires.
     await release(db, account, token).catch(() => {});
   }
@@ -212,7 +219,8 @@ async function acquire(db, account, ttlMs) {
      SELECT (SELECT token FROM granted) AS token FROM accounts WHERE id = $1`,
     [account, ttlMs],
   );
-  if (rows.length === 0) throw new Error(`Account ${account} doesn't exist.`);
+  if (rows.length === 0)
+    throw coded("not_found", `Account ${account} doesn't exist.`);
   if (rows[0].token !== null) return rows[0].token;
   throw new LeaseError(`The lease on account ${account} is held. Retry later.`);
 }
@@ -236,6 +244,21 @@ async function claim(db, account, token) {
 }
 
 /**
+ * @param {Database} db
+ * @param {string} account
+ * @param {string} token
+ * @param {number} ttlMs
+ */
+async function renew(db, account, token, ttlMs) {
+  // A renewal that arrives late must not undo the release.
+  await db.query(
+    `UPDATE leases SET until = now() + $3 * interval '1 millisecond'
+     WHERE account = $1 AND token = $2 AND until > '-infinity'`,
+    [account, token, ttlMs],
+  );
+}
+
+/**
  * The token stops a stale holder from releasing the next holder's lease.
  * @param {Database} db
  * @param {string} account
@@ -255,11 +278,46 @@ async function release(db, account, token) {
 export async function readBalance(db, account) {
   const sql = "SELECT balance FROM accounts WHERE id = $1";
   const { rows } = await db.query(sql, [account]);
-  if (rows.length === 0) throw new Error(`Account ${account} doesn't exist.`);
+  if (rows.length === 0)
+    throw coded("not_found", `Account ${account} doesn't exist.`);
   return Number(rows[0].balance);
 }
 
 // The remaining exports are parts that the other recipes share.
+
+/**
+ * Calls `extend` after each third of the TTL. Returns a function that stops it.
+ * @param {number} ttlMs
+ * @param {() => Promise<unknown>} extend
+ */
+export function keepRenewing(ttlMs, extend) {
+  // Without a limit, work that hangs would keep its lock forever.
+  let leftMs = 10 * 60_000;
+  let isBusy = false;
+  const periodMs = Math.min(ttlMs / 3, leftMs);
+  const timer = setInterval(async () => {
+    leftMs -= periodMs;
+    if (leftMs <= 0) clearInterval(timer);
+    if (isBusy) return;
+    isBusy = true;
+    // The work never waits for this. If the lock is lost, the fence decides.
+    await extend().catch(() => {});
+    isBusy = false;
+  }, periodMs);
+  // Only Node.js has this method, which lets the process exit.
+  timer.unref?.();
+  return () => clearInterval(timer);
+}
+
+/**
+ * An error that the same call will get again, until its cause is fixed.
+ * @param {"invalid" | "not_found" | "key_reused"} code
+ * @param {string} message
+ */
+export function coded(code, message) {
+  const Type = code === "invalid" ? TypeError : Error;
+  return Object.assign(new Type(message), { code });
+}
 
 /**
  * Stores the key and the balance, if the claim of `token` still stands.
@@ -301,7 +359,8 @@ export async function isDuplicate(db, { account, id, amount }) {
   const stored = await findOperation(db, id);
   if (!stored) return false;
   if (stored.account === account && stored.amount === amount) return true;
-  throw new Error(
+  throw coded(
+    "key_reused",
     `Key ${id} was already used for amount ${stored.amount} on account ${stored.account}.`,
   );
 }
@@ -329,7 +388,7 @@ export function checked({ account, id, amount }) {
 /** @param {number} balance */
 export function checkComputed(balance) {
   if (Number.isSafeInteger(balance)) return;
-  throw new TypeError(`compute must return an integer, not ${balance}.`);
+  throw coded("invalid", `compute must return an integer, not ${balance}.`);
 }
 
 export const checkNames = checker(
@@ -355,7 +414,7 @@ function checker(expected, isValid) {
   return (named) => {
     for (const [name, value] of Object.entries(named)) {
       if (isValid(value)) continue;
-      throw new TypeError(`${name} must be ${expected}: ${value}.`);
+      throw coded("invalid", `${name} must be ${expected}: ${value}.`);
     }
   };
 }

@@ -7,7 +7,7 @@
 //   const charge = async () => "paid"; // Call your payment provider here.
 //   await sendNext(pool, charge);
 
-import { checkFunctions, checkNames, checkPositive } from "./adjust.mjs";
+import { checkFunctions, checkNames, checkPositive, coded } from "./adjust.mjs";
 
 /** @import { Database } from "./adjust.mjs" */
 
@@ -48,12 +48,13 @@ export const OUTBOX_SCHEMA = `
  */
 
 /**
- * Returns "paid", or "declined" if the provider will never charge this `key`,
- * as for an unknown card. Throws in any other case.
+ * Sends exactly one request, with `key` as its idempotency key. Returns "paid"
+ * or "declined" only for a result that the provider has stored under that key,
+ * and "refused" if it rejects the request as invalid. Throws in any other case.
  * @callback Charge
  * @param {{key: string, card: string, amount: number}} request
  * @param {AbortSignal} signal
- * @returns {Promise<"paid" | "declined">}
+ * @returns {Promise<"paid" | "declined" | "refused">}
  */
 
 /**
@@ -72,9 +73,13 @@ export async function createOrder(db, { id, account, amount }) {
      RETURNING account = $2 AND amount = $3 AS matches`,
     [id, account, amount],
   );
-  if (rows.length === 0) throw new Error(`Account ${account} doesn't exist.`);
+  if (rows.length === 0)
+    throw coded("not_found", `Account ${account} doesn't exist.`);
   if (rows[0].matches) return;
-  throw new Error(`Key ${id} was already used for a different order.`);
+  throw coded(
+    "key_reused",
+    `Key ${id} was already used for a different order.`,
+  );
 }
 
 /**
@@ -84,23 +89,29 @@ export async function createOrder(db, { id, account, amount }) {
  */
 export async function checkout(db, { order, id, card }) {
   checkNames({ order, id, card });
-  await db.query(
+  const found = await db.query(
     `WITH target AS (
        SELECT id, state FROM orders WHERE id = $1 FOR UPDATE
      ), new AS (
        INSERT INTO outbox (order_id, id, card, status)
        SELECT id, $2, $3,
          CASE WHEN state = 'unpaid' THEN 'pending' ELSE 'rejected' END
-       FROM target ON CONFLICT (id) DO NOTHING RETURNING order_id, status
+       FROM target WHERE NOT EXISTS (SELECT FROM operations WHERE id = $2)
+       ON CONFLICT (id) DO NOTHING RETURNING order_id, status
+     ), started AS (
+       UPDATE orders SET state = 'paying', payment = $2
+       FROM new WHERE id = new.order_id AND new.status = 'pending'
      )
-     UPDATE orders SET state = 'paying', payment = $2
-     FROM new WHERE id = new.order_id AND new.status = 'pending'`,
+     SELECT id FROM target`,
     [order, id, card],
   );
+  if (!found.rows[0]) throw coded("not_found", `Order ${order} doesn't exist.`);
   const stored = await findPayment(db, id);
-  if (!stored) throw new Error(`Order ${order} doesn't exist.`);
-  if (stored.order_id === order && stored.card === card) return stored.status;
-  throw new Error(`Key ${id} was already used for a different payment.`);
+  if (stored?.order_id === order && stored.card === card) return stored.status;
+  throw coded(
+    "key_reused",
+    `Key ${id} was already used for a different operation.`,
+  );
 }
 
 /**
@@ -124,8 +135,70 @@ export async function sendNext(db, charge) {
   const request = await takeDuePayment(db);
   if (!request) return false;
   const outcome = await chargeWithTimeout(charge, request);
-  await recordOutcome(db, request.key, outcome);
+  if (outcome === "refused") await recordRefusal(db, request.key);
+  else await recordOutcome(db, request.key, outcome);
   return true;
+}
+
+/**
+ * Declines the payment if the refused request was its only attempt.
+ * @param {Database} db
+ * @param {string} id
+ */
+async function recordRefusal(db, id) {
+  // A second attempt moves `due_at`, and none can start after the decline.
+  await db.query(
+    `WITH target AS (
+       SELECT FROM orders WHERE payment = $1 FOR UPDATE
+     ), declined AS (
+       UPDATE outbox SET status = 'declined' FROM target
+       WHERE id = $1 AND status = 'pending'
+         AND due_at = first_sent_at + interval '30 seconds'
+       RETURNING order_id
+     )
+     UPDATE orders SET state = 'unpaid' FROM declined WHERE id = order_id`,
+    [id],
+  );
+  if ((await findPayment(db, id))?.status !== "pending") return;
+  throw unsettled(id, "was refused, but another attempt may charge the card");
+}
+
+/**
+ * @param {string} payment
+ * @param {string} reason
+ */
+function unsettled(payment, reason) {
+  const error = new Error(`Payment ${payment} ${reason}. Pass it to settle.`);
+  return Object.assign(error, { code: "unsettled", payment });
+}
+
+/**
+ * Finishes a pending payment from the provider's records, if they are
+ * conclusive. Returns the payment's status.
+ * @param {Database} db
+ * @param {string} id
+ * @param {(key: string) => Promise<boolean>} isCharged Whether the provider has
+ *   a successful charge for this key. Throws if it can't tell.
+ * @returns {Promise<Status>}
+ */
+export async function settle(db, id, isCharged) {
+  checkNames({ id });
+  checkFunctions({ isCharged });
+  // Read this first: a missing charge is final only once every attempt has ended.
+  const { rows } = await db.query(
+    `SELECT status, first_sent_at < now() - interval '24 hours' AS has_ended
+     FROM outbox WHERE id = $1`,
+    [id],
+  );
+  if (!rows[0]) throw coded("not_found", `Payment ${id} doesn't exist.`);
+  if (rows[0].status !== "pending") return rows[0].status;
+  const charged = await isCharged(id);
+  if (typeof charged !== "boolean")
+    throw coded("invalid", `isCharged must return a boolean: ${charged}.`);
+  if (!charged && !rows[0].has_ended) return "pending";
+  const outcome = charged ? "paid" : "declined";
+  await recordOutcome(db, id, outcome);
+  return outcome;
 }
 
 /**
@@ -138,27 +211,34 @@ export async function sendNext(db, charge) {
 export async function recordOutcome(db, id, outcome) {
   checkNames({ id });
   if (outcome !== "paid" && outcome !== "declined") {
-    throw new TypeError(`outcome must be "paid" or "declined": ${outcome}.`);
+    throw coded("invalid", `outcome must be "paid" or "declined": ${outcome}.`);
   }
-  // The credit uses the payment's key, so `adjust` can't repeat it.
+  // The credit uses the payment's key, so `adjust` can't repeat it. If a different
+  // operation has taken that key since the checkout, the credit is still due.
   await db.query(
     `WITH finished AS (
        UPDATE orders SET state = $3 WHERE payment = $1 AND state = 'paying'
        RETURNING account, amount
+     ), payee AS (
+       SELECT account, amount FROM finished JOIN accounts ON id = account
+       WHERE $2 = 'paid' FOR UPDATE OF accounts
+     ), due AS (
+       INSERT INTO operations AS stored (id, account, amount)
+       SELECT $1, account, amount FROM payee
+       ON CONFLICT (id) DO UPDATE SET amount = stored.amount
+       WHERE stored.account <> excluded.account
+         OR stored.amount <> excluded.amount RETURNING true
      ), credited AS (
        UPDATE accounts SET balance = balance + amount, claimed = false
-       FROM finished WHERE id = account AND $2 = 'paid' AND (account, amount)
-         NOT IN (SELECT account, amount FROM operations WHERE id = $1)
-       RETURNING account, amount
-     ), stored AS (
-       INSERT INTO operations (id, account, amount)
-       SELECT $1, account, amount FROM credited
+       FROM payee, due WHERE id = account
      )
      UPDATE outbox SET status = $2 FROM finished WHERE id = $1`,
     [id, outcome, outcome === "paid" ? "paid" : "unpaid"],
   );
   const status = (await findPayment(db, id))?.status ?? "unknown";
-  if (status !== outcome) throw new Error(`Payment ${id} is ${status}.`);
+  if (status === outcome) return;
+  const code = status === "unknown" ? "not_found" : "key_reused";
+  throw coded(code, `Payment ${id} is ${status}.`);
 }
 
 /**
@@ -180,9 +260,7 @@ async function takeDuePayment(db) {
   if (rows.length === 0) return undefined;
   const { id: key, card, amount } = rows[0];
   if (rows[0].too_old) {
-    throw new Error(
-      `Payment ${key} has no outcome after 12 hours, and resending it could charge the card twice. Pass the provider's final outcome to recordOutcome.`,
-    );
+    throw unsettled(key, "has no outcome after 12 hours, so it is not resent");
   }
   return { key, card, amount: Number(amount) };
 }

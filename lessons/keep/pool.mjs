@@ -3,6 +3,26 @@
 
 import pg from "pg";
 
+const PROTOCOL_VIOLATION = "08P01";
+const POOLER_ADVICE =
+  "Run `ALTER ROLE CURRENT_USER SET statement_timeout = '4s'`, set `ignore_startup_parameters = statement_timeout` in pgbouncer.ini, and restart PgBouncer.";
+
+/** Says what to change if PgBouncer rejects the server's timeout. */
+class Client extends pg.Client {
+  /** @param {pg.ClientConfig} [settings] */
+  constructor(settings) {
+    super(settings);
+    this.connection.on("errorMessage", (error) => {
+      // PgBouncer gives all of its errors the same code.
+      if (error.code !== PROTOCOL_VIOLATION) return;
+      if (!error.message.includes("statement_timeout")) return;
+      error.message += `. ${POOLER_ADVICE}`;
+      error.stack = `Error: ${error.message}`;
+      error.code = "misconfigured";
+    });
+  }
+}
+
 /**
  * Each statement gets 5 seconds to connect, and 5 more for its response. A
  * statement that has timed out can still commit.
@@ -13,6 +33,7 @@ export function createPool(url) {
     throw new TypeError(`url must be a PostgreSQL URL: ${url}.`);
   }
   const pool = new pg.Pool({
+    Client,
     connectionString: url,
     connectionTimeoutMillis: 5000,
     query_timeout: 5000,

@@ -16,14 +16,20 @@ import {
   checkFunctions,
   checkNames,
   checked,
+  coded,
   fencedWrite,
   isDuplicate,
+  keepRenewing,
 } from "./adjust.mjs";
 
 /** @import { Compute, Database, Operation } from "./adjust.mjs" */
 
-/** The lock isn't renewed, so allow for `compute`. */
+/** How long the lock outlives a crashed or paused holder. */
 const TTL_MS = 30_000;
+
+const RENEW = `
+  if redis.call("GET", KEYS[1]) ~= ARGV[1] then return 0 end
+  return redis.call("PEXPIRE", KEYS[1], ARGV[2])`;
 
 /** After a pause, a plain DEL would delete the next holder's lock. */
 const UNLOCK = `
@@ -58,7 +64,7 @@ export async function adjustWithRedis({ db, redis }, operation, compute) {
        WHERE id = $1 RETURNING token, balance`,
       [account],
     );
-    if (!rows[0]) throw new Error(`Account ${account} doesn't exist.`);
+    if (!rows[0]) throw coded("not_found", `Account ${account} doesn't exist.`);
     if (await isDuplicate(db, { account, id, amount })) return "duplicate";
     const balance = await compute(Number(rows[0].balance), amount);
     return fencedWrite(db, { account, id, amount }, rows[0].token, balance);
@@ -66,8 +72,8 @@ export async function adjustWithRedis({ db, redis }, operation, compute) {
 }
 
 /**
- * Runs `work` under a lock that can expire meanwhile. On its own, this prevents
- * most duplicate work, and protects no data.
+ * Runs `work` under a lock that can expire despite its renewals. On its own,
+ * this prevents most duplicate work, and protects no data.
  * @template T
  * @param {Redis} redis
  * @param {string} key
@@ -75,12 +81,15 @@ export async function adjustWithRedis({ db, redis }, operation, compute) {
  */
 export async function withLock(redis, key, work) {
   const owner = randomUUID();
+  const renew = () => redis.call("EVAL", RENEW, 1, key, owner, TTL_MS);
+  const stop = keepRenewing(TTL_MS, renew);
   try {
     // One command: a crash between SETNX and EXPIRE would leave no TTL.
     const granted = await redis.call("SET", key, owner, "NX", "PX", TTL_MS);
     if (!granted) throw new LeaseError(`${key} is held. Retry later.`);
     return await work();
   } finally {
+    stop();
     // A SET that timed out may have succeeded. If this fails, the lock expires.
     await redis.call("EVAL", UNLOCK, 1, key, owner).catch(() => {});
   }

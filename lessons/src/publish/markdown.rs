@@ -172,7 +172,17 @@ impl Renderer {
                     in_copyable = true;
                     Event::InlineHtml(CowStr::Borrowed(COPYABLE_OPEN))
                 }
+                // A whole module, unlike a lesson's `js` excerpt, is worth copying.
+                Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
+                    if language.as_ref() == "mjs" =>
+                {
+                    (in_copyable, in_javascript) = (true, true);
+                    Event::InlineHtml(
+                        "<div class=\"sql\"><pre tabindex=\"0\"><code class=\"code\">".into(),
+                    )
+                }
                 Event::End(TagEnd::CodeBlock) if std::mem::take(&mut in_copyable) => {
+                    in_javascript = false;
                     Event::InlineHtml(copyable_close().into())
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))

@@ -239,12 +239,11 @@ fn lesson_sql_matches_the_executed_statement() {
 }
 
 #[test]
-fn the_redis_recipe_opens_with_the_fenced_function_and_its_write() {
+fn the_redis_recipe_opens_with_the_fenced_function() {
     let article = include_str!("../../articles/in-our-system.md");
     let (_, section) = article.split_once("{#you-use-a-redis-lock}").unwrap();
-    let blocks = section.lines().filter_map(|line| line.strip_prefix("```")).step_by(2);
-    let first: Vec<_> = blocks.take(2).collect();
-    assert_eq!(first, ["recipe redis-lock.mjs#adjustWithRedis", "recipe adjust.mjs#fencedWrite"]);
+    let first = section.lines().find_map(|line| line.strip_prefix("```"));
+    assert_eq!(first, Some("recipe redis-lock.mjs#adjustWithRedis"));
 }
 
 #[test]

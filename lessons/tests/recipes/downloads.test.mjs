@@ -31,10 +31,17 @@ test("the page's program runs, and then the example at the top of each file", as
   await postgres.sql`CREATE DATABASE reader`;
   const env = { DATABASE_URL: postgres.url.replace(/postgres$/, "reader"), REDIS_URL: redis.path };
   const folder = download({ files: ["adjust.mjs", "pool.mjs"], packages: ["pg"] });
-  const first = await runProgram(folder, codeBlocks("js")[0], env);
+  const first = await runProgram(folder, codeBlocks("mjs")[0], env);
   assert.deepEqual(first, { passed: true, output: "applied\nduplicate\n" });
 
-  const examples = ["adjust.mjs", "compare-and-swap.mjs", "redis-lock.mjs", "outbox.mjs"].map((file) => {
+  const examples = [
+    "adjust.mjs",
+    "compare-and-swap.mjs",
+    "redis-lock.mjs",
+    "outbox.mjs",
+    "transaction.mjs",
+    "retry.mjs",
+  ].map((file) => {
     const [example] = /(^\/\/ {3}.*\n)+/m.exec(readSource(file));
     return `Object.assign(globalThis, await import("./${file}")); {\n${example.replaceAll(/^\/\//gm, "")}}`;
   });
@@ -43,7 +50,7 @@ test("the page's program runs, and then the example at the top of each file", as
     ${examples.join("\n")}
     console.log(await readBalance(pool, "alice"), await readBalance(pool, "bob"));
     await pool.end();`;
-  assert.deepEqual(await runProgram(download(), program, env), { passed: true, output: "7000 7500\n" });
+  assert.deepEqual(await runProgram(download(), program, env), { passed: true, output: "7000 5800\n" });
 });
 
 test("the page offers every file as a download, and prints no untested code", () => {
@@ -53,7 +60,28 @@ test("the page offers every file as a download, and prints no untested code", ()
     assert.ok(headers.includes(`/${file}\n  Content-Disposition: attachment`), file);
   }
   // The first program, the unsafe Redis function, and the Wrangler command.
-  assert.deepEqual(PAGE.match(/(?<=^```)(?!recipe|experiment)\w+/gm), ["js", "js", "sh"]);
+  assert.deepEqual(PAGE.match(/(?<=^```)(?!recipe|experiment)\w+/gm), ["mjs", "mjs", "sh"]);
+});
+
+test("the page quotes every declaration that has SQL, and none twice", () => {
+  const quotes = [...PAGE.matchAll(/^```recipe (.+)#(.+)$/gm)];
+  const quoted = quotes.flatMap(([, file, names]) => names.split(" ").map((name) => `${file}#${name}`));
+  assert.equal(new Set(quoted).size, quoted.length);
+  const withSql = readdirSync(KEEP)
+    .filter((file) => !file.includes(".test."))
+    .flatMap((file) => {
+      const declarations = readSource(file)
+        .split(/^(?:export )?(?:async function|function|class|const) /m)
+        .slice(1);
+      return declarations
+        .filter((text) => /\.query\(|CREATE TABLE/.test(text))
+        .map((text) => `${file}#${/\w+/.exec(text)}`);
+    });
+  assert.ok(withSql.length > 20);
+  assert.deepEqual(
+    withSql.filter((name) => !quoted.includes(name)),
+    [],
+  );
 });
 
 /** Runs `node --test` in a folder with only the two files and `pg`. */

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { intercept } from "./harness/faults.mjs";
 import { PAGE } from "./harness/files.mjs";
 import { Operation, verify } from "./harness/oracle.mjs";
-import { ADJUST, LEASE, PAYMENT, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
+import { ADJUST, LEASE, PAYMENT, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
 import { startProxy } from "./harness/proxy.mjs";
 import { forEachRequest } from "./harness/schedules.mjs";
 import { startStores } from "./harness/services.mjs";
@@ -59,7 +59,7 @@ async function start(t, program, fault, step, edits) {
   };
 }
 
-const PROGRAMS = [ADJUST, TRANSFER, SWAP, LEASE, REDIS, PAYMENT];
+const PROGRAMS = [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, PAYMENT];
 
 describe("a service stops responding", { concurrency: true }, () => {
   test("the page states the limit", () => assert.ok(PAGE.includes(`at most ${LIMIT_SECONDS} seconds`)));

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { codeBlocks } from "./harness/files.mjs";
+import * as payments from "./harness/payments.mjs";
 import * as programs from "./harness/programs.mjs";
 import * as scenarios from "./harness/scenarios.mjs";
 import { injectEachFault, interleave } from "./harness/schedules.mjs";
@@ -12,6 +13,7 @@ import { startStores } from "./harness/services.mjs";
 import { World } from "./harness/world.mjs";
 
 const { ADJUST, DECLINE, LARGE_TRANSFER, LEASE, PAYMENT, REDIS, SWAP, TRANSFER } = programs;
+const { LARGE_PURCHASE, PURCHASE, RIVAL_PURCHASE } = programs;
 const FIRST_DEPOSIT = programs.fromMissingRows(ADJUST);
 
 const stores = await startStores();
@@ -88,6 +90,36 @@ const SAFEGUARDS = {
       scenarios.leaseFollowsRedisTokens,
     ],
   },
+  "transaction.mjs": {
+    "the account's lock": [["$1 FOR UPDATE", "$1"], OVERDRAFT, interleave, TRANSFER, PURCHASE],
+    "the products' locks": [
+      ["id FOR UPDATE", "id"],
+      "safety: nothing is oversold",
+      interleave,
+      PURCHASE,
+      RIVAL_PURCHASE,
+    ],
+    "the lock order": [
+      ["ORDER BY id", "ORDER BY array_position($1, id)"],
+      "progress: carts don't deadlock",
+      scenarios.oppositeCartsFinish,
+    ],
+    "the stored result": [["if (earlier.rows[0])", "if (false)"], RETRY, injectEachFault, PURCHASE],
+    "storing a rejection": [
+      ["const key =", "if (!result.paid) return result; const key ="],
+      FINAL,
+      injectEachFault,
+      LARGE_PURCHASE,
+      ADJUST,
+    ],
+    "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PURCHASE],
+    BEGIN: [["BEGIN ISOLATION LEVEL READ COMMITTED;", ""], MONEY, injectEachFault, PURCHASE],
+    "the idle timeout": [
+      ["'3s'", "0"],
+      "progress: a paused caller loses its locks",
+      scenarios.pausedBuyerIsDisconnected,
+    ],
+  },
   "compare-and-swap.mjs": {
     "the comparison": [["balance = $4", "$4 > 0"], MONEY, injectEachFault, SWAP, ADJUST],
     "the row lock": [[" FOR UPDATE", ""], MONEY, interleave, SWAP, ADJUST],
@@ -108,12 +140,7 @@ const SAFEGUARDS = {
       injectEachFault,
       PAYMENT,
     ],
-    "finishing only once": [
-      [" AND state = 'paying'", ""],
-      "progress: PostgreSQL accepts every statement",
-      interleave,
-      PAYMENT,
-    ],
+    "finishing only once": [[" AND state = 'paying'", ""], MONEY, payments.collidingKeyIsCreditedOnce],
     "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PAYMENT],
     "checking the order's state": [["WHEN state = 'unpaid'", "WHEN true"], RETRY, injectEachFault, PAYMENT, PAYMENT],
     "the order's row lock": [["$1 FOR UPDATE", "$1"], RETRY, interleave, PAYMENT, PAYMENT],
@@ -122,6 +149,12 @@ const SAFEGUARDS = {
     "checking the order's payment": [["payment = $1 AND", ""], RETRY, scenarios.declinedOrderIsPaidAgain],
     resending: [["now() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, PAYMENT],
     "taking turns": [["now() + interval '30 seconds'", "due_at"], ORDER, scenarios.failingPaymentBlocksNoOther],
+    "the proof of an only attempt": [
+      ["due_at = first_sent_at +", "due_at >= first_sent_at +"],
+      MONEY,
+      payments.refusalsLoseNothing,
+    ],
+    "waiting for the last attempt": [["!rows[0].has_ended", "false"], MONEY, payments.refusalsLoseNothing],
     "the 12-hour limit": [["rows[0].too_old", "false"], ONE_CHARGE, scenarios.oldPaymentIsNotResent],
     "keeping the first attempt's time": [
       ["coalesce(first_sent_at, now())", "now()"],
@@ -142,7 +175,7 @@ for (const [file, safeguards] of Object.entries(SAFEGUARDS)) {
 
 test("the Redis section's first function overwrites the next holder's update", async (t) => {
   const world = await World.create(t, stores);
-  const code = codeBlocks("js").find((block) => block.includes("function unsafeAdjust"));
+  const code = codeBlocks("mjs").find((block) => block.includes("function unsafeAdjust"));
   const unsafeAdjust = new Function("{ withLock, readBalance }", `return ${code}`)(world.recipes);
   const unsafe = programs.adjusting("unsafeAdjust", (_, ...args) => unsafeAdjust(...args));
   const resume = await scenarios.pauseInCompute(world, unsafe, { account: world.shop, amount: -5 });

@@ -4,6 +4,13 @@
 
 const never = () => new Promise(() => {});
 
+/** A late statement still reaches the server before its connection's close, unless the server has timed out. */
+function beforeClosing(connection, send) {
+  const { release } = connection;
+  Object.assign(connection, { release() {}, off() {} });
+  return () => Promise.allSettled([send()]).then(() => release(true));
+}
+
 export const FAULTS = {
   /** A pause inside `compute` is a pause before the next request. */
   async "pauses before"({ send, stall }) {
@@ -15,16 +22,17 @@ export const FAULTS = {
     await stall();
     return reply;
   },
-  async "is killed after"({ send, kill }) {
+  async "is killed after"({ send, kill, connection }) {
     await send();
+    connection?.release(true);
     return kill();
   },
   async "loses the reply to"({ send }) {
     await send();
     throw new Error("injected: the reply was lost");
   },
-  async "times out before the late arrival of"({ send, arriveLate }) {
-    arriveLate(send);
+  async "times out before the late arrival of"({ send, arriveLate, connection }) {
+    arriveLate(connection ? beforeClosing(connection, send) : send);
     throw new Error("injected: the request timed out");
   },
 };
@@ -36,8 +44,8 @@ export const SLOW_COMMIT = "commits slowly at";
  * Keeps a statement uncommitted, so that another one overlaps it. Only a row lock protects against that.
  * The caller continues after the one that it blocked, or the two would race and the schedule could not be repeated.
  */
-async function commitSlowly({ service, args, send, stall }, pool) {
-  if (service !== "db") return send();
+async function commitSlowly({ service, connection: own, args, send, stall }, pool) {
+  if (service !== "db" || own) return send();
   const connection = await pool.connect();
   let overlapping;
   try {
@@ -55,13 +63,19 @@ async function commitSlowly({ service, args, send, stall }, pool) {
 export function intercept({ db, redis, charge, worker }, step, replace) {
   let count = 0;
   const wrap =
-    (service, request) =>
+    (service, request, connection) =>
     (...args) => {
       const send = () => request(...args);
-      return ++count === step ? replace({ service, args, send }) : send();
+      return ++count === step ? replace({ service, connection, args, send }) : send();
     };
+  const connect = async () => {
+    const client = await db.connect();
+    const [on, off, query] = [client.on, client.off, client.query].map((method) => method.bind(client));
+    const connection = { on, off, release: client.release };
+    return Object.assign(connection, { query: wrap("db", query, connection) });
+  };
   return {
-    db: { query: wrap("db", db.query.bind(db)) },
+    db: { query: wrap("db", db.query.bind(db)), connect },
     redis: { call: wrap("redis", redis.call.bind(redis)) },
     charge: wrap("provider", charge),
     worker: wrap("worker", worker),

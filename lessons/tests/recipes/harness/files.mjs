@@ -42,6 +42,6 @@ export function download({ files = readdirSync(KEEP), packages = ["pg", "ioredis
 /** The exports of all recipes that run on Node. */
 export async function importRecipes(edits) {
   const folder = download({ edits });
-  const names = ["adjust", "compare-and-swap", "outbox", "pool", "redis-lock"];
+  const names = ["adjust", "compare-and-swap", "outbox", "pool", "redis-lock", "retry", "transaction"];
   return Object.assign({}, ...(await Promise.all(names.map((name) => import(join(folder, `${name}.mjs`))))));
 }

@@ -4,7 +4,11 @@ import assert from "node:assert/strict";
 
 import { DatabaseError } from "pg";
 
-const SUCCESSES = ["applied", "duplicate", "paid"];
+import { STOCK } from "./world.mjs";
+
+const SUCCESSES = ["applied", "duplicate", "paid", "bought"];
+/** The errors with which PostgreSQL ends an idle transaction, and with which `World.passTime` does. */
+const ENDED = ["25P03", "57P01"];
 
 /** Enough to replace a dead connection, wait out a lock, send a payment and read its status. */
 const ATTEMPTS_MAX = 4;
@@ -47,13 +51,13 @@ export async function verify(world, operations) {
 
 async function checkInvariants(world, operations) {
   const { money, state } = await world.observe();
-  const expected = { shop: 0, other: 0, card: 0, object: 0 };
+  const expected = { shop: 0, other: 0, card: 0, object: 0, mugs: 0 };
   const told = operations.map(({ outcomes }) => outcomes);
   const named = (name) => `${name}\n${JSON.stringify({ told, money, expected, state })}`;
 
   for (const { program, amount, outcomes, errors } of operations) {
     // A retry would hide a deadlock, or a statement that fails only under contention.
-    const failed = errors.find((error) => error instanceof DatabaseError);
+    const failed = errors.find((error) => error instanceof DatabaseError && !ENDED.includes(error.code));
     assert.ok(!failed, `progress: PostgreSQL accepts every statement\n${failed}`);
     const results = new Set(outcomes.map((outcome) => SUCCESSES.includes(outcome) || outcome));
     assert.equal(results.size, 1, named("safety: an outcome is final"));
@@ -65,6 +69,7 @@ async function checkInvariants(world, operations) {
   }
   assert.deepEqual(money, expected, named("safety: money adds up"));
   assert.ok(world.opening + money.shop >= 0, named("safety: a transfer never overdraws"));
+  assert.ok(STOCK + money.mugs >= 0, named("safety: nothing is oversold"));
   const isRepeated = (outcomes) => outcomes.filter((outcome) => outcome === "applied").length > 1;
   assert.ok(!told.some(isRepeated), named("safety: one attempt reports that it applied the operation"));
   assert.equal(state, money.card === 0 ? "unpaid" : "paid", named("progress: an order reaches its final state"));

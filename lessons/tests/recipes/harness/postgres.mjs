@@ -21,13 +21,19 @@ function parseRows(output) {
   return Object.assign(rows, { count: tag ? Number(tag.split(" ").at(-1)) : rows.length });
 }
 
+/** A new temporary folder, and the options that spawn a server as its owner. */
+export function serverFolder() {
+  const folder = mkdtempSync(join(tmpdir(), "fencepost-"));
+  const user = process.getuid() === 0 ? { uid: UNPRIVILEGED_ID, gid: UNPRIVILEGED_ID } : {};
+  if (user.uid) chownSync(folder, user.uid, user.gid);
+  return { folder, user };
+}
+
 /** Starts a server. Its `sql` template tag quotes each value, and runs the statement on a new connection. */
 export async function startPostgres() {
   const bin = process.env.POSTGRES_BIN;
   if (!bin) throw new Error("POSTGRES_BIN is not set. Run `cargo xtask test`, or set it to the folder with initdb.");
-  const folder = mkdtempSync(join(tmpdir(), "fencepost-"));
-  const user = process.getuid() === 0 ? { uid: UNPRIVILEGED_ID, gid: UNPRIVILEGED_ID } : {};
-  if (user.uid) chownSync(folder, user.uid, user.gid);
+  const { folder, user } = serverFolder();
   const env = { PGDATA: join(folder, "data"), PGHOST: folder, PGUSER: "test", PGDATABASE: "postgres", LC_ALL: "C" };
   const run = (program, ...args) => promisify(execFile)(join(bin, program), args, { cwd: folder, env, ...user });
 

@@ -1,7 +1,7 @@
 // One attempt at each recipe's operation. `run` returns an outcome or throws, and `effect` is what a success must
 // do to the money. A program with `rejections` may also end in one of those, which must move nothing.
 
-import { PRICE } from "./world.mjs";
+import { MUG_PRICE, PRICE, STOCK } from "./world.mjs";
 
 export const add = async (balance, amount) => balance + amount;
 
@@ -41,6 +41,22 @@ export const TRANSFER = transferring("transfer", 60);
 /** The shop can afford this only after another program's deposit. */
 export const LARGE_TRANSFER = transferring("a transfer that needs a deposit", 104);
 
+const buying = (name, payer, quantity) => ({
+  name,
+  rejections: ["out_of_stock", "insufficient_funds"],
+  async run(world, { db }, { id }) {
+    const request = { account: world[payer], id, items: { [world.mug]: quantity } };
+    return (await world.recipes.purchase(db, request)).outcome;
+  },
+  effect: () => ({ [payer]: -quantity * MUG_PRICE, mugs: -quantity }),
+});
+
+/** The stock covers only one of these two, and the shop can't afford a transfer as well. */
+export const PURCHASE = buying("purchase", "shop", 3);
+export const RIVAL_PURCHASE = buying("another account's purchase", "other", 3);
+/** The shop can afford this only after another program's deposit. */
+export const LARGE_PURCHASE = buying("a purchase that needs a deposit", "shop", 4);
+
 const paying = (name, card, rejections) => ({
   name,
   rejections,
@@ -57,7 +73,7 @@ export const PAYMENT = paying("a card payment", "good", ["rejected"]);
 export const DECLINE = paying("a declined payment", "empty", ["rejected", "declined"]);
 
 /** The programs that the page says can share an account. */
-export const MIXABLE = [ADJUST, TRANSFER, LARGE_TRANSFER, SWAP, LEASE, REDIS, PAYMENT, DECLINE];
+export const MIXABLE = [ADJUST, TRANSFER, LARGE_TRANSFER, PURCHASE, SWAP, LEASE, REDIS, PAYMENT, DECLINE];
 
 /** The same program, in a caller that first creates the rows. */
 export const fromMissingRows = (program) => ({
@@ -67,6 +83,7 @@ export const fromMissingRows = (program) => ({
     const { recipes, shop, other, order } = world;
     for (const account of [shop, other]) await recipes.openAccount(clients.db, account);
     await recipes.createOrder(clients.db, { id: order, account: shop, amount: PRICE });
+    if (program === PURCHASE) await recipes.addProduct(clients.db, { id: world.mug, price: MUG_PRICE, stock: STOCK });
     return program.run(world, clients, operation);
   },
 });

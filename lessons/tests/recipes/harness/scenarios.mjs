@@ -4,8 +4,11 @@ import assert from "node:assert/strict";
 
 import { PAUSE, startWithFault } from "./faults.mjs";
 import { Operation, verify } from "./oracle.mjs";
-import { ADJUST, DECLINE, LEASE, PAYMENT, REDIS, add } from "./programs.mjs";
+import { ADJUST, DECLINE, LEASE, PAYMENT, PURCHASE, REDIS, add } from "./programs.mjs";
 import { countBlocked, forEachRequest, untilDoneOrBlocked } from "./schedules.mjs";
+
+/** The number of a purchase's last request. */
+export const COMMIT_STEP = 8;
 
 /** Starts `program`, and stops it inside `compute`. Returns a function that resumes it. */
 export async function pauseInCompute({ recipes, clients }, program, operation) {
@@ -45,15 +48,15 @@ export async function leaseFollowsRedisTokens(world) {
   }
 }
 
-/** Locks the shop's row, and returns a function that unlocks it. */
-async function lockShop({ db, shop }) {
+/** Locks a row, and returns a function that unlocks it. */
+async function lockRow(db, table, id) {
   const blocker = await db.connect();
-  await blocker.query(`BEGIN; SELECT FROM accounts WHERE id = '${shop}' FOR UPDATE`);
+  await blocker.query(`BEGIN; SELECT FROM ${table} WHERE id = '${id}' FOR UPDATE`);
   return () => blocker.query("COMMIT").finally(() => blocker.release());
 }
 
 export async function timeoutFreesConnection(world) {
-  const unlock = await lockShop(world);
+  const unlock = await lockRow(world.db, "accounts", world.shop);
   await new Operation(world, ADJUST, "a", 5).attempt();
   const blocked = await countBlocked(world);
   await unlock();
@@ -63,7 +66,7 @@ export async function timeoutFreesConnection(world) {
 /** Both transfers queue behind a lock on one account. Out of order, the second would hold the other account. */
 export async function oppositeTransfersFinish(world) {
   const { db, recipes, shop, other } = world;
-  const unlock = await lockShop(world);
+  const unlock = await lockRow(world.db, "accounts", world.shop);
   const calls = [];
   for (const [from, to] of [
     [shop, other],
@@ -74,6 +77,37 @@ export async function oppositeTransfersFinish(world) {
   }
   await unlock();
   assert.deepEqual(await Promise.all(calls), ["applied", "applied"], "progress: transfers don't deadlock");
+}
+
+/** The same for two carts that list their products in opposite orders. */
+export async function oppositeCartsFinish(world) {
+  const { db, recipes, shop, other, mug } = world;
+  await recipes.addProduct(db, { id: "pen", price: 1, stock: 2 });
+  const unlock = await lockRow(db, "products", mug);
+  const calls = [];
+  for (const [account, items] of [
+    [shop, { [mug]: 1, pen: 1 }],
+    [other, { pen: 1, [mug]: 1 }],
+  ]) {
+    calls.push(recipes.purchase(db, { account, id: account, items }).then(({ outcome }) => outcome, String));
+    await untilDoneOrBlocked(world, calls.at(-1), calls.length);
+  }
+  await unlock();
+  assert.deepEqual(await Promise.all(calls), ["bought", "bought"], "progress: carts don't deadlock");
+}
+
+/** A buyer pauses before its COMMIT, under PostgreSQL's real timeout. */
+export async function pausedBuyerIsDisconnected(world) {
+  const [buyer, deposit] = [new Operation(world, PURCHASE, "a"), new Operation(world, ADJUST, "b", 20)];
+  const call = await startWithFault(world, buyer.attempt, PAUSE, COMMIT_STEP);
+  const waiting = deposit.attempt();
+  await untilDoneOrBlocked(world, waiting);
+  const early = [...deposit.outcomes];
+  await waiting;
+  await call.resume();
+  assert.deepEqual([early, deposit.outcomes], [[], ["applied"]], "progress: a paused caller loses its locks");
+  assert.deepEqual([buyer.outcomes, (await world.observe()).money.shop], [[], 20]);
+  await verify(world, [buyer, deposit]);
 }
 
 /** A second sender records the decline, and the customer starts another payment before the first sender resumes. */

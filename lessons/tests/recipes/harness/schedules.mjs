@@ -57,7 +57,7 @@ export async function interleave(world, programs) {
           await world.passTime();
           const callB = await startWithFault(world, b.attempt, fault, stepB);
           const endOfA = callA.resume();
-          await (fault === PAUSE ? endOfA : untilDoneOrBlocked(world, endOfA));
+          await untilDoneOrBlocked(world, endOfA);
           await Promise.all([callB.resume(endOfA), endOfA]);
           return callB.isHit;
         });

@@ -38,25 +38,32 @@ export async function startRedis(folder = temporaryFolder()) {
   };
 }
 
-/** A mock payment provider. It deduplicates by key, and declines the card "empty". */
+/**
+ * A mock payment provider. It deduplicates by key, and declines the card "empty" with 402. While `refusal` is set, it
+ * responds with that status before it looks up the key, as https://docs.stripe.com/error-low-level describes for
+ * 400, 401 and 429.
+ */
 export async function startProvider() {
-  const outcomes = new Map();
-  const charges = [];
+  const [statuses, references] = [new Map(), new Set()];
+  const provider = {
+    charges: [],
+    refusal: undefined,
+    forgetKeys: () => statuses.clear(),
+    isCharged: async (key) => references.has(key),
+  };
   const server = createServer(async (request, response) => {
     const { key, card, amount } = await json(request);
-    if (!outcomes.has(key)) {
-      outcomes.set(key, card === "empty" ? "declined" : "paid");
-      if (card !== "empty") charges.push(amount);
+    if (!provider.refusal && !statuses.has(key)) {
+      statuses.set(key, card === "empty" ? 402 : 200);
+      if (card !== "empty") {
+        provider.charges.push(amount);
+        references.add(key);
+      }
     }
-    response.end(outcomes.get(key));
+    response.writeHead(provider.refusal ?? statuses.get(key)).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  return {
-    port: server.address().port,
-    charges,
-    forgetKeys: () => outcomes.clear(),
-    stop: () => server.close().closeAllConnections(),
-  };
+  return Object.assign(provider, { port: server.address().port, stop: () => server.close().closeAllConnections() });
 }
 
 /** Runs the Durable Object recipe on workerd, with the settings in its Wrangler file. */

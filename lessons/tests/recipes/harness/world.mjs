@@ -5,6 +5,8 @@ import { startProvider } from "./services.mjs";
 
 /** The price of the order that `World.reset` creates. */
 export const PRICE = 7;
+/** The price and the stock of its product. */
+export const [MUG_PRICE, STOCK] = [26, 5];
 
 let lastId = 0;
 
@@ -17,14 +19,18 @@ export class World {
     const addresses = { db: stores.postgres.url, redis: stores.redis.path, provider: provider.port };
     world.clients = world.connect(t, addresses);
     world.db = world.clients.db;
-    await world.db.query(`CREATE SCHEMA ${world.schema}; ${tables ?? recipes.SCHEMA}; ${recipes.OUTBOX_SCHEMA}`);
+    await world.db.query(
+      `CREATE SCHEMA ${world.schema}; ${tables ?? recipes.SCHEMA}; ${recipes.OUTBOX_SCHEMA} ${recipes.SHOP_SCHEMA}`,
+    );
     await world.reset();
     return world;
   }
 
   /** Creates the clients that the recipes recommend. */
   connect(t, addresses) {
-    const db = this.recipes.createPool(`${addresses.db}?options=-csearch_path=${this.schema}`);
+    const db = this.recipes.createPool(
+      `${addresses.db}?options=-csearch_path=${this.schema}&application_name=${this.schema}`,
+    );
     const redis = this.recipes.createRedis(addresses.redis);
     t.after(() => Promise.all([db.end(), redis.disconnect()]));
     const post = (url, body) => fetch(url, { method: "POST", body: JSON.stringify(body) });
@@ -32,25 +38,32 @@ export class World {
       db,
       redis,
       // It ignores the signal, so that the recipe's own timeout is tested.
-      charge: async (request) => (await post(`http://127.0.0.1:${addresses.provider}`, request)).text(),
+      async charge(request) {
+        const response = await post(`http://127.0.0.1:${addresses.provider}`, request);
+        const outcome = { 200: "paid", 402: "declined", 400: "refused" }[response.status];
+        await response.text();
+        if (!outcome) throw new Error(`The provider responded with ${response.status}.`);
+        return outcome;
+      },
       worker: async (operation) => (await (await post(this.worker.url, operation)).json()).outcome,
     };
   }
 
-  /** Switches to two new accounts with 100 each and an unpaid order, or to rows that don't exist yet. */
+  /** Switches to two new accounts with 100 each, an unpaid order and a product, or to rows that don't exist yet. */
   async reset({ isMissing = false } = {}) {
     const id = ++lastId;
-    Object.assign(this, { shop: `shop-${id}`, other: `other-${id}`, order: `order-${id}` });
+    Object.assign(this, { shop: `shop-${id}`, other: `other-${id}`, order: `order-${id}`, mug: `mug-${id}` });
     this.opening = isMissing ? 0 : 100;
     this.provider.charges.length = 0;
     if (isMissing) return;
     await this.db.query(
       `INSERT INTO accounts VALUES ('${this.shop}', 100), ('${this.other}', 100);
-       INSERT INTO orders VALUES ('${this.order}', '${this.shop}', ${PRICE})`,
+       INSERT INTO orders VALUES ('${this.order}', '${this.shop}', ${PRICE});
+       INSERT INTO products VALUES ('${this.mug}', ${MUG_PRICE}, ${STOCK})`,
     );
   }
 
-  /** Moves every stored deadline as if this much time had passed. The default outlasts each TTL and retry delay. */
+  /** Moves every stored deadline as if this much time had passed. The default outlasts each TTL, timeout and delay. */
   async passTime(seconds = 31) {
     const passed = `interval '${seconds} seconds'`;
     const shorten = `
@@ -58,7 +71,9 @@ export class World {
       if left > 0 then redis.call("PEXPIRE", KEYS[1], left - ARGV[1]) end`;
     await Promise.all([
       this.db.query(
-        `UPDATE leases SET until = until - ${passed} WHERE account = '${this.shop}';
+        `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+         WHERE application_name = '${this.schema}' AND state = 'idle in transaction';
+         UPDATE leases SET until = until - ${passed} WHERE account = '${this.shop}';
          UPDATE outbox SET due_at = due_at - ${passed}, first_sent_at = first_sent_at - ${passed}
          WHERE status = 'pending'`,
       ),
@@ -71,16 +86,18 @@ export class World {
     const { rows } = await this.db.query(
       `SELECT (SELECT balance FROM accounts WHERE id = $1) AS shop,
               (SELECT balance FROM accounts WHERE id = $2) AS other,
-              (SELECT state FROM orders WHERE id = $3)`,
-      [this.shop, this.other, this.order],
+              (SELECT state FROM orders WHERE id = $3),
+         (SELECT stock FROM products WHERE id = $4)`,
+      [this.shop, this.other, this.order, this.mug],
     );
-    const { shop, other, state } = rows[0];
+    const { shop, other, state, stock } = rows[0];
     const object = this.worker && (await (await fetch(`${this.worker.url}?account=${this.shop}`)).json());
     const money = {
       shop: shop - this.opening,
       other: other - this.opening,
       card: this.provider.charges.reduce((total, amount) => total - amount, 0),
       object: object?.balance ?? 0,
+      mugs: (stock ?? STOCK) - STOCK,
     };
     return { money, state };
   }
