@@ -27,6 +27,7 @@ scripts! {
     "the-clock-jumps",
     "renewal-is-not-acquisition",
     "partition",
+    "blast-radius",
     "the-fence",
     "somebody-elses-store",
     "one-name-one-writer",
