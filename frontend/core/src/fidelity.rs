@@ -8,4 +8,5 @@ mod labels;
 mod listings;
 pub(crate) mod plays;
 mod recorder;
+mod repairs;
 pub(crate) mod run;

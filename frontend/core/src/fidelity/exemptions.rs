@@ -42,6 +42,21 @@ pub(super) const ATTEMPTS: &[Exemption] = &[
     ),
 ];
 
+pub(super) const VARIANTS: &[Exemption] = &[
+    (
+        &[
+            "a-transfer-under-a-lease named",
+            "before-the-first-write versions",
+            "before-the-first-write-short claimed",
+            "do-you-need-a-lock lock-free",
+            "the-coordinator-dies saga",
+        ],
+        "Its change is in the clients' requests, and its rules only set up their receivers.",
+    ),
+    (&["nobody-set-the-alarm unlogged"], "The script itself fires the alarm that the rule sets."),
+    (&["two-accounts-one-decision published"], "It shows what the paper's code also gets right."),
+];
+
 pub(super) const LISTINGS: &[Exemption] = &[
     (
         &["stops before its release", "stops before its unlock"],
