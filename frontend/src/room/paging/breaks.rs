@@ -28,8 +28,10 @@ impl Layout {
 
     /// Appends a block. Blocks that are side by side become one.
     pub(super) fn push(&mut self, block: Block) {
-        match self.blocks.last_mut() {
-            Some(last) if block.top < last.bottom - SLACK => {
+        match self.blocks.split_last_mut() {
+            Some((last, earlier)) if block.top < last.bottom - SLACK => {
+                let free_from = earlier.last().map_or(i32::MIN, |above| above.bottom);
+                last.top = last.top.min(block.top.max(free_from));
                 last.bottom = last.bottom.max(block.bottom);
             }
             _ => self.blocks.push(block),
@@ -90,6 +92,14 @@ mod tests {
         assert_eq!(stack(&[]).pages(), [0]);
         assert_eq!(stack(&[40, 60]).pages(), [0]);
         assert_eq!(stack(&[40, 40, 40, 70, 30]).pages(), [0, 80, 120]);
+    }
+
+    #[test]
+    fn a_page_starts_above_the_taller_of_two_neighbors() {
+        let mut layout = stack(&[90]);
+        layout.push(Block { top: 96, bottom: 114, leads_in: false });
+        layout.push(Block { top: 90, bottom: 120, leads_in: false });
+        assert_eq!(layout.pages(), [0, 90]);
     }
 
     #[test]
