@@ -89,9 +89,9 @@ test("a link of an earlier release finds the step where it is today", () =>
 test("a statement is copied as it is printed, with the keyboard too", () =>
   browser.visit({ permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {
     const copied = () => page.evaluate(() => navigator.clipboard.readText());
-    const copy = page.getByRole("button", { name: "Copy", exact: true });
+    const command = page.locator(".sql", { hasText: "npx wrangler dev" });
     await page.goto("/in-our-system");
-    await copy.first().click();
+    await command.getByRole("button", { name: "Copy", exact: true }).click();
     await page.getByRole("status").filter({ hasText: "Copied" }).waitFor();
     assert.equal(await copied(), "npx wrangler dev --config durable-object.toml");
 
