@@ -11,7 +11,7 @@ use protocol::trace::TraceEvent;
 use super::exemptions::{self, assert_exempt};
 use super::plays::{GOALS, Play, PlayedGoal};
 use super::recorder::Recorder;
-use super::run::{Story, attempts};
+use super::run::{Story, attempts, is_rule};
 use crate::goal::{Lab, LessonLab, Standing};
 use crate::program::Response;
 
@@ -172,9 +172,7 @@ fn no_script_reaches_its_goal_without_its_faults() {
 fn no_attempt_ends_as_expected_without_its_faults() {
     let found = attempts().flat_map(|mut story| {
         // The rules at the start of the setup select the lab's preset, so they stay there.
-        let is_rule =
-            |it: &&Line| matches!(it.command, Command::Object(_, ObjectCommand::Rules(_)));
-        let n_rules = story.script.setup.iter().take_while(is_rule).count();
+        let n_rules = story.script.setup.iter().take_while(|line| is_rule(line)).count();
         let mut lines = story.script.setup.split_off(n_rules);
         lines.extend(story.script.steps_of(&story.variant).flat_map(|step| step.lines.clone()));
         needless_in_script(&story.variant, &story, 0, &lines)

@@ -1,14 +1,10 @@
 //! Takes back each variant's change to the objects' rules, and requires another outcome.
 
-use lessons::script::{Command, Line, ObjectCommand, VariantFilter};
+use lessons::script::{Line, VariantFilter};
 use lessons::sim_driver::block_on;
 
 use super::exemptions::{self, assert_exempt};
-use super::run::{Story, lessons};
-
-fn is_rule(line: &Line) -> bool {
-    matches!(line.command, Command::Object(_, ObjectCommand::Rules(_)))
-}
+use super::run::{Story, is_rule, lessons};
 
 /// Gives `story` the rules of its lesson's first variant, unless it has them already.
 fn with_first_rules(mut story: Story) -> Option<Story> {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lessons::driver::Driver as _;
 use lessons::focus::{Focus, StepFocus};
 use lessons::runner::Runner;
-use lessons::script::{TimedScript, parse_command};
+use lessons::script::{Command, Line, ObjectCommand, TimedScript, parse_command};
 use lessons::sim_driver::{SimDriver, block_on};
 
 use super::recorder::Recorder;
@@ -48,6 +48,10 @@ impl Story {
     pub(super) fn run_to_end(&self) -> Run<'_> {
         self.run(self.focus.steps.len())
     }
+}
+
+pub(super) fn is_rule(line: &Line) -> bool {
+    matches!(line.command, Command::Object(_, ObjectCommand::Rules(_)))
 }
 
 fn variants(slug: &str, script: &TimedScript, focus: &Focus) -> Vec<Story> {
