@@ -16,9 +16,14 @@ pub const SCENARIOS: [&str; 7] = [
 /// The first two examples: a lease with a ledger, and a transfer.
 pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/transfer.txt")];
 
-/// Every scenario, with the ready ones first.
+/// The examples that [`SCENARIOS`] has no room for: its length is part of its public type.
+const MORE_SCENARIOS: [&str; 2] =
+    [include_str!("../scenes/clock-jump.txt"), include_str!("../scenes/overdraft.txt")];
+
+/// Every example, in menu order.
 pub fn all_scenarios() -> impl Iterator<Item = &'static str> {
-    READY_SCENARIOS.iter().chain(&SCENARIOS[1..]).copied()
+    let [_, others @ .., empty] = &SCENARIOS;
+    READY_SCENARIOS.iter().chain(others).chain(&MORE_SCENARIOS).chain([empty]).copied()
 }
 
 /// [`all_scenarios`] as the site runs them.
