@@ -242,3 +242,11 @@ test("each challenge's lesson ends with a link to it, unless the path leads ther
       assert.equal(debrief_html.includes(`href="/challenges/${slug}"`), !isLed, slug);
     }
   }));
+
+test("a win's live run retries creating its lab, and replaces one that has lost a request", () =>
+  browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
+    for (const url of ["**/api/labs", "**/write"]) await page.route(url, (route) => route.abort(), { times: 1 });
+    await page.goto(FIRST);
+    for (const move of ATTACK) await button(page, move).click();
+    await sees(page, "Your attack also worked on Durable Objects");
+  }));

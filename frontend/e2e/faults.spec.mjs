@@ -19,20 +19,15 @@ const FAULTS = [
     title: "Pause A",
     slug: "before-the-first-write",
     result: /A is paused, and doesn't know/,
-    ready: /outlasts its lock/,
   },
   {
     title: "Write with a stale token",
     slug: "before-the-first-write",
     result: /with token 1 is rejected/,
-    scenario: "Fencing tokens",
-    ready: /rejects a write/,
   },
   {
     title: "Crash the coordinator before it tells anyone",
     slug: "the-coordinator-dies",
-    scenario: "Transfer",
-    ready: /Alice and Bob can't commit or abort/,
     result: /Alice and Bob voted yes/,
   },
 ];
@@ -53,32 +48,24 @@ const INPUTS = {
 };
 
 for (const [index, [input, [options, press]]] of Object.entries(INPUTS).entries()) {
-  const { title, slug, scenario, result, ready } = FAULTS[index];
-  test(`"${title}" runs live after two clicks, in a lesson and the sandbox (${input})`, (t) =>
+  const { title, slug, result } = FAULTS[index];
+  test(`"${title}" runs live after two clicks (${input})`, (t) =>
     browser.visit(options, async (page) => {
       await page.addInitScript(() => {
         localStorage.clear();
         globalThis.clicks = [];
         addEventListener("click", () => globalThis.clicks.push(performance.now()), true);
       });
-      for (const path of [`/lessons/${slug}`, "/lab#ready=lock"]) {
-        await page.goto(path);
-        if (path === "/lab#ready=lock") {
-          if (scenario) await press(button(page, scenario));
-          await press(page.getByRole("button", { name: /Run live$/ }));
-          await page.locator("[data-testid=badge][data-state=live]").waitFor();
-        } else {
-          await new LessonPage(page).ready();
-          await press(button(page, "Inject faults"));
-          await press(entries(page, title));
-        }
-        await caption(page, path === "/lab#ready=lock" ? ready : result).waitFor();
-        const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
-        t.diagnostic(`${title} at ${path}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
-        assert.ok(clicks.length <= 2);
-        assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
-        assert.equal(await page.getByTestId("trouble").count(), 0);
-      }
+      await page.goto(`/lessons/${slug}`);
+      await new LessonPage(page).ready();
+      await press(button(page, "Inject faults"));
+      await press(entries(page, title));
+      await caption(page, result).waitFor();
+      const { clicks, now } = await page.evaluate(() => ({ clicks: globalThis.clicks, now: performance.now() }));
+      t.diagnostic(`${title}: ${clicks.length} clicks, ${Math.round(now - clicks.at(-1))} ms`);
+      assert.ok(clicks.length <= 2);
+      assert.equal(await page.getByTestId("badge").getAttribute("data-state"), "live");
+      assert.equal(await page.getByTestId("trouble").count(), 0);
     }));
 }
 

@@ -8,7 +8,6 @@ import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests, rowsIn } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
 import { RunningPage } from "./running-page.mjs";
-import { sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const drawn = (scope, text) => scope.locator("svg").getByText(text).first().waitFor();
@@ -89,9 +88,8 @@ test("a skip by hand stops for the watchdog, and the card agrees with the next r
 
 test("a user's script keeps its held time in a link", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab#ready=lock");
-    await sandboxTab(page, "Script");
-    const editor = page.getByRole("tabpanel", { name: "Script" }).getByRole("textbox");
+    await page.goto("/lab#scripts");
+    const editor = page.getByLabel("Scenario script");
     await editor.fill('clients A\ntime held\nlease orders\nstep one "One"\nA acquire orders ttl=1h\nwait 2h');
     await page.getByRole("button", { name: "Run all" }).click();
     await drawn(page, "2 h skipped");
@@ -99,8 +97,7 @@ test("a user's script keeps its held time in a link", () =>
     const other = await page.context().newPage();
     await other.goto(page.url());
     await drawn(other, "2 h skipped");
-    await sandboxTab(other, "Script");
-    assert.match(await other.getByRole("tabpanel", { name: "Script" }).getByRole("textbox").inputValue(), /^time held/);
+    assert.match(await other.getByLabel("Scenario script").inputValue(), /^time held/);
   }));
 
 test("a lock on real time keeps counting down after another lock's skip", () =>

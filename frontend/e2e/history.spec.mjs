@@ -141,7 +141,7 @@ test("an export and a printout have every row, and the export only plain colors"
 test("the toolbar shares the site header without covering it, and a phone mentions no key", () =>
   browser.visit({}, async (page) => {
     for (const [url, width] of [
-      ["/lab#ready=lock", 1344],
+      ["/lab#edit=1.lock.100.A", 1344],
       ["/lessons/the-paused-holder", 1344],
       ["/challenges/lose-an-update", 1344],
       ["/lessons/the-paused-holder", 320],

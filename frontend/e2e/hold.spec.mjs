@@ -115,24 +115,3 @@ test("Escape closes the list of keys, and the presentation goes on", () =>
     await page.keyboard.press("Escape");
     assert.equal(await page.locator("[data-presents]").count(), 0);
   }));
-
-test("the length at which a pause breaks it is found in the page, and is the same on real objects", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.openAt(HOLDER.last);
-    await lesson.runToEnd();
-    const edge = page.getByTestId("edge");
-    const slider = edge.getByRole("slider");
-    await slider.fill("1500");
-    await edge.getByText(/A still holds the lease/).waitFor();
-    await slider.fill("3000");
-    await edge.getByText(/B's \$20 is lost/).waitFor();
-    await edge.getByRole("button", { name: "Fencing on" }).click();
-    await edge.getByText(/the fence rejected A's write/).waitFor();
-    await assertAccessible(page, "the slider");
-
-    await edge.getByRole("button", { name: "Run on Durable Objects" }).click();
-    const live = page.getByTestId("edge-live");
-    await live.waitFor();
-    assert.match(await live.innerText(), /the fence rejected A's write/);
-  }));

@@ -172,7 +172,7 @@ test("a lab opens on the quickstart while it is empty, and on the results afterw
 
 for (const [path, input] of [
   ["/labs", "recording"],
-  ["/lab#ready=lock", "open-file"],
+  ["/lab#scripts", "open-file"],
 ]) {
   test(`Back returns from a recording to ${path}`, () =>
     browser.visit({}, async (page) => {

@@ -182,12 +182,6 @@ test("Part 2 follows Part 1 directly and leads to the takeaways, and only then i
     await lesson.shows(HOLDER.steps().at(-1));
     await lesson.runToEnd();
     await assertFinished(1);
-
-    // Arrow keys move the experiment's slider, not the lesson.
-    const slider = page.getByRole("slider", { name: /A pauses for/ });
-    const before = await slider.inputValue();
-    await slider.press("ArrowLeft");
-    assert.notEqual(await slider.inputValue(), before);
     assert.equal(await lesson.stop(), "debrief");
     assert.equal(labs.length, 2, "going back reuses each part's lab");
   }));

@@ -6,7 +6,6 @@ import { test } from "node:test";
 import { watchLabs } from "./faults.mjs";
 import { assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { RunningPage } from "./running-page.mjs";
-import { sandboxTab } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const LAPTOP = { viewport: { width: 1366, height: 680 } };
@@ -28,8 +27,8 @@ test("a pause loses a deposit, and fencing tokens reject the same stale write", 
   visit(LAPTOP, async (system, page) => {
     await system.open();
     await system.press("Pause A before it writes", "B has finished a deposit");
-    await system.press("Resume A", "B's $20 is lost: $105 instead of $125");
-    assert.deepEqual((await rowsIn(system.diagram)).slice(-2), ["A to Ledger: write $105", "Ledger: B's $20 is lost"]);
+    await system.press("Resume A", "B's $20 is lost: $95 instead of $115");
+    assert.deepEqual((await rowsIn(system.diagram)).slice(-2), ["A to Ledger: write $95", "Ledger: B's $20 is lost"]);
     await page.getByRole("region", { name: "Code" }).getByText("loses money").waitFor();
     await system.press("Fencing tokens", "The ledger rejects A's stale write");
     assert.match(await system.report.innerText(), /Before\s+B's \$20 is lost/);
@@ -73,15 +72,18 @@ test("a press is acknowledged during a request, and a stopped run's lock keeps i
     await system.button("Pause B").dblclick();
     await system.button("Pause B").and(page.locator("[data-pressed]")).waitFor();
     await acquire.continue();
-    await page.waitForURL("/#run=1.lock.100.A.halt-B");
+    await page.waitForURL("/#run=2.lock.100.-5.20.30.40.A.halt-B.end");
     await system.diagram.locator("svg").getByText("30 s left").waitFor();
   }));
 
-test("a run's record serves a link, Undo, a reload and a script, without a lab", () =>
-  visit({}, async (system, page) => {
+test("a run's record serves a link, Undo, a reload and a script, and its next move is live", () =>
+  visit({ networkErrors: [404] }, async (system, page) => {
     const labs = watchLabs(page);
-    await system.open(`/lab${OVERTAKEN}`);
-    await system.press("Resume A", "is lost");
+    await system.open(`/lab${encodeURIComponent(`${OVERTAKEN}>`)}`);
+    await system.says("B has finished a deposit");
+    assert.deepEqual(labs, []);
+    await system.press("Resume A", "is lost: $105 instead of $125");
+    assert.match(await system.badge.innerText(), /LIVE/);
     await assertAccessibleInBothThemes(page, "a lost update");
     await system.press("Undo", "B has finished a deposit");
     await system.press("Resume A", "is lost");
@@ -92,12 +94,13 @@ test("a run's record serves a link, Undo, a reload and a script, without a lab",
     const link = page.getByRole("dialog").getByRole("textbox").first();
     await page.waitForFunction((input) => input.value === location.href, await link.elementHandle());
     await page.keyboard.press("Escape");
-    await page.getByRole("link", { name: /^Scripts/ }).click();
-    await sandboxTab(page, "Script");
-    assert.match(await page.getByRole("tabpanel", { name: "Script" }).getByRole("textbox").inputValue(), /resume A/);
-    await page.goBack();
+    await page.getByRole("link", { name: "Edit as script" }).click();
+    assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
+    await page.getByRole("link", { name: "Running system" }).click();
     await system.says("is lost");
-    assert.deepEqual(labs, []);
+    await page.goBack();
+    assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
+    assert.equal(labs.length, 2);
     await system.open("/#run=1.lock.100.jump");
     await page.getByText("unknown move “jump”").waitFor();
   }));
@@ -114,7 +117,6 @@ test("an open page costs nothing, and a run stops without input and in a hidden 
     assert.deepEqual(requests, []);
     await system.button("Run").click();
     await page.waitForURL(/\.A\.B/);
-    await page.clock.fastForward(21_000);
     await system.says("stopped by itself");
     await system.button("Run").click();
     await system.button("Stop").waitFor();
@@ -134,6 +136,52 @@ test("a lab that fails leads on to a new one, or to the simulator", () =>
     await system.press("Use the simulator", "B has finished a deposit");
     assert.match(await system.badge.innerText(), /SIMULATED/);
     assert.equal(labs.length, 2);
+  }));
+
+const usedUp = (reason) => (route) =>
+  route.fulfill({ status: 429, json: { type: "urn:fencepost:problem:used-up", status: 429, reason } });
+
+for (const [cause, fail] of [
+  ["a lost request", (route) => route.abort()],
+  ["a full lab", usedUp("guest-lab")],
+]) {
+  test(`after ${cause}, the run continues in a new lab`, () =>
+    visit({ networkErrors: ["ERR_FAILED", 429] }, async (system, page) => {
+      const labs = watchLabs(page);
+      await page.route("**/release", fail, { times: 1 });
+      await system.open();
+      await system.press("Pause A", "The balance is now $120");
+      assert.match(await system.badge.innerText(), /LIVE/);
+      assert.deepEqual([labs.length, await page.getByTestId("trouble").count()], [2, 0]);
+    }));
+}
+
+test("a spent guest budget is said once, above the result, and then only by the badge", () =>
+  visit({ ...PHONE, networkErrors: [429] }, async (system, page) => {
+    await page.route("**/api/labs", usedUp("guest-budget"));
+    await system.open(`/${OVERTAKEN}`);
+    await system.press("Resume A", "is lost");
+    const notice = await page.getByTestId("trouble").boundingBox();
+    assert.ok(notice.y + notice.height <= (await system.report.boundingBox()).y);
+    await system.press("One Durable Object", "landed once");
+    assert.equal(await page.getByTestId("trouble").count(), 0);
+    await system.badge.tap();
+    await page.getByText("have reached today's budget").waitFor();
+  }));
+
+test("Undo takes back a step, and the next step replays the transfer live", () =>
+  visit({}, async (system, page) => {
+    await system.open("/#run=2.transfer.100.tx.tx.tx.tx.end");
+    for (const [button, n_moves] of [
+      ["Step", 5],
+      ["Step", 6],
+      ["Undo", 5],
+      ["Step", 6],
+    ]) {
+      await system.button(button).click();
+      await page.waitForURL(`/#run=2.transfer.100${".tx".repeat(n_moves)}.end`);
+      await system.badge.getByText(button === "Undo" ? "SIMULATED" : "LIVE").waitFor();
+    }
   }));
 
 test("a request from outside ends the run, instead of falsifying its verdict", () =>

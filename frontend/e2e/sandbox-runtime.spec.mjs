@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { entries, watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { enterCommand, openExample, sandboxTab } from "./sandbox-page.mjs";
+import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -15,7 +15,6 @@ const press = (page, name) => page.getByRole("button", { name }).click();
 const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
 
 async function run(page, title) {
-  await sandboxTab(page, "Scenario");
   await entries(page, title).click();
   await new LessonPage(page).ready();
 }
@@ -66,7 +65,6 @@ for (const [cause, error, respond, explanation] of [
 test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
   browser.visit({}, async (page) => {
     await openExample(page, "Empty scenario");
-    await sandboxTab(page, "Build");
     await press(page, /^Account$/);
     await press(page, /^Account$/);
     await run(page, "Crash the coordinator before Bob");
@@ -85,7 +83,7 @@ test("two tabs that edit one scenario keep both versions", () =>
     const second = await context.newPage();
     await second.goto(page.url());
     await run(second, "Crash the ledger");
-    await sandboxTab(page, "Open");
+    await toggleLibrary(page);
     await page.getByTestId("own-scenes").getByText("Crash the ledger").waitFor();
     await second.close();
     await run(page, "Pause A");
@@ -122,15 +120,14 @@ test("a rejected command keeps the later steps, and a command in the middle make
 
 test("a typed script survives a reload until it is discarded", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab#ready=lock");
-    await page.getByRole("tab", { name: "Script", exact: true }).click();
+    await page.goto("/lab#scripts");
+    await page.waitForURL(/step=0/);
     await page.getByTestId("script").fill("clients A # unfinished\nlea");
     await page.reload();
     assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
     await press(page, "Discard changes");
     await page.reload();
-    await page.getByRole("slider", { name: "Lock TTL" }).waitFor();
-    assert.match(await page.getByTestId("script").inputValue(), /server redis/);
+    assert.match(await page.getByTestId("script").inputValue(), /lease orders/);
   }));
 
 /** Runs in the page. */
@@ -154,7 +151,7 @@ for (const [limit, count, message] of [
         id,
         script: `title "Old ${id}"\n#${"-".repeat(2000)}`,
       }));
-      await page.goto("/lab#ready=lock");
+      await page.goto("/lab#scripts");
       await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
       if (count < 40) await page.evaluate(fillStorage);
       await openExample(page);
@@ -163,9 +160,10 @@ for (const [limit, count, message] of [
       assert.deepEqual(await saved(page), list);
 
       const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
-      await press(page, /^Transfer$/);
+      await toggleLibrary(page);
+      await press(page, "Empty scenario");
       await dismissed;
-      await sandboxTab(page, "Open");
+      await toggleLibrary(page);
       await press(page, /^Delete Old 0$/);
       await page.getByTestId("not-saved").waitFor({ state: "detached" });
       const [latest, ...rest] = await saved(page);
@@ -173,3 +171,20 @@ for (const [limit, count, message] of [
       assert.deepEqual(rest, list.slice(1));
     }));
 }
+
+test("a fault that is pressed during a step says that it is queued, and then runs", () =>
+  browser.visit({}, async (page) => {
+    const held = Promise.withResolvers();
+    await page.route("**/write", held.resolve, { times: 1 });
+    await openExample(page, "A paused holder, without fencing");
+    await press(page, "Step through");
+    await new LessonPage(page).ready();
+    await page.getByTestId("next").click();
+    const write = await held.promise;
+    await entries(page, "Crash the ledger").click();
+    const notice = page.getByText("Your action is queued");
+    await notice.waitFor();
+    await write.continue();
+    await caption(page, /crashes and stays down/);
+    assert.equal(await notice.count(), 0);
+  }));

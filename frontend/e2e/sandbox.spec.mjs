@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
-import { enterCommand, openExample, sandboxTab } from "./sandbox-page.mjs";
+import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -24,7 +24,7 @@ class Workbench {
     this.unreadable = page.getByTestId("unreadable");
   }
 
-  async open(fragment = "ready=lock") {
+  async open(fragment = "scripts") {
     // The same page with another fragment would stay.
     await this.page.goto("about:blank");
     await this.page.goto(`/lab#${fragment}`);
@@ -38,10 +38,6 @@ class Workbench {
 
   says(sentence) {
     return this.stage.locator(".stage-caption").getByText(sentence).waitFor();
-  }
-
-  part(name) {
-    return this.page.locator(`#tab-${name}`).click();
   }
 
   async link() {
@@ -80,7 +76,6 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await bench.act("A write ledger balance=5", /rejected/);
     await assertAccessible(page, "a scene");
 
-    await bench.part("script");
     assert.match(await bench.script.inputValue(), /pause A\n {2}wait until orders expires\n {2}C acquire orders ttl=10min\n {4}-> granted/);
     await assertAccessible(page, "its script");
     const link = await bench.link();
@@ -99,7 +94,6 @@ test("what is done by hand is a script, a link and a picture that play it again"
       const file = await bench.save(kind, folder);
       await bench.open();
       await page.getByTestId("open-file").setInputFiles(file);
-      await bench.part("script");
       await page.waitForFunction(() => document.querySelector("[data-testid=script]").value.includes("clients A B C"));
       if (kind === "script") await page.getByTestId("play-all").click();
       await bench.says(/with token 1 is rejected/);
@@ -130,6 +124,14 @@ test("a script that was opened with a mistake can be mended in its place", () =>
     await page.getByTestId("open-file").setInputFiles({ name: "mine.txt", mimeType: "text/plain", buffer });
     await page.getByTestId("script-problem").getByText("did you mean lease?").waitFor();
     assert.match(await bench.script.inputValue(), /leese orders/);
+    await page.getByTestId("open-file").setInputFiles({ name: "good.txt", mimeType: "text/plain", buffer: Buffer.from('title "Good"') });
+    await bench.title.getByText("Good").waitFor();
+    assert.match(await bench.script.inputValue(), /^title "Good"/);
+    assert.equal(await page.getByTestId("script-problem").count(), 0);
+    await page.getByRole("button", { name: "Undo" }).click();
+    assert.match(await bench.script.inputValue(), /leese orders/);
+    await bench.open(FIRST_LINK);
+    assert.match(await bench.script.inputValue(), /^title "Late"/);
   }));
 
 test("a link of any release opens, and one that was cut or is of a later one says so", () =>
@@ -153,7 +155,7 @@ test("a link of any release opens, and one that was cut or is of a later one say
 
 test("each lesson's scene is in a link that no chat cuts off", () =>
   browser.visit({}, async (page) => {
-    await page.goto("/lab#ready=lock");
+    await page.goto("/lab#scripts");
     const lengths = await page.evaluate(async () => {
       const course = await (await fetch("/lessons/index.json")).json();
       const length = async ({ slug }) => {
@@ -172,7 +174,6 @@ test("a mistake in a script is told at its line, and a script from a word proces
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await bench.open();
-    await bench.part("script");
     await bench.script.fill("clients A\nlease orders\n\nstep one \"A asks\"\n  A acquire order ttl=2s\n");
     await page.getByTestId("play-script").click();
     const problem = page.getByTestId("script-problem");
@@ -192,7 +193,6 @@ test("an hour in a scene takes no hour, and is one for everybody", () =>
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await bench.open();
-    await bench.part("script");
     await bench.script.fill(`clients A B
 lease orders
 rules orders repaired
@@ -204,11 +204,10 @@ step one "A, and then B"
     await bench.says("The lease is granted to client B for 60 min with token 2.");
     await page.getByText("This script waits for 60 min, which only the simulator can skip.").waitFor();
     // Whoever does something else at an earlier step tells another story, and keeps this one.
-    await bench.part("scene");
     await new LessonPage(page).startOver();
     await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);
     await page.getByText("You are now editing a copy").waitFor();
-    await sandboxTab(page, "Open");
+    await toggleLibrary(page);
     assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
   }));
 
@@ -225,7 +224,6 @@ test("an example opens without a lab, can run live, and can be model checked", (
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     assert.deepEqual(labs, ["POST"]);
     await bench.says(/120/);
-    await sandboxTab(page, "Build");
     await page.getByTestId("search-scene").click();
     await page.waitForURL(/\/break\?.*guard=none/);
     await page.getByTestId("search").click();
@@ -319,7 +317,6 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await openExample(page, "Empty scenario");
-    await sandboxTab(page, "Build");
     for (const [label, node] of [["Account", /^\w+ alice/], ["Account", /^\w+ bob/], ["Coordinator", /^\w+ tx-1/]]) {
       await page.getByRole("button", { name: label, exact: true }).click();
       await bench.stage.getByRole("button", { name: node }).waitFor();
@@ -330,6 +327,4 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
     await menu.getByRole("combobox").selectOption("after logging the decision");
     await menu.getByRole("button", { name: "Schedule crash" }).click();
     await menu.getByText("crash scheduled").waitFor();
-    const [tab, open] = [await page.locator("#tab-script").boundingBox(), await menu.boundingBox()];
-    assert.ok(tab.y + tab.height <= open.y, "the menu is below the tabs");
   }));

@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
-import { openExample, sandboxTab } from "./sandbox-page.mjs";
+import { openExample } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const STALE = "Write with a stale token";
@@ -54,11 +54,8 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
   browser.visit({}, async (page) => {
     await open(page, "/lab");
     const setFencing = async (name) => {
-      await sandboxTab(page, "Build");
       await page.getByRole("group", { name: "fencing" }).getByRole("button", { name }).click();
-      await sandboxTab(page, "Scenario");
     };
-    await sandboxTab(page, "Build");
     await page.getByRole("button", { name: "All controls" }).click();
     await setFencing("No check");
     await choose(page, STALE, "B's $20 is lost");

@@ -7,13 +7,16 @@ mod cards;
 mod engine;
 mod listing;
 mod report;
+mod sliders;
 mod state;
 
+use frontend_core::links;
 use frontend_core::playback::Snapshot;
 use frontend_core::running::{Design, Press, Record, Run};
+use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
-use crate::browser::history::replace_url;
+use crate::browser::history::{self, replace_url};
 use crate::browser::scroll;
 use crate::client::lab_view::CursorTarget;
 use crate::client::lab_view::clock::diagram_clock;
@@ -23,12 +26,13 @@ use crate::components::icon::Icon;
 use crate::components::notice::Notices;
 use crate::components::share_dialog::{Share, SharedScenario};
 use crate::inspector::dock::{Dock, initial_pane};
-use crate::sharing::run_link;
 pub(crate) use state::Running;
 
 const BAR: &str = "running-bar";
 /// The dock opens the requests of the diagram with this ID.
 const FIGURE: &str = "stage";
+/// Browsers limit how often a page may change its URL, so a slider has to rest for this long.
+const URL_DELAY_MS: u32 = 150;
 const SYSTEMS: [(&str, Design); 2] = [("Lock", Design::LOCK), ("Transfer", Design::Transfers)];
 
 /// Shows the run in the page's URL, and keeps that URL up to date.
@@ -57,16 +61,18 @@ pub(crate) fn widget(running: Running) -> AnyView {
     let scenario = Signal::derive(move || {
         let record = running.record.get();
         let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
-        SharedScenario { script, variant: String::new(), step: 1, run: Some(run_link::of(&record)) }
+        SharedScenario {
+            script,
+            variant: String::new(),
+            step: 1,
+            run: Some(format!("run={record}")),
+        }
     });
     let title = Signal::derive(move || running.record.read().design.title());
     let share = view! { <Share lab_view title scenario=Some(scenario) /> };
     let on_simulate = Callback::new(move |()| running.use_simulator());
-    view! {
-        {layout(running, figure.into_any(), share.into_any())}
-        <Notices lab_view on_retry=move |()| running.retry() on_simulate />
-    }
-    .into_any()
+    let notices = view! { <Notices lab_view on_retry=move |()| running.retry() on_simulate /> };
+    layout(running, figure.into_any(), share.into_any(), notices.into_any())
 }
 
 /// The widget before the wasm has loaded. `in_each_size` renders its diagram.
@@ -81,7 +87,7 @@ pub(crate) fn still(in_each_size: impl Fn(&dyn Fn() -> String) -> String) -> Str
     let share = view! {
         <button class="pill share-button" type="button"><Icon name="share" /><span>"Share"</span></button>
     };
-    layout(running, figure.into_any(), share.into_any()).to_html()
+    layout(running, figure.into_any(), share.into_any(), ().into_any()).to_html()
 }
 
 fn snapshot(running: Running) -> Memo<Snapshot> {
@@ -93,21 +99,26 @@ fn snapshot(running: Running) -> Memo<Snapshot> {
 
 fn follow_url(running: Running) {
     let open = move || {
-        if let Some(text) = run_link::in_fragment(&window().location().hash().unwrap_or_default()) {
-            running.open_link(text);
+        if let Some(text) = links::run_in(&history::fragment()) {
+            running.open_link(&text);
         }
     };
     open();
     let listener = window_event_listener(leptos::ev::hashchange, move |_| open());
     on_cleanup(move || listener.remove());
-    Effect::watch(
-        move || run_link::of(&running.record.read()),
-        |fragment, _, _| replace_url(&format!("#{fragment}")),
-        false,
-    );
+    // Each call drops the timer of the one before.
+    let save = move |record: &Record, _: Option<&Record>, _: Option<Option<Timeout>>| {
+        let url = format!("#run={record}");
+        if running.player.read_untracked().is_previewing() {
+            return Some(Timeout::new(URL_DELAY_MS, move || _ = replace_url(&url)));
+        }
+        replace_url(&url);
+        None
+    };
+    Effect::watch(move || running.record.get(), save, false);
 }
 
-fn layout(running: Running, figure: AnyView, share: AnyView) -> AnyView {
+fn layout(running: Running, figure: AnyView, share: AnyView, notices: AnyView) -> AnyView {
     let scene = running.scene;
     let system = Memo::new(move |_| scene.read().design.unfixed());
     let choice = |(name, design): (&'static str, Design)| {
@@ -115,22 +126,24 @@ fn layout(running: Running, figure: AnyView, share: AnyView) -> AnyView {
         let open = move |_| running.switch_to(&Record::new(design));
         view! { <button type="button" aria-pressed=is_open on:click=open>{name}</button> }
     };
-    let sliders = move || {
-        if system.get() == Design::LOCK { "Use your own TTL" } else { "Use your own numbers" }
-    };
+
     view! {
         <div class="running">
             <div class="running-intro">
                 <div class="running-systems plays">
                     <div class="segments" role="group" aria-label="System">{SYSTEMS.map(choice)}</div>
-                    <a href=move || format!("/lab#ready={}", system.get().id())>{sliders}</a>
+                    <a href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
                 </div>
                 <h2 class="serif">{move || scene.read().dare}</h2>
-                <p>{move || scene.read().description}</p>
+                <p>{move || scene.read().description.clone()}</p>
             </div>
             {listing::listing(running)}
             {bar(running, share)}
-            <section class="running-figure" id=FIGURE aria-label="Diagram">{figure}</section>
+            <div class="running-stage">
+                {notices}
+                <section class="running-figure" id=FIGURE aria-label="Diagram">{figure}</section>
+            </div>
+            {sliders::sliders(running)}
             {report::report(running)}
         </div>
     }

@@ -21,8 +21,9 @@ use std::sync::Arc;
 
 use frontend_core::goal::Board;
 use frontend_core::playback::Playback;
+use frontend_core::recovery::Failure;
 use frontend_core::session::divergence::{self, AnswerKey, Divergence};
-use frontend_core::session::machine::{Failure, Input, LogState, Machine, Role};
+use frontend_core::session::machine::{Input, LogState, Machine, Role};
 use frontend_core::session::plan::Plan;
 use frontend_core::session::step_starts;
 use gloo_timers::callback::Timeout;
@@ -56,6 +57,8 @@ pub(crate) struct Session {
     pub(crate) picked: RwSignal<Option<usize>>,
     /// The ID and the board of the goal that was last played in the lab on screen.
     played: RwSignal<Option<(String, Board)>>,
+    /// The ID of the latest action, if it was pressed during another job.
+    deferred: RwSignal<Option<usize>>,
     games: RwSignal<Option<goal::Games>>,
     script: Memo<Arc<TimedScript>>,
     log_state: Memo<LogState>,
@@ -147,6 +150,7 @@ impl Session {
             divergence,
             picked: RwSignal::new(None),
             played: RwSignal::new(None),
+            deferred: RwSignal::new(None),
             games: RwSignal::new(None),
             script,
             log_state,

@@ -11,4 +11,3 @@ pub(crate) mod mermaid;
 pub(crate) mod image;
 pub(crate) mod initial_scenario;
 pub(crate) mod recording;
-pub(crate) mod run_link;

@@ -211,7 +211,6 @@ impl Playback {
     }
 
     /// Builds a playback from a complete log.
-    #[cfg(any(test, feature = "test-logs"))]
     pub(crate) fn from_events(
         preset: Preset,
         events: impl IntoIterator<Item = TraceEvent>,
@@ -256,7 +255,7 @@ impl Playback {
         self.findings.observe(position, event, violations, write, &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         let violated = violations.iter().map(|violation| violation.invariant);
-        for invariant in violated.chain(self.checkers.relevant()) {
+        for invariant in violated.chain(self.checkers.relevant()).chain(self.checks.suspects()) {
             if !self.relevant_invariants.iter().any(|(known, _)| *known == invariant) {
                 self.relevant_invariants.push((invariant, position));
                 self.relevant_invariants.sort_unstable();

@@ -15,10 +15,8 @@ pub use call::{Call, Response, Target};
 
 /// The TTL of a lock on held time, as in the lessons' scripts.
 pub(crate) const TTL_MS: u64 = 30_000;
-/// How often a watchdog renews such a lock.
-pub(crate) const RENEWAL_MS: u64 = TTL_MS / 3;
-/// The command that lets a pause outlast that TTL.
-pub(crate) const LONG_PAUSE: &str = "wait 40s";
+/// A pause that outlasts that TTL.
+pub(crate) const PAUSE_MS: u64 = 40_000;
 
 /// One request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

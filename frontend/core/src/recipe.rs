@@ -76,8 +76,7 @@ impl Recipe {
 pub(crate) struct Guarantee {
     /// When to choose it, as a sentence.
     pub choice: &'static str,
-    /// Completes "provided that".
-    pub condition: &'static str,
+
     pub recipe: Recipe,
 }
 
@@ -87,20 +86,16 @@ impl Guarantee {
         if program.position(Line::Add).is_some() {
             Some(Self {
                 choice: "If the data must stay in SQL, one UPDATE that adds the amount does the same.",
-                condition: "the object awaits no other service between its read and its write",
                 recipe: Recipe::OneObject,
             })
         } else if program.sends_version {
             Some(Self {
                 choice: "For one row, this is the smallest change.",
-                condition: "versions never repeat, and every write checks its version",
                 recipe: Recipe::CompareAndSwap,
             })
         } else if program.sends_token && program.position(Line::Claim).is_some() {
             Some(Self {
                 choice: "Choose this if clients should take turns at slow work on one row.",
-                condition: "tokens only rise, each holder claims before it reads, and every write \
-                            checks its token",
                 recipe: Recipe::FencedRedisLock,
             })
         } else {

@@ -18,6 +18,7 @@ mod player;
 mod record;
 mod run;
 pub mod scene;
+mod settings;
 mod system;
 #[cfg(test)]
 mod tests;
@@ -29,4 +30,5 @@ pub use player::{Player, Press};
 pub use record::Record;
 pub use run::Run;
 pub use scene::Scene;
+pub use settings::Settings;
 pub use system::System;

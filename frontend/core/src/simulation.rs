@@ -70,10 +70,6 @@ impl Simulation {
         self.runner.timed_script()
     }
 
-    pub(crate) fn has_logged(&self, matches: impl Fn(&TraceEvent) -> bool) -> bool {
-        self.driver.world().log().iter().any(matches)
-    }
-
     /// The events so far, also after an error.
     pub fn events(&self) -> Vec<TraceEvent> {
         self.driver.world().log().to_vec()
@@ -103,6 +99,6 @@ mod tests {
             Err::<(), _>("a wait failed")
         });
         assert_eq!(result, Err(SimulationError::NeverEnds));
-        assert!(simulation.has_logged(|event| event.kind.tag() == "lease_granted"));
+        assert!(simulation.events().iter().any(|event| event.kind.tag() == "lease_granted"));
     }
 }

@@ -24,8 +24,7 @@ use crate::test_logs::{COURSE, play, played_lessons, random, shortest_win};
 use crate::{faults, kinds, sequence, sweep};
 use driver::StallingDriver;
 
-/// The scripts with a lease that stay on real time, by the start of their names. So do the sandbox's
-/// ready scenarios and the threshold slider, which generate theirs.
+/// The scripts with a lease that stay on real time, by the start of their names.
 const REAL: [(&str, &str); 2] = [
     ("what-is-a-durable-object", "its subject is a real alarm"),
     ("challenge ", "a replay expires its lease with a clock jump, and shows no timers"),

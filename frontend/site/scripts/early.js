@@ -1,6 +1,9 @@
 // What cannot wait for the program, on every page and before anything is drawn: the colors that the
 // reader has chosen, room for what the program adds, and a press on the first page.
 
+// Some mail apps percent-encode a link's `#`, which makes its fragment part of the path.
+if (location.pathname.includes("%23")) location.replace(location.href.replace("%23", "#"));
+
 // Saved by site/header.js.
 try {
   const theme = JSON.parse(localStorage.getItem("fencepost.theme"));

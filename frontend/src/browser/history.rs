@@ -54,3 +54,14 @@ pub(crate) fn replace_url(url: &str) -> Option<()> {
     let history = web_sys::window()?.history().ok()?;
     history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(url)).ok()
 }
+
+/// The URL's fragment, with its `#`.
+pub(crate) fn fragment() -> String {
+    window().location().hash().unwrap_or_default()
+}
+
+/// The URL's query, without what a mail or chat app has done to it.
+pub(crate) fn query() -> Option<web_sys::UrlSearchParams> {
+    let search = web_sys::window()?.location().search().ok()?;
+    web_sys::UrlSearchParams::new_with_str(&frontend_core::links::restored(&search)).ok()
+}

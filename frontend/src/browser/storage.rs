@@ -236,6 +236,14 @@ pub(crate) fn dismiss_access_notice() {
     set("access-notice", &"dismissed");
 }
 
+/// Returns `true` once a day, which is how long a spent budget lasts.
+pub(crate) fn claim_budget_notice() -> bool {
+    let reset = super::clock::next_day_ms().to_string();
+    let is_first = get::<String>("budget-notice").as_ref() != Some(&reset);
+    set("budget-notice", &reset);
+    is_first
+}
+
 fn storage() -> Option<web_sys::Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }

@@ -118,7 +118,7 @@ struct Engine {
     /// Whether the socket retries without a time limit.
     keeps_reconnecting: bool,
     /// Why the server did not create this lab.
-    fallback_reason: Option<String>,
+    fallback_reason: Option<ApiError>,
 }
 
 impl Drop for Engine {
@@ -150,7 +150,7 @@ impl LabView {
     }
 
     /// Why the lab is simulated, if a live one was requested.
-    pub(crate) fn fallback_reason(self) -> Option<String> {
+    pub(crate) fn fallback_reason(self) -> Option<ApiError> {
         self.engine.with_value(|engine| engine.fallback_reason.clone())
     }
 

@@ -4,6 +4,7 @@
 
 mod in_browser;
 pub(crate) mod log;
+mod lifecycle;
 mod lost_response;
 mod server;
 
@@ -107,14 +108,6 @@ impl LabDriver {
     pub(crate) fn failure(&self) -> Option<ApiError> {
         let Self::Live(server) = self else { return None };
         server.failure()
-    }
-
-    /// Waits for a [`Self::failure`]. A simulated lab never fails.
-    pub(crate) async fn failed(&self) -> ApiError {
-        match self {
-            Self::Live(server) => server.failed().await,
-            Self::Simulated(_) => std::future::pending().await,
-        }
     }
 }
 

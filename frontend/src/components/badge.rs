@@ -3,6 +3,7 @@
 use leptos::html::Button;
 use leptos::prelude::*;
 
+use super::access::access_code_button;
 use crate::client::api::{self, Hosting};
 use crate::client::lab_view::{LabView, Mode};
 use crate::client::polling::is_polling;
@@ -86,8 +87,12 @@ pub(crate) fn Badge(
             let real = (!mode.get().is_simulated()).then_some(STILL_REAL);
             view! { <p>{real} " " {HELD_TIME}</p> }
         });
+        let reason = lab_view.fallback_reason().map(|error| {
+view! { <p>{error.to_string()} " " {error.needs_access_code().then(access_code_button)}</p> }
+});
         Some(view! {
             <p>{explanation()}</p>
+            {reason}
             {held}
             {hosting.map(|it| view! { <p>{describe(it)}</p> })}
         })

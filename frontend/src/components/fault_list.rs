@@ -53,13 +53,18 @@ impl Faults {
             // A lease may have expired since the list was drawn.
             replan.notify();
             let plan = plan.clone();
+            let too_late = format!("“{title}” is no longer possible after that step.");
             let find = move || {
                 let FaultList { follow_ups, faults } = plan();
                 follow_ups.into_iter().chain(faults).find(|entry| entry.title == title)
             };
+            if untrack(|| session.can_queue_experiment()) {
+                session.run_experiment(move || find().ok_or_else(|| too_late.clone()));
+                return true;
+            }
             let Some(chosen) = untrack(&find) else { return false };
             // The lab that runs it may be newer than the recording that it was chosen from.
-            session.run_experiment(move || find().unwrap_or_else(|| chosen.clone()));
+            session.run_experiment(move || Ok(find().unwrap_or_else(|| chosen.clone())));
             true
         });
         Self { list, run }
@@ -69,7 +74,7 @@ impl Faults {
 /// `on_run` is called when an experiment starts.
 pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     let Faults { list, run } = Faults::new(session);
-    let is_busy = Memo::new(move |_| session.is_busy());
+    let is_busy = Memo::new(move |_| session.is_busy() && !session.can_queue_experiment());
     let run = Callback::new(move |title: String| {
         if run.run(title) {
             // The entry may not be in the next list.

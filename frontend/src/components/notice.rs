@@ -25,6 +25,9 @@ pub(crate) fn Notices(
     /// Continues in the simulator, on a page that can.
     #[prop(optional)]
     on_simulate: Option<Callback<()>>,
+    /// Whether an action waits for the commands before it.
+    #[prop(optional)]
+    is_queued: Signal<bool>,
 ) -> impl IntoView {
     let is_lost = move || {
         matches!(lab_view.mode.get(), Mode::Live(_))
@@ -58,13 +61,15 @@ pub(crate) fn Notices(
     let error = move || {
         lab_view.lab_error.get().map(|error| error_notice(lab_view, error, on_retry, on_simulate))
     };
-    view! { <div class="notices">{connection_notice} {error}</div> }
+    view! { <div class="notices">{connection_notice} {error} {move || is_queued.get().then(queued)}</div> }
 }
 
 /// [`Notices`] for a page that runs a script.
 pub(crate) fn session_notices(session: Session) -> AnyView {
     let on_simulate = Callback::new(move |()| session.set_runtime(Runtime::Simulator));
-    view! { <Notices lab_view=session on_retry=move |()| session.retry() on_simulate /> }.into_any()
+    let is_queued = Signal::derive(move || session.has_queued_action());
+    view! { <Notices lab_view=session on_retry=move |()| session.retry() on_simulate is_queued /> }
+        .into_any()
 }
 
 fn action_button(label: &'static str, action: Callback<()>) -> AnyView {
@@ -82,6 +87,15 @@ fn connection_lost(lab_view: LabView) -> AnyView {
         <div class="notice" data-kind="amber" role="alert" data-testid="connection-lost">
             <p><b>"Connection lost."</b>" Reconnecting…"</p>
             {action_button("Retry now", Callback::new(move |()| lab_view.retry_now()))}
+        </div>
+    }
+    .into_any()
+}
+
+fn queued() -> AnyView {
+    view! {
+        <div class="notice" data-kind="amber" role="status">
+            <p><b>"Your action is queued."</b>" It runs when the current step has finished."</p>
         </div>
     }
     .into_any()

@@ -15,7 +15,7 @@ mod repaired;
 mod two_runs;
 pub(super) mod what_if;
 pub(super) mod next;
-mod experiments;
+mod availability;
 
 use std::sync::Arc;
 
@@ -28,9 +28,8 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::lesson::Lesson;
-use web_sys::UrlSearchParams;
 
-use crate::browser::history::replace_url;
+use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
 use crate::browser::tab_title::set_title;
 use crate::chunks::lazy_view;
@@ -85,8 +84,7 @@ struct LinkedStep {
 }
 
 fn linked_step() -> Option<LinkedStep> {
-    let search = web_sys::window()?.location().search().ok()?;
-    let query = UrlSearchParams::new_with_str(&search).ok()?;
+    let query = history::query()?;
     let (variant, step) = (query.get("rules")?, query.get("step")?);
     Some(LinkedStep { variant, step, asks_again: query.has("again") })
 }

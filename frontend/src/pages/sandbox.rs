@@ -1,5 +1,5 @@
-//! The sandbox: the running system, ready scenarios with sliders, and scenarios of your own. Manual
-//! actions are recorded as a script, which can be edited, replayed and shared.
+//! The sandbox: the running system, and scripts. Manual actions are recorded in the open script, which
+//! can be edited, replayed and shared.
 //!
 //! Invariant: opening a scenario never modifies a saved scenario.
 
@@ -9,25 +9,20 @@ mod editor;
 mod library;
 mod opening;
 mod own;
-mod ready;
 mod reference;
 mod runtime;
 mod saved;
 mod state;
 
+use frontend_core::links;
 use frontend_core::session::machine::Press;
-use frontend_core::what_if::Ready;
-use gloo_timers::callback::Timeout;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
 use lessons::script::TimedScript;
-use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{Element, File, MouseEvent};
+use web_sys::File;
 
 use crate::browser::history;
-use crate::browser::screen::narrow_screen;
-use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::fault_list::focus_first_entry;
 use crate::components::icon::Icon;
@@ -35,7 +30,6 @@ use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::session_notices;
 use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::share_dialog::{Share, SharedScenario};
-use crate::components::tabs::{Tab, Tabs};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{Details, Figure, initial_pane};
@@ -45,18 +39,12 @@ use crate::session::LabError;
 use crate::sharing::file::{self, ImportedFile as OpenedFile};
 use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
-use crate::sharing::run_link;
 
 use crate::sharing::initial_scenario::{self, InitialScenario};
 use builder::Builder;
 use editor::Editor;
 use library::Library;
 use state::SandboxState;
-
-/// The tabs beside the diagram.
-const TABS: [Tab; 4] =
-    [("scene", "Scenario"), ("build", "Build"), ("script", "Script"), ("open", "Open")];
-const URL_DELAY_MS: u32 = 150;
 
 /// `/lab`
 #[component]
@@ -72,8 +60,8 @@ pub(crate) fn SandboxPage() -> impl IntoView {
     on_cleanup(move || handle.remove());
     history::reload_on_traversal();
     let dropped = dropped_file();
-    let fragment = window().location().hash().unwrap_or_default();
-    let opens_run = link::is_empty(&fragment) || run_link::in_fragment(&fragment).is_some();
+    let fragment = history::fragment();
+    let opens_run = link::is_empty(&fragment) || links::run_in(&fragment).is_some();
     let shows_run = Memo::new(move |_| opens_run && dropped.read().is_none());
     move || if shows_run.get() { untrack(opening::page) } else { untrack(|| script_page(dropped)) }
 }
@@ -142,36 +130,30 @@ fn Sandbox(
     dropped: DroppedFile,
 ) -> impl IntoView {
     let sandbox = SandboxState::new(opening);
-    let SandboxState { session, script, runtime, tab, ready, .. } = sandbox;
+    let SandboxState { session, script, runtime, .. } = sandbox;
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
         SharedScenario { script: script.get(), variant: session.variant.get(), step, run: None }
     });
-    keep_url_in_step(shared, ready);
-    let prediction = ready::predict(sandbox);
-    provide_context(ready::focus(sandbox, prediction));
-
-    let narrow = narrow_screen();
+    Effect::new(move |_| {
+        let SharedScenario { script, variant, step, .. } = shared.get();
+        spawn_local(async move { initial_scenario::save_in_url(&script, &variant, step).await });
+    });
     let pane = initial_pane();
     let keys_open = RwSignal::new(false);
-    let choose_fault = move || {
-        tab.set("scene");
-        scroll::after_paint(focus_first_entry);
-    };
+
     let on_next = Callback::new(move |()| {
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
-            Press::Show(step) if step > end => choose_fault(),
+            Press::Show(step) if step > end => focus_first_entry(),
             Press::Continue => session.show_step(end),
             _ => session.next(),
         }
     });
     keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
-        KeyAction::InjectFaults => choose_fault(),
+        KeyAction::InjectFaults => focus_first_entry(),
         KeyAction::ShowShortcuts => keys_open.set(true),
-        // A ready scenario is one step, and has no playback bar to leave its start with.
-        KeyAction::Back | KeyAction::First if ready.get_untracked().is_some() => {}
         action => handle_playback_key(session, action),
     });
     let on_file = Callback::new(move |file: File| open_file(sandbox, recording, file));
@@ -184,23 +166,11 @@ fn Sandbox(
         script.steps_of(&variant).map(|step| step.title.clone()).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
-    let is_ready = Memo::new(move |_| ready.read().is_some());
-    let scenario = move || match is_ready.get() {
-        true => untrack(|| ready::controls(sandbox, prediction)),
-        false => untrack(|| own::controls(sandbox)),
-    };
-    let panel = move |id: &'static str, content: AnyView| {
-        view! {
-            <div role="tabpanel" id=format!("panel-{id}") aria-labelledby=format!("tab-{id}") hidden=move || tab.get() != id>
-                {content}
-            </div>
-        }
-    };
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
-        <div class="lesson-page lab-page workbench" data-ready=move || is_ready.get().then_some("")>
+        <div class="lesson-page lab-page workbench">
             <Toolbar crumb=crumb>
-                {runtime::badge(sandbox)}
+                {runtime::badge(runtime)}
                 <button class="pill" type="button" aria-disabled=move || (!sandbox.can_undo()).to_string() on:click=move |_| sandbox.undo()>
                     <Icon name="undo" />
                     <span>"Undo"</span>
@@ -209,14 +179,15 @@ fn Sandbox(
                 <KeysButton open=keys_open />
             </Toolbar>
             <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
-                <section class="prose" aria-label="Scenario" tabindex="0" on:click=move |event| if narrow.get_untracked() { scroll_to_tabs(&event) }>
-                    {ready::picker(sandbox)}
+                <section class="prose" aria-label="Scenario" tabindex="0">
+                    {opening::tabs(opening::SCRIPTS)}
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
-                    <Tabs label="Scenario" tabs=&TABS selected=tab />
-                    {panel("scene", scenario.into_any())}
-                    {panel("build", view! { <Builder sandbox newest /> }.into_any())}
-                    {panel("script", view! { <Editor sandbox /> }.into_any())}
-                    {panel("open", view! { <Library sandbox on_file /> }.into_any())}
+                    <div>
+                        <Library sandbox on_file />
+                        <Editor sandbox />
+                        {own::controls(sandbox)}
+                        <Builder sandbox newest />
+                    </div>
                 </section>
                 <Figure session=session newest=newest pane />
                 <Details session snapshot newest pane />
@@ -226,40 +197,15 @@ fn Sandbox(
                 {move || runtime.notice()}
                 {session_notices(session)}
             </div>
-            <Show when=move || !is_ready.get()>
-                <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
-            </Show>
+            <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["B", "C", "P"] />
         </div>
     }
 }
 
-/// Scrolls a clicked tab list to the top. On a phone its panel would otherwise be off screen.
-fn scroll_to_tabs(event: &MouseEvent) {
-    let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let tabs = element.and_then(|element| element.closest("[role=tablist]").ok().flatten());
-    if let Some(tabs) = tabs {
-        scroll::after_paint(move || scroll::align_top(&tabs));
-    }
-}
-
 fn title_of(script: &TimedScript) -> String {
     if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
-}
-
-/// Browsers limit how often a page may change its URL, so a slider's position waits until it rests.
-fn keep_url_in_step(shared: Memo<SharedScenario>, ready: Memo<Option<Ready>>) {
-    // Each run drops the timer of the one before.
-    Effect::new(move |_: Option<Timeout>| {
-        let SharedScenario { script, variant, step, .. } = shared.get();
-        let delay_ms = if ready.read_untracked().is_some() { URL_DELAY_MS } else { 0 };
-        Timeout::new(delay_ms, move || {
-            spawn_local(
-                async move { initial_scenario::save_in_url(&script, &variant, step).await },
-            );
-        })
-    });
 }
 
 /// Imports a script, an exported image or a recording, or reports why it cannot.
@@ -270,8 +216,7 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
             Ok(OpenedFile::Script(text)) => {
                 let opening = InitialScenario::from_text(&text);
                 if opening.is_err() {
-                    sandbox.tab.set("script");
-                    return sandbox.draft.set(Some(text));
+                    return sandbox.open_draft(text);
                 }
                 opening
             }

@@ -1,13 +1,14 @@
 //! Performs a run's moves in one lab, at a pace that a learner can follow.
 //!
-//! Invariant: it makes no move of its own in a hidden tab, or long after the last press.
+//! Invariant: it makes no move of its own in a hidden tab.
 
-use std::cell::Cell;
 use std::pin::pin;
 use std::rc::Rc;
 
+use frontend_core::recovery::Failure;
 use frontend_core::running::scene::VOTE_TIMEOUT_S;
 use frontend_core::running::{Move, Player, Record, Run};
+use futures_util::TryFutureExt as _;
 use futures_util::future::{AbortHandle, Abortable, Either, select};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -15,15 +16,13 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::Running;
 use crate::browser::clock::uptime_ms;
-use crate::client::lab_view::{LabError, Mode, PRESET};
+use crate::client::lab_view::{Mode, PRESET};
 use crate::client::live::LabDriver;
 use crate::client::simulated;
 use crate::notify::Notify;
 
 /// The least time from one move to the next.
 const BEAT_MS: f64 = 700.0;
-/// How long a run continues after the last press, or after the end of a replay.
-const UNATTENDED_MS: f64 = 20_000.0;
 /// How often a wait for the diagram or a vote timeout looks at the clock.
 const TICK_MS: f64 = 250.0;
 
@@ -31,22 +30,18 @@ pub(super) struct Engine {
     running: Running,
     task: AbortHandle,
     changed: Notify,
-    pressed_at_ms: Cell<f64>,
 }
 
 impl Engine {
     /// Sets up a lab with the moves of `record`, and continues from there.
     pub(super) fn start(running: Running, record: Record, is_live: bool) -> Rc<Self> {
         let (task, registration) = AbortHandle::new_pair();
-        let (changed, pressed_at_ms) = (Notify::default(), Cell::default());
-        let engine = Rc::new(Self { running, task, changed, pressed_at_ms });
+        let engine = Rc::new(Self { running, task, changed: Notify::default() });
         let own = Rc::clone(&engine);
         spawn_local(async move {
-            if let Ok(Err(cause)) = Abortable::new(own.run(&record, is_live), registration).await {
-                running.stop_engine();
-                running.player.update(Player::stop);
-                running.lab_view.detach(Mode::Recorded);
-                running.lab_view.lab_error.set(Some(LabError::Unavailable(cause)));
+            if let Ok(Err(failure)) = Abortable::new(own.run(&record, is_live), registration).await
+            {
+                running.recover(failure);
             }
         });
         engine
@@ -56,20 +51,25 @@ impl Engine {
         self.task.abort();
     }
 
-    pub(super) fn note_press(&self) {
-        self.pressed_at_ms.set(uptime_ms());
-        self.wake();
-    }
-
     pub(super) fn wake(&self) {
         self.changed.notify_waiters();
     }
 
     /// Returns only if the lab fails.
-    async fn run(&self, record: &Record, is_live: bool) -> Result<(), String> {
+    async fn run(&self, record: &Record, is_live: bool) -> Result<(), Failure> {
+        let lab_view = self.running.lab_view;
+        let lab = if is_live { lab_view.create_lab(lab_view.generation()).await } else { None };
+        // This chunk has the simulator anyway, so it needs no download that could fail.
+        let (driver, mode) = lab.unwrap_or_else(|| {
+            lab_view.lab_error.set(None);
+            (Rc::new(LabDriver::simulated(simulated::lab, PRESET)), Mode::Simulated)
+        });
+        let work = async { self.play(self.replay(record, &driver, mode).await?).await };
+        driver.until_failure(work.map_err(Failure::Unavailable)).await
+    }
+
+    async fn play(&self, mut run: Run<LabDriver>) -> Result<(), String> {
         let Running { lab_view, player, countdown_s, .. } = self.running;
-        let mut run = self.set_up(record, is_live).await?;
-        self.note_press();
         let (mut due_ms, mut timeout_ms) = (0.0, None);
         loop {
             let is_behind = run.is_behind(&lab_view.playback.read_untracked());
@@ -83,7 +83,7 @@ impl Engine {
                 self.sleep(due_ms - now_ms).await;
                 continue;
             }
-            if self.is_unattended() {
+            if document().hidden() {
                 player.update(Player::leave);
             }
             let next = player.write().next(run.system());
@@ -116,32 +116,24 @@ impl Engine {
         }
     }
 
-    async fn set_up(&self, record: &Record, is_live: bool) -> Result<Run<LabDriver>, String> {
+    /// Makes the moves of `record` out of sight, and then shows the lab.
+    async fn replay(
+        &self,
+        record: &Record,
+        driver: &Rc<LabDriver>,
+        mode: Mode,
+    ) -> Result<Run<LabDriver>, String> {
         let lab_view = self.running.lab_view;
-        let lab = if is_live { lab_view.create_lab(lab_view.generation()).await } else { None };
-        // This chunk has the simulator anyway, so it needs no download that could fail.
-        let (driver, mode) = lab.unwrap_or_else(|| {
-            lab_view.lab_error.set(None);
-            (Rc::new(LabDriver::simulated(simulated::lab, PRESET)), Mode::Simulated)
-        });
-        let connection = lab_view.connect(Rc::clone(&driver));
+        let connection = lab_view.connect(Rc::clone(driver));
         driver.set_fast_forward(true);
-        let run = Run::start(record, Rc::clone(&driver)).await?;
+        let run = Run::start(record, Rc::clone(driver)).await?;
         driver.set_fast_forward(false);
         lab_view.replace_log(record.design.playback());
         lab_view.show(connection, mode);
         lab_view.jump(usize::MAX);
         self.running.drawn.set(record.design);
+        self.running.system.set(run.system().clone());
         Ok(run)
-    }
-
-    fn is_unattended(&self) -> bool {
-        if self.running.player.read_untracked().is_replaying() {
-            self.pressed_at_ms.set(uptime_ms());
-        }
-        let is_idle = uptime_ms() - self.pressed_at_ms.get() > UNATTENDED_MS;
-        // A round that stopped halfway would look like a fault.
-        document().hidden() || is_idle && !self.running.system.read_untracked().is_mid_round()
     }
 
     /// A press or a new event ends the sleep.

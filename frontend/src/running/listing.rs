@@ -16,7 +16,8 @@ pub(super) fn listing(running: Running) -> AnyView {
         let (scene, mut all) = (scene.read(), earlier.cloned().unwrap_or_default());
         let rating = scene.verdict.as_ref().and_then(|verdict| verdict.rating);
         let found = rating.map(|(before, rating)| (scene.design, before, rating));
-        all.extend(found.filter(|found| !all.contains(found)));
+        all.retain(|known| Some(*known) != found);
+        all.extend(found);
         all
     });
     let listing = Memo::new(move |_| scene.read().listing.clone());

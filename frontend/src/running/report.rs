@@ -5,7 +5,7 @@ use frontend_core::running::Design;
 use frontend_core::running::scene::{Control, Report};
 use leptos::prelude::*;
 
-use super::{FIGURE, Running, is_on_screen};
+use super::{BAR, FIGURE, Running, is_on_screen};
 use crate::browser::focus::focus_in_place;
 use crate::browser::scroll;
 use crate::client::lab_view::Mode;
@@ -19,10 +19,12 @@ pub(super) fn report(running: Running) -> AnyView {
     });
     let before = Memo::new(move |_| running.player.read().before().map(str::to_owned));
     let note = Memo::new(move |_| note(running));
-    // On a phone, a long verdict ends below the screen.
+    // In a small window, a long verdict ends below the screen.
     let is_moving = Memo::new(move |_| running.player.read().is_moving());
     let reveal = move |is_moving: &bool, _: Option<&bool>, _: Option<()>| {
-        if let Some(card) = scroll::by_id(CARD).filter(|_| !is_moving && is_on_screen(FIGURE)) {
+        if let Some(card) = scroll::by_id(CARD)
+            .filter(|_| !is_moving && [BAR, FIGURE].into_iter().any(is_on_screen))
+        {
             scroll::reveal_bottom(card);
         }
     };
@@ -61,13 +63,13 @@ pub(super) fn report(running: Running) -> AnyView {
     let continuation = Memo::new(move |_| report.read().continuation.clone());
     let has_survived = move || {
         before.read().is_some()
-            && report.read().tone == Tone::Protection
+            && matches!(report.read().tone, Tone::Protection | Tone::Warning)
             // A duplicate and a split transfer each have only one fix.
             && matches!(running.scene.read().design, Design::Deposits { has_keys: false, .. })
     };
     let back_to_fixes = move |_| {
         focus_in_place(CARD);
-        running.undo();
+        running.back_to_fixes();
     };
     view! {
         <section class="running-report plays" id=CARD aria-label="Outcome" tabindex="-1" data-tone=move || report.read().tone.class()>
@@ -91,10 +93,13 @@ fn note(running: Running) -> Option<String> {
         _ if running.player.read().is_unattended() => {
             "The run stopped by itself, so that it costs nothing while you're away. Press Run to go on."
         }
+        _ if running.player.read().is_previewing() => {
+            "Simulated in your browser. Press Run to repeat it live."
+        }
         _ if let Some(note) = &running.scene.read().note => return Some(note.clone()),
         Mode::Ready => "Until your first press, the diagram shows a sample round.",
         Mode::Simulated if running.lab_view.driver().is_none() => {
-            "Replayed in your browser. A new run is live again."
+            "Replayed in your browser. Your next move is live."
         }
         _ if running.system.read().is_over() => "Your next press starts a new run.",
         _ => return None,

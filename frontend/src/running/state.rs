@@ -5,8 +5,10 @@
 use std::rc::Rc;
 
 use frontend_core::playback::Playback;
-use frontend_core::running::{Design, Move, Player, Press, Record, Run, Scene, System};
+use frontend_core::recovery::{Failure, Recovery};
+use frontend_core::running::{Design, Move, Player, Press, Record, Run, Scene, Settings, System};
 use leptos::prelude::*;
+use lessons::sim_driver::SimDriver;
 
 use super::engine::Engine;
 use crate::client::lab_view::{LabError, LabView, Mode};
@@ -28,6 +30,9 @@ pub(crate) struct Running {
     pub(super) countdown_s: RwSignal<Option<u64>>,
     /// The record before each of the learner's changes, oldest first.
     history: RwSignal<Vec<Record>>,
+    /// The run from which the latest replay began.
+    replayed: StoredValue<Record>,
+    recovery: StoredValue<Recovery>,
     prefers_simulator: StoredValue<bool>,
     engine: StoredValue<Option<Rc<Engine>>, LocalStorage>,
 }
@@ -45,6 +50,8 @@ impl Running {
             drawn: RwSignal::new(start.design),
             countdown_s: RwSignal::default(),
             history: RwSignal::default(),
+            replayed: StoredValue::new(start.clone()),
+            recovery: StoredValue::default(),
             prefers_simulator: StoredValue::new(false),
             engine: StoredValue::new_local(None),
         };
@@ -55,17 +62,34 @@ impl Running {
 
     pub(super) fn press(self, press: Press) {
         let system = self.system.get_untracked();
-        let is_change = !matches!(press, Press::Run | Press::Stop | Press::Step);
-        let start = self.player.write().press(press, &system);
-        if is_change || start.is_some() {
+        if press != Press::Stop {
             self.remember();
         }
+        if matches!(press, Press::Replay(_)) {
+            self.replayed.set_value(system.record.clone());
+        }
+        let start = self.player.write().press(press, &system);
+        self.recovery.set_value(Recovery::default());
         self.lab_view.jump(usize::MAX);
         match (start, self.engine.get_value()) {
-            (None, Some(engine)) => engine.note_press(),
+            (None, Some(engine)) => engine.wake(),
             (start, _) => self.launch(start.unwrap_or_else(|| system.continuation())),
         }
         super::reveal_diagram();
+    }
+
+    /// Shows the run with other durations. If this `continues` a drag, Undo skips the position before it.
+    pub(super) fn preview(self, settings: Settings, continues: bool) {
+        if !continues {
+            self.remember();
+        }
+        let run = self.player.write().preview(settings, &self.system.read_untracked());
+        run.inspect(|run| self.show(run));
+    }
+
+    /// Returns to the damage that this run's design is meant to fix.
+    pub(super) fn back_to_fixes(self) {
+        self.switch_to(&self.replayed.get_value());
     }
 
     /// Whether the lab has yet to carry out this move, which the learner has pressed.
@@ -73,16 +97,32 @@ impl Running {
         self.player.read().is_pending(&Press::Make(pressed))
     }
 
-    /// Repeats the faults so far in a new lab.
+    /// Continues in a new lab, or says why not. The player still has the move that failed.
+    pub(super) fn recover(self, failure: Failure) {
+        self.stop_engine();
+        self.lab_view.detach(Mode::Recorded);
+        // If the learner is waiting for nothing, their next press gets a new lab.
+        if self.player.with_untracked(|player| player.is_moving() || player.is_urgent()) {
+            let result = self.recovery.write_value().try_new_lab(failure);
+            match result {
+                Ok(()) => self.launch(self.system.with_untracked(System::continuation)),
+                Err(cause) => {
+                    self.player.update(Player::stop);
+                    self.lab_view.lab_error.set(Some(LabError::Unavailable(cause)));
+                }
+            }
+        }
+    }
+
+    /// Runs on in a new lab.
     pub(super) fn retry(self) {
-        let start = self.player.write().retry(&self.system.read_untracked());
-        self.launch(start);
+        self.stop_engine();
+        self.press(Press::Run);
     }
 
     pub(super) fn use_simulator(self) {
         self.prefers_simulator.set_value(true);
-        self.stop_engine();
-        self.press(Press::Run);
+        self.retry();
     }
 
     pub(super) fn switch_to(self, record: &Record) {
@@ -125,16 +165,21 @@ impl Running {
         }
     }
 
-    /// Shows the end of a record. Before its first move, that is a healthy round.
     fn open(self, record: &Record) {
-        let run = match Run::simulate(record) {
-            Ok(run) => run,
-            Err(problem) => {
-                return self.lab_view.lab_error.set(Some(LabError::Unreadable(problem)));
+        match Run::simulate(record) {
+            Ok(run) => {
+                self.show(&run);
+                self.player.set(Player::default());
             }
-        };
-        let (log, mode) = match *record == Record::new(record.design) {
-            true => (Run::healthy_round(record.design).playback(), Mode::Ready),
+            Err(problem) => self.lab_view.lab_error.set(Some(LabError::Unreadable(problem))),
+        }
+    }
+
+    /// Shows the end of a simulated run. Before its first move, that is a healthy round.
+    fn show(self, run: &Run<SimDriver>) {
+        let record = &run.system().record;
+        let (log, mode) = match *record == record.restarted() {
+            true => (Run::healthy_round(record).playback(), Mode::Ready),
             false => (run.playback(), Mode::Simulated),
         };
         self.stop_engine();
@@ -143,11 +188,9 @@ impl Running {
         self.lab_view.jump(usize::MAX);
         self.drawn.set(record.design);
         self.system.set(run.system().clone());
-        self.player.set(Player::default());
     }
 
-    /// A Durable Object cannot be rolled back, so a run that has begun elsewhere continues in the
-    /// simulator.
+    /// A Durable Object cannot be rolled back, so a new lab replays the moves so far.
     fn launch(self, record: Record) {
         self.stop_engine();
         self.lab_view.detach(Mode::Starting);
@@ -155,7 +198,7 @@ impl Running {
         if record.is_empty() {
             self.system.set(System::at_start_of(&record));
         }
-        let is_live = record.is_empty() && !self.prefers_simulator.get_value();
+        let is_live = !self.prefers_simulator.get_value();
         self.engine.set_value(Some(Engine::start(self, record, is_live)));
     }
 }

@@ -7,7 +7,8 @@ use std::pin::pin;
 use std::rc::Rc;
 
 use frontend_core::goal::Choice;
-use frontend_core::session::machine::{Failure, Input, Intent, Load, Problem, Role, Runtime};
+use frontend_core::recovery::Failure;
+use frontend_core::session::machine::{Input, Intent, Load, Problem, Role, Runtime};
 use frontend_core::session::record::{Record, Run};
 use frontend_core::session::{divergence, saved};
 use futures_channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
@@ -20,7 +21,6 @@ use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
 use super::{LabError, Mode, Session};
-use crate::client::api::ApiError;
 use crate::client::lab_view::open::{SIMULATOR_FAILED, simulated_lab};
 use crate::client::live::LabDriver;
 use crate::client::retry::Retry;
@@ -49,18 +49,6 @@ pub(super) struct JobLoop {
 impl Drop for JobLoop {
     fn drop(&mut self) {
         self.end.abort();
-    }
-}
-
-impl From<ApiError> for Failure {
-    fn from(error: ApiError) -> Self {
-        // Over the quota, the new lab is simulated.
-        let needs_new_lab = matches!(error, ApiError::OutcomeUnknown | ApiError::GuestLabUsedUp);
-        if needs_new_lab || error.is_gone() || error.is_over_quota() {
-            Self::Unusable(error.to_string())
-        } else {
-            Self::Unavailable(error.to_string())
-        }
     }
 }
 
@@ -105,10 +93,7 @@ impl Session {
             let runner = self.fill_lab(&load, &driver, mode).await?;
             self.run_jobs(runner, &driver, jobs).await
         };
-        match select(pin!(driver.failed()), pin!(work)).await {
-            Either::Left((error, _)) => Err(error.into()),
-            Either::Right((result, _)) => result,
-        }
+        driver.until_failure(work).await
     }
 
     async fn create_driver(self, load: &Load) -> Result<(Rc<LabDriver>, Mode), Failure> {

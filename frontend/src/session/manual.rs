@@ -26,6 +26,18 @@ const EXPERIMENT_PACE: f64 = 0.1;
 const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
 
 impl Session {
+    /// Whether an action still waits for the job during which it was pressed.
+    pub(crate) fn has_queued_action(self) -> bool {
+        self.deferred.get().is_some_and(|id| self.machine.read().is_queued(id))
+    }
+
+    /// Whether an experiment would wait for one of an author's steps, and for nothing else.
+    pub(crate) fn can_queue_experiment(self) -> bool {
+        self.is_recording()
+            && matches!(self.machine.read().phase, Phase::Stepping(_))
+            && !self.is_acting()
+    }
+
     /// Calls `plan` with the lab's latest state.
     pub(crate) fn plan<T>(self, focus: &Focus, plan: impl FnOnce(&Lab<'_>) -> T) -> T {
         let (script, variant) = (self.script(), self.variant.get());
@@ -34,19 +46,18 @@ impl Session {
     }
 
     /// Runs the experiment that `plan` returns when its turn comes, which may be in a new lab.
-    pub(crate) fn run_experiment(self, plan: impl Fn() -> Experiment + 'static) {
+    pub(crate) fn run_experiment(self, plan: impl Fn() -> Result<Experiment, String> + 'static) {
         self.act(true, async move |runner| {
             self.skip();
             self.pace.set(EXPERIMENT_PACE);
-            untrack(&plan).run(runner).await
+            untrack(&plan).map_err(rejection)?.run(runner).await
         });
     }
 
     /// Adds a client or object to an author's script.
     pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
         self.act(false, async move |runner| {
-            let failed = |problem| RunError { line: 0, command: String::new(), problem };
-            runner.declare(node.clone(), rules.clone()).await.map_err(failed)?;
+            runner.declare(node.clone(), rules.clone()).await.map_err(rejection)?;
             self.playback.update(|log| log.declare(&node));
             Ok(())
         });
@@ -145,8 +156,13 @@ impl Session {
         });
         let id = self.shell.read_value().actions.len();
         self.shell.write_value().actions.push(boxed);
+        self.deferred.set(untrack(|| self.is_busy()).then_some(id));
         self.dispatch(Input::Act(Action { id, needs_lab }));
     }
+}
+
+fn rejection(problem: String) -> RunError {
+    RunError { line: 0, command: String::new(), problem }
 }
 
 /// Converts an action to a control request, if it can be sent without the runner.

@@ -23,10 +23,6 @@ pub(crate) struct Staged {
     pub(crate) is_frozen: Memo<bool>,
 }
 
-/// Context that replaces the [`Focus`] on a page whose script changes.
-#[derive(Clone, Copy)]
-pub(crate) struct ChangingFocus(pub(crate) Memo<Focus>);
-
 /// A step that has finished running.
 #[derive(Clone, PartialEq)]
 struct Finished {
@@ -41,11 +37,7 @@ struct Finished {
 /// Stages the one-based `step` at `cursor`, with the context's [`Focus`] if there is one.
 pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize>) -> Staged {
     let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
-    let changing = use_context::<ChangingFocus>();
-    let scripted = move || match changing {
-        Some(ChangingFocus(focus)) => focus.read().steps_of(&session.variant.read()),
-        None => focus.read_value().steps_of(&session.variant.read()),
-    };
+    let scripted = move || focus.read_value().steps_of(&session.variant.read());
     // While a question is open, its step has not run, and the cursor is still in the previous one.
     let step_at_cursor = Memo::new(move |_| session.step_at(cursor.get()));
     let finished = Memo::new(move |_| {

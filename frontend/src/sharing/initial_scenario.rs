@@ -1,15 +1,15 @@
 //! The sandbox's initial scenario, from a link, a lesson, a file or the default.
 
+use frontend_core::links;
 use frontend_core::running::Run;
-use frontend_core::what_if::Ready;
 use lessons::former_names;
+use lessons::scenarios::timed_scenarios;
 use lessons::script::{ScriptError, TimedScript, parse_timed};
 
-use crate::browser::history::replace_url;
+use crate::browser::history::{self, replace_url};
 use crate::browser::storage::scenarios;
 use crate::client::lesson;
 use crate::sharing::link::{self, Carrier, LinkTarget};
-use crate::sharing::run_link;
 
 /// The URL fragment of a scenario that is too long for a link, and is in the tab's storage instead.
 const IN_THIS_TAB: &str = "#this-tab";
@@ -25,8 +25,7 @@ pub(crate) struct InitialScenario {
 
 /// Loads the scenario that the page's URL fragment specifies.
 pub(crate) async fn from_url() -> Result<InitialScenario, String> {
-    let fragment = web_sys::window().and_then(|window| window.location().hash().ok());
-    match fragment.unwrap_or_default().as_str() {
+    match history::fragment().as_str() {
         IN_THIS_TAB => {
             let fragment = scenarios::oversized().ok_or(
                 "This scenario is too long for a link, so only the tab that it was made in has it. \
@@ -55,7 +54,7 @@ impl InitialScenario {
             return script.map(Self::at_end);
         }
         match link::read(fragment, carrier).await? {
-            LinkTarget::Empty => Ok(Self::at_end(Ready::default().script()?)),
+            LinkTarget::Empty => Ok(Self::at_end(script_of_run(links::READY_LOCK)?)),
             LinkTarget::Scenario { text, variant, step } => {
                 Ok(Self::from_text(&text)?.at(&variant, step))
             }
@@ -82,7 +81,7 @@ impl InitialScenario {
 
     /// Parses a script, and opens it at the start of its default variant.
     pub(crate) fn from_text(text: &str) -> Result<Self, String> {
-        Self::at_start(parse_timed(text))
+        Self::at_start(parse_timed(text).map(links::upgraded))
     }
 
     fn at_start(parsed: Result<TimedScript, ScriptError>) -> Result<Self, String> {
@@ -100,17 +99,17 @@ impl InitialScenario {
     }
 }
 
-/// The script of a ready scenario, or of a run. On the sandbox's own page, `run=` opens the running
+/// The first example, or the script of a run. On the sandbox's own page, `run=` opens the running
 /// system instead, so `edit=` asks for its script.
 fn generated_script(fragment: &str) -> Option<Result<TimedScript, String>> {
-    let of_run = |record: &str| Ok(Run::simulate(&record.parse()?)?.script());
-    let [(_, lock), (_, transfer)] = Ready::ALL;
-    match fragment.trim_start_matches('#').split_once('=')? {
-        ("ready", "lock") => Some(lock.script()),
-        ("ready", "transfer") => Some(transfer.script()),
-        ("edit", record) => Some(of_run(record)),
-        _ => run_link::in_fragment(fragment).map(of_run),
+    match links::restored(fragment).as_str() {
+        "scripts" => timed_scenarios().next().map(Ok),
+        text => text.strip_prefix("edit=").or(links::run_in(text).as_deref()).map(script_of_run),
     }
+}
+
+fn script_of_run(record: &str) -> Result<TimedScript, String> {
+    Ok(Run::simulate(&record.parse()?)?.script())
 }
 
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.

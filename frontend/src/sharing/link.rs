@@ -10,6 +10,7 @@
 //!
 //! Invariant: a link from any release opens in every later one.
 
+use frontend_core::links;
 use frontend_core::wording::thousands;
 use lessons::script::TimedScript;
 
@@ -100,7 +101,11 @@ pub(crate) async fn read(fragment: &str, carrier: Carrier) -> Result<LinkTarget,
     }
     let Some(payload) = parts.payload else {
         return Ok(match parts.lesson {
-            Some(slug) => LinkTarget::Lesson { slug, variant: parts.variant, step: parts.step },
+            Some(slug) => LinkTarget::Lesson {
+                slug,
+                variant: links::restored(&parts.variant),
+                step: parts.step,
+            },
             None => LinkTarget::Empty,
         });
     };
@@ -133,18 +138,24 @@ struct Parts {
 }
 
 impl Parts {
+    /// A variant's ID can have any character, which decoding would take for the end of the link.
     fn read(fragment: &str, carrier: Carrier) -> Result<Self, String> {
-        let mut parts = Self::default();
-        let fragment = fragment.trim_start_matches('#');
         if is_empty(fragment) {
-            return Ok(parts);
+            return Ok(Self::default());
         }
+        Self::parse(&links::decoded(fragment), carrier)
+            .or_else(|error| Self::parse(fragment.trim_start_matches('#'), carrier).or(Err(error)))
+    }
+
+    fn parse(fragment: &str, carrier: Carrier) -> Result<Self, String> {
+        let mut parts = Self::default();
+
         for part in fragment.split('&') {
             let (name, value) = part.split_once('=').unwrap_or((part, ""));
             match name {
-                "lesson" => parts.lesson = Some(value.to_owned()),
+                "lesson" => parts.lesson = Some(links::restored(value)),
                 "variant" => parts.variant = value.to_owned(),
-                "step" => parts.step = value.to_owned(),
+                "step" => parts.step = links::restored(value),
                 "deflate" => parts.payload = Some(parse_payload(value, carrier)?),
                 // Truncation may have cut a parameter's name short.
                 name if PARAMS.iter().any(|known| known.starts_with(name)) => {}
@@ -220,6 +231,9 @@ mod tests {
         let parts = read_link(link).expect("a link");
         assert_eq!(parts.payload.as_deref(), Some("abc_-9"));
         assert_eq!((parts.step.as_str(), parts.variant.as_str()), ("3", "strict"));
+        let mailed = link.replace('=', "%3D").replace('&', "&amp;").replace('-', "%2D");
+        assert_eq!(read_link(&format!("{mailed}&utm_source=mail")).as_ref(), Ok(&parts));
+        assert_eq!(read_link("#variant=%C3%A9%26&deflate=1.a").unwrap().variant, "%C3%A9%26");
         assert_eq!(read_link(&format!("{link}).")), Ok(parts), "trailing punctuation is ignored");
         for length in 2..link.len() {
             let error = read_link(&link[..length]).expect_err(&link[..length]);

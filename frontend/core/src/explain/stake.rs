@@ -50,14 +50,24 @@ impl Standing {
         }
     }
 
+    /// Whether a run that looks undamaged may have violated it unnoticed.
+    fn is_suspect(&self) -> bool {
+        self.coverage == Coverage::PossibleRetry && !self.is_beside_damage
+    }
+
     /// Its color, and its name with its status.
     fn line(&self) -> (Tone, String) {
         let (tone, icon, status) = match self.status {
+            _ if self.is_suspect() => {
+                return (Tone::Warning, "possible duplicate: no idempotency key".to_owned());
+            }
             Status::NotChecked => (
                 Tone::Plain,
                 "",
                 match self.coverage {
-                    Coverage::MissesUnkeyed => "not checked without an idempotency key",
+                    Coverage::MissesUnkeyed | Coverage::PossibleRetry => {
+                        "not checked without an idempotency key"
+                    }
                     Coverage::MissesBlindWrite => "not checked for a write without a read",
                     Coverage::Untested | Coverage::Tested => "not checked yet",
                 },
@@ -171,7 +181,9 @@ pub fn stake(
     let is_featured = |standing: &&Standing| featured.contains(&standing.invariant);
     let worst = |tone: Tone| {
         let own = money.clone().filter(|(other, _)| *other == tone);
-        let shown = standings.iter().filter(|it| it.status == Status::Violated || is_featured(it));
+        let shown = standings
+            .iter()
+            .filter(|it| it.status == Status::Violated || it.is_suspect() || is_featured(it));
         own.or_else(|| shown.map(Standing::line).find(|(other, _)| *other == tone))
     };
     let total = || money.clone().filter(|_| featured.contains(&Invariant::MoneyConserved));

@@ -17,8 +17,6 @@ mod network;
 mod oracle;
 mod programs;
 mod promises;
-mod ready;
-mod ready_captions;
 mod reasons;
 mod run;
 mod verdicts;

@@ -3,9 +3,11 @@
 use lessons::driver::Driver;
 use lessons::runner::Runner;
 use lessons::script::parse_command;
-use protocol::ids::NodeId;
+use protocol::ids::{Label, NodeId};
+use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind};
 
+use crate::playback::Playback;
 use crate::program::{Call, Program, Response, TTL_MS, Target};
 
 const POLL_MS: u64 = 50;
@@ -33,6 +35,13 @@ pub trait Lab {
     async fn own_events(&self) -> Result<Vec<TraceEvent>, String> {
         let mut log = self.log().await?;
         Ok(log.split_off(log.iter().rposition(|event| event.kind.step().is_some()).unwrap_or(0)))
+    }
+
+    /// The client whose update was lost in the goal's step, if one was.
+    async fn erased_writer(&self) -> Result<Option<Label>, String> {
+        let log = Playback::from_events(Preset::Repaired, self.log().await?);
+        let step = log.steps().last().map_or(0, |span| span.start)..log.len();
+        Ok(log.verdict_on(step).lost_updates().find_map(|update| update.writer.clone()))
     }
 
     /// Runs each line of `commands`, and returns the last response.

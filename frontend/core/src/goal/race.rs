@@ -1,8 +1,10 @@
 //! The learner schedules two clients line by line, so that one erases the other's update.
 
+use protocol::ids::Label;
+
 use super::lab::{Lab, call};
 use super::{Board, Choice, Control};
-use crate::program::{Call, LONG_PAUSE, Line, Program, Response};
+use crate::program::{Call, Line, PAUSE_MS, Program, Response};
 
 pub(super) const A: usize = 0;
 pub(super) const B: usize = 1;
@@ -17,12 +19,21 @@ pub(super) struct Race {
     /// The length of the history when A's lease expired.
     expired_at: Option<usize>,
     is_paused: bool,
+    /// The client whose update has been lost.
+    erased: Option<Label>,
 }
 
 impl Race {
     pub(super) fn new(program: &Program, amounts: [i64; 2], victim: usize) -> Self {
         let calls = [A, B].map(|it| call(program.clone(), NAMES[it], amounts[it]));
-        Self { calls, victim, history: Vec::new(), expired_at: None, is_paused: false }
+        Self {
+            calls,
+            victim,
+            history: Vec::new(),
+            expired_at: None,
+            is_paused: false,
+            erased: None,
+        }
     }
 
     /// When the client's line succeeded.
@@ -35,13 +46,12 @@ impl Race {
             return Some(Board::missed("fenced"));
         }
         let writes = [self.when(A, Line::Write)?, self.when(B, Line::Write)?];
-        let (first, last) = if writes[A] < writes[B] { (A, B) } else { (B, A) };
-        Some(match self.when(last, Line::Read)? < writes[first] {
-            true if first == self.victim => Board::won(),
-            true => Board::missed("other-victim"),
-            false if self.expired_at.is_none() => Board::missed("locked"),
-            false if first == A => Board::missed("a-first"),
-            false => Board::missed("b-first"),
+        Some(match &self.erased {
+            Some(client) if client.as_str() == NAMES[self.victim] => Board::won(),
+            Some(_) => Board::missed("other-victim"),
+            None if self.expired_at.is_none() => Board::missed("locked"),
+            None if writes[A] < writes[B] => Board::missed("a-first"),
+            None => Board::missed("b-first"),
         })
     }
 
@@ -82,13 +92,16 @@ impl Race {
         let Choice::Run(client) = *choice else {
             (self.expired_at, self.is_paused) = (Some(self.history.len()), true);
             lab.run("pause A").await?;
-            return lab.run(LONG_PAUSE).await.map(drop);
+            return lab.run(&format!("wait {PAUSE_MS}ms")).await.map(drop);
         };
         if client == A && std::mem::take(&mut self.is_paused) {
             lab.run("resume A").await?;
         }
         let Some(line) = self.calls[client].line() else { return Ok(()) };
         self.history.push((client, line, lab.run_line(&mut self.calls[client]).await?));
+        if line.updates() {
+            self.erased = lab.erased_writer().await?;
+        }
         // The script ends with a free lock.
         if self.result() == Some(Board::won()) {
             lab.run_line(&mut self.calls[B]).await?;

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use protocol::ids::{FencingToken, Label, NodeId};
 use protocol::invariant::Invariant::{self, *};
-use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use protocol::trace::{MessageId, TraceEvent, TraceKind, sender_of};
 
 use super::Playback;
 
@@ -20,6 +20,8 @@ pub(crate) enum Coverage {
     Tested,
     /// A value was changed without an idempotency key.
     MissesUnkeyed,
+    /// Its client had lost the response to its previous change, so this one may be a duplicate.
+    PossibleRetry,
     /// A client replaced a value without ever reading it.
     MissesBlindWrite,
 }
@@ -36,9 +38,24 @@ pub(super) struct Checks {
     informed: BTreeSet<(NodeId, Label, Label)>,
     /// The lowest and the highest fencing token that each object has seen.
     tokens: BTreeMap<NodeId, (u64, u64)>,
+    /// Each client's latest change to each key without an idempotency key.
+    unkeyed: BTreeMap<(NodeId, Label, Label), UnkeyedChange>,
+    /// The requests whose clients got no response.
+    unanswered: BTreeSet<MessageId>,
+}
+
+#[derive(Clone, Debug)]
+struct UnkeyedChange {
+    request: MessageId,
+    /// What a write stored. Storing it again repeats nothing.
+    value: Option<i64>,
 }
 
 impl Playback {
+    pub(crate) fn has_possible_retry(&self) -> bool {
+        self.checks.suspects().next().is_some()
+    }
+
     pub(crate) fn coverage(&self, invariant: Invariant, events: Range<usize>) -> Coverage {
         let found = self.checks.events.iter().rfind(|((own, _), indexes)| {
             let first = indexes.get(indexes.partition_point(|index| *index < events.start));
@@ -49,6 +66,11 @@ impl Playback {
 }
 
 impl Checks {
+    /// The invariants that a possible retry puts in question.
+    pub(super) fn suspects(&self) -> impl Iterator<Item = Invariant> {
+        self.events.keys().filter(|it| it.1 == Coverage::PossibleRetry).map(|it| it.0)
+    }
+
     pub(super) fn observe(&mut self, index: usize, event: &TraceEvent) {
         let tested = self.tested_by(event).iter().map(|invariant| (*invariant, Coverage::Tested));
         let (update, duplicate) = (self.lost_update(event), self.duplicate(event));
@@ -121,16 +143,31 @@ impl Checks {
         }
     }
 
-    fn duplicate(&self, event: &TraceEvent) -> Option<(Invariant, Coverage)> {
-        let (invariant, key, id) = match &event.kind {
-            TraceKind::WriteApplied { key, write_id, .. } => (OneEffectPerWriteId, key, write_id),
-            TraceKind::OperationApplied { key, op_id, .. } => (OneEffectPerOpId, key, op_id),
+    fn duplicate(&mut self, event: &TraceEvent) -> Option<(Invariant, Coverage)> {
+        use TraceKind::*;
+        let (invariant, key, id, value) = match &event.kind {
+            WriteApplied { key, write_id, value, .. } => {
+                (OneEffectPerWriteId, key, write_id, Some(*value))
+            }
+            OperationApplied { key, op_id, .. } => (OneEffectPerOpId, key, op_id, None),
+            ReplyDropped { .. } | ReplyFailed { .. } => {
+                self.unanswered.extend(event.request.clone());
+                return None;
+            }
             _ => return None,
         };
-        match id {
-            Some(_) => Some((invariant, Coverage::Tested)),
-            None => self.is_written(event, key).then_some((invariant, Coverage::MissesUnkeyed)),
+        if id.is_some() {
+            return Some((invariant, Coverage::Tested));
         }
+        let previous = event.request.clone().and_then(|request| {
+            let place = (event.node.clone(), key.clone(), sender_of(&request)?);
+            self.unkeyed.insert(place, UnkeyedChange { request, value })
+        });
+        let may_repeat = previous.is_some_and(|it| {
+            self.unanswered.contains(&it.request) && (value.is_none() || value != it.value)
+        });
+        let coverage = if may_repeat { Coverage::PossibleRetry } else { Coverage::MissesUnkeyed };
+        self.is_written(event, key).then_some((invariant, coverage))
     }
 
     fn is_written(&self, event: &TraceEvent, key: &Label) -> bool {

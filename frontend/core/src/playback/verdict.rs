@@ -20,6 +20,7 @@ pub(crate) use evidence::fenced_by;
 pub(super) use finding::Findings;
 pub(crate) use finding::{Damage, Finding, transaction_of};
 pub(super) use ledger::Ledgers;
+use ledger::Update;
 pub use ledger::WriteEffect;
 pub use promise::Promise;
 pub(crate) use retries::is_unkeyed;
@@ -47,6 +48,18 @@ impl<'a> Verdict<'a> {
 
     pub fn earlier(&self) -> impl Iterator<Item = &'a Finding> {
         self.all.iter().filter(|finding| self.is_earlier(finding))
+    }
+
+    /// The updates that these events erased, oldest first.
+    pub(crate) fn lost_updates(&self) -> impl Iterator<Item = &'a Update> {
+        let lost = self.findings().filter(|finding| finding.invariant == Invariant::NoLostUpdate);
+        lost.filter_map(Finding::write).flat_map(|write| &write.lost)
+    }
+
+    /// Whether these events applied an update for the second time.
+    pub(crate) fn has_duplicate(&self) -> bool {
+        use Invariant::*;
+        self.findings().any(|it| matches!(it.invariant, OneEffectPerWriteId | OneEffectPerOpId))
     }
 
     /// The most concrete damage, and the latest of several.

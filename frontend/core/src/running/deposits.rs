@@ -1,12 +1,15 @@
-//! Two clients that keep depositing into one balance. They alternate line by line.
+//! Two clients that keep updating one balance. They alternate line by line.
 //!
 //! Invariant: a run is called harmless only at rest, when no client has a read that it could still
 //! write from.
 
+mod damage;
+mod lock;
 mod report;
 mod scene;
 mod schedule;
 pub(super) mod search;
+mod story;
 
 use lessons::client::Outcome;
 use protocol::ids::ObjectKind;
@@ -14,14 +17,15 @@ use protocol::trace::TraceKind;
 
 use super::conditions::Conditions;
 use super::moves::{Cue, object};
-use super::player::Plan;
 use super::system::{Effect, Model, Repeat};
-use super::{Actor, Design, Gap, Guard, Move};
+use super::{Actor, Design, Gap, Guard, Move, Settings};
 use crate::playback::Code;
-use crate::program::{Call, LONG_PAUSE, Line, Program, RENEWAL_MS, Response, TTL_MS, Target};
+use crate::program::{Call, Line, Program, Response, Target};
+use damage::Damage;
+use lock::Lock;
+use story::Story;
 
 const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
-pub(super) const AMOUNTS: [i64; 2] = [5, 20];
 
 #[derive(Clone, Debug)]
 pub(super) struct Deposits {
@@ -30,14 +34,13 @@ pub(super) struct Deposits {
     clients: [Client; 2],
     conditions: Conditions,
     balance: i64,
-    /// The lock's holder, according to the lock service.
-    holder: Option<Actor>,
-    /// What is left of the holder's TTL.
-    left_ms: u64,
+    settings: Settings,
+    lock: Lock,
+    /// Whether the lock service has ever lost its storage, after which fencing tokens repeat.
+    has_restarted_counter: bool,
     /// The client that runs next if both can.
     turn: Actor,
-    /// The lines that have run since the lock was granted or renewed.
-    n_unrenewed: usize,
+    has_ended_round: bool,
     story: Story,
     pub(super) verdict: Option<Verdict>,
 }
@@ -46,8 +49,6 @@ pub(super) struct Deposits {
 struct Client {
     call: Call,
     n_finished: usize,
-    /// Whether the ledger has applied this call's deposit.
-    has_landed: bool,
     /// Whether a fault has affected this call.
     is_disturbed: bool,
     /// Stands for a backoff: the client does not retry while that would fail again.
@@ -60,41 +61,16 @@ enum Obstacle {
     Unavailable,
 }
 
-/// What has happened since the system was last at rest.
-#[derive(Clone, Debug, Default)]
-struct Story {
-    opening_balance: i64,
-    cues: Vec<Cue>,
-    /// Each fault, with its gap if it is a pause.
-    faults: Vec<Option<Gap>>,
-    /// The client whose lock expired although it was not paused, as when it waits for a crashed ledger.
-    lapse: Option<Actor>,
-    /// The client whose lock last expired.
-    expired: Option<Actor>,
-    /// Whether the run has stopped to say that one client has overtaken the other.
-    has_prompted: bool,
-}
-
 /// Why the run stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Damage(Damage),
     Blocked(Actor, Safeguard),
-    /// The other client has finished a deposit while this one was paused or partitioned.
+    /// The other client has finished a call while this one was paused or partitioned.
     Overtaken(Actor),
     /// Neither client can run until a fault ends.
     Stalled,
     Survived,
-}
-
-/// A client's write that erased `lost` dollars, or repeated its own deposit, or both.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Damage {
-    client: Actor,
-    lost: i64,
-    is_repeat: bool,
-    /// Whether the client held the lock as it wrote.
-    had_lock: bool,
 }
 
 /// What kept a request from taking effect.
@@ -106,16 +82,32 @@ pub(super) enum Safeguard {
     Key,
 }
 
+impl Safeguard {
+    fn of(event: &TraceKind, line: Line) -> Option<Self> {
+        use TraceKind::*;
+        Some(match event {
+            WriteRefused { .. } if Code::of(event) == Code::Changed => Self::Version,
+            WriteRefused { presented, high_water_mark, .. }
+            | ClaimRefused { presented, high_water_mark, .. } => {
+                Self::Fence { line, token: presented.get(), highest: high_water_mark.get() }
+            }
+            RenewalRefused { .. } => Self::LockCheck,
+            WriteRepeated { .. } | OperationRepeated { .. } => Self::Key,
+            _ => return None,
+        })
+    }
+}
+
 impl Client {
-    fn new(program: &Program, actor: Actor, n_finished: usize) -> Self {
+    fn new(program: &Program, settings: Settings, actor: Actor, n_finished: usize) -> Self {
         let target = match program.position(Line::Acquire) {
             Some(_) => Target::new(object(ObjectKind::Resource, "ledger"), "balance")
-                .with_lock(object(ObjectKind::Lease, "lock"), TTL_MS),
+                .with_lock(object(ObjectKind::Lease, "lock"), settings.ttl_ms()),
             None => Target::new(object(ObjectKind::Shard, "ledger"), "balance"),
         };
         let key = format!("{}{}", actor.id().to_lowercase(), n_finished + 1);
-        let call = Call::new(program.clone(), target, actor.id(), AMOUNTS[actor.index()], &key);
-        Self { call, n_finished, has_landed: false, is_disturbed: false, obstacle: None }
+        let call = Call::new(program.clone(), target, actor.id(), settings.amount(actor), &key);
+        Self { call, n_finished, is_disturbed: false, obstacle: None }
     }
 
     fn line(&self) -> Line {
@@ -128,18 +120,19 @@ impl Client {
 }
 
 impl Deposits {
-    pub(super) fn new(guard: Guard, has_keys: bool, balance: i64) -> Self {
+    pub(super) fn new(guard: Guard, has_keys: bool, settings: Settings, balance: i64) -> Self {
         let program = guard.program(has_keys);
         Self {
             guard,
-            clients: CLIENTS.map(|actor| Client::new(&program, actor, 0)),
+            clients: CLIENTS.map(|actor| Client::new(&program, settings, actor, 0)),
             program,
             conditions: Conditions::default(),
             balance,
-            holder: None,
-            left_ms: 0,
+            settings,
+            lock: Lock::default(),
+            has_restarted_counter: false,
             turn: Actor::A,
-            n_unrenewed: 0,
+            has_ended_round: false,
             story: Story { opening_balance: balance, ..Story::default() },
             verdict: None,
         }
@@ -175,9 +168,11 @@ impl Deposits {
     fn run_line(&mut self, actor: Actor, effect: Effect<'_>) -> Option<Verdict> {
         let line = self.client(actor).line();
         self.story.cues.push(Cue::Line(actor, line));
-        (self.turn, self.n_unrenewed) = (actor.peer(), self.n_unrenewed + 1);
+        self.turn = actor.peer();
+        self.lock.n_unrenewed += 1;
         let verdicts = effect.events.iter().map(|event| self.observe(actor, line, &event.kind));
-        let verdict = verdicts.fold(None, Option::or);
+        let verdict =
+            verdicts.fold(None, Option::or).or(Damage::of(actor, effect).map(Verdict::Damage));
 
         let (client, outcome) = (&mut self.clients[actor.index()], effect.outcome?);
         let response = Response::from(outcome);
@@ -198,7 +193,8 @@ impl Deposits {
         if client.call.line().is_some() {
             return verdict;
         }
-        *client = Client::new(&self.program, actor, client.n_finished + 1);
+        *client = Client::new(&self.program, self.settings, actor, client.n_finished + 1);
+        self.has_ended_round = self.clients.iter().map(|it| it.n_finished).sum::<usize>() % 2 == 0;
         let is_news = !self.conditions.is_reachable(actor.peer())
             && !std::mem::replace(&mut self.story.has_prompted, true);
         verdict.or(is_news.then_some(Verdict::Overtaken(actor.peer())))
@@ -207,65 +203,83 @@ impl Deposits {
     /// Takes one event of a line. The log also shows what a lost response would have said.
     fn observe(&mut self, actor: Actor, line: Line, event: &TraceKind) -> Option<Verdict> {
         use TraceKind::*;
-        let blocked = |safeguard| Some(Verdict::Blocked(actor, safeguard));
-        match event {
-            LeaseGranted { ttl_ms, .. } => {
-                (self.holder, self.left_ms, self.n_unrenewed) = (Some(actor), *ttl_ms, 0);
-                None
-            }
-            LeaseReleased { .. } => {
-                self.holder = None;
-                None
-            }
-            WriteApplied { value, .. } => self.land(actor, *value),
-            OperationApplied { .. } => self.land(actor, self.balance + AMOUNTS[actor.index()]),
-            WriteRefused { .. } if Code::of(event) == Code::Changed => blocked(Safeguard::Version),
-            WriteRefused { presented, high_water_mark, .. }
-            | ClaimRefused { presented, high_water_mark, .. } => {
-                let (token, highest) = (presented.get(), high_water_mark.get());
-                blocked(Safeguard::Fence { line, token, highest })
-            }
-            RenewalRefused { .. } => blocked(Safeguard::LockCheck),
-            WriteRepeated { .. } | OperationRepeated { .. } => blocked(Safeguard::Key),
-            _ => None,
-        }
-    }
 
-    /// The ledger has stored `balance` for this client. The first damage ends a run, so the old
-    /// balance is correct.
-    fn land(&mut self, client: Actor, balance: i64) -> Option<Verdict> {
-        let lost = self.balance + AMOUNTS[client.index()] - balance;
-        let is_repeat = std::mem::replace(&mut self.clients[client.index()].has_landed, true);
-        self.balance = balance;
-        let damage = Damage { client, lost, is_repeat, had_lock: self.holder == Some(client) };
-        (lost != 0 || is_repeat).then_some(Verdict::Damage(damage))
+        match event {
+            LeaseGranted { ttl_ms, .. } => self.lock = Lock::granted(actor, *ttl_ms),
+            LeaseRenewed { .. } => self.lock.left_ms = self.settings.ttl_ms(),
+            LeaseReleased { .. } => {
+                if self.lock.holder != Some(actor) {
+                    self.story.false_owner = Some(actor);
+                }
+                self.lock = Lock::default();
+            }
+            WriteApplied { value, .. } => self.balance = *value,
+            OperationApplied { .. } => self.balance += self.settings.amount(actor),
+            _ => return Some(Verdict::Blocked(actor, Safeguard::of(event, line)?)),
+        }
+
+        None
     }
 
     /// Whether the client's watchdog fires again before its lock expires.
     fn has_timer_ahead(&self, actor: Actor) -> bool {
-        self.holder == Some(actor) && self.allows(Move::Renew(actor)) && self.left_ms > RENEWAL_MS
+        self.lock.holder == Some(actor)
+            && self.allows(Move::Renew(actor))
+            && self.lock.left_ms > self.lock.timer_ms
+    }
+
+    /// The move in which the holder's pause lasts its time, unless it already has.
+    fn elapse(&self) -> Option<Move> {
+        self.lock.holder.filter(|it| self.conditions.is_halted(*it) && !self.lock.is_pause_over)?;
+        Some(if self.settings.pause_ms() < self.lock.left_ms { Move::Wait } else { Move::Expire })
     }
 
     fn renew(&mut self, actor: Actor, effect: Effect<'_>) {
-        self.n_unrenewed = 0;
         if effect.outcome.map(Response::from) == Some(Response::Accepted) {
-            self.left_ms = TTL_MS;
+            self.lock.left_ms = self.settings.ttl_ms();
         } else if self.has_timer_ahead(actor) {
-            self.left_ms -= RENEWAL_MS;
+            self.lock.spend(self.lock.timer_ms);
         }
+        self.lock.set_timer(self.settings.ttl_ms());
+    }
+
+    fn wait(&mut self) {
+        self.lock.spend(self.settings.pause_ms());
+        self.lock.is_pause_over = true;
+        self.story.cues.push(Cue::Elapse);
+        self.disturb_both();
     }
 
     fn expire(&mut self) {
-        let Some(holder) = self.holder.take().filter(|_| !self.is_damaged()) else { return };
-        let is_lapse = self.is_working(holder);
+        let Some(holder) = self.lock.holder.filter(|_| !self.is_damaged()) else { return };
+        let (is_lapse, is_pause) = (self.is_working(holder), self.elapse() == Some(Move::Expire));
+        self.lose_lock(Move::Expire);
         self.story.expired = Some(holder);
         if is_lapse {
             // Only a pause can repeat this in a replay.
             self.story.lapse = Some(holder);
             self.note_fault(Move::Halt(holder));
         }
-        self.story.cues.push(Cue::Move(Move::Expire));
+        self.story.cues.push(if is_pause { Cue::Elapse } else { Cue::Move(Move::Expire) });
         self.story.cues.extend(is_lapse.then_some(Cue::Move(Move::Recover(holder))));
+    }
+
+    fn lose_storage(&mut self) {
+        self.lose_lock(Move::LoseStorage);
+        self.has_restarted_counter = true;
+        self.note_fault(Move::LoseStorage);
+        self.disturb_both();
+    }
+
+    fn lose_lock(&mut self, cause: Move) {
+        if let Some(holder) = std::mem::take(&mut self.lock).holder {
+            self.story.was_forgotten[holder.index()] = cause == Move::LoseStorage;
+        }
+    }
+
+    /// Delays the verdict until each client has finished a call.
+    fn disturb_both(&mut self) {
+        self.clients.iter_mut().for_each(|client| client.is_disturbed = true);
     }
 
     fn note_fault(&mut self, fault: Move) {
@@ -280,6 +294,10 @@ impl Deposits {
     }
 
     fn repair(&mut self, repair: Move, actor: Actor) {
+        if self.lock.holder.map(Move::Recover) == Some(repair) {
+            self.lock.is_pause_over = false;
+            self.story.early_resumes.push((self.story.cues.len(), actor));
+        }
         self.story.cues.push(Cue::Move(repair));
         if actor.is_client() {
             self.turn = actor;
@@ -302,7 +320,10 @@ impl Model for Deposits {
             Move::Renew(actor) => {
                 self.allows(Move::Run(actor)) && self.client(actor).call.renewal().is_some()
             }
-            Move::Expire => self.holder.is_some() && is_up(Actor::Lock),
+            Move::Expire => self.lock.holder.is_some() && is_up(Actor::Lock),
+            Move::Wait => self.elapse() == Some(next) && is_up(Actor::Lock),
+            // A design without a lock service is spared, and a replay has to show that.
+            Move::LoseStorage => is_up(Actor::Lock),
             Move::Halt(actor) | Move::Recover(actor) => {
                 actor.is_client() || self.services().contains(&actor)
             }
@@ -338,11 +359,14 @@ impl Model for Deposits {
                 fault.into_iter().chain(client.call.request()).collect()
             }
             Move::Renew(actor) => {
-                let wait = self.has_timer_ahead(actor).then(|| format!("wait {RENEWAL_MS}ms"));
+                let timer_ms = self.lock.timer_ms;
+                let wait = (self.has_timer_ahead(actor) && timer_ms > 0)
+                    .then(|| format!("wait {timer_ms}ms"));
                 wait.into_iter().chain(self.client(actor).call.renewal()).collect()
             }
-            Move::Expire if self.holder.is_some_and(|it| self.conditions.is_halted(it)) => {
-                vec![LONG_PAUSE.to_owned()]
+            _ if self.elapse() == Some(next) => vec![format!("wait {}s", self.settings.pause_s)],
+            Move::LoseStorage if self.design().has_lock() => {
+                vec!["crash lock and lose storage".to_owned(), "restart lock".to_owned()]
             }
             Move::Expire => vec!["wait until lock expires".to_owned()],
             Move::Halt(actor) if actor.is_client() => vec![format!("pause {actor}")],
@@ -365,12 +389,15 @@ impl Model for Deposits {
             self.story = Story { opening_balance, ..Story::default() };
         }
         self.conditions.apply(done);
+        self.has_ended_round = false;
         // In a saved record, the lock can expire after the verdict.
         let mut verdict = self.verdict.filter(|it| done == Move::Expire && *it != Verdict::Stalled);
         match done {
             Move::Run(actor) => verdict = self.run_line(actor, effect),
             Move::Renew(actor) => self.renew(actor, effect),
             Move::Expire => self.expire(),
+            Move::Wait => self.wait(),
+            Move::LoseStorage => self.lose_storage(),
             Move::Recover(actor) | Move::Heal(actor) => self.repair(done, actor),
             fault => self.note_fault(fault),
         }
@@ -391,13 +418,12 @@ impl Model for Deposits {
 
     fn balance_at_rest(&self) -> Option<i64> {
         let is_at_rest = self.conditions.is_clear()
-            && self.holder.is_none()
+            && self.lock.holder.is_none()
             && self.clients.iter().all(Client::is_at_rest);
         is_at_rest.then_some(self.balance)
     }
 
-    fn story(&self) -> Plan {
-        let plan = Plan::new(self.design(), self.story.cues.clone());
-        Plan { balance: self.story.opening_balance, ..plan }
+    fn has_ended_round(&self) -> bool {
+        self.has_ended_round
     }
 }

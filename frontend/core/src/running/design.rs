@@ -11,13 +11,13 @@ use crate::program::{Line, Program};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Design {
-    /// Two clients keep depositing into one balance.
+    /// Two clients keep updating one balance.
     Deposits { guard: Guard, has_keys: bool },
     /// Two accounts keep paying each other by two-phase commit.
     Transfers,
 }
 
-/// What is meant to keep two deposits apart. Shared links contain the names.
+/// What is meant to keep two updates apart. Shared links contain the names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Guard {
@@ -62,9 +62,14 @@ impl Guard {
                  A apply ledger balance={balance}"
             );
         }
-        let fence = if self == Self::Fencing { "rules ledger guard=claimed" } else { "" };
+        // A fencing token comes from a counter that restarts after a storage loss, like Redis's `INCR`.
+        // Otherwise it only identifies the owner, and like a Redis lock's random value it never repeats.
+        let (counter, fence) = match self {
+            Self::Fencing => ("notice_lost_storage=off", "rules ledger guard=claimed"),
+            _ => ("", ""),
+        };
         format!(
-            "lease lock\nresource ledger\nrules lock repaired\n\
+            "lease lock\nresource ledger\nrules lock repaired {counter}\n\
              rules ledger repaired guard=none fence_reads=off\n\
              A write ledger balance={balance} token=none\n{fence}"
         )
@@ -82,6 +87,10 @@ impl Design {
     /// The same system without any fix.
     pub fn unfixed(self) -> Self {
         if self == Self::Transfers { self } else { Self::LOCK }
+    }
+
+    pub fn has_lock(self) -> bool {
+        matches!(self, Self::Deposits { guard, .. } if guard != Guard::OneObject)
     }
 
     /// Its name in a record.

@@ -89,6 +89,10 @@ pub enum Move {
     Renew(Actor),
     /// The lock's TTL elapses.
     Expire,
+    /// The holder's pause elapses, and is too short for its lock to expire.
+    Wait,
+    /// The lock service restarts without its lock and its token counter.
+    LoseStorage,
     /// The coordinator stops waiting for votes.
     TimeOut,
     /// Pauses a client, or crashes a Durable Object.
@@ -113,13 +117,15 @@ impl Move {
         use Move::*;
         let kinds = [Run, Renew, Halt, Recover, LoseResponse, Partition, Heal, Spend, GiveUp];
         let of_actors = kinds.into_iter().flat_map(|kind| Actor::iter().map(kind));
-        of_actors.chain([Expire, TimeOut, CrashUndecided])
+        of_actors.chain([Expire, Wait, LoseStorage, TimeOut, CrashUndecided])
     }
 
     /// Its name in a record. Shared links contain it.
     pub(super) fn id(self) -> String {
         let (prefix, name) = match self {
             Self::Expire => ("", "expire"),
+            Self::Wait => ("", "wait"),
+            Self::LoseStorage => ("", "wipe"),
             Self::TimeOut => ("", "timeout"),
             Self::CrashUndecided => ("", "undecided"),
             Self::Run(actor) => ("", actor.id()),
@@ -135,6 +141,7 @@ impl Move {
         format!("{prefix}{name}")
     }
 
+    /// Whether it begins a fault that stays in effect.
     pub(super) fn is_fault(self) -> bool {
         use Move::*;
         matches!(self, Halt(_) | CrashUndecided | LoseResponse(_) | Partition(_))
@@ -155,4 +162,10 @@ pub(super) enum Cue {
     /// The client runs this line, if its program has it.
     Line(Actor, Line),
     Move(Move),
+    /// The holder's pause elapses, whether or not its lock then expires.
+    Elapse,
+    /// If this paused client has lost its lock, the other one finishes a call.
+    Overtake(Actor),
+    /// The system runs to a result, and ends its faults when it has nothing else to show.
+    Finish,
 }

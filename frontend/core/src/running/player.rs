@@ -4,9 +4,14 @@
 
 use std::collections::VecDeque;
 
+use lessons::sim_driver::SimDriver;
+
 use super::moves::Cue;
-use super::system::Repeat;
-use super::{Design, Gap, Move, Record, System};
+use super::system::{Repeat, State};
+use super::{Design, Gap, Move, Record, Run, Settings, System};
+
+/// How many whole rounds a run continues after the last press.
+const UNATTENDED_ROUNDS: usize = 2;
 
 /// What a control does.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +30,7 @@ pub enum Press {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
     pub(super) design: Design,
+    pub(super) settings: Settings,
     pub(super) balance: i64,
     pub(super) cues: Vec<Cue>,
     /// The damage that the design is meant to fix.
@@ -33,11 +39,12 @@ pub struct Plan {
 
 impl Plan {
     pub(super) fn new(design: Design, cues: Vec<Cue>) -> Self {
-        Self { design, balance: Record::new(design).balance, cues, before: None }
+        let Record { settings, balance, .. } = Record::new(design);
+        Self { design, settings, balance, cues, before: None }
     }
 
     fn start(&self) -> Record {
-        Record { balance: self.balance, ..Record::new(self.design) }
+        Record { settings: self.settings, balance: self.balance, ..Record::new(self.design) }
     }
 }
 
@@ -46,7 +53,7 @@ enum Motion {
     /// The run has not begun, or has stopped at a verdict. Any press lets it go on.
     #[default]
     Waiting,
-    /// Like `Waiting`, because the learner has been away.
+    /// Like `Waiting`, because the learner has left the run alone.
     Unattended,
     Running,
     Stepping,
@@ -65,6 +72,9 @@ pub struct Player {
     /// The move that repeats the first cue. The cue stays until it is done, in case the lab fails.
     repeating: Option<Move>,
     before: Option<String>,
+    n_rounds_left: usize,
+    /// The plan behind the simulated run that a slider has put on screen.
+    preview: Option<Plan>,
 }
 
 impl Player {
@@ -90,6 +100,11 @@ impl Player {
         !self.cues.is_empty()
     }
 
+    /// Whether Run or Step would repeat the simulated run on screen.
+    pub fn is_previewing(&self) -> bool {
+        self.preview.is_some()
+    }
+
     /// Whether a press has yet to take effect.
     pub fn is_pending(&self, press: &Press) -> bool {
         match press {
@@ -106,10 +121,19 @@ impl Player {
 
     /// Returns the start of a new run, if the press needs one.
     pub fn press(&mut self, press: Press, system: &System) -> Option<Record> {
+        if let (Some(plan), Press::Run | Press::Step) = (self.preview.take(), &press) {
+            let start = self.press(Press::Replay(plan), system);
+            if press == Press::Step {
+                self.motion = Motion::Stepping;
+            }
+            return start;
+        }
         let start = self.new_run(&press, system);
         if start.is_some() {
             *self = Self::default();
         }
+        self.n_rounds_left =
+            UNATTENDED_ROUNDS + usize::from(start.is_none() && system.is_mid_round());
         let is_pending = self.is_pending(&press);
         match press {
             Press::Run => self.motion = Motion::Running,
@@ -141,13 +165,20 @@ impl Player {
         start
     }
 
-    /// Prepares to get a run back to where it was, and returns its start in a new lab.
-    pub fn retry(&mut self, system: &System) -> Record {
-        let story = system.model().story();
-        let pressed = self.pressed.drain(..).map(Cue::Move);
-        self.cues = story.cues.iter().copied().chain(self.cues.drain(..)).chain(pressed).collect();
-        (self.repeating, self.motion) = (None, Motion::Running);
-        story.start()
+    /// Simulates the faults of `system` with other durations. `None` if it has no durations.
+    pub fn preview(&mut self, settings: Settings, system: &System) -> Option<Run<SimDriver>> {
+        let State::Deposits(deposits) = &system.state else { return None };
+        // Every position of a slider repeats the same run, so dragging back restores its result.
+        let plan =
+            Plan { settings, ..self.preview.take().unwrap_or_else(|| deposits.timed_story()) };
+        let start = self.press(Press::Replay(plan.clone()), system)?;
+        let mut run = Run::simulate(&start).expect("a record without moves");
+        while let Some(next) = self.next(run.system()) {
+            run.advance(next);
+            self.finish(next, run.system());
+        }
+        *self = Self { preview: Some(plan), ..Self::default() };
+        Some(run)
     }
 
     pub fn stop(&mut self) {
@@ -201,17 +232,22 @@ impl Player {
             self.cues.clear();
         }
         let is_last = !self.is_replaying() && self.pressed.is_empty();
+        if is_last && model.has_ended_round() {
+            self.n_rounds_left = self.n_rounds_left.saturating_sub(1);
+        }
         if system.is_over() {
             *self = Self { before: self.before.take(), ..Self::default() };
         } else if self.motion == Motion::Stepping {
             self.motion = Motion::Stopped;
         } else if self.is_running() && is_last && model.has_verdict() {
             self.motion = Motion::Waiting;
+        } else if self.n_rounds_left == 0 && !system.is_mid_round() {
+            self.leave();
         }
     }
 
     fn new_run(&self, press: &Press, system: &System) -> Option<Record> {
-        let (model, start) = (system.model(), Record::new(system.record.design));
+        let (model, start) = (system.model(), system.record.restarted());
         match press {
             Press::Replay(plan) => Some(plan.start()),
             Press::Stop => None,

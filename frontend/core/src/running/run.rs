@@ -13,7 +13,7 @@ use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
 use super::record::OPENING_BALANCE;
 use super::system::Effect;
-use super::{Design, Move, Record, System, deposits, transfers};
+use super::{Design, Move, Record, System, transfers};
 use crate::playback::Playback;
 
 /// A system in a live or simulated lab. After an error, the lab's state is unknown.
@@ -23,8 +23,8 @@ pub struct Run<D> {
     driver: Rc<D>,
     /// The commands so far, and their assertions.
     lines: Vec<String>,
-    /// The last event that the system has seen.
-    seq: u64,
+    /// The events that the system has seen.
+    log: Playback,
     /// The requests and messages that belong to this run.
     sent: BTreeSet<MessageId>,
 }
@@ -36,8 +36,14 @@ impl<D: Driver + 'static> Run<D> {
             Runner::timed(record.design.script(record.balance), "", Rc::clone(&driver));
         runner.run_step().await.map_err(|error| error.problem)?;
         let system = System::at_start_of(record);
-        let mut run =
-            Self { system, runner, driver, lines: Vec::new(), seq: 0, sent: BTreeSet::new() };
+        let mut run = Self {
+            system,
+            runner,
+            driver,
+            lines: Vec::new(),
+            log: record.design.playback(),
+            sent: BTreeSet::new(),
+        };
         run.read_log().await?;
         for next in &record.moves {
             run.perform(*next).await?;
@@ -51,7 +57,7 @@ impl<D: Driver + 'static> Run<D> {
 
     /// Whether the lab's `log` has events that the system has not seen.
     pub fn is_behind(&self, log: &Playback) -> bool {
-        log.events().next_back().is_some_and(|last| last.seq > self.seq)
+        log.len() > self.log.len()
     }
 
     /// Reads what has happened without a move.
@@ -80,9 +86,11 @@ impl<D: Driver + 'static> Run<D> {
             outcome = self.execute(command).await?;
         }
         let events = self.read_log().await?;
-        let effect = Effect { outcome: outcome.as_ref(), events: &events };
+        let verdict = self.log.verdict_on(self.log.len() - events.len()..self.log.len());
+        let effect = Effect { outcome: outcome.as_ref(), events: &events, verdict: &verdict };
         if let Some(command) = self.system.apply(next, effect) {
             self.execute(command).await?;
+            self.read_log().await?;
         }
         Ok(())
     }
@@ -108,9 +116,10 @@ impl<D: Driver + 'static> Run<D> {
     }
 
     async fn read_log(&mut self) -> Result<Vec<TraceEvent>, String> {
-        let events = self.driver.log_after(self.seq).await?;
+        let seq = self.log.events().next_back().map_or(0, |last| last.seq);
+        let events = self.driver.log_after(seq).await?;
         for event in &events {
-            self.seq = event.seq;
+            self.log.push(event.clone());
             let Some(id) = &event.request else { continue };
             if let TraceKind::RequestSent { .. } | TraceKind::MessageSent { .. } = event.kind {
                 self.sent.insert(id.clone());
@@ -128,12 +137,12 @@ impl Run<SimDriver> {
     }
 
     /// A round without faults, which ends with the balances that a new run opens with.
-    pub fn healthy_round(design: Design) -> Self {
-        let gain = match design {
-            Design::Deposits { .. } => deposits::AMOUNTS.iter().sum(),
+    pub fn healthy_round(record: &Record) -> Self {
+        let gain = match record.design {
+            Design::Deposits { .. } => record.settings.amounts.iter().sum(),
             Design::Transfers => transfers::AMOUNT,
         };
-        let start = Record { balance: OPENING_BALANCE - gain, ..Record::new(design) };
+        let start = Record { balance: OPENING_BALANCE - gain, ..record.restarted() };
         let mut run = Self::simulate(&start).expect("a record without moves");
         while run.system.model().balance_at_rest() != Some(OPENING_BALANCE) {
             run.advance(run.system.model().next().expect("a healthy system keeps running"));
@@ -147,8 +156,6 @@ impl Run<SimDriver> {
     }
 
     pub fn playback(&self) -> Playback {
-        let mut log = self.system.record.design.playback();
-        self.driver.world().log().iter().for_each(|event| log.push(event.clone()));
-        log
+        self.log.clone()
     }
 }

@@ -13,7 +13,7 @@ pub const VOTE_TIMEOUT_S: u64 = protocol::transaction::VOTE_WITHIN_MS / 1_000;
 pub struct Scene {
     pub design: Design,
     pub dare: &'static str,
-    pub description: &'static str,
+    pub description: String,
     pub listing: Listing,
     /// Each actor that is at a line, with the line's index.
     pub markers: Vec<(Actor, usize)>,
@@ -127,6 +127,7 @@ impl Control {
             Move::Partition(actor) => format!("Partition {actor}"),
             Move::Heal(actor) => format!("Heal {actor}'s partition"),
             Move::GiveUp(actor) => format!("Let {actor} give up"),
+            Move::LoseStorage => "Lose the lock service's storage".to_owned(),
             other => capitalize(&other.id()),
         };
         Self::new(label, Press::Make(fault))
@@ -180,7 +181,8 @@ impl System {
         let is_halted = self.model().conditions().is_halted(actor);
         let main = if is_halted { Move::Recover(actor) } else { Move::Halt(actor) };
         let more = [Move::LoseResponse, Move::Partition, Move::Heal, Move::GiveUp];
-        let more = self.controls(more.map(|fault| fault(actor)));
+        let loss = (actor == Actor::Lock).then_some(Move::LoseStorage);
+        let more = self.controls(more.map(|fault| fault(actor)).into_iter().chain(loss));
         Card { actor, verb: verb(main), main: Control::of(main), more }
     }
 

@@ -7,10 +7,13 @@ use protocol::trace::TraceEvent;
 use super::conditions::Conditions;
 use super::deposits::Deposits;
 use super::moves::Cue;
-use super::player::Plan;
 use super::record::MOVES_MAX;
 use super::transfers::Transfers;
 use super::{Design, Gap, Move, Record};
+use crate::playback::verdict::Verdict;
+
+/// A new lab repeats a run of at most this many moves whole. A longer one could fill that lab too.
+const REPLAYED_MAX: usize = 30;
 
 /// A system after the moves in its record.
 #[derive(Clone, Debug)]
@@ -19,6 +22,8 @@ pub struct System {
     pub(super) state: State,
     /// Whether a request that no move sent has changed the lab.
     pub(super) has_diverged: bool,
+    /// The part of the record since a round last ended at rest.
+    tail: Record,
 }
 
 #[derive(Clone, Debug)]
@@ -33,6 +38,8 @@ pub(super) struct Effect<'a> {
     /// The response to its last request.
     pub outcome: Option<&'a Outcome>,
     pub events: &'a [TraceEvent],
+    /// The damage that those events did.
+    pub verdict: &'a Verdict<'a>,
 }
 
 /// How a system repeats a cue.
@@ -66,21 +73,22 @@ pub(super) trait Model {
     fn is_damaged(&self) -> bool;
     /// The balance, if nothing is in progress and no fault is in effect.
     fn balance_at_rest(&self) -> Option<i64>;
-    /// Repeats what has happened since the system was last at rest.
-    fn story(&self) -> Plan;
+    /// Whether the latest move has finished a transfer, or every second update.
+    fn has_ended_round(&self) -> bool;
 }
 
 impl System {
     /// The state before the first move of `record`.
     pub fn at_start_of(record: &Record) -> Self {
-        let &Record { design, balance, .. } = record;
+        let &Record { design, settings, balance, .. } = record;
         let state = match design {
             Design::Deposits { guard, has_keys } => {
-                State::Deposits(Box::new(Deposits::new(guard, has_keys, balance)))
+                State::Deposits(Box::new(Deposits::new(guard, has_keys, settings, balance)))
             }
             Design::Transfers => State::Transfers(Box::new(Transfers::new(balance))),
         };
-        Self { record: Record { design, balance, moves: Vec::new() }, state, has_diverged: false }
+        let record = Record { balance, ..record.restarted() };
+        Self { tail: record.clone(), record, state, has_diverged: false }
     }
 
     pub(super) fn model(&self) -> &dyn Model {
@@ -90,13 +98,12 @@ impl System {
         }
     }
 
-    /// A saved record can have an expiry before and after its last move, so two places stay free.
     pub(super) fn is_full(&self) -> bool {
-        self.record.moves.len() + 2 >= MOVES_MAX
+        self.record.moves.len() >= MOVES_MAX
     }
 
-    /// Whether a deposit or a transfer is in progress, with no fault to keep it from finishing.
-    pub fn is_mid_round(&self) -> bool {
+    /// Whether an update or a transfer is in progress, with no fault to keep it from finishing.
+    pub(super) fn is_mid_round(&self) -> bool {
         self.model().conditions().is_clear() && self.model().balance_at_rest().is_none()
     }
 
@@ -113,6 +120,12 @@ impl System {
     }
 
     pub(super) fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String> {
+        if self.model().has_ended_round()
+            && let Some(balance) = self.model().balance_at_rest()
+        {
+            self.tail = Record { balance, ..self.record.restarted() };
+        }
+        self.tail.moves.push(done);
         self.record.moves.push(done);
         match &mut self.state {
             State::Deposits(deposits) => deposits.apply(done, effect),
@@ -120,9 +133,11 @@ impl System {
         }
     }
 
-    /// The record from which another lab can continue. It is empty if the system is at rest.
+    /// The record from which another lab can continue.
     pub fn continuation(&self) -> Record {
-        let fresh = |balance| Record { balance, ..Record::new(self.record.design) };
-        self.model().balance_at_rest().map_or_else(|| self.record.clone(), fresh)
+        let moves = &self.record.moves;
+        // What a restarted counter does depends on every token before it.
+        let is_whole = moves.len() <= REPLAYED_MAX || moves.contains(&Move::LoseStorage);
+        if is_whole { &self.record } else { &self.tail }.clone()
     }
 }

@@ -2,6 +2,8 @@
 
 mod oracle;
 mod records;
+mod sliders;
+mod storage_loss;
 mod stories;
 mod walks;
 
@@ -12,7 +14,7 @@ use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 
 use super::scene::{Control, Report};
-use super::{Design, Player, Press, Record, Run};
+use super::{Design, Player, Press, Record, Run, Settings};
 use crate::test_logs::START_MS;
 
 /// What the page does, on a virtual clock.
@@ -37,6 +39,24 @@ impl Page {
         if let Some(record) = self.player.press(press, self.run.system()) {
             *self = Self::start(&record, self.player.clone());
         }
+    }
+
+    /// Moves the sliders, if the system has any.
+    fn drag(&mut self, ttl_s: u64, pause_s: u64) -> &mut Self {
+        let system = self.run.system();
+        let settings = Settings { ttl_s, pause_s, ..system.record.settings };
+        if system.record.design.has_lock() {
+            let run = self.player.preview(settings, system).unwrap();
+            assert!(
+                run.system().model().has_verdict(),
+                "{} after {}",
+                run.system().record,
+                system.record
+            );
+            *self = Self::start(&run.system().record, self.player.clone());
+            oracle::Coverage::default().check(self);
+        }
+        self
     }
 
     /// Makes the next move, and returns whether there was one.

@@ -84,6 +84,12 @@ impl Transfers {
         Self { conditions: Conditions::default(), transfer, verdict: None }
     }
 
+    /// Repeats the current transfer.
+    fn story(&self) -> Plan {
+        let cues = self.transfer.moves.iter().copied().map(Cue::Move).collect();
+        Plan { balance: self.transfer.opening_balances[0], ..Plan::new(Design::Transfers, cues) }
+    }
+
     fn is_coordinator_down(&self) -> bool {
         self.conditions.is_halted(Actor::Coordinator)
     }
@@ -233,7 +239,7 @@ impl Model for Transfers {
                     && self.conditions.is_reachable(actor.peer())
                     && !transfer.moves.iter().any(|done| matches!(done, Move::Spend(_)))
             }
-            Move::Renew(_) | Move::Expire => false,
+            Move::Renew(_) | Move::Expire | Move::Wait | Move::LoseStorage => false,
         }
     }
 
@@ -269,7 +275,7 @@ impl Model for Transfers {
     fn repeat(&self, cue: Cue) -> Repeat {
         match cue {
             Cue::Move(next) => Repeat::With(next),
-            Cue::Line(..) => Repeat::Skip,
+            _ => Repeat::Skip,
         }
     }
 
@@ -301,7 +307,11 @@ impl Model for Transfers {
             Move::GiveUp(actor) => {
                 vec![format!("App resolve {} {tx}=abort reason=\"gave up\"", actor.id())]
             }
-            Move::LoseResponse(_) | Move::Renew(_) | Move::Expire => Vec::new(),
+            Move::LoseResponse(_)
+            | Move::Renew(_)
+            | Move::Expire
+            | Move::Wait
+            | Move::LoseStorage => Vec::new(),
         }
     }
 
@@ -330,8 +340,7 @@ impl Model for Transfers {
         is_at_rest.then_some(self.transfer.balances[0])
     }
 
-    fn story(&self) -> Plan {
-        let cues = self.transfer.moves.iter().copied().map(Cue::Move).collect();
-        Plan { balance: self.transfer.opening_balances[0], ..Plan::new(Design::Transfers, cues) }
+    fn has_ended_round(&self) -> bool {
+        self.transfer.is_done
     }
 }

@@ -20,7 +20,8 @@ pub mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 
-pub use messages::{Action, Effect, Failure, Input, Intent, Load, Move, Problem};
+use crate::recovery::{Failure, Recovery};
+pub use messages::{Action, Effect, Input, Intent, Load, Move, Problem};
 use play::Play;
 pub use press::Press;
 
@@ -150,8 +151,7 @@ pub struct Machine {
     actions: VecDeque<Action>,
     /// The logs that [`Effect::Stash`] has kept, by variant.
     stash: BTreeMap<String, LogState>,
-    /// Whether a lab has been replaced since the user last acted.
-    has_rebuilt: bool,
+    recovery: Recovery,
     autoplay: Autoplay,
     /// Whether the open question has been scrolled into view, so that Next submits the answer.
     is_question_shown: bool,
@@ -184,7 +184,7 @@ impl Machine {
             demand: Demand::Nothing,
             actions: VecDeque::new(),
             stash: BTreeMap::new(),
-            has_rebuilt: false,
+            recovery: Recovery::default(),
             autoplay: Autoplay::Off,
             is_question_shown: false,
             is_asked_again: false,
@@ -305,6 +305,12 @@ impl Machine {
     /// Whether a manual action is queued or running.
     pub fn is_acting(&self) -> bool {
         !self.actions.is_empty() && self.is_busy()
+    }
+
+    /// Whether the action with this ID waits for another job to finish.
+    pub fn is_queued(&self, id: usize) -> bool {
+        let n_running = usize::from(self.phase == Phase::Acting);
+        self.is_busy() && self.actions.iter().skip(n_running).any(|action| action.id == id)
     }
 
     pub fn is_busy(&self) -> bool {

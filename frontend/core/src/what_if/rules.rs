@@ -12,7 +12,7 @@ use super::{Advice, Outcome, commands, damage, simulate};
 use crate::kinds::rule_info;
 use crate::playback::rejection::rejection_outcome;
 use crate::playback::verdict::transaction_of;
-use crate::playback::{Code, Playback};
+use crate::playback::{Code, Playback, Tone};
 use crate::recipe::Recipe;
 use crate::wording::capitalize;
 
@@ -50,10 +50,19 @@ pub async fn advice(
     script: &TimedScript,
     variant: &str,
     between_runs: impl AsyncFn(),
-) -> Option<Advice<Replay>> {
+) -> Option<Advice> {
     between_runs().await;
     let script = without_assertions(script, variant);
     let baseline = Baseline { log: simulate(&script)?, script };
+    if outcome(&baseline.log).tone == Tone::Warning {
+        let recipe = Recipe::IdempotencyKeys;
+        let text = format!(
+            "A client wrote again after a lost response, without an idempotency key. If that was a \
+             retry, its update has counted twice. {}",
+            recipe.suggestion()
+        );
+        return Some(Advice { recipe: Some(recipe.url()), ..Advice::new(text) });
+    }
     if baseline.log.violations().is_empty() {
         between_runs().await;
         return Some(Advice { offers: vec![baseline.reverse()?], ..Advice::new("") });
@@ -95,8 +104,12 @@ fn without_assertions(script: &TimedScript, variant: &str) -> TimedScript {
 }
 
 pub fn outcome(log: &Playback) -> Outcome {
-    let text = damage(log).map_or("No damage in this run".to_owned(), |text| capitalize(&text));
-    Outcome { is_damaged: !log.violations().is_empty(), text }
+    let (tone, text) = match damage(log) {
+        Some(label) => (Tone::Harm, capitalize(&label)),
+        None if log.has_possible_retry() => (Tone::Warning, "Possible duplicate".to_owned()),
+        None => (Tone::Protection, "No damage in this run".to_owned()),
+    };
+    Outcome { tone, text }
 }
 
 impl Change {

@@ -1,23 +1,29 @@
 mod released_links;
 
-use lessons::scenarios::all_scenarios;
+use lessons::scenarios::timed_scenarios;
 use lessons::script::parse_timed;
 use lessons::sim_driver::block_on;
 use protocol::object::rules as rules_of;
 use protocol::rules::Preset;
 use strum::VariantArray as _;
 
-use super::rules::{self, Replay};
 use super::*;
+use crate::explain::stake::{featured, stake, standings};
 use crate::kinds::rule_info;
+use crate::links::READY_LOCK;
 use crate::recipe::Recipe;
+use crate::running::Run;
 use crate::test_logs::COURSE;
 
-fn advice_for(script: &TimedScript, variant: &str) -> Option<Advice<Replay>> {
+fn advice_for(script: &TimedScript, variant: &str) -> Option<Advice> {
     block_on(rules::advice(script, variant, async || {}))
 }
 
-fn labels(advice: &Advice<Replay>) -> Vec<&str> {
+fn lost_update() -> TimedScript {
+    Run::simulate(&READY_LOCK.parse().unwrap()).unwrap().script()
+}
+
+fn labels(advice: &Advice) -> Vec<&str> {
     advice.offers.iter().map(|(label, _)| label.as_str()).collect()
 }
 
@@ -42,13 +48,13 @@ fn a_rule_that_rejects_valid_requests_is_not_offered() {
 
 #[test]
 fn no_rule_helps_clients_that_send_no_tokens() {
-    let advice = advice_for(&Ready::default().script().unwrap(), "").unwrap();
+    let advice = advice_for(&lost_update(), "").unwrap();
     assert!(advice.offers.is_empty() && advice.text.starts_with("No single rule"), "{advice:?}");
 }
 
 #[test]
 fn damage_that_no_rule_fixes_gets_the_fitting_recipe() {
-    let lost_update = Ready::default().script().unwrap().to_string();
+    let lost_update = lost_update().to_string();
     let two_holders = "clients A B\nserver redis\nstep s \"S\"\nA redlock ttl=30s\n\
         crash redis and lose storage\nrestart redis\nB redlock ttl=30s";
     let duplicate = "clients A\nshard s\nresource r\nrules s remember_op_ids=off check_map_epoch=off\n\
@@ -83,7 +89,7 @@ fn every_fix_for_a_lessons_damage_replays_without_any() {
             let offers = advice_for(&script, &variant.id).into_iter().flat_map(|it| it.offers);
             for (label, replay) in offers {
                 let log = simulate(&parse_timed(&replay.script.to_string()).unwrap()).unwrap();
-                assert!(!replay.before.is_damaged || log.violations().is_empty(), "{label}");
+                assert!(replay.before.tone != Tone::Harm || log.violations().is_empty(), "{label}");
                 offered.push(format!("{} {}: {label}", lesson.entry.slug, variant.id));
             }
         }
@@ -108,21 +114,39 @@ fn a_script_that_waits_forever_is_given_up() {
 }
 
 #[test]
-fn only_a_generated_script_gets_sliders() {
-    let generated = Ready::default().script().unwrap().to_string();
-    let edits = [
-        ("ttl=30s", "ttl=0.5s"),
-        ("B-1 ttl=30s", "B-1 ttl=20s"),
-        ("wait 40s", "wait 10s"),
-        ("A.balance-5", "95"),
-        ("A.balance-5", "B.balance-5"),
-        ("balance-5", "balance-5-1"),
-        ("balance+20", "balance+0"),
-        ("balance+20", "balance+9007199254740991"),
-    ];
-    let edited = edits.map(|(old, new)| generated.replace(old, new));
-    for text in all_scenarios().map(str::to_owned).chain(edited) {
-        assert_eq!(Ready::recognize(&parse_timed(&text).unwrap()), None, "{text}");
+fn the_examples_that_end_in_damage_have_a_fix() {
+    for (title, fix) in [("A clock", "Fencing tokens"), ("An overdraft", "Reservations")] {
+        let script = timed_scenarios().find(|it| it.title.starts_with(title)).unwrap();
+        assert_eq!(labels(&advice_for(&script, "").unwrap()), [fix]);
+    }
+}
+
+#[test]
+fn a_keyless_write_after_a_lost_response_gets_a_warning_instead_of_a_tick() {
+    let write = "A write ledger balance=A.balance+20 token=none";
+    let (deposit, add) =
+        (&*format!("A read ledger balance token=none\n{write}"), "A apply s n+=20");
+    for (fault, first, second, is_suspect) in [
+        ("drop reply to A", write, deposit, true),
+        ("crash ledger at after_persist on write", write, deposit, true),
+        ("drop reply to A", add, add, true),
+        ("drop reply to A", write, write, false),
+        ("drop request from A", write, deposit, false),
+        ("", write, deposit, false),
+    ] {
+        let text = format!(
+            "clients A\nresource ledger\nshard s\nrules s check_map_epoch=off\n\
+             rules ledger guard=none fence_reads=off\nA write ledger balance=100 token=none\n\
+             step s \"S\"\nA read ledger balance token=none\n{fault}\n{first}\n{second}"
+        );
+        let script = parse_timed(&text).unwrap();
+        let (log, featured) = (simulate(&script).unwrap(), featured(&[]));
+        let snapshot = log.snapshot_at(log.len());
+        let (tone, line) =
+            stake(&standings(&log, &snapshot, &featured), &snapshot, &featured).unwrap();
+        assert_eq!(tone == Tone::Warning && line.contains("idempotency key"), is_suspect, "{text}");
+        let recipe = advice_for(&script, "").and_then(|advice| advice.recipe);
+        assert_eq!(recipe, is_suspect.then(|| Recipe::IdempotencyKeys.url()), "{text}");
     }
 }
 

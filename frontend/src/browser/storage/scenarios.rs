@@ -63,14 +63,25 @@ pub(crate) fn delete(id: u64) {
     set(KEY, &list);
 }
 
-/// The editor's unapplied text. Each tab has its own.
-pub(crate) fn draft() -> Option<String> {
-    get_in_tab("draft")
+/// The editor's unapplied text, unless it was typed over another `script`. Each tab has its own.
+pub(crate) fn draft(script: &str) -> Option<String> {
+    get_in_tab("draft").filter(|_| get_in_tab("draft-base").is_none_or(|base| base == script))
 }
 
-/// Stores or removes the draft. Returns whether that succeeded.
-pub(crate) fn set_draft(text: Option<&str>) -> bool {
-    set_in_tab("draft", text)
+/// Stores or removes a script's text with its draft. Returns whether that succeeded.
+pub(crate) fn set_draft(edit: Option<&(String, String)>) -> bool {
+    let (script, draft) = edit.map(|(script, draft)| (script.as_str(), draft.as_str())).unzip();
+    set_in_tab("draft-base", script);
+    set_in_tab("draft", draft)
+}
+
+/// The URL fragment at which the user left one of the sandbox's two tabs.
+pub(crate) fn last_fragment(tab: &str) -> Option<String> {
+    get_in_tab(&format!("sandbox{tab}"))
+}
+
+pub(crate) fn set_last_fragment(tab: &str, fragment: &str) {
+    set_in_tab(&format!("sandbox{tab}"), Some(fragment));
 }
 
 /// The URL fragment of this tab's scenario, if it is too long for a link.

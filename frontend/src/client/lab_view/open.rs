@@ -11,9 +11,8 @@ use protocol::trace::TraceEvent;
 use super::{CursorTarget, LabError, LabView, Mode};
 use crate::browser::storage;
 use crate::chunks::load;
-use crate::client::api::{self, ApiError};
+use crate::client::api::ApiError;
 use crate::client::live::{LabDriver, SimulatorFactory};
-use crate::client::retry::Retry;
 use crate::client::simulated;
 use crate::client::socket::{ConnectionState, LabEndpoint, Socket};
 
@@ -66,32 +65,24 @@ impl LabView {
         self.append(events.into_iter().map(Arc::new).collect());
     }
 
-    /// Creates a lab and attaches to it. Returns `None` if `generation` has become stale.
-    pub(crate) async fn create_and_attach(self, generation: u32) -> Option<Rc<LabDriver>> {
-        let (driver, mode) = self.create_lab(generation).await?;
-        self.attach(Rc::clone(&driver), mode);
-        Some(driver)
-    }
-
     /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`
     /// has become stale or the simulator fails to load.
     pub(crate) async fn create_lab(self, generation: u32) -> Option<(Rc<LabDriver>, Mode)> {
         let preset = self.playback.try_with_untracked(Playback::preset)?;
         let had_code = storage::access_code().is_some();
-        let (driver, mode) = match Retry::brief().run(async || api::create_lab(preset).await).await
-        {
-            Ok(created) => {
+        let (driver, mode) = match LabDriver::create(preset).await {
+            Ok((driver, lab)) => {
                 if had_code && storage::access_code().is_none() {
                     self.lab_error.try_set(Some(LabError::OutdatedCode));
                 }
-                (LabDriver::live(created.lab.clone(), created.now_ms), Mode::Live(created.lab))
+                (driver, Mode::Live(lab))
             }
             Err(error) => {
                 let simulated = simulated_lab(preset).await;
                 if !self.is_current(generation) {
                     return None;
                 }
-                self.engine.update_value(|engine| engine.fallback_reason = Some(error.to_string()));
+                self.engine.update_value(|engine| engine.fallback_reason = Some(error.clone()));
                 let notice = match simulated {
                     Some(_) => fallback_notice(&error),
                     None => Some(LabError::Failed(SIMULATOR_FAILED.to_owned())),
@@ -160,10 +151,11 @@ pub(crate) async fn simulated_lab(preset: Preset) -> Option<LabDriver> {
     Some(LabDriver::simulated(make_lab, preset))
 }
 
-/// Explains why a lab is simulated.
+/// Explains why a lab is simulated. After the first time, a lasting cause is left to the badge.
 fn fallback_notice(error: &ApiError) -> Option<LabError> {
     if matches!(error, ApiError::AccessRequired) {
         return (!storage::is_access_notice_dismissed()).then_some(LabError::AccessRequired);
     }
-    Some(LabError::Simulated(error.clone()))
+    let is_known = *error == ApiError::GuestBudgetReached && !storage::claim_budget_notice();
+    (!is_known).then(|| LabError::Simulated(error.clone()))
 }

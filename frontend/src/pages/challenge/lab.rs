@@ -7,14 +7,16 @@
 use std::rc::Rc;
 
 use frontend_core::playback::Playback;
+use frontend_core::recovery::{Failure, Recovery};
 use frontend_core::simulation::Simulation;
+use futures_util::TryFutureExt as _;
 use leptos::prelude::*;
 use lessons::runner::Runner;
 use lessons::script::{self, TimedScript};
 use protocol::invariant::Invariant;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::api::{self, ApiError};
+use crate::client::api::ApiError;
 use crate::client::lab_view::{LabView, Mode};
 use crate::client::live::LabDriver;
 use crate::inspector::dock::initial_pane;
@@ -127,18 +129,35 @@ impl Lab {
 
     async fn run_script(self, script: &TimedScript, generation: u32) -> Result<Finished, LiveRun> {
         let preset = script.preset(script.default_variant());
-        let created = api::create_lab(preset).await.map_err(LiveRun::Unavailable)?;
-        let driver = Rc::new(LabDriver::live(created.lab.clone(), created.now_ms));
-        let mut runner = Runner::timed(script.clone(), "", Rc::clone(&driver));
-        let mut is_as_expected = true;
+        let mut recovery = Recovery::default();
         while self.view.is_current(generation) {
-            match runner.run_step().await.map_err(|error| LiveRun::Stopped(error.problem))? {
-                Some(report) => is_as_expected &= report.is_as_expected(),
-                None => break,
+            let (driver, lab) = LabDriver::create(preset).await.map_err(LiveRun::Unavailable)?;
+            let driver = Rc::new(driver);
+            let steps = self.run_steps(script, &driver, generation).map_err(Failure::Unavailable);
+            match driver.until_failure(steps).await {
+                Ok(is_as_expected) => return Ok(Finished { lab, driver, is_as_expected }),
+                Err(failure) => recovery.try_new_lab(failure).map_err(LiveRun::Stopped)?,
             }
         }
-        driver.catch_up().await.map_err(|error| LiveRun::Stopped(error.0))?;
-        Ok(Finished { lab: created.lab, driver, is_as_expected })
+        Err(LiveRun::NotStarted)
+    }
+
+    /// Returns whether the run met the script's assertions.
+    async fn run_steps(
+        self,
+        script: &TimedScript,
+        driver: &Rc<LabDriver>,
+        generation: u32,
+    ) -> Result<bool, String> {
+        let mut runner = Runner::timed(script.clone(), "", Rc::clone(driver));
+        let mut is_as_expected = true;
+        while self.view.is_current(generation)
+            && let Some(report) = runner.run_step().await.map_err(|error| error.problem)?
+        {
+            is_as_expected &= report.is_as_expected();
+        }
+        driver.catch_up().await?;
+        Ok(is_as_expected)
     }
 
     fn show_live(self, script: &TimedScript, run: Finished) -> LiveRun {

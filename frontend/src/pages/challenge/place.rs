@@ -4,6 +4,7 @@
 //! `#moves=a.expire.b&fix=claim&try=a.a`. It uses the fragment, so that the page and not the server
 //! rejects an oversized link. `#beat=6` shares a score without its moves.
 
+use frontend_core::links;
 use search::challenge::MOVES_MAX;
 
 /// Fits two attempts of the maximum length.
@@ -79,6 +80,9 @@ impl Place {
                 "It has {n_chars} characters after the #, and the limit is {FRAGMENT_CHARS_MAX}."
             ));
         }
+        // A fragment that has nothing of a link in it is reported as it is.
+        let restored = links::restored(fragment);
+        let fragment = if restored.is_empty() { fragment } else { &restored };
         let (mut attack, mut fix, mut retry, mut beat) = (None, None, None, None);
         for field in fragment.split('&').filter(|field| !field.is_empty()) {
             let earlier = match field.split_once('=') {
@@ -132,6 +136,7 @@ mod tests {
         ] {
             assert_eq!(Place::parse(fragment).unwrap().to_fragment(), fragment);
         }
+        assert_eq!(Place::parse("moves%3Da.b%26fix%3D>"), Place::parse("moves=a.b&fix="));
     }
 
     #[test]

@@ -3,13 +3,14 @@
 use search::names::stable_name;
 use web_sys::UrlSearchParams;
 
+use crate::browser::history;
+
 /// A configurable bound: its query parameter, label, maximum, and an accessor for its value.
 pub(super) type Limit<T> = (&'static str, &'static str, u8, fn(&mut T) -> &mut u8);
 
 /// Returns the query if its `about` parameter equals `about`. The transfer model has none.
 pub(super) fn read(about: Option<&str>) -> Option<UrlSearchParams> {
-    let query = web_sys::window()?.location().search().ok()?;
-    let query = UrlSearchParams::new_with_str(&query).ok()?;
+    let query = history::query()?;
     (query.get("about").as_deref() == about).then_some(query)
 }
 
@@ -51,8 +52,7 @@ pub(super) fn invariant_param(label: &str) -> String {
 
 /// Returns the invariant that the URL selects, if it is in `labels`.
 pub(super) fn invariant(labels: &[&'static str]) -> Option<&'static str> {
-    let query = web_sys::window()?.location().search().ok()?;
-    let param = UrlSearchParams::new_with_str(&query).ok()?.get("breaks")?;
+    let param = history::query()?.get("breaks")?;
     labels.iter().copied().find(|label| invariant_param(label) == param)
 }
 

@@ -1,34 +1,34 @@
 //! The card that says how a run ended, and offers to replay it with a change.
 
+use frontend_core::playback::Tone;
+use frontend_core::what_if::rules::Replay;
 use frontend_core::what_if::{Advice, Outcome};
 use leptos::prelude::*;
 
 use crate::browser::focus::focus_in_place;
-use crate::browser::screen::narrow_screen;
 use crate::browser::scroll;
 
 const CARD: &str = "advice";
 
 /// What the card shows.
 #[derive(Clone, PartialEq)]
-pub(super) struct Report<T> {
+pub(super) struct Report {
     /// The outcome of the run that this one replays.
     pub(super) before: Option<Outcome>,
     pub(super) outcome: Option<Outcome>,
-    pub(super) advice: Option<Advice<T>>,
+    pub(super) advice: Option<Advice>,
 }
 
 /// `on_choose` is called with the change that the user picks.
-pub(super) fn card<T: Clone + PartialEq + Send + Sync + 'static>(
-    report: Memo<Report<T>>,
-    on_choose: Callback<T>,
-) -> AnyView {
-    let narrow = narrow_screen();
+pub(super) fn card(report: Memo<Report>, on_choose: Callback<Replay>) -> AnyView {
     let line = |prefix: Option<&'static str>, outcome: Outcome| {
-        let (tone, icon) =
-            if outcome.is_damaged { ("harm", "✕ ") } else { ("protection", "✓ ") };
+        let icon = match outcome.tone {
+            Tone::Harm => "✕ ",
+            Tone::Protection => "✓ ",
+            _ => "",
+        };
         view! {
-            <p class="outcome" data-tone=tone>
+            <p class="outcome" data-tone=outcome.tone.class()>
                 {prefix.map(|prefix| view! { <span>{prefix}</span> })}
                 <b><span aria-hidden="true">{icon}</span>{outcome.text}</b>
             </p>
@@ -39,26 +39,24 @@ pub(super) fn card<T: Clone + PartialEq + Send + Sync + 'static>(
         let prefix = before.is_some().then_some("Now ");
         (before.map(|it| line(Some("Before "), it)), outcome.map(|it| line(prefix, it)))
     };
-    let button = move |(label, change): (String, T)| {
+    let button = move |(label, change): (String, Replay)| {
         let on_click = move |event: web_sys::MouseEvent| {
             // The second click of a double click can land on the next offer.
             if event.detail() < 2 {
                 // This button will not be in the next card.
                 focus_in_place(CARD);
                 on_choose.run(change.clone());
-                // On a phone, this leaves the most room for the diagram above the card.
-                if let Some(card) = scroll::by_id(CARD).filter(|_| narrow.get_untracked()) {
-                    scroll::after_paint(move || card.scroll_into_view_with_bool(false));
-                }
+                // On a phone the diagram is above the script.
+                scroll::page_to("stage");
             }
         };
         view! { <button class="button" type="button" on:click=on_click>{label}</button> }
     };
     let advice = move || {
-        let Advice { warning, text, recipe, offers } = report.get().advice?;
+        let Advice { text, recipe, offers } = report.get().advice?;
         let link = recipe.map(|url| view! { " " <a href=url>"See the recipe"</a> "." });
         Some(view! {
-            {(!text.is_empty()).then(|| view! { <p>{warning.map(|warning| view! { <strong>{warning}</strong> " " })} {text} {link}</p> })}
+            {(!text.is_empty()).then(|| view! { <p>{text} {link}</p> })}
             <div class="offers">{offers.into_iter().map(button).collect_view()}</div>
         })
     };

@@ -1,4 +1,4 @@
-//! The sandbox's Build tab: adds nodes and runs commands.
+//! Adds nodes to the sandbox's script, and runs single commands.
 
 use frontend_core::faults;
 use frontend_core::playback::Snapshot;
@@ -27,7 +27,7 @@ const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
     (ObjectKind::Apiserver, "Kubernetes API server", &["elections"]),
 ];
 
-/// The Build tab. `newest` is the lab's latest state.
+/// `newest` is the lab's latest state.
 #[component]
 pub(super) fn Builder(sandbox: SandboxState, newest: Memo<Snapshot>) -> impl IntoView {
     let session = sandbox.session;
@@ -70,7 +70,7 @@ fn add_object(session: Session, kind: ObjectKind, names: &[&str]) -> Option<()> 
         return Some(());
     }
     let open = untrack(|| session.plan(&Focus::default(), |lab| faults::open_account(lab, node)))?;
-    session.run_experiment(move || open.clone());
+    session.run_experiment(move || Ok(open.clone()));
     Some(())
 }
 
@@ -129,7 +129,7 @@ fn CommandLine(sandbox: SandboxState) -> impl IntoView {
                     autocapitalize="off"
                     autocomplete="off"
                     spellcheck="false"
-                    placeholder="A read database balance"
+                    placeholder="A read ledger balance"
                     aria-invalid=move || problem.read().is_some().to_string()
                     prop:value=move || text.get()
                     on:input=move |event| text.set(event_target_value(&event))
@@ -140,7 +140,7 @@ fn CommandLine(sandbox: SandboxState) -> impl IntoView {
         </form>
         <div class="reference" aria-live="polite" data-testid="help">
             <Show when=move || shows_help.get()>
-                <p class="small soft">"Example commands. The Script tab has the full reference."</p>
+                <p class="small soft">"Example commands. The script reference has them all."</p>
                 {reference::entries(reference::is_command)}
             </Show>
         </div>

@@ -1,59 +1,44 @@
 //! The sandbox's script editor.
 
-use leptos::html::Textarea;
+use leptos::html::{P, Textarea};
 use leptos::prelude::*;
-use lessons::script::{ScriptError, parse_timed};
+use lessons::script::parse_timed;
 
 use super::saved::confirm_unload;
 use super::{SandboxState, reference};
 use crate::browser::storage::scenarios;
 use crate::sharing::initial_scenario::without_predictions;
 
-/// The Script tab.
 #[component]
 pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     let current_text = Memo::new(move |_| sandbox.script.read().to_string());
-    let draft = scenarios::draft();
-    let is_changed = RwSignal::new(draft.is_some());
-    let text = RwSignal::new(draft.unwrap_or_default());
+    let SandboxState { draft, problem, .. } = sandbox;
+    let text = Memo::new(move |_| draft.get().unwrap_or_else(|| current_text.get()));
     let is_unsaved = RwSignal::new(false);
-    Effect::new(move |_| {
-        let draft = is_changed.get().then(|| text.get());
-        is_unsaved.set(!scenarios::set_draft(draft.as_deref()) && draft.is_some());
-    });
+    // Opening a link stores nothing, so Back still finds the previous script's draft.
+    Effect::watch(
+        move || draft.get().map(|draft| (current_text.get(), draft)),
+        move |edit, _, _| {
+            is_unsaved.set(!scenarios::set_draft(edit.as_ref()) && edit.is_some());
+        },
+        false,
+    );
     confirm_unload(move || is_unsaved.get_untracked());
-    let problem = RwSignal::new(None::<ScriptError>);
-    let field = NodeRef::<Textarea>::new();
-    // Show newly recorded actions, unless the editor has unapplied changes.
-    Effect::new(move |_| {
-        let current_text = current_text.get();
-        if !is_changed.get() {
-            text.set(current_text);
-            problem.set(None);
-        }
-    });
+    let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
     let play = move |to_end: bool| match parse_timed(&text.get_untracked()) {
         Ok(script) => {
             let script = without_predictions(script);
             let n_steps = script.steps_of(&sandbox.session.variant.get_untracked()).count();
-            is_changed.set(false);
-            problem.set(None);
             sandbox.replace_script(script, if to_end { n_steps } else { 0 });
         }
-        Err(error) => {
-            if let Some(field) = field.get_untracked() {
-                select_line(&field, error.line);
-            }
-            problem.set(Some(error));
-        }
+        Err(error) => problem.set(Some(error)),
     };
     Effect::new(move |_| {
-        if let Some(draft) = sandbox.draft.get() {
-            sandbox.draft.set(None);
-            text.set(draft);
-            is_changed.set(true);
-            // Parsing fails again, which shows the error at its line.
-            play(false);
+        if let (Some(error), Some(field), Some(message)) =
+            (problem.get(), field.get(), message.get())
+        {
+            select_line(&field, error.line);
+            message.scroll_into_view_with_bool(false);
         }
     });
     let numbers = move || {
@@ -77,10 +62,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 aria-invalid=move || problem.read().is_some().to_string()
                 node_ref=field
                 prop:value=move || text.get()
-                on:input=move |event| {
-                    text.set(event_target_value(&event));
-                    is_changed.set(true);
-                }
+                on:input=move |event| draft.set(Some(event_target_value(&event)))
             ></textarea>
             {move || {
                 problem
@@ -91,6 +73,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                                 class="editor-problem"
                                 role="alert"
                                 data-testid="script-problem"
+                                node_ref=message
                                 style=format!("--line:{}", error.line)
                             >
                                 <b>{format!("Line {}: ", error.line)}</b>
@@ -110,15 +93,15 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 "Step through"
             </button>
             <button class="button" type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>
-            <Show when=move || is_changed.get()>
-                <button class="button" type="button" on:click=move |_| is_changed.set(false)>
+            <Show when=move || draft.read().is_some()>
+                <button class="button" type="button" on:click=move |_| drop(sandbox.take_draft())>
                     "Discard changes"
                 </button>
             </Show>
         </div>
-        <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
         <details class="reference">
             <summary>"Script reference"</summary>
+            <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
             {reference::entries(|_| true)}
         </details>
     }

@@ -1,19 +1,47 @@
-//! The sandbox as it opens: the running system, with a way to the scripts.
+//! The sandbox's two tabs, and the one that it opens with: the running system.
 
 use leptos::prelude::*;
 
+use crate::browser::history;
+use crate::browser::storage::scenarios;
 use crate::running::{Running, widget};
+use crate::sharing::link;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Tab {
+    label: &'static str,
+    /// The URL fragment that it first opens with.
+    start: &'static str,
+}
+
+const SYSTEM: Tab = Tab { label: "Running system", start: "#" };
+pub(super) const SCRIPTS: Tab = Tab { label: "Scripts", start: "#scripts" };
 
 pub(super) fn page() -> AnyView {
-    let running = Running::new();
     view! {
         <main id="main" class="running-page" tabindex="-1">
             <header class="running-title">
                 <h1 class="serif">"Sandbox"</h1>
-                <a href=move || format!("/lab#edit={}", running.record.read())>"Scripts, examples and saved scenarios"</a>
+                {tabs(SYSTEM)}
             </header>
-            {widget(running)}
+            {widget(Running::new())}
         </main>
     }
     .into_any()
+}
+
+/// Each tab keeps its state in the URL, so the link to the other one has the URL that it was left at.
+pub(super) fn tabs(open: Tab) -> AnyView {
+    // Any link can leave the tab, such as "Edit as script".
+    let listener = window_event_listener(leptos::ev::click, move |_| {
+        scenarios::set_last_fragment(open.start, &history::fragment());
+    });
+    on_cleanup(move || listener.remove());
+    let tab = |tab: Tab| {
+        let last = scenarios::last_fragment(tab.start).filter(|fragment| !link::is_empty(fragment));
+        let url = (tab != open).then(|| last.unwrap_or_else(|| tab.start.to_owned()));
+        view! { <a href=url aria-current=(tab == open).then_some("page")>{tab.label}</a> }
+    };
+    view! { <nav class="sandbox-tabs" aria-label="Sandbox">{[SYSTEM, SCRIPTS].map(tab)}</nav> }
+        .into_any()
 }

@@ -1,5 +1,6 @@
 //! The controls of a scenario that the user builds: the list of faults, and the rules to replay it with.
 
+use frontend_core::playback::Tone;
 use frontend_core::session::machine::Intent;
 use frontend_core::session::record::Record;
 use frontend_core::what_if::rules::{self, Replay};
@@ -16,13 +17,12 @@ use crate::components::fault_list::fault_list;
 use crate::sharing::initial_scenario::InitialScenario;
 
 pub(super) fn controls(sandbox: SandboxState) -> AnyView {
-    // On a phone the diagram is above the tabs.
+    // On a phone the diagram is above the script.
     let show_diagram = Callback::new(|()| scroll::page_to("stage"));
     view! {
         {move || fork_prompt(sandbox)}
         {replays(sandbox)}
         {fault_list(sandbox.session, show_diagram)}
-        <p>"For single requests and faults, select a client or Durable Object in the diagram."</p>
         <VariantSwitch sandbox />
     }
     .into_any()
@@ -51,7 +51,8 @@ fn replays(sandbox: SandboxState) -> AnyView {
             return Report { before: None, outcome: None, advice: None };
         }
         let before = sandbox.version.read().before.clone();
-        let outcome = before.as_ref().map(|_| rules::outcome(&session.playback.read()));
+        let outcome = Some(rules::outcome(&session.playback.read()))
+            .filter(|it| before.is_some() || it.tone != Tone::Protection);
         Report { before, outcome, advice: found.get() }
     });
     let replay =

@@ -1,24 +1,21 @@
 //! Chooses between Durable Objects and the simulator.
 //!
-//! Invariant: opening a scenario creates no lab. The simulator previews it until the first action, and
-//! runs a ready scenario until the user asks for a live run.
+//! Invariant: opening a scenario creates no lab. The simulator previews it until the first action.
 
 use frontend_core::session::machine::{Intent, Runtime};
 use frontend_core::session::record::Record;
-use frontend_core::what_if::{LIVE_WAIT_MAX_MS, Ready};
 use frontend_core::wording::span;
 use leptos::prelude::*;
 use lessons::script::{ClientCommand, Command, TimedScript};
 use protocol::ids::Name;
 use protocol::object::Request;
 
-use super::SandboxState;
 use crate::components::badge::Badge;
 use crate::components::ttl_notice::scaling_notice;
-use crate::session::{LabError, Mode, Session};
+use crate::session::{Mode, Session};
 
-/// A ready scenario's live run plays this fast, so that the diagram keeps up with its requests.
-const LIVE_PACE: f64 = 0.1;
+/// A script on real time opens live only if it waits at most this long.
+const LIVE_WAIT_MAX_MS: u64 = 15_000;
 
 #[derive(Clone, Copy)]
 pub(super) struct RuntimeChoice {
@@ -26,21 +23,18 @@ pub(super) struct RuntimeChoice {
     /// The script that the session was given, or has last recorded.
     running: StoredValue<TimedScript>,
     /// The runtime that the user last switched to.
-    preferred: StoredValue<Runtime>,
+    preferred: StoredValue<Option<Runtime>>,
     /// Why the scenario is simulated although the user did not ask for that.
     reason: RwSignal<Option<String>>,
-    /// How the running script differs from its sliders.
-    scaling: RwSignal<Option<String>>,
     /// The durations that the runner has lengthened.
     lengthened: Memo<Option<String>>,
 }
 
 /// The badge, with a button that switches the runtime.
-pub(super) fn badge(sandbox: SandboxState) -> AnyView {
-    let runtime = sandbox.runtime;
+pub(super) fn badge(runtime: RuntimeChoice) -> AnyView {
     let on_click = move |event: web_sys::MouseEvent| {
         if event.detail() < 2 {
-            untrack(|| runtime.switch(sandbox.ready.get()));
+            untrack(|| runtime.switch());
         }
     };
     view! {
@@ -56,54 +50,42 @@ pub(super) fn badge(sandbox: SandboxState) -> AnyView {
 
 impl RuntimeChoice {
     pub(super) fn new(session: Session) -> Self {
-        let reason = RwSignal::new(None);
+        let (reason, preferred) = (RwSignal::new(None), StoredValue::new(None));
         Effect::new(move |_| {
             session.mode.track();
-            if let Some(fallback) = session.fallback_reason() {
-                reason.set(Some(fallback));
+            // "Run live" needs an answer even if its cause has been reported before.
+            if let Some(error) =
+                session.fallback_reason().filter(|_| preferred.get_value().is_some())
+            {
+                reason.set(Some(error.to_string()));
             }
         });
         Self {
             session,
             running: StoredValue::default(),
-            preferred: StoredValue::new(Runtime::Live),
+            preferred,
             reason,
-            scaling: RwSignal::new(None),
             lengthened: scaling_notice(session, move || 0..session.playback.read().len()),
         }
     }
 
     /// Opens `script` after its first `n_steps`, in the runtime that suits it.
     pub(super) fn open(self, script: TimedScript, variant: &str, n_steps: usize, intent: Intent) {
-        let (wait_ms, preferred) = (total_wait_ms(&script, variant), self.preferred.get_value());
+        let (wait_ms, preferred) =
+            (total_wait_ms(&script, variant), self.preferred.get_value().unwrap_or(Runtime::Live));
         let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
             format!("This script waits for {}, which only the simulator can skip.", span(wait_ms))
         });
         let runtime = if reason.is_some() { Runtime::Simulator } else { preferred };
-        self.start(script, Record::after(variant, n_steps), runtime, intent);
-        self.reason.set(reason);
-    }
-
-    /// Runs a ready scenario's script to its end.
-    pub(super) fn run(self, script: TimedScript, runtime: Runtime, scaling: Option<String>) {
-        let record = Record::after("", script.steps.len());
-        self.start(script, record, runtime, Intent::Run);
-        self.session.pace.set(LIVE_PACE);
-        self.scaling.set(scaling);
-    }
-
-    fn start(self, script: TimedScript, record: Record, runtime: Runtime, intent: Intent) {
-        self.reason.set(None);
-        self.scaling.set(None);
         self.running.set_value(script.clone());
-        self.session.open_script(script, record, runtime, intent);
+        self.session.open_script(script, Record::after(variant, n_steps), runtime, intent);
+        self.reason.set(reason);
     }
 
     /// The session's script, if an action has extended it since the last call.
     pub(super) fn take_recorded(self) -> Option<TimedScript> {
         let script = self.session.script();
         (*script != *self.running.read_value()).then(|| {
-            self.scaling.set(None);
             self.running.set_value((*script).clone());
             (*script).clone()
         })
@@ -118,19 +100,11 @@ impl RuntimeChoice {
     }
 
     /// Replays the scenario in the other runtime.
-    fn switch(self, ready: Option<Ready>) {
+    fn switch(self) {
         let runtime = if self.is_simulated() { Runtime::Live } else { Runtime::Simulator };
-        let Some(ready) = ready else {
-            self.preferred.set_value(runtime);
-            self.reason.set(None);
-            return self.session.set_runtime(runtime);
-        };
-        let (scaled, scaling) =
-            ready.scaled_for_live().filter(|_| runtime == Runtime::Live).unzip();
-        match scaled.unwrap_or(ready).script() {
-            Ok(script) => self.run(script, runtime, scaling),
-            Err(problem) => self.session.lab_error.set(Some(LabError::Rejected(problem))),
-        }
+        self.preferred.set_value(Some(runtime));
+        self.reason.set(None);
+        self.session.set_runtime(runtime);
     }
 
     /// Says why the scenario is simulated, unless an error notice does, and how it is scaled.
@@ -143,13 +117,8 @@ impl RuntimeChoice {
             }
         };
         let reason = self.reason.get().filter(|_| self.session.lab_error.read().is_none());
-        let scaling = self
-            .scaling
-            .get()
-            .map(|scaling| format!("Durable Objects can't skip time, so in this run {scaling}."));
-        let sentences: Vec<_> = scaling.into_iter().chain(self.lengthened.get()).collect();
-        let scaling = (!sentences.is_empty())
-            .then(|| notice("scaled", "Scaled for a live run.", sentences.join(" ")));
+        let scaling =
+            self.lengthened.get().map(|text| notice("scaled", "Scaled for a live run.", text));
         let reason = reason.map(|text| notice("why-simulated", "Simulated in your browser.", text));
         (reason, scaling).into_any()
     }

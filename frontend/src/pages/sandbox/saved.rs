@@ -1,5 +1,6 @@
 //! Saves the open scenario after every change, and lists the saved ones.
 
+use frontend_core::links;
 use leptos::prelude::*;
 use lessons::script::{Step, TimedScript, parse_timed};
 use protocol::ids::NodeId;
@@ -107,8 +108,8 @@ impl Autosave {
         let is_kept = |id| id != saved.id && scenarios::all().iter().any(|other| other.id == id);
         if entry.is_some_and(|entry| is_kept(entry.id)) {
             self.copy_reason.set(Some(match is_fork {
-                true => "The original is saved in the Open tab.",
-                false => "Another tab changed this scenario. Its version is in the Open tab.",
+                true => "The original is among your saved scenarios.",
+                false => "Another tab changed this scenario. Its version is among your saved ones.",
             }));
         }
         self.base.set_value(script.clone());
@@ -139,7 +140,7 @@ impl Autosave {
                 <div class="notice" data-kind="red" role="alert" data-testid="not-saved">
                     <p>
                         <b>"This scenario is not saved. "</b>{cause}
-                        " Delete one in the Open tab, or select Share to export this one."
+                        " Delete a saved scenario, or select Share to export this one."
                     </p>
                 </div>
             }
@@ -169,19 +170,22 @@ pub(super) fn confirm_unload(is_unsaved: impl Fn() -> bool + 'static) {
 }
 
 /// Lists the saved scenarios other than the open one.
-pub(super) fn saved_scenarios(sandbox: SandboxState) -> AnyView {
+pub(super) fn saved_scenarios(
+    sandbox: SandboxState,
+    on_open: Callback<InitialScenario>,
+) -> AnyView {
     let Autosave { entry, list_changed, .. } = sandbox.autosave;
     list_changed.track();
     let open_entry = entry.get();
     let others = scenarios::all().into_iter().filter(|saved| Some(saved) != open_entry.as_ref());
     let rows = others.filter_map(|saved| {
-        let script = parse_timed(&saved.script).ok()?;
+        let script = links::upgraded(parse_timed(&saved.script).ok()?);
         let title = saved_title(&script);
         let n_steps = script.steps.len();
         let unit = if n_steps == 1 { "step" } else { "steps" };
         let summary = format!("{n_steps} {unit}, {}", format_date(saved.id, &[("dateStyle", "medium"), ("timeStyle", "short")]));
         let open = move |_| {
-            sandbox.open(InitialScenario { script: script.clone(), variant: String::new(), step: 0 });
+            on_open.run(InitialScenario { script: script.clone(), variant: String::new(), step: 0 });
         };
         let delete = move |event: web_sys::MouseEvent| {
             // The next row moves under the pointer, and a double click would delete it too.

@@ -3,16 +3,16 @@
 //! Invariant: every change of the scenario is a new [`Version`], whether it comes from a control or
 //! from an action that the session has recorded.
 
-use frontend_core::session::machine::{Intent, Runtime};
-use frontend_core::what_if::{Outcome, Ready};
+use frontend_core::session::machine::Intent;
+use frontend_core::what_if::Outcome;
 use leptos::prelude::*;
-use lessons::script::TimedScript;
+use lessons::script::{ScriptError, TimedScript, parse_timed};
 
 use super::runtime::RuntimeChoice;
 use super::saved::Autosave;
 use crate::browser::scroll::scroll_up;
 use crate::browser::storage::scenarios;
-use crate::session::{LabError, Session};
+use crate::session::Session;
 use crate::sharing::initial_scenario::InitialScenario;
 
 /// Bounds the memory that Undo uses.
@@ -22,8 +22,6 @@ const VERSIONS_MAX: usize = 100;
 #[derive(Clone, PartialEq)]
 pub(super) struct Version {
     pub(super) scenario: InitialScenario,
-    /// Set if the script is what these settings generate, or generated in an earlier release.
-    pub(super) ready: Option<Ready>,
     /// If this is a replay, how the run that it changes ended.
     pub(super) before: Option<Outcome>,
     /// Whether it takes the place of the previous version among the saved scenarios.
@@ -37,9 +35,7 @@ impl Version {
     }
 
     fn of(scenario: InitialScenario) -> Self {
-        let ready = Ready::recognize(&scenario.script);
-        let step = if ready.is_some() { 1 } else { scenario.step };
-        Self { scenario: InitialScenario { step, ..scenario }, ready, before: None, is_edit: false }
+        Self { scenario, before: None, is_edit: false }
     }
 }
 
@@ -48,17 +44,15 @@ impl Version {
 pub(super) struct SandboxState {
     pub(super) session: Session,
     pub(super) version: RwSignal<Version>,
-    /// The script to show, save and share. The session may be running a scaled copy.
     pub(super) script: Memo<TimedScript>,
-    pub(super) ready: Memo<Option<Ready>>,
     pub(super) autosave: Autosave,
     pub(super) runtime: RuntimeChoice,
-    /// The ID of the selected tab.
-    pub(super) tab: RwSignal<&'static str>,
-    /// The text of an imported script that failed to parse, for the editor to show.
+    /// The editor's text, while it differs from the script.
     pub(super) draft: RwSignal<Option<String>>,
-    /// The earlier versions, oldest first.
-    history: RwSignal<Vec<Version>>,
+    /// Why the draft was rejected.
+    pub(super) problem: RwSignal<Option<ScriptError>>,
+    /// The earlier versions, oldest first, each with the draft that the next one replaced.
+    history: RwSignal<Vec<(Version, Option<String>)>>,
 }
 
 impl SandboxState {
@@ -70,11 +64,10 @@ impl SandboxState {
             session,
             version,
             script,
-            ready: Memo::new(move |_| version.read().ready),
             autosave: Autosave::start(script),
             runtime: RuntimeChoice::new(session),
-            tab: RwSignal::new(if scenarios::draft().is_some() { "script" } else { "scene" }),
-            draft: RwSignal::new(None),
+            draft: RwSignal::new(scenarios::draft(&script.read_untracked().to_string())),
+            problem: RwSignal::new(None),
             history: RwSignal::default(),
         };
         sandbox.show(version.get_untracked(), Intent::Look);
@@ -93,14 +86,29 @@ impl SandboxState {
                 (version.scenario.variant, version.scenario.step) = (variant, step);
             });
         };
-        self.remember();
+        self.remember(None);
         let scenario = InitialScenario { script, variant, step };
-        self.version.set(Version { scenario, ready: None, before: None, is_edit: true });
+        self.version.set(Version { scenario, before: None, is_edit: true });
     }
 
-    fn remember(self) {
+    /// Returns the editor to the script, and gives the text that it had.
+    pub(super) fn take_draft(self) -> Option<String> {
+        self.problem.set(None);
+        self.draft.write().take()
+    }
+
+    /// Puts an imported script that has an error in the editor.
+    pub(super) fn open_draft(self, text: String) {
+        if let Some(replaced) = self.take_draft() {
+            self.remember(Some(replaced));
+        }
+        self.problem.set(parse_timed(&text).err());
+        self.draft.set(Some(text));
+    }
+
+    fn remember(self, draft: Option<String>) {
         let mut history = self.history.write();
-        history.push(self.version.get_untracked());
+        history.push((self.version.get_untracked(), draft));
         if history.len() > VERSIONS_MAX {
             history.remove(0);
         }
@@ -108,10 +116,7 @@ impl SandboxState {
 
     fn show(self, version: Version, intent: Intent) {
         let InitialScenario { script, variant, step } = version.scenario.clone();
-        match version.ready {
-            Some(_) => self.runtime.run(script, Runtime::Simulator, None),
-            None => self.runtime.open(script, &variant, step, intent),
-        }
+        self.runtime.open(script, &variant, step, intent);
         self.version.set(version);
     }
 
@@ -119,7 +124,7 @@ impl SandboxState {
     /// it was saved.
     pub(super) fn switch_to(self, version: Version) {
         if self.autosave.may_close() {
-            self.remember();
+            self.remember(self.take_draft());
             self.autosave.open(&version.scenario.script);
             self.show(version, Intent::Look);
         }
@@ -128,29 +133,15 @@ impl SandboxState {
     /// Opens another scenario.
     pub(super) fn open(self, opening: InitialScenario) {
         self.switch_to(Version::of(opening));
-        self.tab.set("scene");
-        // On a phone the diagram is above the tabs.
-        scroll_up();
-    }
 
-    /// Shows a ready scenario. If it `continues` a drag, Undo skips the position before it.
-    pub(super) fn set_ready(self, ready: Ready, before: Option<Outcome>, continues: bool) {
-        let scenario = match ready.script() {
-            Ok(script) => InitialScenario::at_end(script),
-            Err(problem) => return self.session.lab_error.set(Some(LabError::Rejected(problem))),
-        };
-        let version = Version { scenario, ready: Some(ready), before, is_edit: false };
-        if continues {
-            self.autosave.open(&version.scenario.script);
-            self.show(version, Intent::Look);
-        } else {
-            self.switch_to(version);
-        }
+        // On a phone the diagram is above the script.
+        scroll_up();
     }
 
     /// Replaces this scenario's script and runs its first `step` steps.
     pub(super) fn replace_script(self, script: TimedScript, step: usize) {
-        self.remember();
+        self.take_draft();
+        self.remember(None);
         self.autosave.rewrite(&script);
         let scenario =
             InitialScenario { script, variant: self.session.variant.get_untracked(), step };
@@ -168,7 +159,11 @@ impl SandboxState {
         if !untrack(|| self.can_undo()) || !is_edit && !self.autosave.may_close() {
             return;
         }
-        let Some(previous) = self.history.write().pop() else { return };
+        let Some((previous, draft)) = self.history.write().pop() else { return };
+        if draft.is_some() || self.problem.read_untracked().is_some() {
+            self.problem.set(None);
+            self.draft.set(draft);
+        }
         match is_edit {
             true => self.autosave.revert(&previous.scenario.script, previous.is_edit),
             false => self.autosave.open(&previous.scenario.script),

@@ -1,18 +1,15 @@
-//! Says why the deposits have stopped, and what to try next.
-
-use strum::IntoEnumIterator as _;
+//! Says why the clients have stopped, and what to try next.
 
 use super::scene::place;
 use super::search::unlucky_run;
-use super::{AMOUNTS, Damage, Deposits, Safeguard, Verdict};
+use super::{Deposits, Safeguard, Verdict};
 use crate::playback::Tone;
 use crate::program::Line;
-use crate::recipe::Guarantee;
+use crate::recipe::{Guarantee, Recipe};
 use crate::running::moves::Cue;
 use crate::running::player::Plan;
 use crate::running::scene::{Control, Rating, Report};
-use crate::running::system::Model as _;
-use crate::running::{Actor, Design, Gap, Guard, Move, Press, System};
+use crate::running::{Actor, Gap, Guard, Move, Press, Settings, System};
 use crate::wording::dollars;
 
 impl Deposits {
@@ -26,7 +23,7 @@ impl Deposits {
             Verdict::Blocked(client, safeguard) => self.blocked(client, safeguard),
             Verdict::Survived => self.survival(),
             Verdict::Stalled => waiting(
-                "No deposit can finish.".to_owned(),
+                format!("No {} can finish.", self.settings.common_noun()),
                 format!("The balance stays at {} until a fault ends.", dollars(self.balance)),
             ),
             Verdict::Overtaken(client) => {
@@ -36,7 +33,7 @@ impl Deposits {
                 };
                 let (other, balance) = (client.peer(), dollars(self.balance));
                 waiting(
-                    format!("{other} has finished a deposit."),
+                    format!("{other} has finished a {}.", self.settings.noun(other)),
                     format!("The balance is now {balance}, and {client} {state}."),
                 )
             }
@@ -44,66 +41,22 @@ impl Deposits {
     }
 
     /// The gap of the story's only fault, if that is a pause.
-    fn only_pause(&self) -> Option<Gap> {
+    pub(super) fn only_pause(&self) -> Option<Gap> {
         if let [gap] = self.story.faults[..] { gap } else { None }
-    }
-
-    fn damage(&self, damage: Damage) -> Report {
-        let Damage { client, lost, is_repeat, .. } = damage;
-        let amount = AMOUNTS[client.index()];
-        let expected = self.balance + lost - if is_repeat { amount } else { 0 };
-        let erased = format!("{}'s {} is lost", client.peer(), dollars(lost));
-        let repeated = format!("{client}'s {} landed twice", dollars(amount));
-        let (what, text) = match (lost, is_repeat) {
-            (0, _) => {
-                let text = "got no response, so it retried. Nothing told the ledger that this was \
-                            the same deposit.";
-                (repeated, format!("{client} {text}"))
-            }
-            (_, false) => (erased, self.cause_of_loss(damage)),
-            (_, true) => (format!("{erased}, and {repeated}"), self.cause_of_loss(damage)),
-        };
-        let headline = match expected == self.balance {
-            true => format!("{what}."),
-            false => format!("{what}: {} instead of {}.", dollars(self.balance), dollars(expected)),
-        };
-        let fix = |label, design| {
-            let plan = Plan { design, before: Some(headline.clone()), ..self.story() };
-            Control::new(label, Press::Replay(plan))
-        };
-        let guards =
-            Guard::iter().filter(|it| lost != 0 && ![Guard::Lock, self.guard].contains(it));
-        let mut offers: Vec<_> = guards.map(|it| fix(it.title(), self.with_guard(it))).collect();
-        let keyed = Design::Deposits { guard: self.guard, has_keys: true };
-        offers.extend(is_repeat.then(|| fix("Idempotency keys", keyed)));
-        Report {
-            prompt: "Replay your faults with a fix:",
-            offers,
-            rating: self.only_pause().map(|gap| (gap.before, Rating::Harmful)),
-            ..Report::new(Tone::Harm, headline, text)
-        }
-    }
-
-    fn cause_of_loss(&self, Damage { client: writer, had_lock, .. }: Damage) -> String {
-        let read = dollars(self.balance - AMOUNTS[writer.index()]);
-        // If the writer has held the lock since its read, the write that it erased was the stale one.
-        let stale = if had_lock { writer.peer() } else { writer };
-        let cause = match self.guard {
-            Guard::Watchdog if self.story.lapse != Some(stale) => format!(
-                "A watchdog renews the lock during slow work, but it pauses with its process, so \
-                 {stale}'s lock expired"
-            ),
-            Guard::Check => format!("{stale}'s lock expired after its check had passed"),
-            _ => format!("{stale} kept going after its lock had expired"),
-        };
-        format!("{cause}. {writer}'s write was based on an outdated read of {read}.")
     }
 
     fn blocked(&self, client: Actor, safeguard: Safeguard) -> Report {
         let other = client.peer();
         let (headline, text) = match safeguard {
+            Safeguard::Fence { line, token, highest } if self.has_restarted_counter => (
+                format!("The ledger rejects {client}'s {}.", line.name()),
+                format!(
+                    "{client} has token {token}, and the ledger has seen {highest}. But the counter \
+                     has restarted, so the lower token may be the newer one."
+                ),
+            ),
             Safeguard::Fence { line, token, highest } => {
-                let request = if line == Line::Claim { "claim" } else { "write" };
+                let request = line.name();
                 (
                     format!("The ledger rejects {client}'s stale {request}."),
                     format!(
@@ -122,7 +75,7 @@ impl Deposits {
             ),
             Safeguard::Key => (
                 format!("The ledger recognizes {client}'s retry."),
-                "It stored the key together with the deposit, so that lands once.".to_owned(),
+                "It stored the key together with the update, so that lands once.".to_owned(),
             ),
         };
         let mut report = self.with_advice(Report::new(Tone::Protection, headline, text));
@@ -133,7 +86,13 @@ impl Deposits {
     }
 
     fn survival(&self) -> Report {
-        let headline = format!("Every deposit landed once: {}.", dollars(self.balance));
+        let noun = self.settings.common_noun();
+        let headline = format!("Every {noun} landed once: {}.", dollars(self.balance));
+        if self.fears_storage_loss() {
+            let text =
+                format!("{headline} But a lock service that loses a lock can grant it twice.");
+            return self.with_advice(Report::new(Tone::Warning, "No harm in this run.", text));
+        }
         let Some(gap) = self.only_pause() else {
             let stale = self.story.expired.filter(|_| Guarantee::of(&self.program).is_none());
             return self.with_advice(match stale {
@@ -147,16 +106,28 @@ impl Deposits {
         };
         let Gap { actor, before } = gap;
         let line = self.program.lines[before];
-        match unlucky_run(self.design(), gap) {
+        match self.unlucky_run(gap) {
             Some(plan) => {
-                let luck = match self.story.expired {
-                    None => "resumed before its lock expired",
-                    Some(_) => "went on without the lock, but the deposits happened not to overlap",
+                let Settings { ttl_s, pause_s, .. } = self.settings;
+                let risk = format!("A pause {} can also lose an update.", place(line));
+                let text = match self.story.expired {
+                    None if self.story.cues.contains(&Cue::Elapse) => format!(
+                        "{headline} {actor}'s {pause_s} s pause ended within the {ttl_s} s TTL, but \
+                         no TTL outlasts every pause. A longer one also keeps a crashed client's \
+                         lock for longer."
+                    ),
+                    None => format!("{actor} resumed before its lock expired. {risk}"),
+                    Some(_) => format!(
+                        "{actor} went on without the lock, but the updates happened not to overlap. \
+                         {risk}"
+                    ),
                 };
-                let text =
-                    format!("{actor} {luck}. A pause {} can also lose a deposit.", place(line));
+                let label = match plan.settings.pause_s {
+                    longer_s if longer_s > pause_s => format!("Pause {actor} for {longer_s} s"),
+                    _ => "Show the unlucky run".to_owned(),
+                };
                 Report {
-                    offers: vec![Control::new("Show the unlucky run", Press::Replay(plan))],
+                    offers: vec![Control::new(label, Press::Replay(plan))],
                     rating: Some((before, Rating::Lucky)),
                     ..Report::new(Tone::Warning, "No harm, but only by luck.", text)
                 }
@@ -167,7 +138,7 @@ impl Deposits {
                     _ => "",
                 };
                 let text = format!(
-                    "Pausing {actor} {} is safe{condition}. With only this pause, two deposits \
+                    "Pausing {actor} {} is safe{condition}. With only this pause, two updates \
                      survive in every possible order.",
                     place(line)
                 );
@@ -176,19 +147,46 @@ impl Deposits {
         }
     }
 
+    /// A run in which a pause in `gap` does harm, with this TTL.
+    fn unlucky_run(&self, gap: Gap) -> Option<Plan> {
+        Some(Plan { settings: self.settings.with_long_pause(), ..unlucky_run(self.design(), gap)? })
+    }
+
+    /// Whether the lock service has lost storage that this design relies on.
+    fn fears_storage_loss(&self) -> bool {
+        match self.guard {
+            Guard::Fencing => self.has_restarted_counter,
+            _ => self.story.has(Move::LoseStorage) && Guarantee::of(&self.program).is_none(),
+        }
+    }
+
+    /// After a storage loss, adds the condition on which fencing depends.
+    pub(super) fn with_token_source(&self, mut report: Report) -> Report {
+        if self.guard == Guard::Fencing {
+            report.text += " Tokens must come from storage as durable as the data, such as a \
+                            counter in the ledger's database.";
+            report.link = Some(("See the recipe", Recipe::FencedRedisLock.url()));
+        }
+        report
+    }
+
     /// Adds what one harmless run does not show.
     fn with_advice(&self, mut report: Report) -> Report {
-        let design = self.design();
-        report.rating = self.only_pause().map(|gap| {
-            (gap.before, unlucky_run(design, gap).map_or(Rating::Safe, |_| Rating::Lucky))
-        });
+        if self.fears_storage_loss() {
+            let plan = self.overtaking(Actor::A, &[Cue::Move(Move::LoseStorage)]);
+            let offers = vec![Control::new("Show the unlucky run", Press::Replay(plan))];
+            return self.with_token_source(Report { tone: Tone::Warning, offers, ..report });
+        }
+        report.rating = self
+            .only_pause()
+            .map(|gap| (gap.before, self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
         let Some(guarantee) = Guarantee::of(&self.program) else {
             let mut gaps =
                 (0..self.program.lines.len()).map(|before| Gap { actor: Actor::A, before });
-            let harmful = gaps.rfind(|gap| unlucky_run(design, *gap).is_some());
+            let harmful = gaps.rfind(|gap| self.unlucky_run(*gap).is_some());
             report.prompt = "This design is still unsafe:";
             report.offers.extend(harmful.and_then(|gap| {
-                let plan = unlucky_run(design, gap)?;
+                let plan = self.unlucky_run(gap)?;
                 Some(Control { press: Press::Replay(plan), ..self.pause_at(gap) })
             }));
             return report;
@@ -196,7 +194,7 @@ impl Deposits {
         report.text = format!("{} {}", report.text, guarantee.choice).trim_start().to_owned();
         report.link = Some(("See the recipe", guarantee.recipe.url()));
         if !self.program.sends_key {
-            let plan = Plan::new(design, vec![Cue::Move(Move::LoseResponse(Actor::A))]);
+            let plan = self.plan(vec![Cue::Move(Move::LoseResponse(Actor::A))]);
             report.prompt = "Retries are still unsafe:";
             report.offers.push(Control::new("Lose a response", Press::Replay(plan)));
         }

@@ -2,12 +2,11 @@
 
 use super::{CLIENTS, Deposits};
 use crate::playback::Tone;
-use crate::program::{Line, Program, TTL_MS};
+use crate::program::{Line, Program};
 use crate::running::moves::Cue;
-use crate::running::player::Plan;
 use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
 use crate::running::{Actor, Gap, Guard, Move, Press, System};
-use crate::wording::round_span;
+use crate::wording::dollars;
 
 impl Deposits {
     pub(in crate::running) fn scene(&self, system: &System) -> Scene {
@@ -19,16 +18,7 @@ impl Deposits {
         Scene {
             design: self.design(),
             dare: "Can you make a deposit disappear?",
-            description: match self.guard {
-                Guard::OneObject => {
-                    "Client A keeps depositing $5, and B $20. Each sends its amount, and the \
-                     ledger adds it in one step."
-                }
-                _ => {
-                    "Client A keeps depositing $5, and B $20. Each deposit takes a lease: \
-                          a lock that expires after its TTL."
-                }
-            },
+            description: self.description(),
             listing: self.listing(),
             markers: CLIENTS.map(|actor| (actor, self.client(actor).call.position())).into(),
             cards: CLIENTS.iter().chain(self.services()).map(card).collect(),
@@ -39,10 +29,30 @@ impl Deposits {
         }
     }
 
+    fn description(&self) -> String {
+        let [a, b] = self.settings.amounts.map(|amount| {
+            format!("{} {}", if amount < 0 { "charges" } else { "deposits" }, dollars(amount.abs()))
+        });
+        let how = match self.design().has_lock() {
+            true => "Each first takes a lease: a lock that expires after its TTL.",
+            false => "Each sends its amount, and the ledger adds it in one step.",
+        };
+        format!("In every round, client A {a} and B {b}. {how}")
+    }
+
     fn note(&self) -> Option<String> {
-        if self.story.cues.contains(&Cue::Move(Move::Halt(Actor::Lock))) {
-            let text = "This lock service keeps its locks in a crash. To crash one that loses them, \
-                        select “Use your own TTL”.";
+        if let Some(client) = self.story.false_owner {
+            return Some(format!(
+                "The lock service reused {client}'s token, so it also let {client} release the \
+                 other client's lock."
+            ));
+        }
+        let has_lost_storage = self.story.has(Move::LoseStorage);
+        if has_lost_storage && !self.design().has_lock() {
+            return Some("This design has no lock service, so no storage was lost.".to_owned());
+        }
+        if self.story.has(Move::Halt(Actor::Lock)) && !has_lost_storage {
+            let text = "This crash keeps the locks. To lose them, use the lock service's “…” menu.";
             return Some(text.to_owned());
         }
         Some(format!(
@@ -61,12 +71,8 @@ impl Deposits {
                 gaps: CLIENTS.map(|actor| (actor, self.pause_at(Gap { actor, before }))).into(),
             }
         };
-        let ttl = match self.guard {
-            Guard::OneObject => "no lock".to_owned(),
-            _ => format!("TTL {}", round_span(TTL_MS)),
-        };
         Listing {
-            title: format!("{} · {ttl}", self.guard.title()),
+            title: self.guard.title().to_owned(),
             action: "Pause a client here",
             lines: self.program.lines.iter().enumerate().map(line).collect(),
             footnote: self.program.error_handling(),
@@ -79,16 +85,14 @@ impl Deposits {
 
     /// A client sends only what its program says, so a token goes stale through a pause.
     fn stale_token(&self, client: Actor) -> Control {
-        let lines = Program::locking().lines;
-        let mut cues: Vec<_> = lines[..2].iter().map(|line| Cue::Line(client, *line)).collect();
-        cues.extend([Move::Halt(client), Move::Expire].map(Cue::Move));
-        cues.extend(lines.iter().map(|line| Cue::Line(client.peer(), *line)));
-        cues.push(Cue::Move(Move::Recover(client)));
+        let fenced =
+            Self::new(Guard::Fencing, self.program.sends_key, self.settings.with_long_pause(), 0);
+        let plan = fenced.overtaking(client, &[Cue::Move(Move::Halt(client)), Cue::Elapse]);
         let label = match self.guard {
             Guard::Fencing => "Send a stale token, in a new run",
             _ => "Send a stale token, in a new run with fencing",
         };
-        Control::new(label, Press::Replay(Plan::new(self.with_guard(Guard::Fencing), cues)))
+        Control::new(label, Press::Replay(plan))
     }
 
     fn activity(&self, system: &System) -> Report {
@@ -96,11 +100,14 @@ impl Deposits {
         let (headline, text) = match repair {
             Move::Recover(client) if client.is_client() => {
                 let text = match self.client(client).call.position() {
-                    _ if self.holder == Some(client) => {
-                        "Wait for its lock to expire, and watch the other client."
-                    }
+                    _ if self.lock.holder == Some(client) => match self.elapse() {
+                        Some(Move::Expire) => {
+                            "Wait for its lock to expire, and watch the other client."
+                        }
+                        _ => "Its lock outlasts a pause of this length.",
+                    },
                     0 => "It holds no lock, and has read nothing.",
-                    _ => "Its lock has expired, and it doesn't know.",
+                    _ => "It has lost its lock, and doesn't know.",
                 };
                 // An offer to resume would invite the learner to end the pause too early.
                 let headline = format!("{client} is paused {}.", place(self.client(client).line()));

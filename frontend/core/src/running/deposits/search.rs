@@ -76,11 +76,14 @@ fn explore(
 
 fn is_in_scope(system: &Deposits, next: Move) -> bool {
     match next {
-        Move::Expire => system.holder.is_some_and(|holder| system.conditions.is_halted(holder)),
+        Move::Expire => {
+            system.lock.holder.is_some_and(|holder| system.conditions.is_halted(holder))
+        }
         Move::Run(actor) => {
             let client = system.client(actor);
             // A rejected acquire changes nothing.
-            client.n_finished == 0 && (client.line() != Line::Acquire || system.holder.is_none())
+            client.n_finished == 0
+                && (client.line() != Line::Acquire || system.lock.holder.is_none())
         }
         _ => true,
     }

@@ -46,7 +46,8 @@ impl Coverage {
             let label = &gap.label;
             allow!(checks; "Coming up: {label}" if page.player.is_pending(&gap.press););
         }
-        let text = format!("{} {}", report.headline, report.text);
+        // The templates put a negative balance's sign after the `$`.
+        let text = format!("{} {}", report.headline, report.text).replace("-$", "$-");
         let unconfirmed = self.confirm(&checks, &text);
         assert!(unconfirmed.is_empty(), "false or unchecked in {record}: {unconfirmed:?}");
     }

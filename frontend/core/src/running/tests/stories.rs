@@ -7,7 +7,7 @@ use crate::layout::grid::{Grid, View};
 use crate::recipe::Guarantee;
 use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Run};
+use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Record, Run};
 
 /// The home page's diagram in a window of 1366×680.
 const LAPTOP: (f64, f64) = (804.0, 500.0);
@@ -15,7 +15,7 @@ const LAPTOP: (f64, f64) = (804.0, 500.0);
 impl Page {
     /// Also checks that the whole story is on a laptop's screen.
     #[track_caller]
-    fn says(&mut self, expected: &str) -> &mut Self {
+    pub(super) fn says(&mut self, expected: &str) -> &mut Self {
         let report = self.report();
         let text = format!("{} {} {}", report.headline, report.text, report.prompt);
         assert!(text.contains(expected), "{}: {text}", self.run.system().record);
@@ -29,16 +29,16 @@ impl Page {
     }
 }
 
-fn lost_update() -> Page {
+pub(super) fn lost_update() -> Page {
     let mut page = Page::open(Design::LOCK);
     page.click("Pause A before it writes").says("B has finished a deposit");
-    page.click("Resume A").says("B's $20 is lost: $105 instead of $125");
+    page.click("Resume A").says("B's $20 is lost: $95 instead of $115");
     page
 }
 
 #[test]
 fn either_client_can_lose_the_others_deposit() {
-    lost_update().click("Pause B before it writes").click("Resume B").says("A's $5 is lost");
+    lost_update().click("Pause B before it writes").click("Resume B").says("A's $5 debit is lost");
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_watchdog_renews_the_lock_until_its_process_pauses() {
     let mut page = lost_update();
     page.click("A watchdog").says("it pauses with its process");
     assert!(page.run.system().record.moves.contains(&Move::Renew(Actor::A)));
-    assert_eq!(page.player.before(), Some("B's $20 is lost: $105 instead of $125."));
+    assert_eq!(page.player.before(), Some("B's $20 is lost: $95 instead of $115."));
 }
 
 #[test]
@@ -89,11 +89,11 @@ fn a_sound_fix_still_needs_keys_for_its_retries() {
     for (fix, verdict) in [
         ("Fencing tokens", "A has 1, but B has claimed 2"),
         ("Compare-and-swap", "version has changed"),
-        ("One Durable Object", "Every deposit landed once: $125"),
+        ("One Durable Object", "Every update landed once: $115"),
     ] {
         let mut page = lost_update();
         page.click(fix).says(verdict).says("Retries are still unsafe");
-        page.click("Lose a response").says("A's $5 landed twice");
+        page.click("Lose a response").says("A's $5 debit landed twice");
         page.click("Idempotency keys").says("recognizes A's retry");
     }
 }
@@ -102,7 +102,7 @@ fn a_sound_fix_still_needs_keys_for_its_retries() {
 fn a_client_whose_stale_token_is_rejected_starts_over() {
     let mut page = Page::open(Design::LOCK);
     page.click("Send a stale token").says("rejects A's stale write");
-    assert_eq!(page.click("Let A retry").report().headline, "Every deposit landed once: $125.");
+    assert_eq!(page.click("Let A retry").report().headline, "Every update landed once: $115.");
 }
 
 #[test]
@@ -133,7 +133,10 @@ fn a_press_comes_before_the_next_request_and_counts_once() {
     let pause = Press::Make(Move::Halt(Actor::B));
     (0..3).for_each(|_| page.press(pause.clone()));
     assert!(page.player.is_pending(&pause));
-    assert_eq!(page.settle().run.system().record.to_string(), "1.lock.100.A.halt-B.A.A.A");
+    assert_eq!(
+        page.settle().run.system().record.to_string(),
+        "2.lock.100.-5.20.30.40.A.halt-B.A.A.A.end"
+    );
 }
 
 #[test]
@@ -146,7 +149,7 @@ fn a_new_lab_finishes_what_was_pressed_wherever_the_old_one_failed() {
             page.press(page.control(label).press);
             (0..n_moves).for_each(|_| assert!(page.beat()));
             page.player.next(page.run.system());
-            let start = page.player.retry(page.run.system());
+            let start = page.run.system().continuation();
             Page::start(&start, page.player).settle().says(verdict);
         }
     }
@@ -204,21 +207,21 @@ fn a_participant_that_crashes_after_both_votes_commits_when_it_restarts() {
 #[test]
 fn every_design_has_a_healthy_round() {
     for design in Design::all() {
-        let run = Run::healthy_round(design);
+        let run = Run::healthy_round(&Record::new(design));
         assert!(run.playback().violations().is_empty() && run.system().scene().verdict.is_none());
     }
 }
 
 #[test]
-fn a_healthy_run_is_soon_between_rounds_where_it_can_stop() {
+fn an_undisturbed_run_stops_between_rounds_after_two_more() {
     for design in Design::all() {
         let mut page = Page::open(design);
-        page.press(Press::Run);
-        for _ in 0..3 {
-            assert!(
-                (0..12).any(|_| page.beat() && !page.run.system().is_mid_round()),
-                "{design:?}"
-            );
+        for n_rounds in [2, 4] {
+            page.press(Press::Run);
+            let balance = page.settle().run.system().model().balance_at_rest();
+            let gain = if design == Design::Transfers { 0 } else { 15 };
+            assert_eq!(balance, Some(100 + gain * n_rounds), "{design:?}");
+            assert!(page.player.is_unattended());
         }
     }
 }

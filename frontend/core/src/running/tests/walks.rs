@@ -8,7 +8,7 @@ use super::{Page, oracle};
 use crate::playback::Tone;
 use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run};
+use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Scene, Settings};
 use crate::stalls::Screen;
 use crate::test_logs::random;
 use crate::{sequence, sweep, what_if};
@@ -20,6 +20,8 @@ const WALKS_PER_DESIGN: u64 = 8;
 const RARE_RUNS: &[&str] = &[
     "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",
     "1.lock.100.A.halt-A.recover-A.A.A.A",
+    "2.fencing.100.-5.20.30.40.A.A.A.wipe.B.B.B.B.A.end",
+    "2.lock.100.-5.20.30.40.A.A.wipe.B.B.B.A.end",
 ];
 
 impl Page {
@@ -31,6 +33,10 @@ impl Page {
         let replay = Run::simulate(&record).unwrap_or_else(|error| panic!("{record}: {error}"));
         assert_eq!(replay.system().record, system.record);
         assert_eq!(replay.system().scene(), system.scene(), "{record}");
+        let continued = Run::simulate(&system.continuation()).unwrap().system().scene();
+        let position = |scene: Scene| (scene.markers, scene.verdict.map(|it| it.headline));
+        assert_eq!(position(continued), position(system.scene()), "{record}");
+
         let script = self.run.script();
         let scripted = what_if::simulate(&script).unwrap_or_else(|| panic!("{record}\n{script}"));
         let log = self.run.playback();
@@ -54,6 +60,16 @@ impl Page {
         }
     }
 
+    /// Run repeats exactly what the sliders have shown.
+    fn check_drag(&mut self, ttl_s: u64, pause_s: u64) {
+        if self.drag(ttl_s, pause_s).player.is_previewing() {
+            let shown = &self.run.system().record;
+            let mut live = Self::start(shown, self.player.clone());
+            live.press(Press::Run);
+            assert_eq!(live.settle().run.system().record, *shown);
+        }
+    }
+
     fn take_turn(&mut self, next: &impl Fn() -> u64) {
         let controls = self.controls();
         let pick = |kind: usize| {
@@ -61,7 +77,7 @@ impl Page {
             control.map_or(Press::Run, |control| control.press.clone())
         };
         let is_moving = self.player.is_moving();
-        let press = match next() % if is_moving { 48 } else { 12 } {
+        let press = match next() % if is_moving { 52 } else { 13 } {
             0..=3 => pick(0),
             4..=6 => pick(1),
             7 | 8 => pick(2),
@@ -69,6 +85,7 @@ impl Page {
             10 if is_moving => Press::Stop,
             10 => Press::Run,
             11 => return self.wait(next() % 60_001),
+            12 => return self.check_drag(1 + next() % Settings::TTL_MAX_S, 1 + next() % 90),
             _ => return,
         };
         if self.player.clone().press(press.clone(), self.run.system()).is_some() {

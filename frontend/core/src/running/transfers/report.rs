@@ -8,7 +8,7 @@ use crate::playback::Tone;
 use crate::running::moves::Cue;
 use crate::running::player::Plan;
 use crate::running::scene::{Control, Report};
-use crate::running::system::Model as _;
+
 use crate::running::{Actor, Design, Move, Press, System};
 use crate::wording::{decision_name, dollars, lost_or_created};
 

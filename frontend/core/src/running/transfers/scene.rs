@@ -44,7 +44,8 @@ impl Transfers {
             design: Design::Transfers,
             dare: "Can you freeze the money?",
             description: "Alice and Bob keep paying each other $30, by two-phase commit: both \
-                          vote, and a coordinator decides.",
+                          vote, and a coordinator decides."
+                .to_owned(),
             listing: listing(),
             markers: vec![(Actor::Coordinator, self.line() as usize)],
             cards: [Actor::Alice, Actor::Coordinator, Actor::Bob].map(|it| system.card(it)).into(),

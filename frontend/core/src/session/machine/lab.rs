@@ -175,15 +175,16 @@ impl Machine {
         if self.role == Role::Presenter {
             self.demand = self.demand.max(Demand::Lab);
         }
-        match (phase, failure) {
-            (phase @ Phase::Halted(_), _) => self.phase = phase,
+        match phase {
+            Phase::Halted(_) => self.phase = phase,
             // A saved lab was only a shortcut.
-            (Phase::Loading(Load::Connect(_)), _) => {}
+            Phase::Loading(Load::Connect(_)) => {}
             // The user is waiting for nothing, and their next action gets a new lab.
-            (Phase::Idle, _) if self.role != Role::Presenter => self.play = None,
-            (_, Failure::Unusable(_)) if !self.has_rebuilt => self.has_rebuilt = true,
-            (_, Failure::Unusable(cause) | Failure::Unavailable(cause)) => {
-                self.halt(Halt::Unavailable(cause));
+            Phase::Idle if self.role != Role::Presenter => self.play = None,
+            _ => {
+                if let Err(cause) = self.recovery.try_new_lab(failure) {
+                    self.halt(Halt::Unavailable(cause));
+                }
             }
         }
     }

@@ -4,6 +4,7 @@ use lessons::script::TimedScript;
 
 use super::Runtime;
 use crate::goal::{Choice, Standing};
+use crate::recovery::Failure;
 use crate::session::plan::Plan;
 use crate::session::record::{Position, Record};
 
@@ -93,15 +94,6 @@ pub struct Problem {
     /// Its step, or 0 for the setup.
     pub step: usize,
     pub message: String,
-}
-
-/// The loss of a lab, with a sentence that gives the cause.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
-    /// The lab has expired, or its state is unknown. A new lab may work.
-    Unusable(String),
-    /// The server or the network has failed despite retries.
-    Unavailable(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

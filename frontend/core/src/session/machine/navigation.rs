@@ -63,7 +63,7 @@ impl Machine {
             self.play = None;
         }
         self.demand = self.demand.max(demand);
-        self.has_rebuilt = false;
+        self.recovery = Default::default();
     }
 
     pub(super) fn open(&mut self, record: Record, intent: Intent, turn: &mut Turn) {

@@ -7,7 +7,7 @@ use protocol::trace::DeliveryMode;
 
 use super::line;
 use crate::simulation::{Simulation, SimulationError};
-use crate::what_if::simulation::START_MS;
+use crate::what_if::START_MS;
 
 /// Each skipped command costs another simulation.
 const SKIPPED_MAX: usize = 16;

@@ -16,9 +16,8 @@ use crate::chunks::lazy_view;
 use crate::components::case_link::citation;
 use crate::components::experiment;
 use crate::components::inline_code::with_code;
+use crate::pages::lesson::availability::AvailabilityExperiment;
 use crate::pages::lesson::compare::compare_button;
-use crate::pages::lesson::experiments::availability::AvailabilityExperiment;
-use crate::pages::lesson::experiments::threshold::threshold_experiment;
 use crate::pages::lesson::next::CONTINUE_BUTTON;
 use crate::room::context::InRoom;
 use crate::session::Session;
@@ -147,7 +146,6 @@ fn follow_up(session: Session, lesson: &Lesson, variant: &str) -> AnyView {
     }
     .into_any();
     view! {
-        {threshold_experiment(&lesson.entry.slug)}
         {lesson.measure.as_deref().and_then(|text| script::parse_timed(text).ok()).map(|script| {
             lazy_view!(simulator, |script: TimedScript| view! { <AvailabilityExperiment script /> })
         })}

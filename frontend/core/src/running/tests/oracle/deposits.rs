@@ -1,23 +1,20 @@
 //! The sentences that are true of the deposits.
 
+use protocol::held_time::HeldClocks;
 use protocol::ids::ObjectKind;
 use protocol::sim::World;
-use protocol::trace::{ObjectRecord, TraceEvent, TraceKind, sender_of};
+use protocol::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
 
 use super::Checks;
 use crate::playback::{Code, Tone};
 use crate::program::{Line, Program};
 use crate::running::moves::object;
-use crate::running::{Actor, Move, Record};
+use crate::running::{Actor, Move, Record, Settings};
 
 const NAMES: [&str; 2] = ["A", "B"];
 
 /// A client, and how many of its deposits had been acknowledged before this one.
 type Deposit = (usize, usize);
-
-fn worth(deposits: &[Deposit]) -> i64 {
-    deposits.iter().map(|(client, _)| [5, 20][*client]).sum()
-}
 
 #[derive(Default)]
 struct Client {
@@ -35,6 +32,14 @@ struct Client {
     has_expired: bool,
     has_outlasted_ttl: bool,
     has_renewed: bool,
+    /// The tag of the event that last took its lock, and whether it has had a grant since.
+    taken_by: &'static str,
+    is_stale: bool,
+    /// The held time at which its last pause began, and how long that pause lasted.
+    paused_at_ms: u64,
+    pause_ms: u64,
+    /// The token of its last applied write.
+    written_token: u64,
 }
 
 #[derive(Default)]
@@ -52,6 +57,10 @@ struct Books<'a> {
     /// The latest claim's client and token.
     claim: Option<(usize, u64)>,
     sent: Option<Line>,
+    has_lost_storage: bool,
+    clocks: HeldClocks,
+    ttl_ms: u64,
+    expires_at_ms: u64,
 }
 
 impl<'a> Books<'a> {
@@ -62,22 +71,43 @@ impl<'a> Books<'a> {
             LeaseExpired { holder, .. } => holder.as_str(),
             _ => sender.as_ref().map_or(event.node.name(), |sender| sender.as_str()),
         };
-        let Some(index) = NAMES.iter().position(|it| *it == name) else { return };
+        let index = NAMES.iter().position(|it| *it == name);
+        self.clocks.observe(event);
+        let now_ms = self.clocks.run_ms().unwrap();
+        let is_loss = matches!(event.kind, Crashed { storage: Some(Storage::Lost), .. });
+        self.has_lost_storage |= is_loss;
+        let is_taken = match event.kind {
+            LeaseExpired { .. } => true,
+            LeaseReleased { .. } => index != self.holder,
+            _ => is_loss,
+        };
+        if let Some(holder) = self.holder.take_if(|_| is_taken) {
+            (self.clients[holder].taken_by, self.clients[holder].is_stale) =
+                (event.kind.tag(), true);
+        }
+        let Some(index) = index else { return };
         let client = &mut self.clients[index];
         match &event.kind {
             ClientPaused => {
                 (client.is_paused, client.has_outlasted_ttl) = (true, false);
+                client.paused_at_ms = now_ms;
                 self.pause = Some((index, client.position));
             }
-            ClientResumed { .. } => client.is_paused = false,
-            LeaseGranted { token, .. } => {
+            ClientResumed { .. } => {
+                (client.is_paused, client.pause_ms) = (false, now_ms - client.paused_at_ms)
+            }
+            LeaseGranted { token, ttl_ms, .. } => {
+                (self.ttl_ms, self.expires_at_ms, client.is_stale) =
+                    (*ttl_ms, now_ms + ttl_ms, false);
                 (client.token, client.expiry, client.has_renewed) = (token.get(), None, false);
                 self.holder = Some(index);
             }
-            LeaseRenewed { .. } => client.has_renewed = true,
+            LeaseRenewed { .. } => {
+                (client.has_renewed, self.expires_at_ms) = (true, now_ms + self.ttl_ms)
+            }
             LeaseReleased { .. } => self.holder = None,
             LeaseExpired { .. } => {
-                (self.holder, client.expiry) = (None, Some(client.is_paused));
+                client.expiry = Some(client.is_paused);
                 (client.has_expired, client.has_outlasted_ttl) = (true, true);
                 // An expiry in the middle of a call counts as a pause.
                 if !client.is_paused && client.position > 0 {
@@ -87,6 +117,7 @@ impl<'a> Books<'a> {
             Claimed { token, .. } => self.claim = Some((index, token.get())),
             ValueRead { .. } => client.read = Some(self.stored.clone()),
             WriteApplied { .. } | OperationApplied { .. } => {
+                client.written_token = client.token;
                 let deposit = (index, client.n_acknowledged);
                 self.stored = client.read.clone().unwrap_or(self.stored.clone());
                 self.stored.push(deposit);
@@ -150,9 +181,14 @@ fn stored_balance(world: &World) -> i64 {
 
 pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: Tone) -> Checks {
     let mut books = Books::default();
-    for event in world.log().iter().skip_while(|event| event.kind.step().is_none()) {
-        books.observe(event, program);
-    }
+    let (setup, run) =
+        world.log().split_at(world.log().iter().position(|it| it.kind.step().is_some()).unwrap());
+    setup.iter().for_each(|event| _ = books.clocks.observe(event));
+    run.iter().for_each(|event| books.observe(event, program));
+    let Settings { amounts, ttl_s, pause_s } = record.settings;
+    assert!([0, ttl_s * 1_000].contains(&books.ttl_ms), "{record}");
+    let worth = |deposits: &[Deposit]| deposits.iter().map(|it| amounts[it.0]).sum::<i64>();
+    let noun = if amounts[0] < 0 { "update" } else { "deposit" };
     let (balance, expected) = (stored_balance(world), record.balance + worth(&books.applied));
     assert_eq!(balance, record.balance + worth(&books.stored), "{record}");
     let (lost, twice) = (books.miscounted(|n| n == 0), books.miscounted(|n| n > 1));
@@ -161,14 +197,18 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
 
     let damage =
         [(&lost, "is lost"), (&twice, "landed twice")].into_iter().filter_map(|(all, what)| {
-            Some(format!("{}'s ${} {what}", NAMES[all.first()?.0], worth(all)))
+            let kind = if worth(all) < 0 { " debit" } else { "" };
+            Some(format!("{}'s ${}{kind} {what}", NAMES[all.first()?.0], worth(all).abs()))
         });
     let mut damage = damage.collect::<Vec<_>>().join(", and ");
     if balance != expected {
         damage += &format!(": ${balance} instead of ${expected}");
     }
     let has = |line| program.lines.contains(&line);
-    let is_guarded = has(Line::Claim) || program.sends_version || !has(Line::Acquire);
+    let (has_good_tokens, has_bad_tokens) =
+        (has(Line::Claim) && !books.has_lost_storage, has(Line::Claim) && books.has_lost_storage);
+    assert!(!has_bad_tokens || tone != Tone::Protection, "{record}");
+    let is_guarded = has_good_tokens || program.sends_version || !has(Line::Acquire);
     let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
     let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
     let is_cut =
@@ -180,17 +220,22 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
     let mut checks = Checks::new();
     allow! { checks;
         "{damage}" if !is_intact;
-        "Every deposit landed once: ${balance}" if is_intact;
+        "Every {noun} landed once: ${balance}" if is_intact;
         "No harm in this run" if is_intact;
         "No harm, but only by luck" if is_intact && !is_guarded;
-        "No deposit can finish" if has_outage || is_stopped(0) && is_stopped(1);
+        "No {noun} can finish" if has_outage || is_stopped(0) && is_stopped(1);
         "The balance stays at ${balance} until a fault ends" if true;
-        "Nothing told the ledger that this was the same deposit" if !program.sends_key;
-        "It stored the key together with the deposit, so that lands once" if program.sends_key;
-        "Each lease has a higher token, and its holder first claims the ledger with it" if has(Line::Claim);
-        "Choose this if clients should take turns at slow work on one row" if has(Line::Claim);
+        "It stored the key together with the update, so that lands once" if program.sends_key;
+        "Each lease has a higher token, and its holder first claims the ledger with it" if has_good_tokens;
+        "Choose this if clients should take turns at slow work on one row" if has_good_tokens;
         "If the data must stay in SQL, one UPDATE that adds the amount does the same" if !has(Line::Acquire);
         "For one row, this is the smallest change" if program.sends_version;
+        "But a lock service that loses a lock can grant it twice" if books.has_lost_storage;
+        "The lock service restarted its counter, so A and B had the same token"
+            if has_bad_tokens && books.clients[0].written_token == books.clients[1].written_token;
+        "But the counter has restarted, so the lower token may be the newer one" if has_bad_tokens;
+        "Tokens must come from storage as durable as the data, such as a counter in the ledger's \
+         database" if has_bad_tokens;
         "The lock service is down" if is_down("lock");
         "The ledger is down" if is_down("ledger");
         "Requests to it fail, but its storage survives" if has_outage;
@@ -202,7 +247,10 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
         let last = books.last.filter(|last| last.0 == index).map_or("", |last| last.1.tag());
         let is_outdated = books.last.is_some_and(|last| Code::of(last.1) == Code::Changed);
-        let is_stale = !lost.is_empty() && books.stale_writer == Some(index) && client.has_expired;
+        let is_cause = !lost.is_empty() && books.stale_writer == Some(index);
+        let is_stale = is_cause && client.taken_by == "lease_expired";
+        let update = if amounts[index] < 0 { "debit" } else { "deposit" };
+        let will_expire = client.paused_at_ms + pause_s * 1_000 >= books.expires_at_ms;
         let read = record.balance + worth(client.read.as_deref().unwrap_or_default());
         let (claimant, highest) = books.claim.unwrap_or_default();
         let next = verb(program.lines[client.position]);
@@ -218,6 +266,13 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "A watchdog renews the lock during slow work, but it pauses with its process, so \
              {name}'s lock expired" if is_stale && client.expiry == Some(true);
             "{name}'s write was based on an outdated read of ${read}" if last == "write_applied";
+            "{name} kept going after the lock service had forgotten the lock"
+                if is_cause && client.taken_by == "crashed";
+            "The ledger rejects {name}'s write" if last == "write_refused";
+            "The ledger rejects {name}'s claim" if last == "claim_refused";
+            "{name} has token {token}, and the ledger has seen {highest}" if token < highest;
+            "Nothing told the ledger that this was the same {update}"
+                if !program.sends_key && twice.iter().any(|it| it.0 == index);
             "{name} got no response, so it retried" if twice.iter().any(|it| it.0 == index);
             "The ledger rejects {name}'s stale write" if last == "write_refused" && !is_outdated;
             "The ledger rejects {name}'s stale claim" if last == "claim_refused";
@@ -229,13 +284,15 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "The ledger recognizes {name}'s retry" if last.ends_with("_repeated");
             "But {name}'s lock expired, and this ledger would accept a former holder's write"
                 if client.has_expired && !is_guarded;
-            "{name} has finished a deposit" if client.n_acknowledged > 0 && client.position == 0;
+            "{name} has finished a {update}" if client.n_acknowledged > 0 && client.position == 0;
             "The balance is now ${balance}, and {name} is still paused before it {next}" if client.is_paused;
             "The balance is now ${balance}, and {name} still can't reach {service}" if is_cut(name);
             "{name} is paused before it {next}" if is_subject;
-            "Wait for its lock to expire, and watch the other client" if is_subject && books.holder == Some(index);
+            "Wait for its lock to expire, and watch the other client" if is_subject && books.holder == Some(index) && will_expire;
+            "Its lock outlasts a pause of this length"
+                if is_subject && books.holder == Some(index) && !will_expire;
             "It holds no lock, and has read nothing" if is_subject && client.position == 0;
-            "Its lock has expired, and it doesn't know" if is_subject && client.expiry.is_some();
+            "It has lost its lock, and doesn't know" if is_subject && client.is_stale;
             "{name} can't reach {service}" if is_cut(name);
             "It keeps running, and retries when the partition heals" if is_cut(name) && !client.is_paused;
             "It is also paused" if is_cut(name) && client.is_paused;
@@ -248,13 +305,16 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         let is_exposed = line == Line::Write || line == Line::Read && !has(Line::Renew);
         let (next, is_safe) = (verb(line), is_guarded || !is_exposed);
         allow! { checks;
+            "{name}'s {pause_s} s pause ended within the {ttl_s} s TTL, but no TTL outlasts every pause"
+                if !client.has_outlasted_ttl && client.pause_ms == pause_s * 1_000;
+            "A longer one also keeps a crashed client's lock for longer" if !is_guarded;
             "{name} resumed before its lock expired" if !client.has_outlasted_ttl;
-            "{name} went on without the lock, but the deposits happened not to overlap" if client.has_outlasted_ttl;
-            "A pause before it {next} can also lose a deposit" if !is_safe;
+            "{name} went on without the lock, but the updates happened not to overlap" if client.has_outlasted_ttl;
+            "A pause before it {next} can also lose an update" if !is_safe;
             "Pausing {name} before it {next} is safe" if is_safe && line != Line::Release;
             "Pausing {name} before it releases is safe, provided that a release checks the lock's owner"
                 if line == Line::Release;
-            "With only this pause, two deposits survive in every possible order" if is_safe;
+            "With only this pause, two updates survive in every possible order" if is_safe;
         }
     }
     checks

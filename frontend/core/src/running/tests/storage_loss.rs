@@ -1,0 +1,32 @@
+//! The lock service loses its lock and its token counter.
+
+use super::Page;
+use crate::playback::Tone;
+use crate::running::Design;
+
+const LOSE: &str = "Lose the lock service's storage";
+
+#[test]
+fn only_a_fix_that_needs_no_lock_survives_a_lost_lock() {
+    for (fix, tone, reason) in [
+        ("A watchdog", Tone::Harm, "had forgotten the lock"),
+        ("Check before writing", Tone::Warning, "its lock is gone"),
+        ("Fencing tokens", Tone::Harm, "had the same token. Tokens must come from"),
+        ("Compare-and-swap", Tone::Protection, "version has changed"),
+        ("One Durable Object", Tone::Protection, "landed once: $115"),
+    ] {
+        let mut page = Page::open(Design::LOCK);
+        page.click(LOSE).says("No harm in this run");
+        page.click("Show the unlucky run").says("B's $20 is lost");
+        assert_eq!(page.click(fix).says(reason).report().tone, tone, "{fix}");
+    }
+}
+
+#[test]
+fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
+    let mut page = Page::open(Design::LOCK);
+    let report = page.click("Send a stale token").click(LOSE).report();
+    assert!(report.text.contains("has token 1, and the ledger has seen 2"), "{}", report.text);
+    assert_eq!(report.tone, Tone::Warning);
+    page.click("Show the unlucky run").says("had the same token");
+}
