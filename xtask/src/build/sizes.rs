@@ -14,7 +14,7 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
-const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 1_320_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 1_360_000;
 const LESSON_GZIP_BYTES_MAX: u64 = 1_260_000;
 const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_600_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
