@@ -12,8 +12,8 @@ const GUEST_BUDGET = 30_000;
 // Rows written, which run out first. See "Free-plan quota" in docs/performance.md.
 /** The one-hour path, missing each goal once. */
 const ROWS_PER_LEARNER = 1250;
-/** One run of the more expensive system on the home page. */
-const ROWS_PER_VISITOR = 165;
+/** Two runs of the more expensive system on the home page. */
+const ROWS_PER_VISITOR = 180;
 
 /**
  * Fills in the budgets that no flag has set or removed.
@@ -43,7 +43,7 @@ export function describeBudgets({ budget, guestBudget }) {
   const visitors = estimate(Number(guestBudget) / ROWS_PER_VISITOR, "visitor");
   const lines = [
     budget ? `The budget covers ${learners} a day on the one-hour path.` : "Invited learners have no daily budget.",
-    guestBudget && `The guest budget covers ${visitors} a day, at one run of the home page's demo each.`,
+    guestBudget && `The guest budget covers ${visitors} a day, at two runs of the home page's demo each.`,
     (budget || guestBudget) && "Beyond a budget, new labs are simulated in the browser until 00:00 UTC.",
     Number(budget ?? guestBudget) > FREE_QUOTA && `The free plan's quota of ${FREE_QUOTA} would run out first.`,
   ];
