@@ -120,7 +120,8 @@ test("a damaged link explains itself, and no link changes progress", () =>
     await sees(page, "This replay broke it in 6 moves");
     for (const [fragment, cause] of [
       ["moves=a.nonsense", "nonsense"],
-      ["fix=<b>gone</b>", "gone"],
+      ["fix=gone", "gone"],
+      ["<b>markup</b>", "markup"],
       [`moves=${"a.".repeat(50_000)}`, "the limit is 4000"],
     ]) {
       await page.goto(`${FIRST}#${fragment}`);

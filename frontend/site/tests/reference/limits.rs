@@ -124,7 +124,7 @@ pub(crate) fn sandbox() -> String {
         ),
         (
             "A script's total waiting time, above which it opens simulated",
-            duration(constant("frontend/core/src/what_if.rs", "LIVE_WAIT_MAX_MS")),
+            duration(constant("frontend/src/pages/sandbox/runtime.rs", "LIVE_WAIT_MAX_MS")),
         ),
         ("Script in a link, in bytes", sharing("link.rs", "SCRIPT_MAX")),
         ("Compressed script in a link, in characters", sharing("link.rs", "PAYLOAD_MAX")),
