@@ -28,5 +28,7 @@ fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
     let report = page.click("Send a stale token").click(LOSE).report();
     assert!(report.text.contains("has token 1, and the ledger has seen 2"), "{}", report.text);
     assert_eq!(report.tone, Tone::Warning);
+    let (log, design) = (page.run.playback(), page.run.system().record.design);
+    assert_eq!(design.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");
     page.click("Show the unlucky run").says("had the same token");
 }
