@@ -82,7 +82,7 @@ fn lessons_adds_only_strsim_to_protocol() {
 
 #[test]
 fn the_front_ends_core_adds_no_dependencies_to_lessons() {
-    let own = &["frontend-core", "lessons", "protocol", "strsim"];
+    let own = &["frontend-core", "lessons", "percent-encoding", "protocol", "strsim"];
     check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
