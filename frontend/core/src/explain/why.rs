@@ -43,10 +43,14 @@ pub fn answer(log: &Playback, snapshot: &Snapshot) -> Answer {
     // A participant can still be in doubt from an earlier scenario.
     let is_drawn =
         |answer: &Answer| answer.events.last().is_some_and(|last| *last >= history.start);
+    // After the user's own fault, its doubt is still the subject if no card shows anything else.
+    let shown = || snapshot.emphasis.shown();
+    let has_acted = log.steps_before(snapshot.cursor).last().is_some_and(|it| it.is_user_action());
+    let is_only_label = has_acted && shown().next().is_some() && shown().all(|it| it.is_stuck());
     undetected::explain(history)
         .or_else(|| damage::current(history))
         .or_else(|| safeguard::explain(history))
-        .or_else(|| doubt::explain(history).filter(is_drawn))
+        .or_else(|| doubt::explain(history).filter(|it| is_only_label || is_drawn(it)))
         .or_else(|| damage::earlier(history))
         .or_else(|| progress::explain(history))
         .unwrap_or_else(|| Answer::new("No request has changed anything yet.".to_owned()))
