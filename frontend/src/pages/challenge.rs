@@ -22,7 +22,7 @@ use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use wasm_bindgen::JsValue;
 
-use crate::browser::history::replace_url;
+use crate::browser::history::{self, replace_url};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
 use crate::loading::start_loading;
@@ -85,7 +85,7 @@ fn page(game: Game) -> AnyView {
 /// Opens the attempt in the URL's fragment, and keeps the fragment current. A move replaces the
 /// history entry. Other changes add one, so that Back reverts them.
 fn sync_with_url(game: Game) {
-    let fragment = || window().location().hash().unwrap_or_default().replacen('#', "", 1);
+    let fragment = || history::fragment().replacen('#', "", 1);
     let open = move || match fragment().as_str() {
         // The skip link's anchor.
         "main" => _ = replace_url(&url_of(&game.place.get_untracked())),

@@ -7,6 +7,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
 
+use crate::browser::history;
 use crate::browser::tab_title::set_title;
 use crate::client::lab_view::clock::diagram_clock;
 use crate::components::diagram::Diagram;
@@ -63,7 +64,7 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
         }
     };
     // The sandbox opens the same scenario with all its controls.
-    let sandbox_url = format!("/lab{}", window().location().hash().unwrap_or_default());
+    let sandbox_url = format!("/lab{}", history::fragment());
     view! {
         <main id="main" class="embedded" tabindex="-1">
             <h1 class="sr-only">{heading}</h1>

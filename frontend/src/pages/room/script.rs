@@ -17,6 +17,7 @@ use super::presenter_notes::notes_of;
 use super::schedule::summary;
 use super::screens::{self, Screen, opening_script};
 use super::{TALK, challenge, closing, what_ifs};
+use crate::browser::history;
 use crate::browser::tab_title::set_title;
 use crate::chunks::lazy_view;
 use crate::loading::start_loading;
@@ -41,7 +42,7 @@ pub(super) fn url(plan: &Plan, has_devices: bool) -> String {
 
 /// The plan in the URL, and whether its audience has devices.
 fn linked_plan(course: Course) -> Result<(Plan, bool), String> {
-    let hash = window().location().hash().unwrap_or_default();
+    let hash = history::fragment();
     let fields =
         UrlSearchParams::new_with_str(hash.trim_start_matches('#')).map_err(|_| DAMAGED)?;
     if let Some(minutes) = fields.get("minutes").and_then(|minutes| minutes.parse().ok()) {
