@@ -1,13 +1,13 @@
 //! Geometry for the diagram, in plain Rust without reactive types or the DOM.
 //!
-//! [`grid`] places the rows of the sequence diagram in its [`columns`], and [`cards`] draws the present
+//! [`grid`] places the rows of the sequence diagram in its [`columns`], and draws the present
 //! state below them. [`picture`] draws maps and queues. They produce pixel coordinates, which
 //! the components render as SVG.
 
-pub mod cards;
 pub mod columns;
 pub mod grid;
 pub mod measure;
+mod metrics;
 pub mod picture;
 pub mod shape;
 mod titles;

@@ -13,7 +13,9 @@
 mod conditions;
 mod deposits;
 mod design;
+mod model;
 mod moves;
+mod plan;
 mod player;
 mod record;
 mod run;

@@ -1,4 +1,4 @@
-//! What a card at the foot of a column says about the present. [`crate::layout::cards`] draws it.
+//! What a card at the foot of a column says about the present. [`crate::layout::grid::cards`] draws it.
 
 use protocol::ids::{NodeId, ObjectKind};
 

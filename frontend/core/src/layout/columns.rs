@@ -2,7 +2,7 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::grid::Metrics;
+use super::metrics::Metrics;
 use super::titles;
 use crate::playback::{Badge, Client, Object, Snapshot};
 use crate::sequence::is_quorum_member;

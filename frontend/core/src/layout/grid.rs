@@ -10,8 +10,8 @@ use std::ops::Range;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::MessageId;
 
-use super::cards;
 use super::columns::{self, Column};
+pub use super::metrics::Metrics;
 use super::shape::{Group, Rect};
 use crate::playback::{Badge, Names, Playback, Snapshot};
 use crate::sequence::{self, Part, Row, labels};
@@ -20,12 +20,13 @@ mod arrows;
 mod bars;
 mod ground;
 mod held;
-mod metrics;
+pub mod cards;
 mod rows;
 mod slots;
+mod text;
 
 pub use held::Held;
-pub use metrics::Metrics;
+
 use slots::Slot;
 
 const CARD_WIDTH_MAX: f64 = 184.0;

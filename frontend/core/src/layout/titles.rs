@@ -2,8 +2,8 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::grid::Metrics;
 use super::measure;
+use super::metrics::Metrics;
 use crate::playback::Names;
 use crate::wording::role;
 

@@ -5,10 +5,7 @@
 
 mod damage;
 mod lock;
-mod report;
-mod scene;
 mod schedule;
-pub(super) mod search;
 mod story;
 
 use lessons::client::Outcome;
@@ -16,39 +13,39 @@ use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 
 use super::conditions::Conditions;
+use super::model::{Effect, Model, Repeat};
 use super::moves::{Cue, object};
-use super::system::{Effect, Model, Repeat};
 use super::{Actor, Design, Gap, Guard, Move, Settings};
 use crate::playback::Code;
 use crate::program::{Call, Line, Program, Response, Target};
-use damage::Damage;
+pub(super) use damage::Damage;
 use lock::Lock;
 use story::Story;
 
-const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
+pub(super) const CLIENTS: [Actor; 2] = [Actor::A, Actor::B];
 
 #[derive(Clone, Debug)]
 pub(super) struct Deposits {
-    guard: Guard,
-    program: Program,
+    pub guard: Guard,
+    pub program: Program,
     clients: [Client; 2],
-    conditions: Conditions,
-    balance: i64,
-    settings: Settings,
-    lock: Lock,
+    pub conditions: Conditions,
+    pub balance: i64,
+    pub settings: Settings,
+    pub lock: Lock,
     /// Whether the lock service has ever lost its storage, after which fencing tokens repeat.
-    has_restarted_counter: bool,
+    pub has_restarted_counter: bool,
     /// The client that runs next if both can.
     turn: Actor,
     has_ended_round: bool,
-    story: Story,
+    pub story: Story,
     pub(super) verdict: Option<Verdict>,
 }
 
 #[derive(Clone, Debug)]
-struct Client {
-    call: Call,
-    n_finished: usize,
+pub(super) struct Client {
+    pub call: Call,
+    pub n_finished: usize,
     /// Whether a fault has affected this call.
     is_disturbed: bool,
     /// Stands for a backoff: the client does not retry while that would fail again.
@@ -110,7 +107,7 @@ impl Client {
         Self { call, n_finished, is_disturbed: false, obstacle: None }
     }
 
-    fn line(&self) -> Line {
+    pub(super) fn line(&self) -> Line {
         self.call.line().expect("a finished call is replaced")
     }
 
@@ -138,15 +135,15 @@ impl Deposits {
         }
     }
 
-    fn design(&self) -> Design {
+    pub(super) fn design(&self) -> Design {
         self.with_guard(self.guard)
     }
 
-    fn with_guard(&self, guard: Guard) -> Design {
+    pub(super) fn with_guard(&self, guard: Guard) -> Design {
         Design::Deposits { guard, has_keys: self.program.sends_key }
     }
 
-    fn client(&self, actor: Actor) -> &Client {
+    pub(super) fn client(&self, actor: Actor) -> &Client {
         &self.clients[actor.index()]
     }
 
@@ -156,7 +153,7 @@ impl Deposits {
     }
 
     /// The Durable Objects. A partition cuts a client off from the first.
-    fn services(&self) -> &'static [Actor] {
+    pub(super) fn services(&self) -> &'static [Actor] {
         if self.guard == Guard::OneObject {
             &[Actor::Ledger]
         } else {
@@ -229,7 +226,7 @@ impl Deposits {
     }
 
     /// The move in which the holder's pause lasts its time, unless it already has.
-    fn elapse(&self) -> Option<Move> {
+    pub(super) fn elapse(&self) -> Option<Move> {
         self.lock.holder.filter(|it| self.conditions.is_halted(*it) && !self.lock.is_pause_over)?;
         Some(if self.settings.pause_ms() < self.lock.left_ms { Move::Wait } else { Move::Expire })
     }

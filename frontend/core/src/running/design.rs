@@ -4,10 +4,12 @@ use lessons::script::{TimedScript, parse_timed};
 use protocol::ids::ObjectKind;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
+use super::Actor;
 use super::moves::object;
-use super::{Actor, transfers};
 use crate::playback::{Playback, Snapshot, Tone, is_storage_loss};
 use crate::program::{Line, Program};
+
+pub(super) const TOTAL: i64 = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Design {
@@ -108,7 +110,7 @@ impl Design {
     pub(super) fn script(self, balance: i64) -> TimedScript {
         let setup = match self {
             Self::Deposits { guard, .. } => format!("clients A B\n{}", guard.setup(balance)),
-            Self::Transfers => transfers::setup(balance),
+            Self::Transfers => accounts_setup(balance),
         };
         let text =
             format!("title \"{}\"\n{setup}\nstep experiment-program-1 \"The run\"", self.title());
@@ -143,8 +145,34 @@ impl Design {
                     snapshot.compared.push(object(ObjectKind::Resource, "ledger"));
                 }
             }
-            Self::Transfers => transfers::show_latest(log, &mut snapshot),
+            Self::Transfers => show_latest(log, &mut snapshot),
         }
         snapshot
     }
+}
+
+fn accounts_setup(alice: i64) -> String {
+    format!(
+        "clients App\naccount alice bob\ntransaction tx-1\n\
+         rules alice repaired\nrules tx-1 repaired\nrules bob repaired\n\
+         App open alice balance={alice}\nApp open bob balance={}\n\
+         alarm alice suppress\nalarm bob suppress\ndelivery manual",
+        TOTAL - alice
+    )
+}
+
+/// Draws only the latest transfer, so that the coordinator's card and its button stay in one place.
+fn show_latest(log: &Playback, snapshot: &mut Snapshot) {
+    let all = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Transaction);
+    let mut earlier: Vec<_> = all.map(|object| object.node.clone()).collect();
+    let Some(position) = earlier.iter().rposition(|node| Actor::of(node).is_some()) else { return };
+    let shown = earlier.split_off(position);
+    snapshot.objects.retain(|object| !earlier.contains(&object.node));
+    let emphasis = &mut snapshot.emphasis;
+    if let Some(last) = (0..snapshot.cursor).rfind(|index| earlier.contains(&log.at(*index).node)) {
+        emphasis.scenario_start = last + 1;
+        emphasis.consequences.retain(|shown| shown.since.is_none_or(|since| since > last));
+    }
+    let names = ["the coordinator", "coordinator 2"].map(String::from);
+    emphasis.names.set_story(&shown.into_iter().zip(names).collect::<Vec<_>>());
 }

@@ -6,9 +6,11 @@ use std::collections::VecDeque;
 
 use lessons::sim_driver::SimDriver;
 
+use super::model::Repeat;
 use super::moves::Cue;
-use super::system::{Repeat, State};
-use super::{Design, Gap, Move, Record, Run, Settings, System};
+use super::plan::Plan;
+use super::system::State;
+use super::{Gap, Move, Record, Run, Settings, System};
 
 /// How many whole rounds a run continues after the last press.
 const UNATTENDED_ROUNDS: usize = 2;
@@ -24,28 +26,6 @@ pub enum Press {
     /// Selects or deselects a gap.
     Toggle(Gap),
     Replay(Plan),
-}
-
-/// A new run that begins by repeating the faults of another.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Plan {
-    pub(super) design: Design,
-    pub(super) settings: Settings,
-    pub(super) balance: i64,
-    pub(super) cues: Vec<Cue>,
-    /// The damage that the design is meant to fix.
-    pub(super) before: Option<String>,
-}
-
-impl Plan {
-    pub(super) fn new(design: Design, cues: Vec<Cue>) -> Self {
-        let Record { settings, balance, .. } = Record::new(design);
-        Self { design, settings, balance, cues, before: None }
-    }
-
-    fn start(&self) -> Record {
-        Record { settings: self.settings, balance: self.balance, ..Record::new(self.design) }
-    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
-use super::{Design, Move, Settings, transfers};
+use super::{Design, Move, Settings, design};
 
 const END: &str = ".end";
 const INCOMPLETE: &str = "This link is incomplete: the end of its run is missing. Ask the sender \
@@ -71,9 +71,7 @@ impl FromStr for Record {
         let name = field();
         let design = Design::all().find(|it| it.id() == name).ok_or(unknown("design", name))?;
         let (balance, settings) = match design {
-            Design::Transfers => {
-                (number("balance", field(), 0..=transfers::TOTAL)?, Settings::COURSE)
-            }
+            Design::Transfers => (number("balance", field(), 0..=design::TOTAL)?, Settings::COURSE),
             Design::Deposits { .. } => (
                 number("balance", field(), -BALANCE_MAX..=BALANCE_MAX)?,
                 implied.map_or_else(|| settings([(); 4].map(|()| field())), Ok)?,

@@ -11,8 +11,8 @@ use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
+use super::model::Effect;
 use super::record::OPENING_BALANCE;
-use super::system::Effect;
 use super::{Design, Move, Record, System, transfers};
 use crate::playback::Playback;
 

@@ -1,5 +1,8 @@
 //! What the page shows beside the diagram: the code, the cards' controls and the report.
 
+pub(super) mod deposits;
+mod transfers;
+
 use super::record::MOVES_MAX;
 use super::system::State;
 use super::{Actor, Design, Gap, Move, Player, Press, System};

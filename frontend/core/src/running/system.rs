@@ -1,16 +1,10 @@
-//! What the two systems have in common.
+//! Either system, with the record of its moves.
 
-use lessons::client::Outcome;
-use protocol::ids::NodeId;
-use protocol::trace::TraceEvent;
-
-use super::conditions::Conditions;
 use super::deposits::Deposits;
-use super::moves::Cue;
+use super::model::{Effect, Model};
 use super::record::MOVES_MAX;
 use super::transfers::Transfers;
-use super::{Design, Gap, Move, Record};
-use crate::playback::verdict::Verdict;
+use super::{Design, Move, Record};
 
 /// A new lab repeats a run of at most this many moves whole. A longer one could fill that lab too.
 const REPLAYED_MAX: usize = 30;
@@ -30,51 +24,6 @@ pub struct System {
 pub(super) enum State {
     Deposits(Box<Deposits>),
     Transfers(Box<Transfers>),
-}
-
-/// What a move did.
-#[derive(Clone, Copy)]
-pub(super) struct Effect<'a> {
-    /// The response to its last request.
-    pub outcome: Option<&'a Outcome>,
-    pub events: &'a [TraceEvent],
-    /// The damage that those events did.
-    pub verdict: &'a Verdict<'a>,
-}
-
-/// How a system repeats a cue.
-pub(super) enum Repeat {
-    With(Move),
-    /// This move has to come first.
-    After(Move),
-    /// The cue makes no sense in this design.
-    Skip,
-}
-
-/// The rules of one system. It has no clock and does no I/O.
-pub(super) trait Model {
-    fn conditions(&self) -> &Conditions;
-    /// Whether the move is possible, apart from what [`Conditions::allows`] checks.
-    fn allows(&self, next: Move) -> bool;
-    /// What happens next if the learner does nothing.
-    fn next(&self) -> Option<Move>;
-    /// The next move, if the system has reached `gap`.
-    fn halt_at(&self, gap: Gap) -> Option<Move>;
-    fn repeat(&self, cue: Cue) -> Repeat;
-    /// The object that the move's commands may use for the first time.
-    fn new_object(&self, _next: Move) -> Option<NodeId> {
-        None
-    }
-    fn commands(&self, next: Move) -> Vec<String>;
-    /// Returns a command that the effect has made due.
-    fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String>;
-    /// Whether the latest move is a reason to stop.
-    fn has_verdict(&self) -> bool;
-    fn is_damaged(&self) -> bool;
-    /// The balance, if nothing is in progress and no fault is in effect.
-    fn balance_at_rest(&self) -> Option<i64>;
-    /// Whether the latest move has finished a transfer, or every second update.
-    fn has_ended_round(&self) -> bool;
 }
 
 impl System {

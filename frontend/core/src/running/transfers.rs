@@ -3,30 +3,27 @@
 //! Delivery is manual and the alarms are suppressed, so each message and each alarm is a move. A
 //! message that has not been delivered is still in its sender's outbox.
 
-mod progress;
-mod report;
-mod scene;
+pub(super) mod progress;
 
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::transaction::Decision;
 
 use super::conditions::Conditions;
+use super::design::TOTAL;
+use super::model::{Effect, Model, Repeat};
 use super::moves::{Cue, object};
-use super::player::Plan;
-use super::system::{Effect, Model, Repeat};
+use super::plan::Plan;
 use super::{Actor, Design, Gap, Move};
 use progress::{Leg, Message, Progress};
-pub(super) use scene::show_latest;
 
-const PARTICIPANTS: [Actor; 2] = [Actor::Alice, Actor::Bob];
+pub(super) const PARTICIPANTS: [Actor; 2] = [Actor::Alice, Actor::Bob];
 pub(super) const AMOUNT: i64 = 30;
-pub(super) const TOTAL: i64 = 200;
 /// A second transfer asks for this much more than is available.
-const OVERSPEND: i64 = 10;
+pub(super) const OVERSPEND: i64 = 10;
 
 /// The lines of the coordinator's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Line {
+pub(super) enum Line {
     Begin,
     Prepare,
     Collect,
@@ -37,9 +34,9 @@ enum Line {
 
 #[derive(Clone, Debug)]
 pub(super) struct Transfers {
-    conditions: Conditions,
+    pub conditions: Conditions,
     /// The current transfer. It stays current after it is done, until the next move.
-    transfer: Progress,
+    pub transfer: Progress,
     pub(super) verdict: Option<Verdict>,
 }
 
@@ -59,23 +56,13 @@ pub(super) enum Verdict {
 
 /// What [`Move::Run`] does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Action {
+pub(super) enum Action {
     Begin,
     Deliver(Message, Actor),
     /// The coordinator's alarm aborts after a restart, or resends the decision.
     Alarm,
     /// A participant in doubt asks the coordinator, which is down.
     Inquire(Actor),
-}
-
-pub(super) fn setup(alice: i64) -> String {
-    format!(
-        "clients App\naccount alice bob\ntransaction tx-1\n\
-         rules alice repaired\nrules tx-1 repaired\nrules bob repaired\n\
-         App open alice balance={alice}\nApp open bob balance={}\n\
-         alarm alice suppress\nalarm bob suppress\ndelivery manual",
-        TOTAL - alice
-    )
 }
 
 impl Transfers {
@@ -85,16 +72,16 @@ impl Transfers {
     }
 
     /// Repeats the current transfer.
-    fn story(&self) -> Plan {
+    pub(super) fn story(&self) -> Plan {
         let cues = self.transfer.moves.iter().copied().map(Cue::Move).collect();
         Plan { balance: self.transfer.opening_balances[0], ..Plan::new(Design::Transfers, cues) }
     }
 
-    fn is_coordinator_down(&self) -> bool {
+    pub(super) fn is_coordinator_down(&self) -> bool {
         self.conditions.is_halted(Actor::Coordinator)
     }
 
-    fn action(&self) -> Option<Action> {
+    pub(super) fn action(&self) -> Option<Action> {
         let transfer = &self.transfer;
         let reachable = || PARTICIPANTS.into_iter().filter(|it| self.conditions.is_reachable(*it));
         let vote = reachable().find(|voter| transfer.is_held(Message::Vote, *voter));
@@ -118,7 +105,7 @@ impl Transfers {
     }
 
     /// The line that the coordinator runs next, or at which it crashed.
-    fn line(&self) -> Line {
+    pub(super) fn line(&self) -> Line {
         let transfer = &self.transfer;
         let has_prepares = PARTICIPANTS.iter().any(|it| transfer.is_held(Message::Prepare, *it));
         match transfer.decision {
@@ -136,7 +123,7 @@ impl Transfers {
     }
 
     /// The transfer that the next move belongs to.
-    fn upcoming(&self) -> Progress {
+    pub(super) fn upcoming(&self) -> Progress {
         let Progress { is_done, number, balances, .. } = self.transfer;
         if is_done { Progress::new(number + 1, balances) } else { self.transfer.clone() }
     }

@@ -2,7 +2,7 @@
 //! sheet can animate it: it slides when the rows scroll, and a new message travels.
 
 use frontend_core::kinds::card::Moment;
-use frontend_core::layout::cards;
+use frontend_core::layout::grid::cards;
 use frontend_core::layout::grid::{Entry, Grid, Key};
 use frontend_core::layout::shape::{Group, Shape};
 use frontend_core::playback::Snapshot;

@@ -2,7 +2,7 @@
 
 use protocol::ids::ObjectKind;
 
-use super::rows::{fitted, inside, member_name, pill_width};
+use super::text::{fitted, inside, member_name, pill_width};
 use super::{Entry, Grid, Placed, WALL_DISTANCE, held};
 use crate::layout::measure;
 use crate::layout::shape::{Group, Rect, circle, fence};

@@ -2,8 +2,8 @@
 
 use protocol::ids::NodeId;
 
+use super::text::{fitted, inside, member_name, pill_width};
 use super::{Entry, Grid, MARGIN, arrows};
-use crate::layout::measure;
 use crate::layout::shape::{Group, Rect};
 use crate::playback::Tone;
 use crate::sequence::{Content, Note, Row};
@@ -33,22 +33,6 @@ pub(super) fn draw(
 /// The text of a slot that may have a `second` row.
 pub(super) fn joined(first: &str, second: Option<&str>) -> String {
     second.map_or_else(|| first.to_owned(), |second| format!("{first}; {second}"))
-}
-
-/// Truncates `text` to the frame, and returns it with its width.
-pub(super) fn fitted(grid: &Grid, text: &str, padding: f64) -> (String, f64) {
-    let text = measure::fit(text, grid.metrics.text, grid.view.width - 2.0 * (MARGIN + padding));
-    let width = measure::sans(&text, grid.metrics.text) + 2.0 * padding;
-    (text, width)
-}
-
-/// The nearest middle to `x` at which something this wide is inside the frame.
-pub(super) fn inside(grid: &Grid, x: f64, width: f64) -> f64 {
-    x.min(grid.view.width - MARGIN - width / 2.0).max(MARGIN + width / 2.0)
-}
-
-pub(super) fn pill_width(grid: &Grid, label: &str) -> f64 {
-    measure::sans(label, grid.metrics.text) + 1.2 * grid.metrics.text
 }
 
 /// A label in the middle of its row, in a rounded box around `x`. The box has `indent` more room
@@ -85,11 +69,6 @@ pub(super) fn across(grid: &Grid, label: &str) -> Group {
     group.path("elision", format!("M{MARGIN} {y:.1}H{:.1}", width - MARGIN));
     pill(grid, &mut group, width / 2.0, label, 0.0);
     group
-}
-
-/// The name of a node whose lifeline is one of several in its column.
-pub(super) fn member_name(grid: &Grid, node: &NodeId) -> Option<String> {
-    grid.column_of(node)?.is_shared().then(|| grid.names.short(node))
 }
 
 fn draw_note(grid: &Grid, tone: Tone, nodes: &[NodeId], note: &Note<'_>, label: &str) -> Group {

@@ -8,9 +8,9 @@ use std::{env, fs};
 
 use super::*;
 use crate::kinds::{self, card::Moment};
+use crate::layout::measure;
 use crate::layout::picture::Drawing;
 use crate::layout::shape::Shape;
-use crate::layout::{cards, measure};
 use crate::playback::Tone;
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;

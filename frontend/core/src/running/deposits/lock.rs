@@ -3,7 +3,7 @@
 use crate::running::Actor;
 
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Lock {
+pub(in crate::running) struct Lock {
     /// According to the lock service.
     pub holder: Option<Actor>,
     /// What is left of the holder's TTL.

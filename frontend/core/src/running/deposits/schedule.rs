@@ -2,8 +2,8 @@
 
 use super::{Deposits, Obstacle, Verdict};
 use crate::program::Line;
+use crate::running::model::{Model as _, Repeat};
 use crate::running::moves::Cue;
-use crate::running::system::{Model as _, Repeat};
 use crate::running::{Actor, Move};
 
 /// A watchdog is for slow work, so with one, this many lines take a third of the TTL.

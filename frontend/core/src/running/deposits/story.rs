@@ -1,14 +1,14 @@
 //! Remembers a run's faults, so that it can be repeated with a fix or with other durations.
 
 use super::Deposits;
+use crate::running::model::Model as _;
 use crate::running::moves::Cue;
-use crate::running::player::Plan;
-use crate::running::system::Model as _;
+use crate::running::plan::Plan;
 use crate::running::{Actor, Gap, Move};
 
 /// What has happened since the system was last at rest.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Story {
+pub(in crate::running) struct Story {
     pub opening_balance: i64,
     pub cues: Vec<Cue>,
     /// Each client that resumed while it still held the lock, with the position of that cue.
@@ -28,19 +28,19 @@ pub(super) struct Story {
 }
 
 impl Story {
-    pub(super) fn has(&self, done: Move) -> bool {
+    pub(in crate::running) fn has(&self, done: Move) -> bool {
         self.cues.contains(&Cue::Move(done))
     }
 }
 
 impl Deposits {
     /// A new run with this design and these settings.
-    pub(super) fn plan(&self, cues: Vec<Cue>) -> Plan {
+    pub(in crate::running) fn plan(&self, cues: Vec<Cue>) -> Plan {
         Plan { settings: self.settings, ..Plan::new(self.design(), cues) }
     }
 
     /// Repeats what has happened since the system was last at rest.
-    pub(super) fn story(&self) -> Plan {
+    pub(in crate::running) fn story(&self) -> Plan {
         Plan { balance: self.story.opening_balance, ..self.plan(self.story.cues.clone()) }
     }
 
@@ -64,7 +64,7 @@ impl Deposits {
     }
 
     /// A run in which `client` suffers `faults` before its write, and the other one then makes a call.
-    pub(super) fn overtaking(&self, client: Actor, faults: &[Cue]) -> Plan {
+    pub(in crate::running) fn overtaking(&self, client: Actor, faults: &[Cue]) -> Plan {
         let call = self.program.lines.iter().map(|line| Cue::Line(client.peer(), *line));
         let cues = self.lines_before_update(client).chain(faults.iter().copied()).chain(call);
         self.plan(cues.chain([Cue::Finish]).collect())

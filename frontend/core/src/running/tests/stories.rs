@@ -5,8 +5,8 @@ use strum::IntoEnumIterator as _;
 use super::Page;
 use crate::layout::grid::{Grid, View};
 use crate::recipe::Guarantee;
-use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
+use crate::running::scene::deposits::search::unlucky_run;
 use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Record, Run};
 
 /// The home page's diagram in a window of 1366×680.

@@ -6,8 +6,8 @@ use lessons::driver::Driver as _;
 
 use super::{Page, oracle};
 use crate::playback::Tone;
-use crate::running::deposits::search::unlucky_run;
 use crate::running::scene::Rating;
+use crate::running::scene::deposits::search::unlucky_run;
 use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Scene, Settings};
 use crate::stalls::Screen;
 use crate::test_logs::random;

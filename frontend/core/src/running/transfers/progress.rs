@@ -10,7 +10,7 @@ use crate::running::conditions::Conditions;
 use crate::running::{Actor, Move};
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Progress {
+pub(in crate::running) struct Progress {
     pub number: usize,
     pub opening_balances: [i64; 2],
     pub balances: [i64; 2],
@@ -34,7 +34,7 @@ pub(super) struct Progress {
 
 /// A participant's part in a transfer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Leg {
+pub(in crate::running) enum Leg {
     #[default]
     Unasked,
     InDoubt,
@@ -44,7 +44,7 @@ pub(super) enum Leg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Message {
+pub(in crate::running) enum Message {
     Prepare,
     Vote,
     Decision(Decision),
@@ -92,20 +92,20 @@ impl Progress {
         format!("u-{}", self.number)
     }
 
-    pub(super) fn payer(&self) -> Actor {
+    pub(in crate::running) fn payer(&self) -> Actor {
         if self.opening_balances[0] >= TOTAL / 2 { Actor::Alice } else { Actor::Bob }
     }
 
-    pub(super) fn leg(&self, participant: Actor) -> Leg {
+    pub(in crate::running) fn leg(&self, participant: Actor) -> Leg {
         self.legs[participant.index()]
     }
 
     /// A participant whose leg is in this state. The payer comes first.
-    pub(super) fn with(&self, leg: Leg) -> Option<Actor> {
+    pub(in crate::running) fn with(&self, leg: Leg) -> Option<Actor> {
         [self.payer(), self.payer().peer()].into_iter().find(|it| self.leg(*it) == leg)
     }
 
-    pub(super) fn available(&self, participant: Actor) -> i64 {
+    pub(in crate::running) fn available(&self, participant: Actor) -> i64 {
         let is_reserved = participant == self.payer() && self.leg(participant) == Leg::InDoubt;
         self.balances[participant.index()] - if is_reserved { AMOUNT } else { 0 }
     }

@@ -1,11 +1,11 @@
 //! The coordinator's code and the controls, and what the transfer is doing.
 
-use protocol::ids::ObjectKind;
+mod report;
 
-use super::progress::Message;
-use super::{AMOUNT, Action, Line, PARTICIPANTS, Transfers};
-use crate::playback::{Playback, Snapshot, Tone};
+use crate::playback::Tone;
 use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
+use crate::running::transfers::progress::Message;
+use crate::running::transfers::{AMOUNT, Action, Line, PARTICIPANTS, Transfers};
 use crate::running::{Actor, Design, Gap, Move, System};
 use crate::wording::{decision_name, dollars};
 
@@ -95,20 +95,4 @@ impl Transfers {
         };
         text.to_owned()
     }
-}
-
-/// Draws only the latest transfer, so that the coordinator's card and its button stay in one place.
-pub(in crate::running) fn show_latest(log: &Playback, snapshot: &mut Snapshot) {
-    let all = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Transaction);
-    let mut earlier: Vec<_> = all.map(|object| object.node.clone()).collect();
-    let Some(position) = earlier.iter().rposition(|node| Actor::of(node).is_some()) else { return };
-    let shown = earlier.split_off(position);
-    snapshot.objects.retain(|object| !earlier.contains(&object.node));
-    let emphasis = &mut snapshot.emphasis;
-    if let Some(last) = (0..snapshot.cursor).rfind(|index| earlier.contains(&log.at(*index).node)) {
-        emphasis.scenario_start = last + 1;
-        emphasis.consequences.retain(|shown| shown.since.is_none_or(|since| since > last));
-    }
-    let names = ["the coordinator", "coordinator 2"].map(String::from);
-    emphasis.names.set_story(&shown.into_iter().zip(names).collect::<Vec<_>>());
 }

@@ -1,8 +1,12 @@
 //! The clients' code and controls, and what they are doing.
 
-use super::{CLIENTS, Deposits};
+mod damage;
+mod report;
+pub(in crate::running) mod search;
+
 use crate::playback::Tone;
 use crate::program::{Line, Program};
+use crate::running::deposits::{CLIENTS, Deposits};
 use crate::running::moves::Cue;
 use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
 use crate::running::{Actor, Gap, Guard, Move, Press, System};

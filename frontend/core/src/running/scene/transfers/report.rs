@@ -2,12 +2,13 @@
 
 use protocol::transaction::Decision;
 
-use super::progress::Leg;
-use super::{AMOUNT, OVERSPEND, PARTICIPANTS, TOTAL, Transfers, Verdict};
 use crate::playback::Tone;
+use crate::running::design::TOTAL;
 use crate::running::moves::Cue;
-use crate::running::player::Plan;
+use crate::running::plan::Plan;
 use crate::running::scene::{Control, Report};
+use crate::running::transfers::progress::Leg;
+use crate::running::transfers::{AMOUNT, OVERSPEND, PARTICIPANTS, Transfers, Verdict};
 
 use crate::running::{Actor, Design, Move, Press, System};
 use crate::wording::{decision_name, dollars, lost_or_created};

@@ -2,12 +2,12 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use super::columns::Column;
-use super::grid::{Grid, Metrics};
-use super::measure;
-use super::shape::{Group, Rect, circle, fence};
+use super::{Grid, Metrics};
 use crate::kinds;
 use crate::kinds::card::{Card, Detail, Icon, Moment};
+use crate::layout::columns::Column;
+use crate::layout::measure;
+use crate::layout::shape::{Group, Rect, circle, fence};
 use crate::playback::{Snapshot, Tone};
 
 const N_LINES: usize = 2;

@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 
 use lessons::sim_driver::SimDriver;
 
-use super::Deposits;
 use crate::program::Line;
-use crate::running::player::Plan;
-use crate::running::system::{Model as _, State};
+use crate::running::deposits::Deposits;
+use crate::running::model::Model as _;
+use crate::running::plan::Plan;
+use crate::running::system::State;
 use crate::running::{Design, Gap, Move, Record, Run};
 
 thread_local! {

@@ -1,13 +1,13 @@
 //! Says why the clients have stopped, and what to try next.
 
-use super::scene::place;
+use super::place;
 use super::search::unlucky_run;
-use super::{Deposits, Safeguard, Verdict};
 use crate::playback::Tone;
 use crate::program::Line;
 use crate::recipe::{Guarantee, Recipe};
+use crate::running::deposits::{Deposits, Safeguard, Verdict};
 use crate::running::moves::Cue;
-use crate::running::player::Plan;
+use crate::running::plan::Plan;
 use crate::running::scene::{Control, Rating, Report};
 use crate::running::{Actor, Gap, Guard, Move, Press, Settings, System};
 use crate::wording::dollars;
