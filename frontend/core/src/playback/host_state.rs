@@ -21,6 +21,8 @@ pub struct HostState {
     pub will_crash: bool,
     /// The number of times that the object has started.
     pub incarnation: u64,
+    /// Whether a crash has ever lost the object's storage, or rolled it back.
+    pub has_lost_storage: bool,
     /// The skew of the object's clock.
     pub clock_offset_ms: i64,
     /// Whether the alarm is prevented from firing.
@@ -55,6 +57,7 @@ impl HostState {
             crashed: None,
             will_crash: false,
             incarnation: 1,
+            has_lost_storage: false,
             clock_offset_ms: 0,
             alarm_suppressed: false,
             faults: Vec::new(),
@@ -105,6 +108,7 @@ impl HostState {
             TraceKind::CrashArmed { .. } => self.will_crash = true,
             TraceKind::Crashed { stays_down, .. } => {
                 self.will_crash = false;
+                self.has_lost_storage |= is_storage_loss(&event.kind);
                 self.crashed = Some(Crash { since_ms: event.at_ms, stays_down: *stays_down });
             }
             TraceKind::Restarted { incarnation } => {

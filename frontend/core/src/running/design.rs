@@ -6,7 +6,7 @@ use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::Actor;
 use super::moves::object;
-use crate::playback::{Playback, Snapshot, Tone, is_storage_loss};
+use crate::playback::{Playback, Snapshot};
 use crate::program::{Line, Program};
 
 pub(super) const TOTAL: i64 = 200;
@@ -135,12 +135,6 @@ impl Design {
                 emphasis.hides_tokens = guard != Guard::Fencing;
                 // The lock service rejects an acquire in every round, so that is no result to show.
                 emphasis.consequences.retain(|it| Actor::of(&it.node) != Some(Actor::Lock));
-                // After the counter has restarted, the token that the fence rejects may not be stale.
-                if guard == Guard::Fencing
-                    && log.events().take(cursor).any(|it| is_storage_loss(&it.kind))
-                {
-                    emphasis.consequences.retain(|it| it.tone != Tone::Protection);
-                }
                 if guard == Guard::CompareAndSwap {
                     snapshot.compared.push(object(ObjectKind::Resource, "ledger"));
                 }

@@ -1,5 +1,6 @@
 //! Names the harm that a rejection, or another safeguard, prevented.
 
+use protocol::ids::ObjectKind;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::account::Account;
 
@@ -16,6 +17,8 @@ pub(super) fn of(
 ) -> Option<Consequence> {
     let mut tone = Tone::Protection;
     let (label, short_label) = match &event.kind {
+        // Once the counter has restarted, a lower token may be the real holder's.
+        kind if rejects_token(kind) && has_restarted_counter(snapshot) => return None,
         TraceKind::WriteRefused { presented, high_water_mark, key, kept, .. } => {
             match (Code::of(&event.kind), kept) {
                 (Code::NotClaimed, _) => ("unclaimed write blocked", "write blocked"),
@@ -80,6 +83,15 @@ pub(super) fn of(
         _ => return None,
     };
     Some(Consequence::new(event.node.clone(), tone, label.to_owned(), short_label))
+}
+
+fn rejects_token(event: &TraceKind) -> bool {
+    matches!(event, TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. })
+        || matches!(Code::of(event), Code::Fenced | Code::NotClaimed)
+}
+
+fn has_restarted_counter(snapshot: &Snapshot) -> bool {
+    snapshot.objects.iter().any(|it| it.kind == ObjectKind::Lease && it.host.has_lost_storage)
 }
 
 /// What the event's account could spend if it were not in doubt: its prepared credits, and its

@@ -30,5 +30,7 @@ fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
     assert_eq!(report.tone, Tone::Warning);
     let (log, design) = (page.run.playback(), page.run.system().record.design);
     assert_eq!(design.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");
+    let in_a_script = log.snapshot_at(log.len()).emphasis.consequences;
+    assert!(in_a_script.iter().all(|it| it.node.name() != "ledger"), "{in_a_script:?}");
     page.click("Show the unlucky run").says("had the same token");
 }
