@@ -15,7 +15,7 @@ test("axe finds nothing on the first page", () =>
     const home = new HomePage(page);
     await home.open();
     await home.lesson("The fence").waitFor();
-    await page.getByRole("button", { name: "More faults for A" }).click();
+    await page.getByRole("button", { name: "More faults for Client A" }).click();
     await page.getByRole("button", { name: "Partition A" }).waitFor();
     await assertAccessibleInBothThemes(page, "at the beginning");
   }));
@@ -90,7 +90,7 @@ test("whoever starts a lesson by keyboard finds the focus at what comes next", (
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
-    await page.getByTestId("start").focus();
+    await page.getByRole("button", { name: "Start", exact: true }).focus();
     await page.keyboard.press("Enter");
     await lesson.shows(HOLDER.first);
     assert.equal(await page.evaluate(() => document.activeElement.dataset.testid), "next");

@@ -159,7 +159,8 @@ for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
       const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Skip to the result|Voting \w+)$/ });
       for (;;) {
         const label = await next.innerText();
-        await panel.locator(".code-card-lines").first().waitFor();
+        // A win's result takes the place of the code.
+        await panel.locator(".code-card-lines, .report h2").filter({ visible: true }).first().waitFor();
         await assertReadable(page);
         if (label === "Next stop") break;
         await next.click();

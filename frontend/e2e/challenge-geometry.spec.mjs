@@ -31,13 +31,13 @@ async function flaws(fitsTogether) {
   };
   const found = [];
   const report = (problem, elements) => found.push(...elements.map((one) => `${problem}: ${one.textContent}`));
-  const [moves, hints] = [all("#challenge-moves button"), all("[data-testid=coach] > *")];
+  const [moves, hints] = [
+    all(".card-controls button, .held-controls[data-visible] [data-act]"),
+    all(".report[data-tone=warning] p"),
+  ];
   if (hints.length === 0) found.push("no hint is open");
   if (document.documentElement.scrollWidth > innerWidth) found.push("the page scrolls sideways");
-  report(
-    "no line of code",
-    all("#challenge-moves .primary[aria-disabled=false]").filter((move) => !move.querySelector("code")?.offsetHeight),
-  );
+
   const unreachable = [...all(".code-card-lines [aria-current]"), ...moves, ...hints].filter((element) => {
     element.scrollIntoView({ block: "nearest" });
     return isHidden(element);
@@ -46,18 +46,21 @@ async function flaws(fitsTogether) {
   if (fitsTogether) {
     scrollTo(0, 0);
     document.getElementById("stage").scrollIntoView();
-    report("not on the diagram's screen", [...all("#stage .stage-room"), ...moves, ...hints].filter(isHidden));
+    report("not on the diagram's screen", [...all("#stage .stage-room"), ...moves].filter(isHidden));
   }
   return found;
 }
 
 /** Plays a shortest win by following the hints, then a losing run by always taking the first move. */
 async function play(page, slug, check) {
-  const coach = page.getByTestId("coach");
+  const coach = page.getByRole("region", { name: "Outcome" });
   const press = (name) => page.getByRole("button", { name }).press("Enter");
   const move = async (selector) => {
     const before = page.url();
-    await page.locator(`#challenge-moves ${selector}`).first().press("Enter");
+    // In a narrow diagram, the clients share a card, whose menu has their moves.
+    const shared = page.getByRole("button", { name: /^Actions for/ });
+    if (await shared.isVisible()) await shared.press("Enter");
+    await page.locator(`:is(.control:not([aria-expanded]), .card-menu button)${selector}`).first().press("Enter");
     await page.waitForURL((url) => url.href !== before);
   };
   await page.goto(`/challenges/${slug}`);
@@ -67,11 +70,11 @@ async function play(page, slug, check) {
     await press("Show next move");
     await coach.getByText("Next move: ").waitFor();
     await check();
-    await move("[data-hinted]");
+    await move(".primary");
   }
   await press("Start over");
   while (!(await coach.getByText("Goal missed").isVisible())) {
-    await move("[aria-disabled=false]");
+    await move(":not([aria-disabled=true])");
     await check();
   }
   await press("Show next move");
@@ -91,13 +94,13 @@ for (const { fitsTogether, ...viewport } of SCREENS) {
     }));
 }
 
-test("on a laptop, all of a challenge's code is on screen above its moves", () =>
+test("on a laptop, a challenge's open listing and its choices are on screen", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     for (const slug of SLUGS) {
       await page.goto(`/challenges/${slug}`);
-      await page.getByRole("group", { name: "Moves" }).getByRole("button").first().waitFor();
+      await page.getByRole("region", { name: "Outcome" }).waitFor();
       const [panel, code, moves] = await Promise.all(
-        [".challenge-panel", ".challenge-board", ".challenge-moves"].map((part) => page.locator(part).boundingBox()),
+        [".challenge-panel", ".code-card", ".report"].map((part) => page.locator(part).boundingBox()),
       );
       assert.ok(code.y + code.height <= moves.y, `${slug}: the moves cover the code`);
       assert.ok(moves.y + moves.height <= panel.y + panel.height, `${slug}: a move is off screen`);

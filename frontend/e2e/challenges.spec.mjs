@@ -9,7 +9,7 @@ import { assertAccessible, browserForTests } from "./pages.mjs";
 const browser = browserForTests({ optimizeWasm: true });
 const FIRST = "/challenges/lose-an-update";
 const PHONE = { viewport: { width: 390, height: 844 } };
-const [A, B, EXPIRE] = ["Run A's next line", "Run B's next line", "Let the lease expire"];
+const [A, B, EXPIRE] = [/^(Step|Resume) A/, "Step B", "Pause A"];
 const ATTACK = [A, EXPIRE, B, B, B, A];
 /** Ten times the targets, because tests may run a development build on a busy machine. */
 const LIMITS_MS = { move: 1_000, hint: 10_000, verdict: 10_000 };
@@ -94,7 +94,7 @@ test("on a phone without a server, the keyboard leaves a dead end and wins", () 
     };
     await play([A, A]);
     await sees(page, "2 moves · fewest");
-    assert.equal(await page.getByTestId("coach").innerText(), "");
+    assert.equal(await page.getByText(/dead end|Goal missed/).count(), 0);
     await play([A, B, B, B, B]);
     await sees(page, "B read the balance after A's write, so nothing was lost.");
     await assertAccessible(page, "a failed attack");
@@ -105,7 +105,7 @@ test("on a phone without a server, the keyboard leaves a dead end and wins", () 
     await sees(page, "1 move · ");
     await play([EXPIRE, B, B, "Undo", B, B]);
     const [diagram, move] = [await page.getByRole("figure").boundingBox(), await button(page, B).boundingBox()];
-    assert.ok(diagram.y >= 0 && diagram.y + diagram.height <= move.y, "the diagram is above the move");
+    assert.ok(diagram.y >= 0 && move.y + move.height <= PHONE.viewport.height, "the diagram and the move are in view");
     await play([A]);
     await sees(page, "This run stays simulated. The server did not respond.");
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);

@@ -91,7 +91,7 @@ test("a part that fails to load offline says so, and loads when the connection i
     await page.getByText("Your connection is down").first().waitFor();
     await allow();
     await context.setOffline(false);
-    await page.getByRole("group", { name: "Your moves" }).waitFor();
+    await page.getByRole("button", { name: "Step A" }).waitFor();
   }),
 );
 

@@ -82,7 +82,7 @@ test("a link of an earlier release finds the step where it is today", () =>
       await page.getByRole("heading", { level: 1, name: heading }).waitFor();
       await lesson.ready();
       assert.equal(new URL(page.url()).pathname, path);
-      await lesson.prediction.or(lesson.goal).and(page.locator("[data-state=open]")).waitFor();
+      await lesson.prediction.and(page.locator("[data-state=open]")).or(lesson.goal.getByText("Your goal")).waitFor();
     }
   }));
 

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
+import { inView } from "./presenting.mjs";
 import { FENCE, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
 import { isUncovered, visibleRows } from "./rows.mjs";
 
@@ -53,12 +54,11 @@ test("on a laptop, the whole story of a lost update is on screen, and the answer
       "Ledger: B's $20 is lost",
     ]);
     const text = page.getByRole("region", { name: "Lesson" });
-    const fits = () => text.evaluate((column) => column.scrollHeight <= column.clientHeight);
-    assert.ok(await fits(), "the goal");
+    await inView(lesson.goal);
 
     await lesson.openAt(PREDICTED_WRITE);
     await lesson.answer(PREDICTED_WRITE.question.wrong);
-    assert.ok(await fits(), "the answer");
+    await inView(lesson.prediction);
     assert.equal(await lesson.prediction.getByRole("radio").count(), 0);
     await lesson.prediction.getByRole("button", { name: "All answers" }).click();
     assert.equal(await lesson.prediction.getByRole("radio").count(), PREDICTED_WRITE.question.answers.length);

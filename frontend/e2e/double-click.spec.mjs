@@ -29,7 +29,7 @@ test("a double click or tap plays one move", () =>
     };
     for (const press of [(control) => control.dblclick(), doubleTap]) {
       for (const [slug, name, id] of [
-        ["lose-an-update", "Run A's next line", "a"],
+        ["lose-an-update", "Step A", "a"],
         ["freeze-the-money", "Deliver PREPARE to Alice", "prepare-alice"],
       ]) {
         await page.goto(`/challenges/${slug}`);

@@ -3,12 +3,13 @@
 /** @typedef {import("playwright-core").Page} Page */
 
 /**
- * The list's entries that can be pressed, optionally by the start of their title.
+ * The list's entries that can be pressed. With the start of a title, also the cards' buttons.
  * @param {Page} page
  * @param {string} [title]
  */
 export function entries(page, title = "") {
-  return page.getByTestId("faults").getByRole("button", { name: new RegExp(`^${title}`), disabled: false });
+  const scope = page.locator(`[data-testid=faults]${title && ", .card-controls"}`);
+  return scope.getByRole("button", { name: new RegExp(`^${title}`), disabled: false });
 }
 
 /**

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { entries, openAllControls } from "./faults.mjs";
+import { entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { PREDICTED_WRITE, STALE_WRITE } from "./published.mjs";
 
@@ -16,7 +16,7 @@ const offScript = (page) => page.getByTestId("off-script");
 
 const FAULTS = [
   {
-    title: "Pause A",
+    title: "Pause A until",
     slug: "before-the-first-write",
     result: /A is paused, and doesn't know/,
   },
@@ -73,7 +73,8 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt(PREDICTED_WRITE.previous);
-    await (await openAllControls(page)).getByTestId("pause-A").click();
+    await button(page, "Inject faults").click();
+    await button(page, "Pause B").click();
     await button(page, `Back to step ${PREDICTED_WRITE.previous.number}`).waitFor();
     await assertAccessible(page, "off the script");
     await lesson.predict(PREDICTED_WRITE.question.right);

@@ -43,7 +43,7 @@ export function flaws(selector) {
 export function smallText(minimum) {
   const texts = [...document.querySelectorAll("#stage .stage-drawing text")].filter((text) => text.textContent.trim());
   if (texts.length === 0) return ["the diagram has no text"];
-  const size = (text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
+  const size = (text) => parseFloat(getComputedStyle(text).fontSize) * Math.hypot(text.getScreenCTM().a, text.getScreenCTM().b);
   const smallest = texts.reduce((a, b) => (size(b) < size(a) ? b : a));
   // The SVG's view box is rounded to a tenth of a pixel.
   if (size(smallest) >= minimum - 0.01) return [];
@@ -65,7 +65,8 @@ export async function unreadableText() {
       found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);
     // A diagram's buttons are enlarged with its drawing.
     const drawn = element.getScreenCTM ? element : element.closest(".stage-canvas")?.querySelector("svg");
-    const size = parseFloat(getComputedStyle(element).fontSize) * (drawn?.getScreenCTM().a ?? 1);
+    const { a, b } = drawn?.getScreenCTM() ?? { a: 1, b: 0 };
+    const size = parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
     const minimum = element.closest(".question, .option") && !element.closest(".vote-bar, .code-card-lines") ? 22 : 18;
     // The SVG's view box is rounded to a tenth of a pixel.
     if (size < minimum - 0.01) report(`below ${minimum} px`, size);

@@ -14,12 +14,12 @@ const browser = browserForTests();
 /** `textMin` is the smallest font size that the diagram may use, in CSS pixels. */
 const SCREENS = [
   { name: "laptop", width: 1366, height: 680, textMin: 13, isSaved: true },
-  { name: "phone", width: 390, height: 664, textMin: 11, isSaved: true },
+  { name: "phone", width: 390, height: 664, textMin: 12, isSaved: true },
   { name: "projector", width: 1280, height: 720, textMin: 18, isPresenting: true },
 ];
 const DOCK_SCREENS = [
   { name: "laptop with the dock", width: 1280, height: 720, textMin: 13 },
-  { name: "phone with the dock", width: 390, height: 844, textMin: 11 },
+  { name: "phone with the dock", width: 390, height: 844, textMin: 12 },
 ];
 const SCREENSHOTS = process.env.FENCEPOST_SCREENSHOTS;
 /** So many lessons are played side by side: most of their time they wait for a lease to run out. */

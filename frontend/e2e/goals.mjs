@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 /** @typedef {import("./pages.mjs").LessonPage} LessonPage */
 
-const [A, B, PAUSE, APP] = ["Run A", "Run B", "Pause A", "Run App"];
+const [A, B, PAUSE, APP] = ["(Step|Resume) A", "Step B", "Pause A", "Step App"];
 /** @param {string} message */
 const deliver = (message) => `Deliver: .*${message}`;
 
@@ -15,8 +15,8 @@ const deliver = (message) => `Deliver: .*${message}`;
 export const GOALS = {
   "lose-deposit": { miss: [A, PAUSE, B, B, B, A, A], win: [A, A, PAUSE, B, B, B, A] },
   "beat-fence": { miss: [A, A, PAUSE, B, B, B, A], win: [A, A, PAUSE, B, B, A, B] },
-  "pay-twice": { miss: [A, A, A, "Lose request", A], win: [A, A, A, "Lose reply", A] },
-  "pay-once": { miss: [A, A, A, "Lose request", A], win: [A, A, A, "Lose reply", A] },
+  "pay-twice": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
+  "pay-once": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
   "lose-transfer": { miss: [APP, "Crash Alice", APP], win: ["Crash Bob", APP, APP] },
   "phase-one": {
     miss: [APP, "Drop: .*to Bob", deliver("to Alice"), deliver("from Alice"), "Wait"],
@@ -31,9 +31,9 @@ export const GOALS = {
       ...["to Bob", "from Bob"].map(deliver),
     ],
   },
-  "freeze-money": { miss: ["Crash after voting"], win: ["Crash after logging"] },
-  "two-holders": { miss: ["Restart it"], win: ["Set its clock.*ahead"] },
-  "cut-cycle": { miss: ["Cut: Deploy tool"], win: ["Cut: Deploy lock"] },
+  "freeze-money": { miss: ["Crash.*after voting"], win: ["Crash.*after logging"] },
+  "two-holders": { miss: ["Restart server 3"], win: ["Set its clock.*ahead"] },
+  "cut-cycle": { miss: ["Cut the tool"], win: ["Cut the lock"] },
   "same-token": { miss: ["Wait"], win: ["Delete"] },
   "stop-watchdog": { miss: ["A's clock.*ahead"], win: ["A's clock.*back"] },
   "lose-sales": { miss: ["Cut", "B sells", "Restore", "A sells"], win: ["Cut", "B sells", "A sells", "Restore"] },
@@ -45,7 +45,7 @@ export const GOALS = {
     win: ["Prepare.*Carol", "Prepare.*Bob", "Commit.*Bob", "Commit.*Carol"],
   },
   "escape-recovery": { miss: ["Crash.*COMMIT"], win: ["Crash.*after the vote"] },
-  "freeze-all": { miss: ["Crash: Dave"], win: ["Crash: Coordinator 3"] },
+  "freeze-all": { miss: ["Crash Dave"], win: ["Crash coordinator 3"] },
   "pass-fence": { miss: ["Stall.*before"], win: ["Stall.*audit"] },
   "split-wallet": { miss: ["Deposit.*A", "Deposit.*B"], win: ["Deploy.*B", "Deposit.*B", "Deposit.*A"] },
   "serve-rush": { win: ["More shops", "More shops", "More counters"] },
@@ -57,7 +57,10 @@ export const GOALS = {
  */
 export async function play(lesson, moves) {
   for (const move of moves) {
-    await lesson.diagram.getByRole("button", { name: new RegExp(`^${move}`) }).press("Enter");
+    await lesson.page
+      .getByRole("main")
+      .getByRole("button", { name: new RegExp(`^${move}`) })
+      .press("Enter");
     await lesson.settled();
   }
 }

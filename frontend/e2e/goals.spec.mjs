@@ -33,30 +33,36 @@ for (const { slug } of COURSE) {
     }));
 }
 
-test("a reload or Back restarts an unfinished goal, and the focus survives a miss and a win", () =>
+test("Undo and a reload keep a goal's other moves, Back restarts it, and the focus survives a miss and a win", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const { miss, win } = GOALS[LOST_DEPOSIT.id];
-    const goBackAndReturn = async () => {
-      await lesson.back.click();
-      await lesson.shows(LOST_DEPOSIT.previous);
-      await lesson.goOn();
-    };
+
     await lesson.openAt(LOST_DEPOSIT);
     const opening = await rowsIn(lesson.diagram);
-    for (const interrupt of [() => page.reload(), goBackAndReturn]) {
-      await play(lesson, ["Run A acquire", "Run A read"]);
+    await play(lesson, ["Step A: acquire", "Step A: read"]);
+    const afterRead = await rowsIn(lesson.diagram);
+    await play(lesson, ["Step A: write"]);
+    for (const interrupt of [() => button(page, "Undo").click(), () => page.reload()]) {
       await interrupt();
-      await lesson.shows(LOST_DEPOSIT);
-      await lesson.goal.getByText(LOST_DEPOSIT.goal.task).waitFor();
-      assert.deepEqual(await rowsIn(lesson.diagram), opening);
+      await button(page, "Step A: write").waitFor();
+      await lesson.ready();
+      assert.deepEqual(await rowsIn(lesson.diagram), afterRead);
     }
+    await play(lesson, ["Pause A"]);
+    assert.match(await lesson.badge.innerText(), /LIVE/);
+    await lesson.diagram.getByLabel(/paused, remembers \$100/).waitFor();
+    await button(page, "Resume A: write").waitFor();
+    await lesson.back.click();
+    await lesson.shows(LOST_DEPOSIT.previous);
+    await lesson.goOn();
+    assert.deepEqual(await rowsIn(lesson.diagram), opening);
 
     await play(lesson, miss);
     await waitForFocus(button(page, "Try again"));
     await lesson.goal.getByText(LOST_DEPOSIT.goal.hint).waitFor();
     await play(lesson, ["Try again"]);
-    await waitForFocus(button(page, "Run A"));
+    await waitForFocus(button(page, "Step A"));
     await assertAccessible(page, "a goal");
     await play(lesson, win);
     await waitForFocus(lesson.next);
@@ -143,11 +149,6 @@ test("on a phone, a step opens at its title, and a tap leaves the balances and t
       for (const name of [/^Alice: balance/, /^Bob: balance/]) await waitUntilReadable(lesson.diagram.getByLabel(name));
     }
     await waitUntilReadable(lesson.goal.getByText("You did it"));
-
-    await button(page, "More text").tap();
-    await caption.waitFor({ state: "hidden" });
-    await lesson.goOn();
-    await waitUntilReadable(caption);
   }));
 
 test("an open goal offers no other fault, and a fault after it keeps the map", () =>
@@ -164,6 +165,6 @@ test("an open goal offers no other fault, and a fault after it keeps the map", (
     assert.deepEqual([await inject.count(), await page.getByTestId("tray").count()], [0, 0]);
     await play(lesson, ["Try again", ...GOALS["freeze-all"].win]);
     await inject.click();
-    await page.getByRole("button", { name: /^Restart the shared node/ }).click();
+    await page.getByRole("button", { name: /^Restart coordinator 2/ }).click();
     await lesson.diagram.getByText("3 of 3 transfers done").first().waitFor();
   }));

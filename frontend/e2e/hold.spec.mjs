@@ -48,7 +48,7 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
 
     // In a goal, other messages stay in flight.
     await lesson.openAt((await publishedLesson("two-accounts-one-decision")).step("phase-one"));
-    await play(lesson, ["Run App", "Deliver: .*to Alice"]);
+    await play(lesson, ["Step App", "Deliver: .*to Alice"]);
     await page.waitForFunction(() => document.activeElement.matches(".held-controls button"));
   }));
 
@@ -75,7 +75,7 @@ test("on a phone, Deliver is a 44 px target, and More actions shows Duplicate wi
     const before = await action("Deliver").boundingBox();
     assert.ok(before.width >= 44 && before.height >= 44);
     assert.deepEqual([await action("Drop").count(), await action("Duplicate").count()], [1, 0]);
-    await action("More actions").tap();
+    await inPicture(page, "More actions: Coordinator to Alice").tap();
     await action("Duplicate").waitFor();
     assert.equal((await action("Deliver").boundingBox()).x, before.x);
     await assertAccessible(page, "all of a held message's buttons");
@@ -88,9 +88,10 @@ test("a client is paused where it stands, and a picture that is only looked at h
     const lesson = new LessonPage(page);
     await lesson.openAt(HOLDER.step("works"));
     await inPicture(page, /^client A/).click();
-    await page.getByTestId("menu").getByRole("button", { name: "Pause A" }).click();
+    await inPicture(page, "Pause A").click();
     await inPicture(page, /^client A, paused/).waitFor();
-    assert.equal(await page.getByTestId("menu").count(), 0);
+    await page.keyboard.press("Escape");
+    await page.getByTestId("menu").waitFor({ state: "detached" });
 
     await lesson.more("Compare variants");
     const dialog = page.getByRole("dialog", { name: "Compare" });

@@ -7,12 +7,11 @@ import { promisify } from "node:util";
 
 import { play } from "./goals.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests, openTab } from "./pages.mjs";
-import { HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
+import { DOUBLE_REFUND, HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
 const REPLIES = await publishedLesson("lost-replies");
-const DOUBLE_REFUND = REPLIES.step("pay-twice");
 const permissions = ["clipboard-read", "clipboard-write"];
 
 class Inspector {
@@ -137,7 +136,7 @@ test("the bar says when a response is lost", () =>
   browser.visit({}, async (page) => {
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
     await lesson.openAt(DOUBLE_REFUND);
-    await play(lesson, ["Run A", "Run A", "Run A", "Lose reply"]);
+    await play(lesson, ["Step A", "Step A", "Step A", "Drop the next response"]);
     for (let presses = 0; presses < 10 && /release/.test(await inspector.latest.innerText()); presses += 1) {
       await page.keyboard.press("Shift+ArrowLeft");
     }
@@ -251,7 +250,7 @@ test("a simulated run has no status codes or latencies, and the panel leaves the
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
     await lesson.open("two-accounts-one-decision?rules=repaired&step=phase-one");
     assert.ok(await inspector.latest.isHidden(), "a preview has no latest request");
-    await play(lesson, ["Run App", "Deliver: .*to Alice"]);
+    await play(lesson, ["Step App", "Deliver: .*to Alice"]);
     await inspector.tab("Requests");
     const list = await inspector.list(9);
     assert.deepEqual(

@@ -61,12 +61,6 @@ test("the diagram covers no option or verdict, menus leave it visible, and the d
     await isUncovered(lesson.prediction.getByText("Not quite"));
     await isUncovered(lesson.diagram.getByText(RENEWED_WRITE.caption));
     await isUncovered(lesson.diagram.getByRole("img", { name: /is lost$/ }));
-    // A pinned diagram has only an icon for Replay, and a shorter screen pins nothing.
-    await page.setViewportSize({ width: 390, height: 500 });
-    assert.ok(
-      (await page.getByText("Replay", { exact: true }).boundingBox()).width > 40,
-      "the button's label is visible",
-    );
 
     await page.setViewportSize({ width: 1280, height: 720 });
     await lesson.runToEnd();

@@ -134,12 +134,12 @@ test("a fault by hand reaches the real object", () =>
     await lesson.openAt(HOLDER.step("works"));
     await openAllControls(page);
     const tray = page.getByTestId("tray");
-    await tray.getByRole("button", { name: "Pause A", exact: true }).click();
-    await tray.getByRole("button", { name: "Resume A", exact: true }).waitFor();
-    await tray.getByRole("group", { name: "Lock service · job-lock" }).getByRole("button", { name: "Crash" }).click();
+    await lesson.diagram.getByRole("button", { name: "Pause A", exact: true }).click();
+    await lesson.diagram.getByRole("button", { name: "Resume A", exact: true }).waitFor();
+    await lesson.diagram.getByRole("button", { name: "Crash the lock service" }).click();
     await page.keyboard.press("Escape");
     await tray.waitFor({ state: "detached" });
-    await page.waitForFunction(() => /crashed/i.test(document.body.innerText));
+    await lesson.diagram.getByLabel("Lock service: down").waitFor();
     const lines = await lesson.transcript();
     assert.ok(lines.some((line) => /A .*(pause|stop)/i.test(line)), lines.join("\n"));
     assert.ok(lines.some((line) => /lease job-lock.*crash/i.test(line)), lines.join("\n"));

@@ -90,7 +90,7 @@ const areHeld = (page, n) => page.waitForFunction((n) => document.querySelectorA
 test("a waiting message is delivered, doubled and dropped by hand", () =>
   browser.visit({}, async (page) => {
     const { lesson, tray } = await messagesThatWait(page);
-    await tray.getByRole("button", { name: "More actions: PREPARE -$10 from Coordinator to Bob" }).click();
+    await tray.getByRole("button", { name: /^More actions: Coordinator to Bob/ }).click();
     await tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from Coordinator to Bob" }).click();
     await areHeld(page, 3);
     await tray.getByRole("button", { name: "Drop: PREPARE -$10 from Coordinator to Bob" }).last().click();
@@ -104,7 +104,7 @@ test("a waiting message is delivered, doubled and dropped by hand", () =>
 test("whatever moment a button is pressed at, it does what it says", () =>
   browser.visit({}, async (page) => {
     const { tray } = await messagesThatWait(page);
-    await tray.getByRole("button", { name: "More actions: PREPARE -$10 from Coordinator to Bob" }).click();
+    await tray.getByRole("button", { name: /^More actions: Coordinator to Bob/ }).click();
     // The first press comes while the page is idle, and each later one while a request is in flight.
     const duplicate = () => tray.getByRole("button", { name: "Duplicate: PREPARE -$10 from Coordinator to Bob" }).first().click();
     let nPresses = 1;

@@ -389,9 +389,8 @@ export class LessonPage {
   /** Waits until the participants' cards show these balances, such as `{ alice: 70 }`. */
   async showsBalances(balances) {
     for (const [name, balance] of Object.entries(balances)) {
-      const title = new RegExp(`^${name}$`, "i");
-      const card = this.diagram.locator(".state").filter({ has: this.page.getByText(title) });
-      await card.getByText(`$${balance}`, { exact: true }).waitFor();
+      const card = this.diagram.getByLabel(new RegExp(`^(participant )?${name}: balance \\$${balance}\\b`, "i"));
+      await card.waitFor();
     }
   }
 

@@ -48,7 +48,7 @@ test("the main button names each action, and the code marks where each client is
       await lesson.settled();
     };
     await lesson.openAt(LOST_DEPOSIT);
-    await play(lesson, ["Run A", "Run A", "Pause A"]);
+    await play(lesson, ["Step A", "Step A", "Pause A"]);
     assert.match(await code.locator("[aria-current]").innerText(), /ledger\.write\(old \+ amount\);\s*A$/);
     await press("Show me");
     await lesson.ask();
@@ -58,7 +58,7 @@ test("the main button names each action, and the code marks where each client is
     await press("Replay with tokens");
     assert.match(await code.locator(".fix").first().innerText(), /const token/);
     await assertAccessible(page, "the repaired code");
-    await press("Resume A");
+    await press("Watch A resume");
   }));
 
 test("Continue leads through a challenge, which can be skipped or solved", () =>
@@ -74,9 +74,9 @@ test("Continue leads through a challenge, which can be skipped or solved", () =>
       await page.getByRole("link", { name: "Skip", exact: true }).getAttribute("href"),
       `/lessons/${EARLIER[2]}`,
     );
-    const [a, b] = [/Run A's next line/, /Run B's next line/];
-    for (const name of [a, a, /Let the lease expire/, b, b, b, b, a, a]) {
-      await page.getByRole("group", { name: "Moves" }).getByRole("button", { name, disabled: false }).click();
+    const [a, b] = [/(Step|Resume) A/, /Step B/];
+    for (const name of [a, a, /Pause A/, b, b, b, b, a, a]) {
+      await page.getByRole("region", { name: "Diagram" }).getByRole("button", { name, disabled: false }).click();
     }
     await page.getByRole("button", { name: "2 Fix it", disabled: false }).click();
     await page.getByRole("button", { name: /Check this fix: Renew only/ }).click();

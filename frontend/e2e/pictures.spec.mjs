@@ -39,8 +39,8 @@ test("a crash applies to both designs, and can be undone from either", () =>
     await assertAccessibleInBothThemes(page, "both designs");
     await button(own, "Crash Alice").click();
     await page.getByText("It took you 3 crashes").waitFor();
-    await button(own, "Crash Alice").click();
-    await button(shared, "Crash Coordinator 2").click();
+    await button(own, "Restart Alice").click();
+    await button(shared, "Restart Coordinator 2").click();
     for (const design of [shared, own]) await showsTally(design, "1 of 3 transfers stuck. $30 frozen.");
   }));
 

@@ -120,3 +120,4 @@ export const STALE_WRITE = ROOM_HOLDER.step("wakes");
 export const FENCE = await publishedLesson("the-fence");
 /** A question about a stale write, which the fence rejects. The previous step has no question. */
 export const PREDICTED_WRITE = FENCE.step("stale");
+export const DOUBLE_REFUND = (await publishedLesson("lost-replies")).step("pay-twice");

@@ -9,7 +9,7 @@ import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, choose, download, inView, openRemote, present, sees, vote } from "./presenting.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
-const [A, B, EXPIRE] = ["Run A's next line", "Run B's next line", "Let the lease expire"];
+const [A, B, EXPIRE] = [/^(Step|Resume) A/, "Step B", "Pause A"];
 const ATTACK = [A, EXPIRE, B, B, B, A];
 
 test("the projector counts real wins, and checks the most popular wrong fix before the right one", (t) =>

@@ -129,7 +129,7 @@ test("driving is handed over in two clicks, and led from another page", () =>
         await new LessonPage(other).ready();
         assert.equal(await labOf(address), lab, "the new presenter continues in the same lab");
         const before = await stepOf(page).innerText();
-        await leader.getByRole("button", { name: "Pause A" }).click();
+        await leader.getByRole("button", { name: "Watch A pause" }).click();
         await page.waitForFunction((text) => document.querySelector(".prose h1").innerText !== text, before);
         await leader.getByRole("button", { name: "Take back the presenter role" }).click();
         await lesson.ready();
@@ -168,7 +168,7 @@ test("somebody acts as a client from another page, and nobody else does", () =>
       const stage = page.getByRole("region", { name: "Diagram" });
       await stage.getByText("has the lease", { exact: true }).waitFor();
       await part.getByRole("status").getByText(/holds lease job-lock with token \d/).waitFor();
-      await part.getByTestId("pause-A").click();
+      await other.getByRole("button", { name: "Pause A" }).click();
       await stage.getByText(/^paused/).waitFor();
       await assertAccessible(other, "a part");
     });

@@ -17,12 +17,9 @@ export class RunningPage {
     await this.diagram.getByRole("button", { name: "Inspect", exact: true }).waitFor();
   }
 
-  /**
-   * The report repeats some of the other buttons, and this prefers its own.
-   * @param {string} name
-   */
+  /** @param {string} name */
   button(name) {
-    return this.page.getByRole("button", { name, exact: true }).last();
+    return this.page.getByRole("button", { name, exact: true });
   }
 
   /** @param {string | RegExp} text */

@@ -72,8 +72,8 @@ test("a vertical swipe on a slider only scrolls, and Undo takes back a tap or a 
       await assertUnchanged();
     }
 
-    const { y } = await swipe(distances.map((dy) => [0, -dy]));
-    const hasScrolled = ([element, top]) => element.getBoundingClientRect().y < top;
+    const { y } = await swipe(distances.map((dy) => [0, dy]));
+    const hasScrolled = ([element, top]) => element.getBoundingClientRect().y > top;
     await page.waitForFunction(hasScrolled, [await pause.elementHandle(), y]);
     await assertUnchanged();
   }));

@@ -45,7 +45,10 @@ test("a crashed coordinator leaves money in doubt until it restarts", () =>
     await system.button("Transfer").tap();
     await system.button("Crash the coordinator after the decision").tap();
     await system.says("$30 is stuck in doubt");
-    await Promise.all([system.report, system.diagram].map(isOnScreen));
+    await Promise.all(
+      [system.report, system.diagram.getByRole("img", { name: /^Coordinator: / }).last()].map(isOnScreen),
+    );
+    await isOnScreen(system.diagram.getByText("logs COMMIT"));
     await system.press("Let Bob spend $110", "only $100 is available");
     await system.press("Restart the coordinator", "Alice paid Bob $30");
     assert.match(await system.badge.innerText(), /LIVE/);
@@ -67,7 +70,7 @@ test("a press is acknowledged during a request, and a stopped run's lock keeps i
     await system.open();
     const held = Promise.withResolvers();
     await page.route("**/acquire", held.resolve);
-    await system.button("Step").click();
+    await system.button("Step A: acquire").click();
     const acquire = await held.promise;
     await system.button("Pause B").dblclick();
     await system.button("Pause B").and(page.locator("[data-pressed]")).waitFor();
@@ -173,10 +176,10 @@ test("Undo takes back a step, and the next step replays the transfer live", () =
   visit({}, async (system, page) => {
     await system.open("/#run=2.transfer.100.tx.tx.tx.tx.end");
     for (const [button, n_moves] of [
-      ["Step", 5],
-      ["Step", 6],
+      ["Step the coordinator", 5],
+      ["Step the coordinator", 6],
       ["Undo", 5],
-      ["Step", 6],
+      ["Step the coordinator", 6],
     ]) {
       await system.button(button).click();
       await page.waitForURL(`/#run=2.transfer.100${".tx".repeat(n_moves)}.end`);

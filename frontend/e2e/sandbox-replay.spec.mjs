@@ -16,7 +16,8 @@ const caption = (page, text) => page.locator(".stage-caption").getByText(text).w
 const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
 
 /** Waits until the last line of the outcome has this text. */
-const outcome = (page, text) => page.getByTestId("advice").locator(".outcome").last().getByText(text).waitFor();
+const outcome = (page, text) =>
+  page.getByRole("region", { name: "Outcome" }).getByRole("heading").getByText(text).waitFor();
 
 async function runScript(page, text) {
   await page.goto(SCRIPTS);

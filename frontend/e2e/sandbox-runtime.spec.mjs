@@ -86,7 +86,7 @@ test("two tabs that edit one scenario keep both versions", () =>
     await toggleLibrary(page);
     await page.getByTestId("own-scenes").getByText("Crash the ledger").waitFor();
     await second.close();
-    await run(page, "Pause A");
+    await run(page, "Pause A until");
     await page.getByText("Another tab changed this scenario").waitFor();
     const steps = (await saved(page)).map(({ script }) => script.match(/(?<=^step \S+ ")\w+/gm));
     assert.deepEqual(steps, [

@@ -323,8 +323,8 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
     }
     await bench.stage.getByRole("button", { name: /^\w+ tx-1/ }).click();
     const menu = page.getByTestId("menu");
-    await menu.getByRole("button", { name: "Crash now" }).waitFor();
-    await menu.getByRole("combobox").selectOption("after logging the decision");
-    await menu.getByRole("button", { name: "Schedule crash" }).click();
-    await menu.getByText("crash scheduled").waitFor();
+    await menu.getByRole("button", { name: "Partition" }).click();
+    await menu.getByText("faults active").waitFor();
+    await bench.stage.getByRole("button", { name: /^Crash .*(coordinator|tx-1)/ }).click();
+    await menu.getByText("down · faults active").waitFor();
   }));

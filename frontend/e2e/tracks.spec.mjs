@@ -78,6 +78,6 @@ test("the right repair replaces the failed run with its code, and runs from ther
     await sees(figure, "if the version");
     assert.equal(await page.getByText("B's $20 is lost").filter({ visible: true }).count(), 0);
     await assertAccessibleInBothThemes(page, "a repair");
-    await button(figure, "Replay with the check").click();
+    await button(page, "Replay with the check").click();
     await sees(page, "A rereads, and stores $115");
   }));

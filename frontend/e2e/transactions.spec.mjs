@@ -21,7 +21,7 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     // It dies with its decision on disk: both wait, and it is drawn so.
     await lesson.run();
     assert.match((await rowsIn(stage)).join("\n"), /Coordinator: logs COMMIT\nCoordinator: crashes/);
-    assert.match(await stage.innerText(), /Alice\s+\$100\s+\$30 stuck in doubt\s+\$70 available/);
+    assert.match(await stage.innerText(), /Alice\s+◆ Durable Object\s+in doubt\s+-\$30 frozen\s+\$70 of \$100 available/);
     await assertAccessibleInBothThemes(page, "in doubt");
 
     // Once an answer is selected, the main button names the step's action.
@@ -89,20 +89,20 @@ test("a decision made twice loses money, and made once does not", () =>
     assert.ok(await lesson.debrief.isVisible());
   }));
 
-test("the moment of the crash is chosen in a picture, and decides who is in doubt", () =>
+test("the moment of the crash is a variant, and decides who is in doubt", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const stage = page.getByRole("region", { name: "Diagram" });
     await lesson.openAt(CRASH.last);
     await lesson.runToEnd();
     await lesson.startOver();
-    const points = page.getByRole("group", { name: "Where the coordinator crashes" });
+    const points = page.getByRole("group", { name: "Variant" });
     assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "The decision is logged");
     await points.getByRole("button", { name: "PREPARING is logged" }).click();
     await lesson.ready();
     assert.equal(await points.getByRole("button", { pressed: true }).innerText(), "PREPARING is logged");
     await lesson.run();
-    assert.match(await stage.innerText(), /Coordinator\s+undecided/);
+    assert.match(await stage.innerText(), /Coordinator\s+◆ Durable Object\s+down\s+on disk: undecided/);
     assert.doesNotMatch(await stage.locator(".stage-drawing").textContent(), /in doubt/);
     await stage.getByText(/no participant is in doubt/).waitFor();
     await lesson.runToEnd();

@@ -45,7 +45,7 @@ test("each lost update is reported once, and a later crash is not blamed for it"
     await choose(page, LATE, "A's $20 is lost. The balance should be $130. $20 was lost earlier.");
     await choose(page, "Crash the ledger", "its storage survives");
     await card(page, "$40 was lost earlier").waitFor();
-    await stage(page).getByText("$90", { exact: true }).waitFor();
+    await stage(page).getByText("on disk: $90", { exact: true }).waitFor();
     await stake(page, "lost update earlier");
     await assertAccessible(page, "earlier damage");
   }));

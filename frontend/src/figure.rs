@@ -2,7 +2,8 @@
 
 mod actions;
 mod anatomy;
-mod moves;
+pub(crate) mod listings;
+mod scene;
 mod stage;
 
 use frontend_core::playback::Snapshot;
@@ -16,12 +17,13 @@ use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{initial_pane, linked_pane};
 use crate::room::context::InRoom;
 use crate::session::{Session, staging};
+pub(crate) use scene::SessionStage;
 
 /// The interactive diagram, with its caption and its stake.
 #[component]
 pub(crate) fn Figure(
     session: Session,
-    newest: Memo<Snapshot>,
+    stage: SessionStage,
     /// The ID of the dock's open tab.
     pane: RwSignal<&'static str>,
     /// Renders the sections of the papers that a lesson follows.
@@ -34,8 +36,7 @@ pub(crate) fn Figure(
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
             {room.map(|room| (room.hooks.missing_diagram)(room))}
-            {stage::stage(session, staged, newest, why)}
-            {moves::bar(session)}
+            {stage::stage(session, staged, stage, why)}
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {

@@ -1,12 +1,10 @@
 //! The running system, which the home page and the sandbox share.
 //!
 //! [`frontend_core::running`] has its logic and its text. Here, [`state`] takes the presses, [`engine`]
-//! runs the moves in real time, and the other modules render.
+//! runs the moves in real time, and [`scene`] puts the result on the stage.
 
-mod cards;
 mod engine;
-mod listing;
-mod report;
+mod scene;
 mod sliders;
 mod state;
 
@@ -25,6 +23,9 @@ use crate::components::diagram::Diagram;
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
 use crate::components::share_dialog::{Share, SharedScenario};
+use crate::components::stage::Stage;
+use crate::components::stage::code::code;
+use crate::components::stage::report::{REPORT_ID, report};
 use crate::inspector::dock::{Dock, initial_pane};
 pub(crate) use state::Running;
 
@@ -49,13 +50,15 @@ pub(crate) fn widget(running: Running) -> AnyView {
         running.wake();
     });
     let snapshot = snapshot(running);
+    let stage = scene::stage(running, snapshot);
+    reveal_verdicts(running);
     let on_seek = move |n_events: usize| {
         running.player.update(|player| player.stop());
         lab_view.jump(n_events);
     };
     let clock = diagram_clock(lab_view, snapshot, false.into());
     let figure = view! {
-        <Diagram playback=lab_view.playback snapshot clock opens_requests=true>{cards::controls(running)}</Diagram>
+        <Diagram playback=lab_view.playback snapshot clock stage lab_view />
         <Dock lab_view snapshot pane=initial_pane() on_seek />
     };
     let scenario = Signal::derive(move || {
@@ -72,7 +75,7 @@ pub(crate) fn widget(running: Running) -> AnyView {
     let share = view! { <Share lab_view title scenario=Some(scenario) /> };
     let on_simulate = Callback::new(move |()| running.use_simulator());
     let notices = view! { <Notices lab_view on_retry=move |()| running.retry() on_simulate /> };
-    layout(running, figure.into_any(), share.into_any(), notices.into_any())
+    layout(running, stage, figure.into_any(), share.into_any(), notices.into_any())
 }
 
 /// The widget before the wasm has loaded. `in_each_size` renders its diagram.
@@ -80,14 +83,15 @@ pub(crate) fn widget(running: Running) -> AnyView {
 pub(crate) fn still(in_each_size: impl Fn(&dyn Fn() -> String) -> String) -> String {
     let running = Running::new();
     let (playback, snapshot) = (running.lab_view.playback, snapshot(running));
+    let stage = scene::stage(running, snapshot);
     let diagrams = in_each_size(&|| {
-        view! { <Diagram playback snapshot>{cards::controls(running)}</Diagram> }.to_html()
+        view! { <Diagram playback snapshot stage lab_view=running.lab_view /> }.to_html()
     });
     let figure = view! { <div class="running-stills" inner_html=diagrams></div> };
     let share = view! {
         <button class="pill share-button" type="button"><Icon name="share" /><span>"Share"</span></button>
     };
-    layout(running, figure.into_any(), share.into_any(), ().into_any()).to_html()
+    layout(running, stage, figure.into_any(), share.into_any(), ().into_any()).to_html()
 }
 
 fn snapshot(running: Running) -> Memo<Snapshot> {
@@ -118,7 +122,13 @@ fn follow_url(running: Running) {
     Effect::watch(move || running.record.get(), save, false);
 }
 
-fn layout(running: Running, figure: AnyView, share: AnyView, notices: AnyView) -> AnyView {
+fn layout(
+    running: Running,
+    stage: Stage,
+    figure: AnyView,
+    share: AnyView,
+    notices: AnyView,
+) -> AnyView {
     let scene = running.scene;
     let system = Memo::new(move |_| scene.read().design.unfixed());
     let choice = |(name, design): (&'static str, Design)| {
@@ -127,31 +137,36 @@ fn layout(running: Running, figure: AnyView, share: AnyView, notices: AnyView) -
         view! { <button type="button" aria-pressed=is_open on:click=open>{name}</button> }
     };
 
+    let countdown = move || {
+        let text = format!("ABORT in {} s", running.countdown_s.get()?);
+        Some(view! { <p class="running-countdown" role="timer">{text}</p> })
+    };
     view! {
         <div class="running">
             <div class="running-intro">
+                <h2 class="serif">{move || scene.read().dare}</h2>
+                <p>{move || scene.read().description.clone()}</p>
+            </div>
+            {code(stage.listings, stage)}
+            {sliders::sliders(running)}
+            {report(stage, countdown.into_any())}
+            <div class="running-stage">
                 <div class="running-systems plays">
                     <div class="segments" role="group" aria-label="System">{SYSTEMS.map(choice)}</div>
                     <a href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
                 </div>
-                <h2 class="serif">{move || scene.read().dare}</h2>
-                <p>{move || scene.read().description.clone()}</p>
-            </div>
-            {listing::listing(running)}
-            {bar(running, share)}
-            <div class="running-stage">
+                {bar(running, stage, share)}
                 {notices}
                 <section class="running-figure" id=FIGURE aria-label="Diagram">{figure}</section>
             </div>
-            {sliders::sliders(running)}
-            {report::report(running)}
         </div>
     }
     .into_any()
 }
 
-fn bar(running: Running, share: AnyView) -> AnyView {
+fn bar(running: Running, stage: Stage, share: AnyView) -> AnyView {
     let is_running = Memo::new(move |_| running.player.read().is_running());
+    let is_primary = move || !stage.controls.read().iter().any(|it| it.is_primary);
     let toggle =
         move |_| running.press(if is_running.get_untracked() { Press::Stop } else { Press::Run });
     let label = move || {
@@ -162,8 +177,7 @@ fn bar(running: Running, share: AnyView) -> AnyView {
         move |_| running.switch_to(&Record::new(running.record.get_untracked().design.unfixed()));
     view! {
         <div class="running-bar plays" id=BAR role="group" aria-label="Run controls">
-            <button class="button primary" type="button" on:click=toggle>{label}</button>
-            <button class="button" type="button" on:click=move |_| running.press(Press::Step)>"Step"</button>
+            <button class="button" class:primary=is_primary type="button" on:click=toggle>{label}</button>
             <Badge lab_view=running.lab_view />
             <button class="pill" type="button" aria-disabled=move || (!running.can_undo()).to_string() on:click=move |_| running.undo()>
                 <Icon name="undo" />
@@ -176,11 +190,24 @@ fn bar(running: Running, share: AnyView) -> AnyView {
     .into_any()
 }
 
-/// On a phone, the diagram and the report are below the code.
+/// On a phone, the code and the report's buttons are below the diagram.
 fn reveal_diagram() {
-    if !is_on_screen(FIGURE) || !is_on_screen(report::CARD) {
+    if !is_on_screen(FIGURE) {
         scroll::page_to(BAR);
     }
+}
+
+/// In a small window, a long verdict ends below the screen.
+fn reveal_verdicts(running: Running) {
+    let has_stopped = Memo::new(move |_| {
+        !running.player.read().is_moving() && running.scene.read().verdict.is_some()
+    });
+    let reveal = |has_stopped: &bool, _: Option<&bool>, _: Option<()>| {
+        if *has_stopped && [BAR, FIGURE].into_iter().any(is_on_screen) {
+            scroll::reveal(REPORT_ID);
+        }
+    };
+    Effect::watch(move || has_stopped.get(), reveal, false);
 }
 
 fn is_on_screen(id: &str) -> bool {

@@ -29,7 +29,7 @@ mod view;
 pub use attempt::{Attempt, fixes, verdict};
 pub use error::Error;
 pub use request::{Query, Request, Response, respond};
-pub use view::{Actor, Advice, Choice, CodeLine, FixVerdict, Miss, Tone, View};
+pub use view::{Actor, Advice, Choice, CodeLine, FixVerdict, Miss, MoveKind, Tone, View};
 
 /// The challenges, in order: five on leases and fencing, then five on two-phase commit.
 pub const SLUGS: [&str; 10] = [

@@ -9,6 +9,7 @@ mod chunks;
 pub(crate) mod examples;
 mod fonts;
 pub(crate) mod publish;
+mod sheets;
 mod site;
 pub(crate) mod sizes;
 mod worker;

@@ -21,6 +21,8 @@ mod schedule;
 mod shard;
 mod transfer;
 
+use protocol::ids::NodeId;
+
 pub use experiment::Experiment;
 pub use lab::Lab;
 pub use transfer::open_account;
@@ -57,6 +59,16 @@ pub fn list(lab: &Lab<'_>) -> FaultList {
         faults.truncate(ENTRIES_MAX - follow_ups.len());
     }
     FaultList { follow_ups, faults }
+}
+
+/// What the button on a node's card runs. `None` if its one command is enough, as for a pause.
+pub fn on_card(lab: &Lab<'_>, node: &NodeId) -> Option<Experiment> {
+    let experiment = match lab.shown().find(|object| object.node == *node) {
+        Some(object) if object.host.is_down() => recovery::restart(lab, object),
+        Some(object) => lab.crash(object),
+        None => recovery::resume(lab, lab.clients().find(|it| it.node == *node && it.is_paused())?),
+    };
+    lab.can_host(&experiment).then_some(experiment)
 }
 
 /// The entries that stay inside the lesson's system, without duplicates.

@@ -16,11 +16,13 @@ mod two_phase;
 use lessons::goal::Goal;
 use lessons::runner::delivery::HeldMessage;
 use protocol::control::OutboxAction;
+use serde::{Deserialize, Serialize};
 
 pub use lab::{Lab, LessonLab};
-pub use puzzle::Button;
 
+use crate::playback::Names;
 use crate::program::Program;
+use crate::stage;
 use load::Load;
 use plain_transfer::PlainTransfer;
 use puzzle::Puzzle;
@@ -29,7 +31,9 @@ use retry::Retry;
 use two_phase::TwoPhase;
 
 /// A move. It names nothing that is particular to one lab, so another lab can repeat it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A tab saves it across reloads.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Choice {
     /// Runs the next line of the client with this index.
     Run(usize),
@@ -40,8 +44,8 @@ pub enum Choice {
     /// Crashes the account with this index.
     Crash(usize),
     Restart,
-    /// Makes one of a puzzle's moves.
-    Puzzle(Button),
+    /// Makes the puzzle's move with this index.
+    Puzzle(usize),
     /// Runs a round of work.
     Load {
         n_shops: usize,
@@ -54,20 +58,9 @@ pub enum Choice {
 }
 
 impl Choice {
-    pub fn message(action: OutboxAction, held: &HeldMessage) -> Self {
+    fn message(action: OutboxAction, held: &HeldMessage) -> Self {
         let HeldMessage { from, operation, to, .. } = held;
         Self::Message(action, format!("{} {operation} to={}", from.name(), to.name()))
-    }
-
-    pub fn is_fault(&self) -> bool {
-        matches!(
-            self,
-            Self::Expire
-                | Self::LoseRequest
-                | Self::LoseReply
-                | Self::Crash(_)
-                | Self::Puzzle(Button::Bar { is_fault: true, .. })
-        )
     }
 }
 
@@ -79,20 +72,11 @@ pub enum Standing {
     Won,
 }
 
-/// A move's button. It keeps its place while it is disabled.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Control {
-    pub choice: Choice,
-    pub label: &'static str,
-    /// What the move does this time, such as the client's next line.
-    pub detail: &'static str,
-    pub is_enabled: bool,
-}
+pub type Control = stage::Control<Choice>;
 
-impl Control {
-    fn new(choice: Choice, label: &'static str, detail: &'static str, is_enabled: bool) -> Self {
-        Self { choice, label, detail, is_enabled }
-    }
+/// Runs the `next` line of the client with this index and name.
+fn step(index: usize, client: &str, next: &str) -> Control {
+    Control::running_line(client, false, Choice::Run(index)).with_detail(next)
 }
 
 /// What the learner sees of a game.
@@ -101,11 +85,9 @@ pub struct Board {
     pub standing: Standing,
     /// Where the run stands, or why it has missed. The lesson has the caption of a win.
     pub caption: String,
-    pub controls: Vec<Control>,
+    pub(crate) controls: Vec<Control>,
     /// The messages that the learner can deliver or drop.
-    pub held: Vec<HeldMessage>,
-    /// The moves whose buttons are on the map.
-    pub on_map: Vec<Choice>,
+    pub(crate) held: Vec<HeldMessage>,
     /// The ID under which the lesson explains the miss.
     miss: Option<&'static str>,
 }
@@ -123,12 +105,19 @@ impl Board {
         Self { standing: Standing::Won, ..Self::default() }
     }
 
+    /// The controls, including those on the held messages.
+    pub fn all_controls(&self, names: &Names) -> Vec<Control> {
+        let on_messages = self.held.iter().flat_map(|held| {
+            [OutboxAction::Deliver, OutboxAction::Drop]
+                .map(|it| Control::on_message(it.into(), held, names, Choice::message(it, held)))
+        });
+        self.controls.iter().cloned().chain(on_messages).collect()
+    }
+
     /// Every move that is possible now.
     pub(crate) fn choices(&self) -> Vec<Choice> {
-        let pressed = self.controls.iter().filter(|it| it.is_enabled).map(|it| it.choice.clone());
-        let actions = [OutboxAction::Deliver, OutboxAction::Drop];
-        let sent = self.held.iter().flat_map(|held| actions.map(|it| Choice::message(it, held)));
-        pressed.chain(sent).chain(self.on_map.clone()).collect()
+        let all = self.all_controls(&Names::default()).into_iter();
+        all.filter(|it| it.is_enabled).map(|it| it.press).collect()
     }
 }
 
@@ -194,10 +183,10 @@ impl Game {
         board
     }
 
-    /// Does nothing if the move is no longer possible, which happens when presses queue up.
-    pub async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
+    /// Returns false if the move is no longer possible, which happens when presses queue up.
+    pub async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<bool, String> {
         if !self.board().choices().contains(choice) {
-            return Ok(());
+            return Ok(false);
         }
         match &mut self.kind {
             Kind::Race(game) => game.play(choice, lab).await,
@@ -206,6 +195,7 @@ impl Game {
             Kind::TwoPhase(game) => game.play(choice, lab).await,
             Kind::Puzzle(game) => game.play(choice, lab).await,
             Kind::Load(game) => game.play(choice, lab).await,
-        }
+        }?;
+        Ok(true)
     }
 }

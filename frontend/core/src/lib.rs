@@ -27,6 +27,7 @@ pub mod running;
 pub mod sequence;
 pub mod session;
 pub mod simulation;
+pub mod stage;
 #[cfg(test)]
 mod stalls;
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! A user's progress through a script. [`machine`] decides what happens next, and the `frontend`
 //! crate's `Session` performs its effects.
 
+pub mod controls;
 pub mod divergence;
 pub mod machine;
 pub mod outline;

@@ -35,6 +35,8 @@ function makeWay() {
   const focused = shell.contains(document.activeElement) ? document.activeElement : null;
   const pressed = shell.querySelector(".running [data-pressed]");
   shell.remove();
+  // After a reload, Chrome would restore the app's scroll anchor in the text, which counts as reading.
+  if (page === "lesson") history.scrollRestoration = "manual";
   if (focused) (counterpart(focused) ?? document.getElementById("main")).focus({ preventScroll: true });
   if (pressed) counterpart(pressed)?.click();
 }
@@ -66,18 +68,14 @@ function waitForReader() {
   // The lesson's shortcuts listen on the window.
   document.addEventListener("keydown", (event) => event.stopPropagation(), { signal: stay.signal });
   shell.dataset.state = "ready";
+  history.scrollRestoration = "auto";
   const play = () => {
     stay.abort();
     // Without the anchor, a reload resumes the lesson.
     history.replaceState(null, "", location.pathname + location.search);
     makeWay();
   };
-  const playAndStart = () => {
-    play();
-    startLesson();
-  };
   shell.querySelector("[data-when=ready] button").addEventListener("click", play, { signal: stay.signal });
-  shell.querySelector("[data-start]")?.addEventListener("click", playAndStart, { signal: stay.signal });
 }
 
 /** The next change of the page: known before it is painted. */

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element};
+use web_sys::{DomRect, Element, ScrollLogicalPosition};
 
 use crate::browser::screen::prefers_reduced_motion;
 
@@ -96,6 +96,29 @@ pub(crate) fn page_to(id: &str) {
         if let Some(element) = document().get_element_by_id(&id) {
             element.scroll_into_view();
         }
+    });
+}
+
+/// After the next paint, scrolls as little as is needed to show the element with this ID.
+pub(crate) fn reveal(id: &'static str) {
+    align(id, ScrollLogicalPosition::Nearest);
+}
+
+/// Like [`reveal`], and shows as much as possible of what is above the element.
+pub(crate) fn reveal_end(id: &'static str) {
+    align(id, ScrollLogicalPosition::End);
+}
+
+/// Like [`reveal`], and shows as much as possible of what is below the element.
+pub(crate) fn reveal_start(id: &'static str) {
+    align(id, ScrollLogicalPosition::Start);
+}
+
+fn align(id: &'static str, position: ScrollLogicalPosition) {
+    after_paint(move || {
+        let options = web_sys::ScrollIntoViewOptions::new();
+        options.set_block(position);
+        by_id(id).inspect(|it| it.scroll_into_view_with_scroll_into_view_options(&options));
     });
 }
 

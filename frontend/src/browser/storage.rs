@@ -7,12 +7,14 @@ pub(crate) mod scenarios;
 
 use std::collections::BTreeMap;
 
+use frontend_core::goal::Choice;
 use frontend_core::session::record::Answers;
 use frontend_core::session::saved::Place;
 use lessons::former_names;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+const GOAL_MOVES: &str = "fencepost.moves";
 const PREFIX: &str = "fencepost.";
 
 /// The learner's furthest progress in a lesson.
@@ -242,6 +244,20 @@ pub(crate) fn claim_budget_notice() -> bool {
     let is_first = get::<String>("budget-notice").as_ref() != Some(&reset);
     set("budget-notice", &reset);
     is_first
+}
+
+/// The ID of the goal that this tab is playing, and its finished moves.
+pub(crate) fn goal_moves() -> Option<(String, Vec<Choice>)> {
+    protocol::json::from_str(&tab_storage()?.get_item(GOAL_MOVES).ok()??).ok()
+}
+
+/// Returns `None` if the storage is full or disabled.
+pub(crate) fn set_goal_moves(goal: &str, moves: &[Choice]) -> Option<()> {
+    tab_storage()?.set_item(GOAL_MOVES, &serde_json::to_string(&(goal, moves)).ok()?).ok()
+}
+
+pub(crate) fn tab_storage() -> Option<web_sys::Storage> {
+    web_sys::window()?.session_storage().ok()?
 }
 
 fn storage() -> Option<web_sys::Storage> {

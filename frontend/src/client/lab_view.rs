@@ -130,6 +130,15 @@ impl Drop for Engine {
 }
 
 impl LabView {
+    /// The mode that the badge and the cards report. A preview of the setup alone counts as ready,
+    /// because it shows nothing that could be mistaken for a live result.
+    pub(crate) fn shown_mode(self) -> Mode {
+        match self.mode.get() {
+            Mode::Preview if self.playback.read().steps().is_empty() => Mode::Ready,
+            mode => mode,
+        }
+    }
+
     /// Creates a handle with no lab attached.
     pub(crate) fn new(log: Playback) -> Self {
         Self {

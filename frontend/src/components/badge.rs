@@ -24,11 +24,9 @@ pub(crate) fn Badge(
     #[prop(optional)]
     shows_simulation: Signal<bool>,
 ) -> impl IntoView {
-    // A preview of the setup alone shows nothing that could be mistaken for a live result.
-    let mode = Memo::new(move |_| match lab_view.mode.get() {
-        _ if shows_simulation.get() => Mode::Simulated,
-        Mode::Preview if lab_view.playback.read().steps().is_empty() => Mode::Ready,
-        mode => mode,
+    let mode = Memo::new(move |_| match shows_simulation.get() {
+        true => Mode::Simulated,
+        false => lab_view.shown_mode(),
     });
     let state = move || match (mode.get(), lab_view.is_replay(), lab_view.connection.get()) {
         (Mode::Ready, ..) => ("ready", "READY"),

@@ -4,7 +4,7 @@
 //! The controls are HTML and lie over it: the list of [`events`], and a button on each card.
 
 use frontend_core::layout::columns::Column;
-use frontend_core::layout::grid::{Grid, View};
+use frontend_core::layout::grid::{Grid, Hosting, View};
 use frontend_core::narration;
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::wording::plain;
@@ -13,13 +13,15 @@ use leptos::prelude::*;
 use lessons::picture::Picture;
 use protocol::ids::NodeId;
 
+use crate::client::lab_view::LabView;
 use crate::client::lab_view::clock::Time;
 use crate::components::inline_code::with_code;
+use crate::components::stage::{Stage, card};
 
 mod cards;
 pub(super) mod drawing;
 mod events;
-pub(crate) mod held;
+mod held;
 mod history;
 mod inspection;
 mod menu;
@@ -27,7 +29,6 @@ pub(crate) mod observe;
 pub(crate) mod selection;
 pub(crate) mod whole;
 
-use held::Deliveries;
 use inspection::Inspection;
 use observe::StillSize;
 use selection::Selection;
@@ -67,7 +68,7 @@ impl Rows {
 
 /// Draws a log up to a snapshot, with a caption.
 #[component]
-pub fn Diagram(
+pub(crate) fn Diagram(
     #[prop(into)] playback: Signal<Playback>,
     /// The state to draw, which must come from `playback`.
     #[prop(into)]
@@ -78,15 +79,18 @@ pub fn Diagram(
     /// Makes the cards selectable.
     #[prop(optional_no_strip)]
     selection: Option<Selection>,
-    /// Gives held messages their buttons.
-    #[prop(optional_no_strip)]
-    deliveries: Option<Deliveries>,
+    /// Gives the cards and the held messages their controls.
+    #[prop(optional)]
+    stage: Option<Stage>,
     /// Shows the step's picture, if it has one. The rows are then one click away.
     #[prop(optional)]
     picture: Option<DrawPicture>,
-    /// Whether the page has a dock, in which a row opens its request.
+    /// Set if the page has a dock, in which a row opens its request.
     #[prop(optional)]
-    opens_requests: bool,
+    lab_view: Option<LabView>,
+    /// Whether another browser or program runs the clients.
+    #[prop(optional)]
+    has_remote_clients: bool,
     /// Replaces the default caption, which describes the current event.
     #[prop(optional, into)]
     caption: Signal<Option<String>>,
@@ -100,14 +104,27 @@ pub fn Diagram(
     let is_still = still.is_some();
     let inspection = Inspection::new(snapshot);
     let shown = Memo::new(move |_| inspection.snapshot().unwrap_or_else(|| snapshot.get()));
+    let buttons =
+        Memo::new(move |_| stage.map(|it| card::owners(&it.controls.read())).unwrap_or_default());
+    let hosting = Memo::new(move |_| {
+        Some(Hosting {
+            is_simulated: lab_view?.shown_mode().is_simulated(),
+            has_own_clients: !has_remote_clients,
+        })
+    });
     let grid = Memo::new(move |_| {
         let (width, height) = size.get();
-        let (has_controls, reading) = (deliveries.is_some(), inspection.reading());
+        let has_controls = stage.is_some_and(|it| it.has_manual_delivery.get());
+        let (buttons, hosting, reading) = (buttons.get(), hosting.get(), inspection.reading());
         // The rows depend only on the events before the snapshot, which never change.
         let (log, shown) = (playback.read_untracked(), shown.read());
         match still {
             Some(StillSize(_, None)) => Grid::whole(&log, &shown, width),
-            _ => Grid::new(&log, &shown, View { width, height, has_controls, reading }),
+            _ => Grid::new(
+                &log,
+                &shown,
+                View { width, height, has_controls, buttons, hosting, reading },
+            ),
         }
     });
     let time = Signal::derive(move || {
@@ -154,7 +171,7 @@ pub fn Diagram(
     provide_context(Rows { grid, inspection });
     let controls = move || {
         view! {
-            {events::list(grid, inspection, deliveries, opens_requests)}
+            {events::list(grid, inspection, stage, lab_view)}
             {cards::buttons(grid, shown, selection)}
             {inspection.follow_button(playback, grid)}
         }
@@ -166,7 +183,12 @@ pub fn Diagram(
     let canvas = move || match picture.filter(|_| shows_picture.get()) {
         Some(picture) => untrack(|| picture.run((playback, snapshot, size.into()))),
         None => untrack(|| {
-            view! { {drawing::svg(grid, shown, time, description.clone())} {(!is_still).then(controls)} }.into_any()
+            view! {
+                {drawing::svg(grid, shown, time, description.clone())}
+                {(!is_still).then(controls)}
+                {stage.map(|stage| cards::controls(grid, stage))}
+            }
+            .into_any()
         }),
     };
     view! {

@@ -82,12 +82,18 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             on_run.run(());
         }
     });
+    let has_cards = use_context::<Focus>().is_none_or(|focus| !focus.shows_anatomy);
+    let is_listed = move |it: &Experiment| !(it.is_on_card && has_cards);
     let group = move |heading: &'static str,
                       class: &'static str,
                       of: fn(&FaultList) -> &[Experiment]| {
-        let entries = move || of(&list.read()).to_vec();
+        let entries = move || {
+            let mut all = of(&list.read()).to_vec();
+            all.retain(is_listed);
+            all
+        };
         view! {
-            <div class=class role="group" aria-label=heading hidden=move || of(&list.read()).is_empty()>
+            <div class=class role="group" aria-label=heading hidden=move || entries().is_empty()>
                 <div class="eyebrow" aria-hidden="true">{heading}</div>
                 <For each=entries key=|entry| (entry.title.clone(), entry.description.clone()) let:entry>
                     {fault_button(entry.title, &entry.description, is_busy, run)}
@@ -97,10 +103,14 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     };
     view! {
         <div class="fault-list" id=FAULT_LIST data-testid="faults" tabindex="-1" aria-busy=move || is_busy.get().to_string()>
+            <p class="soft" hidden=!has_cards>"To pause, crash or restart a node, use its button in the diagram."</p>
             {group("What comes next", "follow-ups", |list| &list.follow_ups)}
-            {group("Choose a fault", "faults", |list| &list.faults)}
-            <p class="soft" hidden=move || *list.read() != FaultList::default()>
-                "This scenario has no Durable Object to break yet."
+            {group("Watch a whole experiment", "faults", |list| &list.faults)}
+            <p class="soft" hidden=move || list.read().faults.iter().any(is_listed)>
+                {move || match *list.read() == FaultList::default() {
+                    true => "This scenario has no Durable Object to break yet.",
+                    false => "No experiment fits the lab's current state.",
+                }}
             </p>
         </div>
     }

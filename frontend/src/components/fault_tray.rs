@@ -1,13 +1,14 @@
 //! The "Inject faults" panel: the list of faults, and behind it the controls for each node.
 //!
-//! Each control runs one script command, which it shows as its tooltip.
+//! Each control runs one script command, which it shows as its tooltip. Pause, Crash and Restart are
+//! on the cards.
 
 mod object;
 
 use frontend_core::kinds;
 use frontend_core::kinds::menu_action::MenuAction;
 use frontend_core::kinds::scenario::Scenario;
-use frontend_core::playback::{Client, Snapshot};
+use frontend_core::playback::Snapshot;
 use frontend_core::session::machine::Runtime;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
@@ -247,22 +248,10 @@ fn client_row(
     on_command: Callback<String>,
 ) -> AnyView {
     let name = node.name().to_owned();
-    let title = name.clone();
-    let testid = format!("pause-{name}");
-    let is_paused = Memo::new(move |_| {
-        snapshot.with(|snapshot| snapshot.client(&node).is_some_and(Client::is_paused))
-    });
     // Each client defaults to a different value, which shows whose write won.
     let index =
         scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
     let value = RwSignal::new((50 + 10 * index).to_string());
-    let pause = {
-        let name = name.clone();
-        move |_| {
-            let verb = if is_paused.get_untracked() { "resume" } else { "pause" };
-            on_command.run(format!("{verb} {name}"));
-        }
-    };
     let command = |verb: &str| format!("{verb} {name}");
     let on_request = vec![
         button(on_command, "Drop", command("drop request from")),
@@ -281,19 +270,8 @@ fn client_row(
     view! {
         <fieldset class="tray-row">
             <legend>
-                <span class="who">{title.clone()}</span>
+                <span class="who">{name.clone()}</span>
             </legend>
-            <button
-                class="chip strong"
-                type="button"
-                data-testid=testid
-                aria-pressed=move || is_paused.get().to_string()
-                on:click=pause
-            >
-                {move || {
-                    if is_paused.get() { format!("Resume {title}") } else { format!("Pause {title}") }
-                }}
-            </button>
             {group("next request", on_request)}
             {group("next response", on_reply)}
             {group("send request", actions)}

@@ -1,25 +1,42 @@
 //! Renders a map or a queue. Its buttons are HTML, and lie over the drawing.
 
 use frontend_core::layout::picture::Drawing;
+use frontend_core::layout::shape::Rect;
 use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::stage::Place;
 use leptos::prelude::*;
 
-use super::diagram::DrawPicture;
 use super::diagram::drawing::group;
+use super::diagram::{DrawPicture, PictureInputs};
+use super::stage::Stage;
+use super::stage::button::buttons;
 
 /// Lets a diagram show its step's picture.
 pub(crate) fn plain() -> DrawPicture {
-    with_buttons(|_| ().into_any())
+    Callback::new(|(playback, snapshot, size)| picture(draw(playback, snapshot, size), size))
 }
 
-/// The same, with buttons on the picture.
-pub(crate) fn with_buttons(
-    buttons: impl Fn(Memo<Drawing>) -> AnyView + Send + Sync + 'static,
-) -> DrawPicture {
-    Callback::new(move |(playback, snapshot, size)| {
-        let drawing = draw(playback, snapshot, size);
-        view! { {picture(drawing, size)} {buttons(drawing)} }.into_any()
-    })
+pub(crate) fn with_controls((playback, snapshot, size): PictureInputs, stage: Stage) -> AnyView {
+    let drawing = draw(playback, snapshot, size);
+    view! { {picture(drawing, size)} {controls(drawing, stage)} }.into_any()
+}
+
+/// The controls on a map's boxes and dependencies.
+pub(crate) fn controls(drawing: Memo<Drawing>, stage: Stage) -> AnyView {
+    let targets = Memo::new(move |_| {
+        let Drawing { boxes, dependencies, .. } = &*drawing.read();
+        let boxes = boxes.iter().map(|it| (Place::Card(it.node.name().to_owned()), it.area));
+        let arrows =
+            dependencies.iter().map(|it| (Place::Dependency(it.node.name().to_owned()), it.area));
+        boxes.chain(arrows).collect::<Vec<_>>()
+    });
+    let group = move |index: usize| {
+        let target = move || targets.read().get(index).cloned().unzip();
+        let own = Memo::new(move |_| stage.controls_at(|place| target().0.as_ref() == Some(place)));
+        view! { <div class="map-controls" style=move || target().1.map(Rect::style)><div>{buttons(stage, own)}</div></div> }
+    };
+    view! { <For each=move || 0..targets.read().len() key=|index| *index children=group /> }
+        .into_any()
 }
 
 fn draw(

@@ -103,6 +103,7 @@ pub(crate) fn PlaybackBar(
                     type="button"
                     id=NEXT_BUTTON
                     data-testid="next"
+                    data-start=move || (session.step.get() == 0).then_some("")
                     data-running=move || is_running().then_some("")
                     data-walking=move || (session.is_playing() || session.is_busy()).then_some("")
                     data-waits=move || (awaits_answer() && !can_submit()).then_some("")
@@ -124,12 +125,28 @@ pub(crate) fn PlaybackBar(
                     on:click=move |_| session.toggle_autoplay()
                 >
                     <Icon name="pause" />
-                    <span>"Pause"</span>
+                    <span>"Stop"</span>
                 </button>
+                {undo_button(session)}
                 {tray.map(|tray| tray_button(session, tray))}
                 <MoreMenu session items=children.map(|children| children()) />
             </div>
         </footer>
+    }
+}
+
+fn undo_button(session: Session) -> impl IntoView {
+    view! {
+        <button
+            class="button"
+            type="button"
+            hidden=move || !session.awaits_goal(session.step.get())
+            aria-disabled=move || (!session.can_undo_move()).to_string()
+            on:click=move |_| session.undo_move()
+        >
+            <Icon name="undo" />
+            <span>"Undo"</span>
+        </button>
     }
 }
 

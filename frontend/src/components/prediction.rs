@@ -129,7 +129,7 @@ pub(crate) fn PredictionCard(
                         view! {
                             <div class="prediction-actions">
                                 <button
-                                    class="button primary"
+                                    class="button"
                                     type="submit"
                                     data-testid="predict"
                                     disabled=move || picked.get().is_none()

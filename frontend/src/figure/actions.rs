@@ -10,8 +10,12 @@ use crate::components::fault_tray;
 use crate::session::Session;
 
 /// Makes every node that the script declares selectable.
-pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
-    let selection = Selection::new(move |node| {
+pub(super) fn selection(
+    session: Session,
+    newest: Memo<Snapshot>,
+    selected: RwSignal<Vec<NodeId>>,
+) -> Selection {
+    let is_selectable = Callback::new(move |node| {
         session.track_script();
         match node {
             _ if session.is_at_goal() => false,
@@ -22,7 +26,7 @@ pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
     // In the sandbox, a menu stays open, because its actions come in sequences.
     let close = move || {
         if !session.is_recording() {
-            selection.clear();
+            selected.set(Vec::new());
         }
     };
     let on_run = Callback::new(move |()| close());
@@ -47,5 +51,5 @@ pub(super) fn selection(session: Session, newest: Memo<Snapshot>) -> Selection {
         session.step.track();
         close();
     });
-    Selection { actions: Some(actions), ..selection }
+    Selection { selected, is_selectable, actions: Some(actions) }
 }

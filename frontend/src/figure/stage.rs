@@ -1,17 +1,14 @@
 //! A session's diagram, with its controls and its stake.
 
-use frontend_core::goal::Choice;
-use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
-use lessons::runner::delivery;
 
-use super::{actions, anatomy, is_outside_steps, moves};
+use super::{SessionStage, actions, anatomy, is_outside_steps};
 use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
-use crate::components::diagram::held::{Deliveries, command};
 use crate::components::diagram::{Diagram, PictureInputs};
 use crate::components::icon::Icon;
 use crate::components::picture;
+use crate::components::stage::Stage;
 use crate::components::stake::{Stake, Why};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
@@ -20,7 +17,12 @@ use crate::session::staging::Staged;
 /// Most events change nothing in a picture, so its step plays faster.
 const PICTURE_PACE: f64 = 0.3;
 
-pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, why: Why) -> AnyView {
+pub(super) fn stage(
+    session: Session,
+    staged: Staged,
+    SessionStage { stage, newest, selected }: SessionStage,
+    why: Why,
+) -> AnyView {
     if anatomy::is_selected() {
         let diagram = lazy_view!(steps, |session: Session| anatomy::diagram(session));
         return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
@@ -34,41 +36,27 @@ pub(super) fn stage(session: Session, staged: Staged, newest: Memo<Snapshot>, wh
     });
     // Workshop attendees get a read-only diagram.
     let can_act = use_context::<InRoom>().is_none_or(|room| room.role != Role::Attendee);
-    let deliveries = can_act.then(|| deliveries(session));
     let picture = Callback::new(move |inputs| {
-        lazy_view!(steps, |session: Session, inputs: PictureInputs| {
-            picture::with_buttons(move |drawing| moves::on_map(session, drawing)).run(inputs)
-        })
+        lazy_view!(steps, |stage: Stage, inputs: PictureInputs| picture::with_controls(
+            inputs, stage
+        ))
     });
     view! {
         <Diagram
             playback=session.playback
             snapshot
             clock=diagram_clock(*session, snapshot, is_frozen.into())
-            selection=can_act.then(|| actions::selection(session, newest))
-            deliveries
+            selection=can_act.then(|| actions::selection(session, newest, selected))
+            stage
             picture
-            opens_requests=true
+            lab_view=*session
+            has_remote_clients=!can_act
             caption
         >
             <Stake playback=session.playback snapshot why>{replay_button(session)}</Stake>
         </Diagram>
     }
     .into_any()
-}
-
-/// In a goal, a delivery is a move, and only the game offers one.
-fn deliveries(session: Session) -> Deliveries {
-    let board = session.board();
-    let held = Memo::new(move |_| match board.get() {
-        Some(board) => board.held,
-        None => delivery::held_messages(session.playback.read().events()),
-    });
-    let on_action = Callback::new(move |(action, message)| match board.get_untracked() {
-        Some(_) => session.play(Choice::message(action, &message)),
-        None => session.run_command(&command(&held.get_untracked(), action, &message)),
-    });
-    Deliveries { held, on_action, can_duplicate: Signal::derive(move || board.read().is_none()) }
 }
 
 fn replay_button(session: Session) -> AnyView {

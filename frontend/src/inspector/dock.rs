@@ -136,7 +136,7 @@ pub(crate) fn Dock(
         pane.set("requests");
         scroll::after_paint(|| focus("tab-requests"));
         // Below a debrief, the panel would otherwise open off screen.
-        scroll::page_to(DOCK_ID);
+        scroll::reveal(DOCK_ID);
     };
     let is_open = Memo::new(move |_| pane.get() != COLLAPSED);
     let size = move || match pane.get() {

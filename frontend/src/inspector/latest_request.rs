@@ -1,7 +1,7 @@
 //! The dock's one-line summary of the latest request at the cursor.
 
 use frontend_core::playback::Snapshot;
-use frontend_core::requests::exchange::{Exchange, Received};
+use frontend_core::requests::exchange::{Exchange, http_result};
 use frontend_core::requests::latest::{Latest, latest};
 use frontend_core::wording::latency;
 use leptos::prelude::*;
@@ -81,9 +81,9 @@ impl Summary {
     /// Shows a method, status code and latency only if `captured` has them.
     fn new(message: &Latest, captured: &[Exchange], is_simulated: bool) -> Self {
         let Latest { id, from, to, operation, status: outcome, has_response, .. } = message;
-        let attempts = || captured.iter().filter(|exchange| exchange.id.as_ref() == Some(id));
+        let is_captured = captured.iter().any(|exchange| exchange.id.as_ref() == Some(id));
         let kind = to.object_kind().map_or("", ObjectKind::plural);
-        let (sender, target) = if attempts().next().is_some() && !is_simulated {
+        let (sender, target) = if is_captured && !is_simulated {
             ("POST".to_owned(), format!("…/{kind}/{}/{operation}", to.name()))
         } else {
             let sender = match is_simulated {
@@ -93,12 +93,8 @@ impl Summary {
             (sender, format!("{operation} on {}", to.name()))
         };
         // The log decides when to show the outcome, so the line is never ahead of the diagram.
-        let http = attempts().find_map(|exchange| match exchange.result {
-            Received::Http { status, duration_ms, .. } => Some((status, duration_ms)),
-            _ => None,
-        });
-        let result = match http.filter(|_| *has_response) {
-            Some((status, ms)) => format!("→ {status} {outcome} · {}", latency(u64::from(ms))),
+        let result = match http_result(captured, id).filter(|_| *has_response) {
+            Some((status, ms)) => format!("→ {status} {outcome} · {}", latency(ms)),
             None => format!("→ {outcome}"),
         };
         Self { sender, target, result }

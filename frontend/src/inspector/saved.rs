@@ -2,8 +2,8 @@
 
 use frontend_core::requests::exchange::{Exchange, Received};
 use leptos::prelude::*;
-use web_sys::Storage;
 
+use crate::browser::storage::tab_storage;
 use crate::client::lab_view::{LabView, Mode};
 
 const KEY: &str = "fencepost.requests";
@@ -31,11 +31,11 @@ fn save(lab_view: LabView) -> Option<()> {
     if latest.is_empty() {
         return None;
     }
-    storage()?.set_item(KEY, &serde_json::to_string(&(lab, latest)).ok()?).ok()
+    tab_storage()?.set_item(KEY, &serde_json::to_string(&(lab, latest)).ok()?).ok()
 }
 
 fn restore(lab_view: LabView) -> Option<()> {
-    let saved = storage()?.get_item(KEY).ok()??;
+    let saved = tab_storage()?.get_item(KEY).ok()??;
     let (lab, exchanges): (String, Vec<Exchange>) = protocol::json::from_str(&saved).ok()?;
     let driver = lab_view.driver().filter(|_| lab_view.mode.get() == Mode::Live(lab))?;
     if driver.traffic().read().is_empty() {
@@ -44,8 +44,4 @@ fn restore(lab_view: LabView) -> Option<()> {
         }
     }
     Some(())
-}
-
-fn storage() -> Option<Storage> {
-    window().session_storage().ok()?
 }

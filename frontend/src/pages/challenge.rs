@@ -4,9 +4,7 @@
 //! The rules are in `search::challenge`. The page's state is a [`Place`], which the URL holds.
 
 mod attack;
-pub(super) mod board;
 pub(super) mod checker;
-mod coach;
 pub(super) mod fixes;
 pub(super) mod game;
 mod lab;
@@ -14,6 +12,8 @@ mod path;
 pub(super) mod place;
 pub(super) mod player;
 mod record;
+mod reports;
+pub(super) mod scene;
 mod share;
 pub(super) mod staging;
 mod widgets;

@@ -231,7 +231,8 @@ fn LabViewer(
                         snapshot
                         clock=diagram_clock(lab_view, snapshot, false.into())
                         selection=Some(selection)
-                        opens_requests=true
+                        lab_view
+                        has_remote_clients=true
                         caption=damage_caption(lab_view, snapshot)
                     >
                         <Stake playback=lab_view.playback snapshot why />

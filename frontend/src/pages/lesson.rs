@@ -1,12 +1,11 @@
-//! The lesson page: text on the left, the diagram and detail panels on the right, and the playback
-//! bar at the bottom. On a phone, the text scrolls above the diagram.
+//! The lesson page: the text, the code and the playback bar on the left, and the stage on the right.
+//! A phone has one column.
 
 mod aside;
 mod attempt;
 mod code;
 mod compare;
 mod crash_maps;
-mod crash_points;
 mod divergence_notice;
 mod paper;
 mod phone;
@@ -43,7 +42,7 @@ use crate::components::playback_bar::{PlaybackBar, handle_playback_key, menu_ite
 use crate::components::share_dialog::{Share, SharedScenario};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::figure::{self, Details, Figure, is_outside_steps};
+use crate::figure::{self, Details, Figure, SessionStage, is_outside_steps};
 use crate::loading::start_loading;
 use crate::room::catalog::without_subtitle;
 use crate::room::context::{InRoom, Role};
@@ -52,6 +51,7 @@ use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
 
 use aside::Aside;
+use code::Code;
 use compare::{CompareDialog, CompareOpen};
 use divergence_notice::DivergenceNotice;
 use prose::Prose;
@@ -220,7 +220,13 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
     let aside = Aside::track(session, focus.clone(), tray);
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
-    let can_pin = room.is_none() && !focus.shows_anatomy;
+    let is_injecting =
+        Signal::derive(move || tray.get() || room.is_none() && session.is_off_script());
+    let stage = SessionStage::new(session, newest, is_injecting);
+    let is_goal = move || session.goal(session.step.get()).is_some();
+    let is_projected = Memo::new(move |_| is_presenting.get() && !narrow.get() && !is_goal());
+    let code = Code::new(stage.stage, Signal::derive(move || aside.read().is_some()), is_projected);
+    provide_context(code);
     // A remote injects faults without opening the tray.
     let is_interrupted = move || is_what_if.get() || (room.is_some() && session.is_off_script());
     let open_step =
@@ -241,15 +247,15 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let sources =
         (!lesson.paper.is_empty()).then(|| Callback::new(move |()| paper::citations(&cited)));
     let focus = expect_context::<Focus>();
-    let figure_and_code = move || {
+    let figure = move || {
         let (aside, focus) = (aside.get(), focus.clone());
         // A repair's run replaces this context, which outlives its view.
         provide_context(focus.clone());
+        code.repair.set(Vec::new());
         untrack(|| match aside {
             Some(aside) => lazy_view!(steps, |aside: Aside, session: Session, focus: Focus| aside
                 .view(session, focus)),
-            None => view! { <Figure session newest pane sources /> {code::code(session, focus)} }
-                .into_any(),
+            None => view! { <Figure session stage pane sources /> }.into_any(),
         })
     };
     let heading = Signal::stored(lesson.entry.title.clone());
@@ -294,7 +300,6 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 class="lesson"
                 data-story=lesson.entry.is_story().then_some("")
                 data-review=move || is_review.get().then_some("")
-                data-pinned=move || (can_pin && !is_outside_steps(session) && !is_review.get()).then_some("")
                 data-pane=move || pane.get()
                 data-page=move || match session.page() {
                     _ if is_interrupted() => None,
@@ -307,8 +312,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 tabindex="-1"
             >
                 <Show when=move || !is_what_if.get()><Prose session lesson=text.clone() pane narrow /></Show>
-                {figure_and_code}
-                {phone::divider(session)}
+                {figure}
+                {code.beside_diagram()}
                 <Details session=session snapshot=snapshot newest=newest pane=pane tray=tray />
             </main>
             <div class="lesson-notices">

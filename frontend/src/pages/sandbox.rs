@@ -32,7 +32,7 @@ use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::share_dialog::{Share, SharedScenario};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
-use crate::figure::{Details, Figure, initial_pane};
+use crate::figure::{Details, Figure, SessionStage, initial_pane};
 use crate::loading::start_loading;
 use crate::pages::labs::RecordingPage;
 use crate::session::LabError;
@@ -189,7 +189,7 @@ fn Sandbox(
                         <Builder sandbox newest />
                     </div>
                 </section>
-                <Figure session=session newest=newest pane />
+                <Figure session stage=SessionStage::new(session, newest, true.into()) pane />
                 <Details session snapshot newest pane />
             </main>
             <div class="lesson-notices">

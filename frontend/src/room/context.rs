@@ -81,6 +81,8 @@ pub(crate) struct LessonHooks {
     pub(crate) notices: fn(InRoom) -> AnyView,
     pub(crate) missing_diagram: fn(InRoom) -> AnyView,
     pub(crate) attendee_bar: fn(InRoom, Session) -> AnyView,
+    /// Asks the presenter's page to run a command for the client that this attendee controls.
+    pub(crate) act: fn(InRoom, command: String),
     pub(crate) vote: VoteView,
     pub(crate) next_stop: fn(InRoom, id: &'static str) -> AnyView,
 }

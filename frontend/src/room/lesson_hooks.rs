@@ -1,6 +1,7 @@
 //! The room's implementation of [`LessonHooks`].
 
 use leptos::prelude::*;
+use protocol::room::ClientMessage;
 
 use super::advance::Advance;
 use super::attendee_bar::AttendeeBar;
@@ -23,6 +24,7 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     notices: |room| view! { <RoomNotices connection=room.connection /> }.into_any(),
     missing_diagram,
     attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),
+    act: |room, command| room.connection.send(&ClientMessage::Act(command)),
     vote: lesson_vote,
     next_stop,
     replay_bar,

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use frontend_core::playback::Playback;
 use frontend_core::recovery::{Failure, Recovery};
-use frontend_core::running::{Design, Move, Player, Press, Record, Run, Scene, Settings, System};
+use frontend_core::running::{Design, Player, Press, Record, Run, Scene, Settings, System};
 use leptos::prelude::*;
 use lessons::sim_driver::SimDriver;
 
@@ -90,11 +90,6 @@ impl Running {
     /// Returns to the damage that this run's design is meant to fix.
     pub(super) fn back_to_fixes(self) {
         self.switch_to(&self.replayed.get_value());
-    }
-
-    /// Whether the lab has yet to carry out this move, which the learner has pressed.
-    pub(super) fn is_pending(self, pressed: Move) -> bool {
-        self.player.read().is_pending(&Press::Make(pressed))
     }
 
     /// Continues in a new lab, or says why not. The player still has the move that failed.

@@ -59,7 +59,9 @@ impl Session {
                 (None, Some(mode.clone()), 0);
         });
         self.detach(mode);
-        self.played.set(None);
+        if !self.machine.read().is_mid_goal() {
+            self.played.set(None);
+        }
         self.lab_error.set(None);
         self.pace.set(1.0);
     }

@@ -1,6 +1,6 @@
 //! Plays the open goal's game in the session's lab.
 
-use frontend_core::goal::{Board, Choice, Game, LessonLab};
+use frontend_core::goal::{Board, Choice, Game, LessonLab, Standing};
 use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
@@ -8,6 +8,7 @@ use lessons::goal::Goal;
 use lessons::runner::Runner;
 
 use super::Session;
+use crate::browser::storage;
 use crate::client::live::LabDriver;
 
 /// A move answers a press, so it plays much faster than a step.
@@ -15,13 +16,15 @@ const MOVE_PACE: f64 = 0.2;
 
 /// A goal's ID, and its game in progress.
 pub(super) type Playing = Option<(String, Game)>;
-type Played<'a> = LocalBoxFuture<'a, Result<(String, Board), String>>;
+/// Whether the move was still possible.
+type Played<'a> = LocalBoxFuture<'a, Result<bool, String>>;
 
 /// The code of the games. Calling through pointers keeps it in the chunk that shows their moves.
 #[derive(Clone, Copy)]
 pub(super) struct Games {
+    board: fn(&Game) -> Board,
     first_board: fn(&Goal) -> Option<Board>,
-    pub(super) run_move: for<'a> fn(
+    run_move: for<'a> fn(
         Session,
         &'a mut Playing,
         &'a Choice,
@@ -33,12 +36,30 @@ pub(super) struct Games {
 impl Session {
     /// Until this is called, a goal has no board, and so no moves.
     pub(crate) fn enable_games(self) {
+        if self.games.get_untracked().is_some() {
+            return;
+        }
         self.games.set(Some(Games {
+            board: Game::board,
             first_board: |goal| Some(Game::new(goal)?.board()),
             run_move: |session, game, choice, runner, driver| {
                 Box::pin(session.run_move(game, choice, runner, driver))
             },
         }));
+        self.restore_moves();
+    }
+
+    fn restore_moves(self) {
+        let open = untrack(|| self.goal(self.step.get())).map(|goal| goal.id);
+        if let Some((_, moves)) = storage::goal_moves().filter(|(id, _)| open.as_ref() == Some(id))
+        {
+            self.dispatch(Input::RestoreMoves(moves));
+        }
+    }
+
+    pub(super) fn save_moves(self) {
+        let open = self.goal(self.step.get()).map(|goal| goal.id).unwrap_or_default();
+        storage::set_goal_moves(&open, self.machine.read().moves().0);
     }
 
     /// The goal that a step is, if any.
@@ -57,9 +78,19 @@ impl Session {
         self.machine.read().is_at_goal()
     }
 
-    /// Whether the lab has moves that have not led to a win.
-    pub(crate) fn is_mid_goal(self) -> bool {
-        self.machine.read().is_mid_goal()
+    pub(crate) fn can_undo_move(self) -> bool {
+        !matches!(self.machine.read().moves(), ([], []))
+    }
+
+    pub(crate) fn undo_move(self) {
+        self.dispatch(Input::UndoMove);
+    }
+
+    /// Whether the diagram has yet to show this move, which the learner has pressed.
+    pub(crate) fn is_pending(self, choice: &Choice) -> bool {
+        let machine = self.machine.read();
+        let (done, queued) = machine.moves();
+        queued.contains(choice) || self.is_playing() && done.last() == Some(choice)
     }
 
     /// The open goal's board. It changes only once the diagram has shown the move.
@@ -83,6 +114,26 @@ impl Session {
         self.dispatch(Input::PlayAgain);
     }
 
+    pub(super) async fn make_move(
+        self,
+        game: &mut Playing,
+        choice: &Choice,
+        runner: &mut Runner<LabDriver>,
+        driver: &LabDriver,
+    ) -> Result<bool, String> {
+        let games = self.games.get_untracked().ok_or("The goal has not loaded yet.")?;
+        (games.run_move)(self, game, choice, runner, driver).await
+    }
+
+    /// Publishes the game's board, and returns its standing.
+    pub(super) fn show_board(self, game: &Playing) -> Option<Standing> {
+        let (id, game) = game.as_ref()?;
+        let board = (self.games.get_untracked()?.board)(game);
+        let standing = board.standing;
+        self.played.set(Some((id.clone(), board)));
+        Some(standing)
+    }
+
     /// Runs a move. Without a `game`, it first starts the next step's.
     async fn run_move(
         self,
@@ -90,7 +141,7 @@ impl Session {
         choice: &Choice,
         runner: &mut Runner<LabDriver>,
         driver: &LabDriver,
-    ) -> Result<(String, Board), String> {
+    ) -> Result<bool, String> {
         if game.is_none() {
             let step = runner.enter_next_step().await.map_err(|error| error.problem)?;
             *game = step.and_then(|step| {
@@ -99,9 +150,8 @@ impl Session {
                 Some((step.id, Game::new(goal)?))
             });
         }
-        let (id, game) = game.as_mut().ok_or("This page has no game for the goal. Reload it.")?;
+        let (_, game) = game.as_mut().ok_or("This page has no game for the goal. Reload it.")?;
         self.pace.set(MOVE_PACE);
-        game.play(choice, &mut LessonLab { runner, driver }).await?;
-        Ok((id.clone(), game.board()))
+        game.play(choice, &mut LessonLab { runner, driver }).await
     }
 }

@@ -20,6 +20,7 @@ use lessons::runner::{Check, RunError, Runner};
 use protocol::trace::TraceEvent;
 use wasm_bindgen_futures::spawn_local;
 
+use super::goal::Playing;
 use super::{LabError, Mode, Session};
 use crate::client::lab_view::open::{SIMULATOR_FAILED, simulated_lab};
 use crate::client::live::LabDriver;
@@ -90,8 +91,8 @@ impl Session {
             }
         }
         let work = async {
-            let runner = self.fill_lab(&load, &driver, mode).await?;
-            self.run_jobs(runner, &driver, jobs).await
+            let (runner, game) = self.fill_lab(&load, &driver, mode).await?;
+            self.run_jobs(runner, game, &driver, jobs).await
         };
         driver.until_failure(work).await
     }
@@ -118,7 +119,7 @@ impl Session {
         load: &Load,
         driver: &Rc<LabDriver>,
         mode: Mode,
-    ) -> Result<LabRunner, Failure> {
+    ) -> Result<(LabRunner, Playing), Failure> {
         let (script, variant) = ((*self.script()).clone(), self.variant.get_untracked());
         let (mut runner, n_steps, is_hidden) = match *load {
             Load::Connect(_) => {
@@ -150,8 +151,16 @@ impl Session {
                 result = self.run_step(&mut runner, driver).await.map_err(|it| problem(step, it));
             }
         }
+        let (mut game, moves) = (None, self.machine.read_untracked().moves().0.to_vec());
+        for choice in &moves {
+            if result.is_ok() {
+                let made = self.make_move(&mut game, choice, &mut runner, driver).await;
+                result = made.map(drop).map_err(|message| Problem { step: n_steps + 1, message });
+            }
+        }
         end_job(driver).await?;
         show();
+        self.show_board(&game);
         let is_still =
             n_steps > 0 && (mode == Mode::Preview || self.runtime() == Runtime::Simulator);
         self.shell.write_value().frozen_mode = mode.is_simulated().then_some(mode);
@@ -160,7 +169,7 @@ impl Session {
             // The simulator's timers keep running, but the user asked for this exact position.
             self.stop_following();
         }
-        Ok(runner)
+        Ok((runner, game))
     }
 
     /// A room saves no digest of its script, so only its log can show that the script has changed.
@@ -177,10 +186,10 @@ impl Session {
     async fn run_jobs(
         self,
         mut runner: LabRunner,
+        mut game: Playing,
         driver: &LabDriver,
         mut jobs: UnboundedReceiver<Job>,
     ) -> Result<(), Failure> {
-        let mut game = None;
         while let Some(job) = next_job(&mut runner, &mut jobs).await {
             match job {
                 Job::Step | Job::Move { .. } if self.is_too_old(driver) => {
@@ -198,16 +207,12 @@ impl Session {
                 }
                 Job::Move { choice, is_first } => {
                     game.take_if(|_| is_first);
-                    let result = match self.games.get_untracked() {
-                        Some(games) => {
-                            (games.run_move)(self, &mut game, &choice, &mut runner, driver).await
-                        }
-                        None => Err("The goal has not loaded yet.".to_owned()),
-                    };
+                    let result = self.make_move(&mut game, &choice, &mut runner, driver).await;
                     end_job(driver).await?;
-                    if let Ok(played) = &result {
-                        self.played.set(Some(played.clone()));
-                        self.dispatch(Input::Played(played.1.standing));
+                    if let Ok(was_possible) = result {
+                        self.dispatch(Input::Played(
+                            self.show_board(&game).filter(|_| was_possible),
+                        ));
                     }
                     let step = self.step.get_untracked();
                     self.finish_job(driver, result.err().map(|message| Problem { step, message }));

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use frontend_core::faults::{Experiment, Lab};
+use frontend_core::faults::{self, Experiment, Lab};
 use frontend_core::session::machine::{Action, Input, Phase, Press, Runtime};
 use frontend_core::wording::literal;
 use leptos::prelude::*;
@@ -18,7 +18,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::jobs::Work;
 use super::{LabError, Session};
-use crate::chunks::load;
+use crate::chunks::{LoadError, load};
 use crate::client::live::LabDriver;
 
 /// An experiment plays this fast, so that its result appears within a few seconds.
@@ -54,6 +54,38 @@ impl Session {
         });
     }
 
+    /// Runs the button on a node's card. Where the lab has more to do than that `command`, such as a
+    /// resumed client's write, it runs as an experiment.
+    pub(crate) fn run_card(self, node: NodeId, command: String, focus: Focus) {
+        let loading = load!(panels, Session::run_loaded_card => fn(Session, NodeId, &str, Focus));
+        self.when_loaded(loading, move |run| run(self, node, &command, focus));
+    }
+
+    fn when_loaded<F>(
+        self,
+        loading: impl Future<Output = Result<F, LoadError>> + 'static,
+        call: impl FnOnce(F) + 'static,
+    ) {
+        spawn_local(async move {
+            match loading.await {
+                _ if self.picked.is_disposed() => {}
+                Ok(function) => call(function),
+                Err(_) => self.lab_error.set(Some(LabError::Rejected(LOAD_FAILED.to_owned()))),
+            }
+        });
+    }
+
+    fn run_loaded_card(self, node: NodeId, command: &str, focus: Focus) {
+        let find = move || self.plan(&focus, |lab| faults::on_card(lab, &node));
+        match untrack(|| find().filter(|_| !self.is_acting())) {
+            // The lab that runs it may be newer than the recording that it was chosen from.
+            Some(chosen) => self.run_experiment(move || {
+                Ok(find().filter(|it| it.title == chosen.title).unwrap_or_else(|| chosen.clone()))
+            }),
+            None => self.run_command(command),
+        }
+    }
+
     /// Adds a client or object to an author's script.
     pub(crate) fn declare(self, node: NodeId, rules: RulesUpdate) {
         self.act(false, async move |runner| {
@@ -76,14 +108,8 @@ impl Session {
         if self.run_step_if_matching(&command) {
             return;
         }
-        spawn_local(async move {
-            let perform = load!(panels, Session::perform_unscripted => fn(Session, Command)).await;
-            match perform {
-                _ if self.picked.is_disposed() => {}
-                Ok(perform) => perform(self, command),
-                Err(_) => self.lab_error.set(Some(LabError::Rejected(LOAD_FAILED.to_owned()))),
-            }
-        });
+        let loading = load!(panels, Session::perform_unscripted => fn(Session, Command));
+        self.when_loaded(loading, move |perform| perform(self, command));
     }
 
     /// Runs the next step if `command` matches its initial delivery. Returns whether it does.

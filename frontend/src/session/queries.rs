@@ -102,6 +102,12 @@ impl Session {
         focus.immediate_action(&self.script(), &variant, step).map(str::to_owned)
     }
 
+    /// Whether the step has finished running.
+    pub(crate) fn has_run(self, step: usize) -> bool {
+        let n_run = self.n_run.get();
+        n_run > step || (n_run == step && !self.stepping.get())
+    }
+
     /// The number that the learner sees for a step, and the lesson's number of steps.
     pub(crate) fn numbering(self, step: usize) -> (usize, usize) {
         let variant = self.variant.get();

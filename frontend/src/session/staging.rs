@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use frontend_core::explain::caption;
+use frontend_core::goal::Standing;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
 use lessons::focus::{Focus, StepFocus, count_commands};
@@ -93,7 +94,12 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
             return Some("Setting up a lab, which first repeats the steps so far…".to_owned());
         }
         if let Some(board) = board.get().filter(|_| session.awaits_goal(step.get())) {
-            return Some(board.caption);
+            // The goal's report explains a miss.
+            return Some(if board.standing == Standing::Open {
+                board.caption
+            } else {
+                String::new()
+            });
         }
         if session.awaits_manual_delivery(step.get())
             && !session.is_off_script()

@@ -16,7 +16,7 @@ use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 
 use super::game::{Game, budget_note, describe_bounds, dollars};
-use super::{Actor, Choice};
+use super::{Actor, Choice, MoveKind};
 use crate::replay::Replay;
 pub(super) use catalog::CHALLENGES;
 use services::AuthorityCode;
@@ -68,6 +68,20 @@ enum Line {
     Renew,
     Write,
     Release,
+}
+
+impl Line {
+    fn word(self) -> &'static str {
+        match self {
+            Self::Acquire => "acquire",
+            Self::Claim => "claim",
+            Self::Read => "read",
+            Self::Reread | Self::CheckClock => "check",
+            Self::Renew => "renew",
+            Self::Write => "write",
+            Self::Release => "release",
+        }
+    }
 }
 
 /// What a write carries besides the value and the token.
@@ -229,7 +243,15 @@ impl Game for LeaseGame {
                 .map(|line| actors::text(self, &self.programs[client], line)),
             Move::DropResponse(_) | Move::Expire => None,
         };
-        Choice { id: offered.to_string(), label, actor, is_enabled, note, line, slot: 0 }
+        let kind = match offered {
+            Move::Run(client) => MoveKind::Step {
+                client: CLIENTS[client].to_owned(),
+                line: self.next_line(state, client).map(|line| line.word().to_owned()),
+            },
+            Move::Expire => MoveKind::Pause(state.holder().map(|it| CLIENTS[it].to_owned())),
+            Move::DropResponse(_) => MoveKind::Other,
+        };
+        Choice { id: offered.to_string(), label, actor, is_enabled, note, line, slot: 0, kind }
     }
 
     fn actors(&self, moves: &[Move]) -> Vec<Actor> {

@@ -99,6 +99,46 @@ pub struct Choice {
     /// a view can have gaps.
     #[serde(default)]
     pub slot: usize,
+    /// What the move does, and to which actor or message.
+    #[serde(default)]
+    pub kind: MoveKind,
+}
+
+/// What a move does. Actors are named by their [`Actor::id`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum MoveKind {
+    /// A client runs its next line.
+    #[non_exhaustive]
+    Step {
+        /// The client.
+        client: String,
+        /// The line in a word, such as `write`. `None` once the client has ended.
+        line: Option<String>,
+    },
+    /// The lease's holder, if there is one, pauses until the lease expires.
+    Pause(Option<String>),
+    /// This coordinator crashes.
+    Crash(String),
+    /// This coordinator restarts.
+    Restart(String),
+    /// A message leaves the network.
+    #[non_exhaustive]
+    Message {
+        /// The sender.
+        from: String,
+        /// The recipient.
+        to: String,
+        /// The message type: `prepare`.
+        operation: String,
+        /// How many such messages were sent before it, and are still in flight.
+        n_earlier: usize,
+        /// Whether the call fails instead of arriving.
+        fails: bool,
+    },
+    /// Only the label describes the move.
+    #[default]
+    Other,
 }
 
 /// Why an attempt is not a win.

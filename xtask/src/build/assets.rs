@@ -6,15 +6,12 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 
 use crate::build::bundles::SCRIPTS;
+use crate::build::sheets::{APP, HOME, ROOMS_AND_CHALLENGES};
 use crate::build::{chunks, fonts};
 use crate::fingerprint;
 use crate::progress;
 use crate::project::{Profile, Project};
 
-/// File name prefixes of the stylesheets that the home page needs.
-const HOME_SHEETS: &[&str] = &["10-", "11-", "20-", "21-", "22-", "30-", "32-", "40-"];
-/// File name prefixes of the stylesheets that only rooms and challenges need.
-const EXTRA_SHEETS: &[&str] = &["37-", "46-", "47-", "48-"];
 /// Replaced by inline styles, which saves a round trip before the first paint.
 const HOME_STYLES_LINK: &str = "<link rel=\"stylesheet\" href=\"/home.css\" />";
 /// The oldest supported browsers. `layout.html` detects older ones, and the manual names them.
@@ -66,13 +63,9 @@ pub(crate) fn write(
     bundles: &Path,
     dist: &Path,
 ) -> Result<()> {
-    let app_css = styles(project, profile, "app", |sheet| {
-        !EXTRA_SHEETS.iter().any(|prefix| sheet.starts_with(prefix))
-    })?;
-    let full_css = styles(project, profile, "app-full", |_| true)?;
-    let home_css = styles(project, profile, "home", |sheet| {
-        HOME_SHEETS.iter().any(|prefix| sheet.starts_with(prefix))
-    })?;
+    let home_css = styles(project, profile, "home", &[HOME])?;
+    let app_css = styles(project, profile, "app", &[HOME, APP])?;
+    let full_css = styles(project, profile, "app-full", &[HOME, APP, ROOMS_AND_CHALLENGES])?;
     let mut manifest = Manifest(fonts::copy(project, dist, &full_css)?);
     manifest.add(dist, "app.css", manifest.rewrite(&app_css).as_bytes())?;
     manifest.add(dist, "app-full.css", manifest.rewrite(&full_css).as_bytes())?;
@@ -130,19 +123,13 @@ fn site_script(project: &Project, profile: Profile) -> Result<String> {
 
 /// Concatenates the selected stylesheets in name order, and rewrites them for the oldest supported
 /// browsers. A release build also minifies them.
-fn styles(
-    project: &Project,
-    profile: Profile,
-    name: &str,
-    is_wanted: impl Fn(&str) -> bool,
-) -> Result<String> {
-    let mut css = String::new();
-    for file in fingerprint::files_below(&project.path("assets/styles"))? {
-        let sheet = file.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        if sheet.ends_with(".css") && is_wanted(sheet) {
-            css.push_str(&fs::read_to_string(&file)?);
-            css.push('\n');
-        }
+fn styles(project: &Project, profile: Profile, name: &str, lists: &[&[&str]]) -> Result<String> {
+    let (mut css, mut sheets) = (String::new(), lists.concat());
+    sheets.sort_unstable();
+    for sheet in sheets {
+        let file = project.path("assets/styles").join(sheet);
+        css += &fs::read_to_string(file).with_context(|| format!("cannot read {sheet}"))?;
+        css.push('\n');
     }
     let folder = project.scratch(profile.name());
     let whole = folder.join(format!("{name}.css"));

@@ -62,7 +62,7 @@ export async function challengePreview(page, slug) {
   await page.goto(`/challenges/${slug}`);
   for (let nMoves = 0; nMoves < OPENING_MOVES; nMoves += 1) {
     const before = page.url();
-    await page.getByRole("group", { name: "Moves" }).getByRole("button", { disabled: false }).first().press("Enter");
+    await page.locator("#stage .control.primary").first().press("Enter");
     await page.waitForURL((url) => url.href !== before);
   }
   await page.locator("#stage .step-band").waitFor();

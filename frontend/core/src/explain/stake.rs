@@ -9,7 +9,7 @@ use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
 
 use crate::playback::coverage::Coverage;
-use crate::playback::{Money, Playback, Snapshot, Status, Tone};
+use crate::playback::{Consequence, Money, Playback, Snapshot, Status, Tone};
 use crate::wording::{dollars, lost_or_created, signed_dollars};
 
 /// The invariants to feature when no lesson names any, most important first.
@@ -36,6 +36,8 @@ pub struct Standing {
     coverage: Coverage,
     /// Whether the run has damage, which a tick would seem to deny.
     is_beside_damage: bool,
+    /// Whether a crash or a partition may keep a participant in doubt.
+    is_obstructed: bool,
 }
 
 impl Standing {
@@ -75,6 +77,7 @@ impl Standing {
             Status::Holds if self.is_beside_damage => (Tone::Plain, "", "no violation found"),
             Status::Resolved if self.is_beside_damage => (Tone::Plain, "", "resolved"),
             Status::Holds => return (Tone::Protection, format!("✓ {}", self.invariant.label())),
+            Status::Blocked if !self.is_obstructed => (Tone::Plain, "", "pending"),
             Status::Blocked => (Tone::Warning, "", "blocked"),
             Status::Resolved => (Tone::Protection, "✓ ", "resolved"),
             Status::Violated if let Some(damage) = damage_name(self.invariant) => {
@@ -127,6 +130,9 @@ fn has_damage(log: &Playback, snapshot: &Snapshot) -> bool {
 pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) -> Vec<Standing> {
     let verdict = log.verdict_on(snapshot.emphasis.verdict_start..snapshot.cursor);
     let is_beside_damage = has_damage(log, snapshot);
+    let is_obstructed =
+        snapshot.objects.iter().any(|it| it.host.crashed.is_some() || it.host.is_partitioned())
+            || snapshot.emphasis.consequences.iter().any(Consequence::is_stuck);
     let standing = |(invariant, _): (Invariant, usize)| {
         let current = verdict.findings().find(|one| one.invariant == invariant);
         let earlier = verdict.earlier().find(|one| one.invariant == invariant);
@@ -142,6 +148,7 @@ pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) ->
             is_current: current.is_some(),
             coverage,
             is_beside_damage,
+            is_obstructed,
         }
     };
     let mut all: Vec<_> = log.relevant_invariants().into_iter().map(standing).collect();

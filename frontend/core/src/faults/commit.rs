@@ -72,7 +72,7 @@ fn in_new_transfer(transfer: &Transfer<'_>) -> Vec<Experiment> {
     let acceptor = transfer.lab.healthy(ObjectKind::Acceptor).nth(2).and_then(|acceptor| {
         entry(
             Promise::AcceptorCrash,
-            format!("Crash {}", transfer.lab.name(&acceptor.node)),
+            format!("Crash {} before a transfer", transfer.lab.name(&acceptor.node)),
             "The acceptor stays down.",
             &[format!("crash {} at now and stay down", acceptor.node.name())],
         )

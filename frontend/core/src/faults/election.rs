@@ -55,7 +55,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
         let description = format!(
             "{old} leads with a {short_s}-second Lease and pauses. {new} takes over{work}."
         );
-        let title = format!("Pause leader {old}");
+        let title = format!("Pause leader {old} until it is replaced");
         faults.push(take_over(pause)?.promising(Promise::Pause, title, description));
     }
 

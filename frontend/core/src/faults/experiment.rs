@@ -18,6 +18,8 @@ pub struct Experiment {
     /// An imperative, with objects' names in backticks.
     pub title: String,
     pub description: String,
+    /// Whether it only resumes, crashes or restarts a node, which a card has a button for.
+    pub is_on_card: bool,
     /// `None` if the commands inject no fault.
     pub(super) promise: Option<Promise>,
     pub(super) schedule: Schedule,
@@ -129,6 +131,10 @@ impl Experiment {
             description: description.into(),
             ..self
         }
+    }
+
+    pub(super) fn on_card(self) -> Self {
+        Self { is_on_card: true, ..self }
     }
 
     /// Declares the missing nodes, and runs the commands as one step.

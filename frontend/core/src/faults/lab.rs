@@ -262,7 +262,9 @@ impl<'a> Lab<'a> {
             experiment.push(format!("crash {} at now and stay down", node.name()));
         }
         let title = format!("Crash {name}");
-        experiment.promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
+        experiment
+            .promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
+            .on_card()
     }
 }
 

@@ -137,7 +137,7 @@ impl<'a> Situation<'a> {
         let (experiment, description) = self.takeover().filter(|_| !self.holder_is_paused())?;
         Some(experiment.promising(
             Promise::Pause,
-            format!("Pause {}", self.holder.name()),
+            format!("Pause {} until it is replaced", self.holder.name()),
             description,
         ))
     }

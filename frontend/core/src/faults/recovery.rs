@@ -33,7 +33,7 @@ pub(super) fn follow_ups(lab: &Lab<'_>) -> Vec<Experiment> {
     entries
 }
 
-fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
+pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
     let (mut experiment, name) = (lab.begin(), client.node.name());
     experiment.resume(&client.node);
     let mut work = "";
@@ -42,7 +42,7 @@ fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
         work = " its update";
     }
     let description = format!("{name} continues{work}, unaware that time has passed.");
-    experiment.promising(Promise::Resume, format!("Resume {name}"), description)
+    experiment.promising(Promise::Resume, format!("Resume {name}"), description).on_card()
 }
 
 /// The ledger that `client` was about to update under a lock, and its next line.
@@ -62,7 +62,7 @@ fn awaited<'a>(lab: &'a Lab<'_>, account: &'a Object) -> impl Iterator<Item = &'
     holds.filter_map(|(transaction, _)| coordinator_of(lab, transaction))
 }
 
-fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
+pub(super) fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
     let mut experiment = lab.begin();
     let (name, nodes) = lab.failure_domain(object);
     let down: Vec<_> =
@@ -74,7 +74,7 @@ fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
         experiment.settle();
         description += " Recovery runs on its alarm, if it has one.";
     }
-    experiment.promising(Promise::Restart, format!("Restart {name}"), description)
+    experiment.promising(Promise::Restart, format!("Restart {name}"), description).on_card()
 }
 
 fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {

@@ -40,7 +40,7 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
         ),
         with_fault(
             format!("crash {name} and lose storage"),
-            format!("Crash {subject}"),
+            format!("Crash {subject} and lose its storage"),
             "is lost with the server's storage",
         ),
     ])

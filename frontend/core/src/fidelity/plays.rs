@@ -60,7 +60,7 @@ impl PlayedGoal {
         self.story.run(self.position() + 1)
     }
 
-    pub(super) fn begin(&self) -> (Run<'_>, Game) {
+    pub(crate) fn begin(&self) -> (Run<'_>, Game) {
         let mut run = self.story.run(self.position());
         block_on(run.runner.enter_next_step()).unwrap();
         (run, Game::new(&self.goal).unwrap())

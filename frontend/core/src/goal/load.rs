@@ -33,7 +33,7 @@ impl Load {
         let control = |label, n_shops, n_keys| {
             let is_valid =
                 (1..=SHOPS.len()).contains(&n_shops) && (1..=SHARDS.len()).contains(&n_keys);
-            Control::new(Choice::Load { n_shops, n_keys }, label, "", is_valid)
+            Control::new(label, Choice::Load { n_shops, n_keys }).enabled_if(is_valid)
         };
         let controls = vec![
             control("More shops", n_shops + 2, n_keys),

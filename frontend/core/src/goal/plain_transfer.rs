@@ -1,7 +1,8 @@
 //! The learner crashes an account during a transfer that is two separate calls.
 
-use super::{Board, Choice, Control, Lab};
+use super::{Board, Choice, Control, Lab, step};
 use crate::program::Response::{self, Accepted};
+use crate::stage::Act;
 
 /// Each account's object, and its update.
 const ACCOUNTS: [(&str, &str); 2] = [("payer", "alice_balance+=-30"), ("payee", "bob_balance+=30")];
@@ -27,12 +28,11 @@ impl PlainTransfer {
             ([_, Accepted], false) => return Board::missed("no-crash"),
             _ => return Board::won(),
         };
-        let controls = vec![
-            Control::new(Choice::Run(0), "Run App", next, true),
-            Control::new(Choice::Crash(0), "Crash Alice", "", !self.has_crashed),
-            Control::new(Choice::Crash(1), "Crash Bob", "", !self.has_crashed),
-        ];
-        Board::open(caption, controls)
+        let crash = |account: usize, name| {
+            Control::on_card(Act::Crash, ACCOUNTS[account].0, name, Choice::Crash(account))
+                .enabled_if(!self.has_crashed)
+        };
+        Board::open(caption, vec![step(0, "App", next), crash(0, "Alice"), crash(1, "Bob")])
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {

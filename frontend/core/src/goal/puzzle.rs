@@ -22,6 +22,7 @@ pub(super) mod watchdog;
 use protocol::trace::TraceEvent;
 
 use super::{Board, Choice, Control, Lab};
+use crate::stage::Act;
 
 /// Its functions get only the events of the goal's step.
 pub(super) struct Rules {
@@ -44,13 +45,29 @@ struct Move {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Button {
-    /// Below the diagram.
-    Bar { label: &'static str, detail: &'static str, is_fault: bool },
-    /// On the map's arrow from the node with this name.
-    Cut(&'static str),
-    /// On the map's box for the object with this name.
-    Crash(&'static str),
+enum Button {
+    /// It follows the goal's text.
+    Choice {
+        label: &'static str,
+    },
+    Card {
+        act: Act,
+        node: &'static str,
+        actor: &'static str,
+        detail: &'static str,
+    },
+    /// Above the line with the index `before`.
+    Gap {
+        act: Act,
+        actor: &'static str,
+        before: usize,
+        moment: &'static str,
+    },
+    /// On the map's arrow from `node`.
+    Cut {
+        node: &'static str,
+        dependency: &'static str,
+    },
 }
 
 #[derive(Clone, Copy)]
@@ -70,15 +87,41 @@ enum Verdict {
     Won,
 }
 
-const fn action(label: &'static str, detail: &'static str) -> Button {
-    Button::Bar { label, detail, is_fault: false }
+const fn choice(label: &'static str) -> Button {
+    Button::Choice { label }
 }
 
-const fn fault(label: &'static str, detail: &'static str) -> Button {
-    Button::Bar { label, detail, is_fault: true }
+const fn on_card(
+    act: Act,
+    node: &'static str,
+    actor: &'static str,
+    detail: &'static str,
+) -> Button {
+    Button::Card { act, node, actor, detail }
+}
+
+const fn crash(node: &'static str, actor: &'static str) -> Button {
+    on_card(Act::Crash, node, actor, "")
+}
+
+const fn crash_coordinator(before: usize, moment: &'static str) -> Button {
+    Button::Gap { act: Act::Crash, actor: "the coordinator", before, moment }
 }
 
 impl Button {
+    fn control(self, press: Choice) -> Control {
+        match self {
+            Self::Choice { label } => Control::new(label, press),
+            Self::Card { act, node, actor, detail } => {
+                Control::on_card(act, node, actor, press).with_detail(detail)
+            }
+            Self::Gap { act, actor, before, moment } => {
+                Control::in_gap(act, actor, before, moment, press).primary_if(true)
+            }
+            Self::Cut { node, dependency } => Control::on_dependency(node, dependency, press),
+        }
+    }
+
     const fn runs(self, commands: &'static str) -> Move {
         Move { button: self, effect: Effect::Fixed(commands), needs: None }
     }
@@ -113,32 +156,22 @@ impl Puzzle {
     }
 
     pub(super) fn board(&self) -> Board {
-        let mut board = match self.verdict {
-            Verdict::Open(caption) => Board::open(caption, Vec::new()),
-            Verdict::Missed(id) => return Board::missed(id),
-            Verdict::Won => return Board::won(),
-        };
         let is_played = |button| self.played.0.contains(&button);
-        for &Move { button, needs, .. } in self.rules.moves {
-            let choice = Choice::Puzzle(button);
-            let is_enabled = !is_played(button) && needs.is_none_or(is_played);
-            match button {
-                Button::Bar { label, detail, .. } => {
-                    board.controls.push(Control::new(choice, label, detail, is_enabled));
-                }
-                Button::Cut(_) | Button::Crash(_) => {
-                    board.on_map.extend(is_enabled.then_some(choice))
-                }
-            }
+        let controls = self.rules.moves.iter().enumerate().map(|(index, it)| {
+            let is_enabled = !is_played(it.button) && it.needs.is_none_or(is_played);
+            it.button.control(Choice::Puzzle(index)).enabled_if(is_enabled)
+        });
+        match self.verdict {
+            Verdict::Open(caption) => Board::open(caption, controls.collect()),
+            Verdict::Missed(id) => Board::missed(id),
+            Verdict::Won => Board::won(),
         }
-        board
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
         let Rules { setup, moves, then, judge, .. } = self.rules;
-        let Some(chosen) = moves.iter().find(|it| Choice::Puzzle(it.button) == *choice) else {
-            return Ok(());
-        };
+        let Choice::Puzzle(index) = *choice else { return Ok(()) };
+        let chosen = moves[index];
         if self.played.0.is_empty() {
             lab.run(setup).await?;
         }

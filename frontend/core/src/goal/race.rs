@@ -5,6 +5,7 @@ use protocol::ids::Label;
 use super::lab::{Lab, call};
 use super::{Board, Choice, Control};
 use crate::program::{Call, Line, PAUSE_MS, Program, Response};
+use crate::stage::Act;
 
 pub(super) const A: usize = 0;
 pub(super) const B: usize = 1;
@@ -75,16 +76,18 @@ impl Race {
 
     pub(super) fn board(&self) -> Board {
         let has_begun = !self.history.is_empty();
-        let run = |client: usize, label| {
+        let run = |client: usize| {
             let line = self.calls[client].line();
             let is_enabled = line.is_some() && (client == A || has_begun);
-            Control::new(Choice::Run(client), label, line.map_or("done", Line::name), is_enabled)
+            Control::running_line(NAMES[client], client == A && self.is_paused, Choice::Run(client))
+                .with_detail(line.map_or("done", Line::name))
+                .enabled_if(is_enabled)
         };
         let holds = has_begun
             && self.calls[A].line().is_some()
             && self.expired_at.or(self.when(B, Line::Acquire)).is_none();
-        let pause = Control::new(Choice::Expire, "Pause A", "past its TTL", holds);
-        let controls = vec![run(A, "Run A"), pause, run(B, "Run B")];
+        let pause = Control::on_card(Act::Pause, NAMES[A], NAMES[A], Choice::Expire);
+        let controls = vec![run(A), pause.with_detail("past TTL").enabled_if(holds), run(B)];
         self.result().unwrap_or_else(|| Board::open(self.caption(), controls))
     }
 

@@ -4,7 +4,7 @@
 use protocol::trace::TraceKind;
 
 use super::lab::{Lab, call};
-use super::{Board, Choice, Control};
+use super::{Board, Choice, Control, step};
 use crate::program::{Call, Line, Program};
 
 /// More than the rest of a failed attempt and a whole retry.
@@ -36,22 +36,23 @@ impl Retry {
             (None, Some(line)) => {
                 (format!("A's {} times out, so the job fails.", line.name()), "retry the job", "")
             }
-            (None, None) => (
-                format!("A's next line is its {next}. Let it through, or lose a message."),
-                next,
-                next,
-            ),
+            (None, None) => {
+                (format!("A's next line is its {next}. Step A, or drop a message."), next, next)
+            }
+        };
+        let drop = |label, choice| {
+            Control::new(label, choice).with_detail(fault).enabled_if(self.lost.is_none())
         };
         let controls = vec![
-            Control::new(Choice::Run(0), "Run A", run, true),
-            Control::new(Choice::LoseRequest, "Lose request", fault, self.lost.is_none()),
-            Control::new(Choice::LoseReply, "Lose reply", fault, self.lost.is_none()),
+            step(0, "A", run),
+            drop("Drop the next request", Choice::LoseRequest),
+            drop("Drop the next response", Choice::LoseReply),
         ];
         Board::open(caption, controls)
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
-        if choice.is_fault() {
+        if matches!(choice, Choice::LoseRequest | Choice::LoseReply) {
             let is_reply = *choice == Choice::LoseReply;
             lab.run(if is_reply { "drop reply to A" } else { "drop request from A" }).await?;
             self.lost = self.call.line();

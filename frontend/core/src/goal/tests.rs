@@ -5,13 +5,16 @@ use std::collections::BTreeSet;
 use lessons::picture::Picture;
 use lessons::sim_driver::block_on;
 
-use super::Standing;
+use super::{Game, Standing};
 use crate::fidelity::plays::{self, PlayedGoal};
 use crate::layout::grid::tests::all_rows;
-use crate::layout::grid::{Grid, Reading, View};
+use crate::layout::grid::{Grid, Hosting, View};
+use crate::layout::picture::Drawing;
 use crate::layout::picture::tests::check_picture;
 use crate::map::crashes::is_total_outage;
 use crate::queue::latest_round;
+use crate::stage::Place;
+use crate::test_logs::COURSE;
 
 /// Each goal, the state that reaches it, and the rest of the script's state.
 const GOALS: [(&str, &str, &str); 22] = [
@@ -51,9 +54,9 @@ fn the_script_reaches_each_goal_in_rows_that_fit() {
         assert!(run.has(reached) && run.has(rest), "{goal}");
         let (log, mut snapshot) = run.staged(played(goal).step());
         snapshot.emphasis.show_scripted_damage(played(goal).step());
-        // The diagram beside the code, in a 1366×680 window.
-        let view =
-            View { width: 593.0, height: 521.0, has_controls: false, reading: Reading::default() };
+        // The diagram in a 1366×680 window.
+        let hosting = Some(Hosting { is_simulated: false, has_own_clients: true });
+        let view = View { width: 860.0, height: 520.0, hosting, ..View::default() };
         let grid = Grid::new(&log, &snapshot, view);
         assert!(
             snapshot.emphasis.picture.is_some() || grid.above().iter().all(|row| !row.is_in_step),
@@ -116,4 +119,57 @@ fn a_goal_about_a_clock_shows_its_jump() {
         let (log, snapshot) = played(goal).scripted().staged(played(goal).step());
         assert!(all_rows(&log, &snapshot).iter().any(|row| row.text.contains("clock is set")));
     }
+}
+
+#[test]
+fn every_control_is_on_something_that_its_step_draws() {
+    let mut gaps = Vec::new();
+    for played in GOALS.map(|(goal, ..)| played(goal)) {
+        let (log, snapshot) = played.begin().0.staged(played.step());
+        let grid =
+            Grid::new(&log, &snapshot, View { width: 390.0, height: 320.0, ..View::default() });
+        let map = played
+            .step()
+            .picture
+            .as_ref()
+            .map(|it| Drawing::new(it, &log, &snapshot, (390.0, 320.0)));
+        for control in Game::new(&played.goal).unwrap().board().controls {
+            let is_drawn = match (&control.place, &map) {
+                (Place::Card(name), Some(map)) => map.boxes.iter().any(|it| it.node.name() == name),
+                (Place::Card(name), None) => {
+                    grid.columns.iter().any(|it| it.nodes.iter().map(|it| it.name()).eq([name]))
+                }
+                (Place::Dependency(name), Some(map)) => {
+                    map.dependencies.iter().any(|it| it.node.name() == name)
+                }
+                (Place::Gap { before, .. }, _) => {
+                    let focus =
+                        COURSE.focus.iter().find(|it| it.goals.contains(&played.goal)).unwrap();
+                    let code = focus
+                        .listings
+                        .iter()
+                        .find(|it| it.id == played.step().listings[0])
+                        .unwrap();
+                    gaps.extend(code.lines[..*before].last().map(|line| line.html.clone()));
+                    true
+                }
+                (place, _) => *place == Place::Text,
+            };
+            assert!(is_drawn, "{}: {}", played.goal.id, control.label);
+        }
+    }
+    // A gap is a line's number, so an edit of its listing could move it.
+    let above = [
+        "wait for the votes",
+        "ABORT",
+        "resend",
+        "on transfer",
+        "collect",
+        "send the",
+        "write(",
+        "AUDIT",
+        "}",
+    ];
+    assert_eq!(gaps.len(), above.len());
+    gaps.iter().zip(above).for_each(|(line, text)| assert!(line.contains(text), "{line}"));
 }

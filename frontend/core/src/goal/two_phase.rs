@@ -5,7 +5,8 @@ use protocol::control::OutboxAction;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
-use super::{Board, Choice, Control, Lab};
+use super::{Board, Choice, Control, Lab, step};
+use crate::stage::Act;
 use crate::wording::capitalize;
 
 /// No alarm fires by itself, so nothing depends on how fast the learner plays.
@@ -50,23 +51,30 @@ impl TwoPhase {
     pub(super) fn board(&self) -> Board {
         let (held, has_begun) = (held_messages(&self.log), !self.log.is_empty());
         let is_quiet = has_begun && held.is_empty();
+        let wait = |label| {
+            Control::new(label, Choice::Alarm).enabled_if(is_quiet).primary_if(!self.is_bob_down)
+        };
+        let bob = match self.is_bob_down {
+            true => {
+                Control::on_card(Act::Restart, "bob", "Bob", Choice::Restart).primary_if(is_quiet)
+            }
+            false => Control::on_card(Act::Crash, "bob", "Bob", Choice::Crash(1))
+                .enabled_if(!has_begun)
+                .primary_if(true),
+        };
         let (opening, waiting, controls) = match self.phase {
             Phase::One => (
                 "Your move. Each account has $100.",
                 "The coordinator still lacks a vote, and none is on its way.",
                 vec![
-                    Control::new(Choice::Run(0), "Run App", "start the transfer", !has_begun),
-                    Control::new(Choice::Alarm, "Wait", "for the timeout", is_quiet),
+                    step(0, "App", "transfer $30").enabled_if(!has_begun),
+                    wait("Wait for the timeout"),
                 ],
             ),
             Phase::Two => (
                 "Your move. Crash Bob before COMMIT reaches him.",
                 "The coordinator still lacks an ACK, so it will resend COMMIT.",
-                vec![
-                    Control::new(Choice::Crash(1), "Crash Bob", "", !has_begun),
-                    Control::new(Choice::Restart, "Restart Bob", "", self.is_bob_down),
-                    Control::new(Choice::Alarm, "Wait", "for the resend", is_quiet),
-                ],
+                vec![bob, wait("Wait for the resend")],
             ),
         };
         let caption = match self.log.iter().rev().find_map(describe) {
@@ -90,7 +98,8 @@ impl TwoPhase {
             _ => BEGIN,
         };
         lab.run(commands).await?;
-        self.is_bob_down = choice.is_fault() || self.is_bob_down && *choice != Choice::Restart;
+        self.is_bob_down =
+            matches!(choice, Choice::Crash(_)) || self.is_bob_down && *choice != Choice::Restart;
         self.log = lab.log().await?;
         Ok(())
     }

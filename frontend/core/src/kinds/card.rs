@@ -3,7 +3,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 
 use crate::playback::{Badge, Consequence, HostState, Snapshot, Tone};
-use crate::wording::{clock_offset_label, countdown, round_span};
+use crate::wording::{clock_offset_label, countdown, round_span, signed_dollars};
 
 /// The present, as a card sees it.
 #[derive(Clone, Copy)]
@@ -27,6 +27,8 @@ pub struct Card {
     pub funds: Option<[f64; 3]>,
     /// The client that holds this lock.
     pub holder: Option<Badge>,
+    /// Whether the value continues in the first detail.
+    pub is_wrapped: bool,
     pub details: Vec<Detail>,
 }
 
@@ -44,6 +46,16 @@ pub struct Detail {
     /// Replaces `text` in a narrow card, unless it is empty.
     pub short: String,
     pub tone: Tone,
+    pub chip: Option<Chip>,
+}
+
+/// Draws a detail as a sum of money.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Chip {
+    /// It has dropped out of the balance.
+    Lost,
+    /// It can't be spent.
+    Frozen,
 }
 
 impl Card {
@@ -62,16 +74,28 @@ impl Card {
         short: impl Into<String>,
         tone: Tone,
     ) {
-        self.details.push(Detail { text: text.into(), short: short.into(), tone });
+        self.details.push(Detail { text: text.into(), short: short.into(), tone, chip: None });
+    }
+
+    pub(super) fn add_chip(&mut self, text: String, chip: Chip) {
+        let tone = match chip {
+            Chip::Lost => Tone::Harm,
+            Chip::Frozen => Tone::Warning,
+        };
+        self.details.push(Detail { text, short: String::new(), tone, chip: Some(chip) });
     }
 
     /// Adds the faults that any object can have. A crash comes before everything else.
     pub(super) fn with_faults(mut self, host: &HostState) -> Self {
         let own = std::mem::take(&mut self.details);
         self.is_down = host.crashed.is_some();
-        if self.is_down {
-            // Unless it stays down, an object restarts on its next call or alarm.
-            self.add(if host.is_down() { "down" } else { "crashed" }, Tone::Fault);
+        if host.is_down() {
+            let stored = std::mem::replace(&mut self.value, "down".to_owned());
+            (self.tone, self.icon) = (Tone::Fault, None);
+            self.add_either(format!("on disk: {stored}"), format!("disk: {stored}"), Tone::Plain);
+        } else if self.is_down {
+            // The object restarts on its next call or alarm.
+            self.add("crashed", Tone::Fault);
         }
         if host.clock_offset_ms != 0 {
             self.add(clock_offset_label(host.clock_offset_ms), Tone::Fault);
@@ -93,12 +117,21 @@ impl Card {
     /// Adds what the node has suffered or prevented. Damage has its own row, so the card says what the
     /// value should be instead.
     pub(super) fn with_consequence(mut self, shown: Option<&Consequence>) -> Self {
-        let Some(Consequence { tone, label, short_label, lost, .. }) = shown else { return self };
+        // An account's own card shows the money that is stuck.
+        let Some(Consequence { tone, label, short_label, lost, erased, .. }) =
+            shown.filter(|it| !it.is_stuck())
+        else {
+            return self;
+        };
+        let own = std::mem::take(&mut self.details);
         match lost {
             Some(lost) => self.add(lost, *tone),
             None => self.add_either(label, *short_label, *tone),
         }
-        self.details.rotate_right(1);
+        if let Some(amount) = erased {
+            self.add_chip(signed_dollars(*amount), Chip::Lost);
+        }
+        self.details.extend(own);
         self.tone = if *tone == Tone::Earlier { self.tone } else { *tone };
         self
     }

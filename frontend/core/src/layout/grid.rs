@@ -11,6 +11,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::MessageId;
 
 use super::columns::{self, Column};
+use super::metrics::CARD_WIDTH_MAX;
 pub use super::metrics::Metrics;
 use super::shape::{Group, Rect};
 use crate::playback::{Badge, Names, Playback, Snapshot};
@@ -29,7 +30,8 @@ pub use held::Held;
 
 use slots::Slot;
 
-const CARD_WIDTH_MAX: f64 = 184.0;
+/// The width of `200 · 144 ms ›`.
+const STATUS_WIDTH: f64 = 92.0;
 /// The space between a label and the frame.
 const MARGIN: f64 = 4.0;
 /// The distance between a lifeline and the wall that cuts it off.
@@ -46,7 +48,19 @@ pub struct View {
     pub height: f64,
     /// Whether held messages have buttons.
     pub has_controls: bool,
+    /// For each button on a card, the name of its node.
+    pub buttons: Vec<String>,
+    pub hosting: Option<Hosting>,
     pub reading: Reading,
+}
+
+/// Where a lab's nodes run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Hosting {
+    /// Whether the simulator stands in for the Durable Objects.
+    pub is_simulated: bool,
+    /// Whether this page runs the clients.
+    pub has_own_clients: bool,
 }
 
 /// The reader's place in the history. By default, the latest rows are visible. Rows are identified by
@@ -76,6 +90,8 @@ pub struct Grid {
     pub first_slot: usize,
     /// The first visible slot until the reader scrolls back.
     pub resting_slot: usize,
+    /// The empty height above the rows, which puts a short run next to the cards.
+    pub blank: f64,
     /// Whether the log has events before the first row.
     pub is_cut: bool,
     /// The coordinators that the visible rows are about, latest first.
@@ -140,7 +156,7 @@ impl Grid {
         slots::shrink_votes(&grid, snapshot, &all, &mut slots);
         let n_setup = slots::n_before(&slots, &all, story);
         let n_all = slots::count(&slots);
-        // A button must stay under the pointer when a row is added.
+        // A held message's buttons keep their size when a row is added.
         if !all.iter().any(|row| held::has_buttons(&grid, row)) {
             grid.metrics.spread(height, grid.n_slots.min(n_all - n_setup));
             grid.n_slots = grid.metrics.n_slots(height);
@@ -152,6 +168,8 @@ impl Grid {
             |slot: &Slot| all[slot.rows.clone()].iter().any(|it| it.has_any(revealed));
         let revealed = slots.iter().position(is_revealed).map(|it| slots::count(&slots[..it]));
         grid.first_slot = revealed.map_or(scrolled, |slot| slot.min(scrolled));
+        grid.blank =
+            (grid.first_slot + grid.n_slots).saturating_sub(n_all) as f64 * grid.metrics.pitch;
         grid.finish(log, snapshot, &all, &slots)
     }
 
@@ -200,6 +218,7 @@ impl Grid {
             n_slots: 0,
             first_slot: 0,
             resting_slot: 0,
+            blank: 0.0,
             is_cut: start > snapshot.emphasis.scenario_start,
             transfers: Vec::new(),
             ground: Vec::new(),
@@ -208,7 +227,8 @@ impl Grid {
             entries: Vec::new(),
         };
         grid.arrange(snapshot, &all.iter().collect::<Vec<_>>(), Vec::new());
-        grid.metrics.card = cards::height(&grid, snapshot);
+        grid.metrics.buttons = cards::buttons_height(&grid);
+        grid.metrics.card = cards::height(&grid, snapshot) + grid.metrics.buttons;
         let slots = slots::assign(&grid, &all, snapshot);
         (grid, all, slots)
     }
@@ -219,6 +239,7 @@ impl Grid {
         drawn.sort_unstable();
         drawn.dedup();
         self.columns = columns::arrange(snapshot, &drawn, self.metrics, self.view.width);
+        cards::make_room_for_buttons(self);
         let told = rows.iter().rev().filter(|row| !row.is_inquiry()).flat_map(|row| row.nodes());
         let coordinators = told.filter(|node| node.object_kind() == Some(ObjectKind::Transaction));
         self.transfers = coordinators.cloned().collect();
@@ -298,7 +319,7 @@ impl Grid {
 
     /// The top of a slot, which may be outside the visible ones.
     pub fn y_of(&self, slot: usize) -> f64 {
-        self.metrics.head + (slot as f64 - self.first_slot as f64) * self.metrics.pitch
+        self.metrics.head + self.blank + (slot as f64 - self.first_slot as f64) * self.metrics.pitch
     }
 
     /// The top of the cards.
@@ -315,6 +336,14 @@ impl Grid {
             CARD_WIDTH_MAX.min(column.width - gap),
             self.metrics.card,
         )
+    }
+
+    /// Whether the right edge of a row is free for its request's status and time.
+    pub fn has_room_for_status(&self, entry: &Entry) -> bool {
+        let edge = self.view.width - STATUS_WIDTH..self.view.width;
+        self.columns.last().is_some_and(|last| last.x + 10.0 <= edge.start && !last.is_shared())
+            && entry.held.is_none()
+            && entry.group.as_ref().is_some_and(|it| !it.has_text_in(edge))
     }
 
     pub fn visible(&self) -> &[Entry] {

@@ -2,6 +2,7 @@
 
 /// A narrower diagram has smaller text and tighter spacing.
 const COMPACT_WIDTH: f64 = 480.0;
+pub(super) const CARD_WIDTH_MAX: f64 = 204.0;
 /// The greatest height of a row, as a multiple of its text size.
 const PITCH_MAX_EM: f64 = 3.0;
 
@@ -16,6 +17,8 @@ pub struct Metrics {
     pub head: f64,
     /// The height of the cards, which depends on what they say.
     pub card: f64,
+    /// The part of that height that their buttons take.
+    pub buttons: f64,
     pub column_min: f64,
 }
 
@@ -24,7 +27,7 @@ impl Metrics {
         let is_compact = width < COMPACT_WIDTH;
         let (text, pitch, head, column_min) =
             if is_compact { (12.0, 24.0, 18.0, 65.0) } else { (14.0, 26.0, 24.0, 86.0) };
-        Self { is_compact, text, pitch, head, card: 0.0, column_min }
+        Self { is_compact, text, pitch, head, card: 0.0, buttons: 0.0, column_min }
     }
 
     /// The height of everything but the rows.

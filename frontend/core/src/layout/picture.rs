@@ -31,7 +31,6 @@ pub struct Drawing {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Target {
     pub node: NodeId,
-    pub name: String,
     pub area: Rect,
 }
 

@@ -109,9 +109,16 @@ pub fn circle((x, y): (f64, f64), r: f64) -> String {
     format!("M{x:.1} {:.1}a{r} {r} 0 1 1 0 {}a{r} {r} 0 1 1 0 -{}", y - r, 2.0 * r, 2.0 * r)
 }
 
-/// Three pickets and their rail, 20 wide and 18 high around `(x, y)`.
-pub fn fence((x, y): (f64, f64)) -> String {
-    let picket = |left: f64| format!("M{:.1} {:.1}v-14l2.5 -4 2.5 4v14z", x + left, y + 9.0);
-    format!("M{:.1} {:.1}h24M{:.1} {:.1}h24", x - 12.0, y - 1.0, x - 12.0, y + 5.0)
-        + &[-9.5, -2.5, 4.5].map(picket).concat()
+/// Three pickets and their rail, 24 wide and 18 high around `(x, y)` at a `scale` of 1.
+pub fn fence((x, y): (f64, f64), scale: f64) -> String {
+    let at = |dx: f64, dy: f64| format!("{:.1} {:.1}", x + dx * scale, y + dy * scale);
+    let rail = |dy| format!("M{}L{}", at(-12.0, dy), at(12.0, dy));
+    let outline = [(0.0, 9.0), (0.0, -5.0), (2.5, -9.0), (5.0, -5.0), (5.0, 9.0)];
+    let picket = |left: f64| format!("M{}z", outline.map(|(dx, dy)| at(left + dx, dy)).join("L"));
+    [-1.0, 5.0].map(rail).concat() + &[-9.5, -2.5, 4.5].map(picket).concat()
+}
+
+/// Six spokes around `(x, y)`.
+pub(super) fn snowflake((x, y): (f64, f64)) -> String {
+    format!("M{x:.1} {:.1}v10m-4.3 -7.5l8.6 5m0 -5l-8.6 5", y - 5.0)
 }

@@ -3,7 +3,7 @@
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::measure;
-use super::metrics::Metrics;
+use super::metrics::{CARD_WIDTH_MAX, Metrics};
 use crate::playback::Names;
 use crate::wording::role;
 
@@ -28,21 +28,41 @@ pub(super) fn fit(
     }
     let needs: Vec<_> = titles.iter().map(|title| need(title, metrics)).collect();
     let widths = widths(&needs, width);
-    let shorten = |position: usize, end: &str| {
-        let room = widths[position] - PADDING - measure::sans(end, metrics.text);
-        measure::fit(&titles[position], metrics.text, room) + end
+    let fit = |position: usize, end: &str| {
+        let room = widths[position].min(CARD_WIDTH_MAX - 2.0 * PADDING)
+            - PADDING
+            - measure::sans(end, metrics.text);
+        shorten(&titles[position], titles.iter().map(String::as_str), metrics.text, room) + end
     };
-    let mut fitted: Vec<_> = (0..titles.len()).map(|position| shorten(position, "")).collect();
-    // Long names often differ only at their end.
-    for position in duplicates(&fitted).into_iter().filter(|it| needs[*it] > widths[*it]) {
-        let title = &titles[position];
-        fitted[position] =
-            shorten(position, title.get(title.len().saturating_sub(3)..).unwrap_or_default());
-    }
+    let mut fitted: Vec<_> = (0..titles.len()).map(|position| fit(position, "")).collect();
     for (position, number) in duplicates(&fitted).into_iter().zip(1..) {
-        fitted[position] = shorten(position, &format!(" #{number}"));
+        fitted[position] = fit(position, &format!(" #{number}"));
     }
     fitted.into_iter().zip(widths).collect()
+}
+
+/// Fits `name` into `width`, and keeps the word in which it first differs from the most similar of `all`.
+pub(super) fn shorten<'a>(
+    name: &str,
+    all: impl Iterator<Item = &'a str>,
+    size: f64,
+    width: f64,
+) -> String {
+    if measure::sans(name, size) <= width {
+        return name.to_owned();
+    }
+    let n_common =
+        |other: &str| name.chars().zip(other.chars()).take_while(|(a, b)| a == b).count();
+    let n_shared = all.filter(|other| *other != name).map(n_common).max().unwrap_or(0);
+    // A name that fills its column would touch the border of its card.
+    let fit = |text: &str| measure::fit(text, size, width - PADDING);
+    if n_common(&fit(name)) > n_shared {
+        return fit(name);
+    }
+    let shared: String = name.chars().take(n_shared).collect();
+    let word = shared.rfind(['-', '_', '.', ' ']).map_or(0, |at| at + 1);
+    let is_short = measure::sans(&shared[word..], size) < width / 2.0;
+    fit(&format!("…{}", &name[if is_short { word } else { shared.len() }..]))
 }
 
 /// Whether no title would be cut.
@@ -76,18 +96,18 @@ fn title(nodes: &[NodeId], names: &Names) -> String {
     format!("{} {members}s", nodes.len())
 }
 
-/// Widths that are as even as the `needs` allow. If those exceed `total`, the longest are cut.
+/// Widths that are as even as the `needs` allow. If those exceed `total`, they are all even.
 fn widths(needs: &[f64], total: f64) -> Vec<f64> {
-    let has_room = needs.iter().sum::<f64>() <= total;
+    if needs.iter().sum::<f64>() > total {
+        return vec![total / needs.len() as f64; needs.len()];
+    }
     let mut order: Vec<_> = (0..needs.len()).collect();
     order.sort_by_key(|position| needs[*position] as usize);
-    if has_room {
-        order.reverse();
-    }
+    order.reverse();
     let (mut widths, mut left) = (needs.to_vec(), total);
     for (n_done, position) in order.into_iter().enumerate() {
         let (even, need) = (left / (needs.len() - n_done) as f64, needs[position]);
-        widths[position] = if has_room { even.max(need) } else { even.min(need) };
+        widths[position] = even.max(need);
         left -= widths[position];
     }
     widths

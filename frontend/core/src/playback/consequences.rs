@@ -103,7 +103,7 @@ impl Consequences {
     ) {
         let mut now = self.history.last().map(|(_, last)| last.clone()).unwrap_or_default();
         now.findings.retain(|position| !ends_damage(event, &findings[*position]));
-        now.protections.retain(|shown| !ends_protection(event, &shown.node));
+        now.protections.retain(|shown| !ends_protection(event, shown));
         let mut damaged = now.findings.iter().map(|position| &findings[*position].node);
         // Repeating a decision protects nothing if one of its participants is damaged.
         let is_repeat = self.is_repeated_outcome(event)
@@ -145,8 +145,12 @@ fn is_participant(node: &NodeId, coordinator: &NodeId, snapshot: &Snapshot) -> b
     transaction.legs.iter().any(|leg| leg.account.as_str() == node.name())
 }
 
-fn ends_protection(event: &TraceEvent, node: &NodeId) -> bool {
+fn ends_protection(event: &TraceEvent, Consequence { node, tone, .. }: &Consequence) -> bool {
     match &event.kind {
+        // The money that a payment lacked is no longer in doubt.
+        TraceKind::HoldCommitted { .. } | TraceKind::HoldAborted { .. } => {
+            *tone == Tone::Warning && event.node == *node
+        }
         TraceKind::RequestSent { to, .. } => to == node,
         kind => kind.step().is_some() || changes_state(event, node),
     }

@@ -103,13 +103,15 @@ pub struct Consequence {
     pub short_label: &'static str,
     /// What the object should have, such as `should be $115`.
     pub lost: Option<String>,
+    /// The amount of the only update that a write has erased.
+    pub erased: Option<i64>,
     /// The index of the event that caused it, if a single event did.
     pub since: Option<usize>,
 }
 
 impl Consequence {
     pub fn new(node: NodeId, tone: Tone, label: String, short_label: &'static str) -> Self {
-        Self { node, tone, label, short_label, lost: None, since: None }
+        Self { node, tone, label, short_label, lost: None, erased: None, since: None }
     }
 
     /// Marks the damage with this `label` as older than the user's latest action.

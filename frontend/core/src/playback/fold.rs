@@ -1,6 +1,7 @@
 //! Applies one event to a snapshot.
 
 use protocol::ids::{NodeId, ObjectKind};
+use protocol::object::Operation;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Code;
@@ -94,7 +95,11 @@ impl Snapshot {
         let at_ms = event.at_ms;
         let client = self.client_mut(node);
         match &event.kind {
-            TraceKind::RequestSent { to, asked, .. } => {
+            TraceKind::RequestSent { to, asked, operation, .. } => {
+                // Under its next lease, the client would seem to have read these values again.
+                if operation == Operation::Release.as_str() {
+                    client.reads.clear();
+                }
                 client.activity = Activity::Waiting { on: to.clone() };
                 let token = asked.as_ref().and_then(|params| params.token);
                 client.sent_token = token.filter(|token| token.get() > 0).or(client.sent_token);
@@ -132,10 +137,6 @@ impl Snapshot {
             }
             TraceKind::MajorityMissed { .. } => client.majority = None,
             TraceKind::BeliefLost { lease, .. } => {
-                // Under its next lease, the client would seem to have read these values again.
-                if Code::of(&event.kind) == Code::Released {
-                    client.reads.clear();
-                }
                 client.beliefs.retain(|belief| belief.lease != *lease);
             }
             _ => {}

@@ -6,7 +6,30 @@ use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
 use super::Line;
-use crate::playback::Code;
+use crate::playback::{Code, Names};
+use crate::stage::{Listing, Marker};
+use crate::wording::capitalize;
+
+/// A lesson's listing after `events`.
+pub fn marked<'a>(
+    code: &lessons::listing::Listing,
+    names: &Names,
+    events: impl Iterator<Item = &'a TraceEvent>,
+) -> Listing {
+    let mut listing = Listing::from(code);
+    for (node, index) in current_lines(&code.lines, events) {
+        listing.lines[index].markers.push(match (names.badge(node.name()), node.object_kind()) {
+            // The letter of a short name, such as App, could be taken for another node's.
+            (Some(badge), _) if node.name().len() <= 3 => {
+                Marker::new(node.name(), Some(badge.color))
+            }
+            (Some(badge), _) => Marker::new(badge.letter, Some(badge.color)),
+            (_, Some(ObjectKind::Account)) => Marker::new(capitalize(node.name()), None),
+            _ => Marker::unnamed(),
+        });
+    }
+    listing
+}
 
 /// The nodes that are inside this code after `events`, each with the index of its line.
 pub fn current_lines<'a>(

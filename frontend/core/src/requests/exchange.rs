@@ -30,3 +30,11 @@ pub enum Received {
     /// The reason that a simulated object did not respond.
     Unavailable(String),
 }
+
+/// The status code of the first HTTP response to a request, and how many milliseconds it took.
+pub fn http_result(captured: &[Exchange], id: &MessageId) -> Option<(u16, u64)> {
+    captured.iter().filter(|it| it.id.as_ref() == Some(id)).find_map(|it| match it.result {
+        Received::Http { status, duration_ms, .. } => Some((status, duration_ms.into())),
+        _ => None,
+    })
+}

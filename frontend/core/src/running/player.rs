@@ -10,7 +10,7 @@ use super::model::Repeat;
 use super::moves::Cue;
 use super::plan::Plan;
 use super::system::State;
-use super::{Gap, Move, Record, Run, Settings, System};
+use super::{Actor, Gap, Move, Record, Run, Settings, System};
 
 /// How many whole rounds a run continues after the last press.
 const UNATTENDED_ROUNDS: usize = 2;
@@ -20,8 +20,8 @@ const UNATTENDED_ROUNDS: usize = 2;
 pub enum Press {
     Run,
     Stop,
-    /// Makes one move.
-    Step,
+    /// Runs an actor's next line.
+    Step(Actor),
     Make(Move),
     /// Selects or deselects a gap.
     Toggle(Gap),
@@ -47,6 +47,8 @@ pub struct Player {
     motion: Motion,
     /// A move stays here until it is done, so that its button can acknowledge the press.
     pressed: VecDeque<Move>,
+    /// The same for the actors that are to take a step.
+    steps: VecDeque<Actor>,
     gaps: Vec<Gap>,
     cues: VecDeque<Cue>,
     /// The move that repeats the first cue. The cue stays until it is done, in case the lab fails.
@@ -80,7 +82,7 @@ impl Player {
         !self.cues.is_empty()
     }
 
-    /// Whether Run or Step would repeat the simulated run on screen.
+    /// Whether Run would repeat the simulated run on screen.
     pub fn is_previewing(&self) -> bool {
         self.preview.is_some()
     }
@@ -90,6 +92,7 @@ impl Player {
         match press {
             Press::Make(pressed) => self.pressed.contains(pressed),
             Press::Toggle(gap) => self.gaps.contains(gap),
+            Press::Step(actor) => self.steps.contains(actor),
             _ => false,
         }
     }
@@ -101,12 +104,8 @@ impl Player {
 
     /// Returns the start of a new run, if the press needs one.
     pub fn press(&mut self, press: Press, system: &System) -> Option<Record> {
-        if let (Some(plan), Press::Run | Press::Step) = (self.preview.take(), &press) {
-            let start = self.press(Press::Replay(plan), system);
-            if press == Press::Step {
-                self.motion = Motion::Stepping;
-            }
-            return start;
+        if let (Some(plan), Press::Run) = (self.preview.take(), &press) {
+            return self.press(Press::Replay(plan), system);
         }
         let start = self.new_run(&press, system);
         if start.is_some() {
@@ -118,7 +117,13 @@ impl Player {
         match press {
             Press::Run => self.motion = Motion::Running,
             Press::Stop => self.stop(),
-            Press::Step => self.motion = Motion::Stepping,
+            Press::Step(actor) => {
+                self.steps.push_back(actor);
+                self.motion = Motion::Stepping;
+                if self.is_replaying() {
+                    self.leave_replay();
+                }
+            }
             Press::Make(_) if is_pending => {}
             Press::Make(pressed) => {
                 self.pressed.push_back(pressed);
@@ -126,7 +131,7 @@ impl Player {
                 // A fault that is only armed leaves the learner time to end one that is in effect.
                 let is_armed = matches!(pressed, Move::LoseResponse(_))
                     && start.is_none()
-                    && !system.repairs().is_empty();
+                    && system.model().conditions().repairs().next().is_some();
                 if matches!(self.motion, Motion::Waiting | Motion::Unattended) && !is_armed {
                     self.motion = Motion::Running;
                 }
@@ -162,6 +167,7 @@ impl Player {
     }
 
     pub fn stop(&mut self) {
+        self.steps.clear();
         self.motion = Motion::Stopped;
     }
 
@@ -175,6 +181,11 @@ impl Player {
     /// The move to make now. Call [`Self::finish`] once it is done. A vote timeout takes time, and
     /// is returned again until it has happened.
     pub fn next(&mut self, system: &System) -> Option<Move> {
+        self.steps
+            .retain(|actor| self.motion == Motion::Stepping && system.step_of(*actor).is_some());
+        if self.motion == Motion::Stepping && self.steps.is_empty() {
+            self.stop();
+        }
         while let Some(&pressed) = self.pressed.front() {
             if system.allows(pressed) {
                 return Some(pressed);
@@ -191,6 +202,7 @@ impl Player {
         let mut for_gaps = halts.chain(first.map(|gap| Move::Run(gap.actor)));
         let next = for_gaps
             .find(|next| system.allows(*next))
+            .or_else(|| system.step_of(*self.steps.front()?))
             .or_else(|| self.next_cue(system))
             .or_else(|| model.next());
         let next = next.filter(|_| !system.is_over());
@@ -218,7 +230,10 @@ impl Player {
         if system.is_over() {
             *self = Self { before: self.before.take(), ..Self::default() };
         } else if self.motion == Motion::Stepping {
-            self.motion = Motion::Stopped;
+            self.steps.pop_front_if(|actor| done == Move::Run(*actor) || !actor.is_client());
+            if self.steps.is_empty() {
+                self.stop();
+            }
         } else if self.is_running() && is_last && model.has_verdict() {
             self.motion = Motion::Waiting;
         } else if self.n_rounds_left == 0 && !system.is_mid_round() {

@@ -7,6 +7,7 @@ use super::record::MOVES_MAX;
 use super::system::State;
 use super::{Actor, Design, Gap, Move, Player, Press, System};
 use crate::playback::Tone;
+use crate::stage::{self, Act, Listing, Place};
 use crate::wording::capitalize;
 
 /// How long the coordinator waits for a missing vote.
@@ -17,51 +18,20 @@ pub struct Scene {
     pub design: Design,
     pub dare: &'static str,
     pub description: String,
-    pub listing: Listing,
-    /// Each actor that is at a line, with the line's index.
-    pub markers: Vec<(Actor, usize)>,
-    pub cards: Vec<Card>,
+    pub(super) listing: Listing,
+    /// The controls on the cards, and in their menus.
+    pub(super) cards: Vec<Control>,
+    pub(super) gaps: Vec<Control>,
     /// What is going on, for as long as the run does not stop at a verdict.
     pub(super) activity: Report,
     /// A gap that shows the problem, while no fault has been injected.
-    pub(super) hint: Option<Control>,
+    pub(super) hint: Option<Gap>,
     pub verdict: Option<Report>,
     /// Explains what the run could be mistaken to show.
     pub note: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
-pub struct Listing {
-    pub title: String,
-    /// The heading of the gaps' buttons.
-    pub action: &'static str,
-    pub lines: Vec<CodeLine>,
-    pub footnote: &'static str,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct CodeLine {
-    pub code: String,
-    /// Whether a fix has added or changed it.
-    pub is_fix: bool,
-    /// The buttons in the gap above it.
-    pub gaps: Vec<(Actor, Control)>,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Card {
-    pub actor: Actor,
-    /// Pause, Resume, Crash or Restart.
-    pub verb: &'static str,
-    pub main: Control,
-    pub more: Vec<Control>,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Control {
-    pub label: String,
-    pub press: Press,
-}
+pub type Control = stage::Control<Press>;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
@@ -72,6 +42,8 @@ pub struct Report {
     pub link: Option<(&'static str, &'static str)>,
     /// Finishes the work that a safeguard has interrupted.
     pub continuation: Option<Control>,
+    /// The move on a card for which the run is waiting.
+    pub awaited: Option<Move>,
     /// Introduces the offers.
     pub prompt: &'static str,
     pub offers: Vec<Control>,
@@ -89,24 +61,87 @@ pub enum Rating {
     Harmful,
 }
 
+impl Rating {
+    pub fn label(self) -> (Tone, &'static str) {
+        match self {
+            Self::Safe => (Tone::Protection, "safe"),
+            Self::Lucky => (Tone::Warning, "lucky"),
+            Self::Harmful => (Tone::Harm, "loses money"),
+        }
+    }
+}
+
 impl Scene {
+    /// `coordinator` is the name of the one that the diagram shows, because each transfer has its own.
+    pub fn on_stage(&self, player: &Player, coordinator: &str) -> stage::Scene<Press> {
+        let Report {
+            tone, headline, mut text, link, continuation, awaited, prompt, offers, ..
+        } = self.report(player);
+        let is_only = offers.len() == 1
+            && continuation.is_none()
+            && awaited.is_none()
+            && self.verdict.is_some();
+        let offers = offers.into_iter().map(|it| Control {
+            place: Place::Prompt,
+            is_primary: it.is_primary || is_only,
+            ..it
+        });
+        let continuation = continuation.map(|it| it.primary_if(true));
+        let mut controls: Vec<_> = self
+            .cards
+            .iter()
+            .chain(&self.gaps)
+            .cloned()
+            .chain(continuation)
+            .chain(offers)
+            .collect();
+        for control in &mut controls {
+            control.is_pending = player.is_pending(&control.press);
+            if awaited.map(Press::Make).as_ref() == Some(&control.press) && !player.is_moving() {
+                control.is_primary = true;
+            }
+            if control.place == Place::Card(Actor::Coordinator.id().to_owned()) {
+                control.place = Place::Card(coordinator.to_owned());
+            }
+        }
+        if let Some(Move::Recover(actor)) = awaited.filter(|_| !player.is_moving()) {
+            text += &format!(
+                " Press {} on {actor}'s card to continue.",
+                Act::toggling(actor.is_client(), true)
+            );
+        }
+        // Time is held, so waiting for a fault's effect would achieve nothing.
+        if tone == Tone::Fault && awaited.is_none() && self.verdict.is_none() && !player.is_moving()
+        {
+            text += " Press Run or Step to continue.";
+        }
+        let before = player.before().map(str::to_owned);
+        let report =
+            stage::Report { before, link, prompt, ..stage::Report::new(tone, headline, text) };
+        stage::Scene {
+            listings: vec![self.listing.clone()],
+            controls,
+            has_manual_delivery: false,
+            report,
+        }
+    }
+
     /// What to tell the learner now.
-    pub fn report(&self, player: &Player) -> Report {
+    pub(super) fn report(&self, player: &Player) -> Report {
         if let Some(verdict) = self.verdict.as_ref().filter(|_| !player.is_moving()) {
             return verdict.clone();
         }
         let mut report = self.activity.clone();
-        let mut gaps = self.listing.lines.iter().flat_map(|line| &line.gaps);
-        match (gaps.find(|(_, gap)| player.is_pending(&gap.press)), &self.hint) {
+        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), self.hint) {
             (_, hint) if player.is_replaying() => {
                 report.offers.clear();
                 if hint.is_some() {
                     report.text = "This run injects its faults by itself.".to_owned();
                 }
             }
-            (Some((_, gap)), Some(_)) => report.text = format!("Coming up: {}.", gap.label),
+            (Some(gap), Some(_)) => report.text = format!("Coming up: {}.", gap.label),
             (None, Some(hint)) => {
-                (report.prompt, report.offers) = ("Just want to watch?", vec![hint.clone()]);
+                report.offers = vec![Control::new("Show me", Press::Toggle(hint))];
             }
             (_, None) => {}
         }
@@ -115,18 +150,13 @@ impl Scene {
 }
 
 impl Control {
-    pub(super) fn new(label: impl Into<String>, press: Press) -> Self {
-        Self { label: label.into(), press }
-    }
-
     /// Makes a move that begins or ends a fault.
     pub(super) fn of(fault: Move) -> Self {
         let label = match fault {
-            Move::Halt(actor) | Move::Recover(actor) => format!("{} {actor}", verb(fault)),
             Move::LoseResponse(actor) if actor.is_client() => {
-                format!("Lose the response to {actor}'s next write")
+                format!("Drop the response to {actor}'s next write")
             }
-            Move::LoseResponse(actor) => format!("Lose {actor}'s next response"),
+            Move::LoseResponse(actor) => format!("Drop {actor}'s next response"),
             Move::Partition(actor) => format!("Partition {actor}"),
             Move::Heal(actor) => format!("Heal {actor}'s partition"),
             Move::GiveUp(actor) => format!("Let {actor} give up"),
@@ -138,17 +168,8 @@ impl Control {
 
     /// `place` names the gap, as in `before the write`.
     pub(super) fn at(gap: Gap, place: &str) -> Self {
-        let halt = Self::of(Move::Halt(gap.actor)).label;
-        Self::new(format!("{halt} {place}"), Press::Toggle(gap))
-    }
-}
-
-fn verb(fault: Move) -> &'static str {
-    match fault {
-        Move::Halt(actor) if actor.is_client() => "Pause",
-        Move::Halt(_) => "Crash",
-        Move::Recover(actor) if actor.is_client() => "Resume",
-        _ => "Restart",
+        let act = Act::toggling(gap.actor.is_client(), false);
+        Self::in_gap(act, &gap.actor.to_string(), gap.before, place, Press::Toggle(gap))
     }
 }
 
@@ -164,6 +185,9 @@ impl System {
             State::Deposits(deposits) => deposits.scene(self),
             State::Transfers(transfers) => transfers.scene(self),
         };
+        if self.is_over() {
+            scene.cards.clear();
+        }
         if self.has_diverged {
             let text =
                 "The diagram shows its effect, but the code here no longer explains this run.";
@@ -176,22 +200,31 @@ impl System {
         scene
     }
 
-    /// The controls of an actor. Once the run is over, they act on the next one.
-    pub(super) fn card(&self, actor: Actor) -> Card {
-        if self.is_over() {
-            return Self::at_start_of(&self.record).card(actor);
-        }
+    /// The controls on an actor's card, and in its menu. An actor that runs code has a `next` line.
+    fn card(&self, actor: Actor, next: Option<&str>) -> Vec<Control> {
+        let on_card = |act, press| Control::on_card(act, actor.id(), &actor.to_string(), press);
+        let step = next.map(|next| {
+            on_card(Act::Step, Press::Step(actor))
+                .with_detail(next)
+                .enabled_if(self.step_of(actor).is_some())
+        });
         let is_halted = self.model().conditions().is_halted(actor);
-        let main = if is_halted { Move::Recover(actor) } else { Move::Halt(actor) };
+        let fault = if is_halted { Move::Recover(actor) } else { Move::Halt(actor) };
+        let toggle = on_card(Act::toggling(actor.is_client(), is_halted), Press::Make(fault));
         let more = [Move::LoseResponse, Move::Partition, Move::Heal, Move::GiveUp];
         let loss = (actor == Actor::Lock).then_some(Move::LoseStorage);
         let more = self.controls(more.map(|fault| fault(actor)).into_iter().chain(loss));
-        Card { actor, verb: verb(main), main: Control::of(main), more }
+        let menu =
+            more.into_iter().map(|it| Control { place: Place::Menu(actor.id().to_owned()), ..it });
+        step.into_iter().chain([toggle]).chain(menu).collect()
     }
 
-    /// The controls that end the faults in effect.
-    pub(super) fn repairs(&self) -> Vec<Control> {
-        self.controls(self.model().conditions().repairs())
+    /// Adds the ways to end the faults in effect. Resume and Restart are on their cards.
+    fn with_repairs(&self, mut report: Report) -> Report {
+        let (on_cards, others): (Vec<_>, Vec<_>) =
+            self.model().conditions().repairs().partition(|it| matches!(it, Move::Recover(_)));
+        report.offers.splice(..0, self.controls(others));
+        Report { awaited: on_cards.last().copied(), ..report }
     }
 
     fn controls(&self, faults: impl IntoIterator<Item = Move>) -> Vec<Control> {

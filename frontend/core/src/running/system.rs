@@ -4,7 +4,7 @@ use super::deposits::Deposits;
 use super::model::{Effect, Model};
 use super::record::MOVES_MAX;
 use super::transfers::Transfers;
-use super::{Design, Move, Record};
+use super::{Actor, Design, Move, Record};
 
 /// A new lab repeats a run of at most this many moves whole. A longer one could fill that lab too.
 const REPLAYED_MAX: usize = 30;
@@ -66,6 +66,16 @@ impl System {
         (next == Move::Expire || !self.is_over())
             && model.conditions().allows(next)
             && model.allows(next)
+    }
+
+    /// The next move toward an actor's next line. Time that is due passes first.
+    pub(super) fn step_of(&self, actor: Actor) -> Option<Move> {
+        let next = match self.model().next() {
+            None | Some(Move::Run(_)) => Move::Run(actor),
+            Some(due) => due,
+        };
+        let is_up = !self.model().conditions().is_halted(actor);
+        (is_up && !self.is_over() && self.allows(next)).then_some(next)
     }
 
     pub(super) fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String> {

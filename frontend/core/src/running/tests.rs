@@ -1,5 +1,6 @@
 //! Plays the running systems through their controls, in the simulator.
 
+mod cards;
 mod oracle;
 mod records;
 mod sliders;
@@ -85,10 +86,9 @@ impl Page {
     /// The report's offers, the cards' controls, and the gaps.
     fn controls(&self) -> [Vec<Control>; 3] {
         let scene = self.run.system().scene();
-        let cards = scene.cards.into_iter().flat_map(|it| [it.main].into_iter().chain(it.more));
-        let gaps = scene.listing.lines.into_iter().flat_map(|line| line.gaps).map(|gap| gap.1);
+        let cards = scene.cards.into_iter().filter(|it| it.is_enabled);
         let Report { continuation, offers, .. } = self.report();
-        [continuation.into_iter().chain(offers).collect(), cards.collect(), gaps.collect()]
+        [continuation.into_iter().chain(offers).collect(), cards.collect(), scene.gaps]
     }
 
     /// The control whose label starts with `label`.

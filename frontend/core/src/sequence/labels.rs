@@ -117,6 +117,9 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         End::Arrived if arrow.departure.is_some() => format!("late {name}{result}"),
         End::Arrived => name + &result,
         End::InTransit => name,
+        End::Held(_) if snapshot.object(&leg.from).is_some_and(|it| it.host.is_down()) => {
+            name + ": sender is down"
+        }
         End::Held(_) => name + " in flight",
         End::Late => name + " sent",
         End::Lost(loss) => lost(&name, arrow.call.operation, loss),

@@ -161,7 +161,7 @@ pub struct Machine {
     pub failed_repairs: Vec<usize>,
     /// The wrong repair whose run is on screen.
     pub shown_repair: Option<usize>,
-    play: Option<Play>,
+    play: Play,
 }
 
 /// One transition: the screen as the effects so far will leave it, and those effects.
@@ -190,7 +190,7 @@ impl Machine {
             is_asked_again: false,
             failed_repairs: Vec::new(),
             shown_repair: None,
-            play: None,
+            play: Play::default(),
         }
     }
 
@@ -235,6 +235,8 @@ impl Machine {
             Input::ShowRepair(option) => self.shown_repair = option,
             Input::Play(choice) => self.queue_move(choice, turn),
             Input::Played(standing) => self.judge_play(standing),
+            Input::UndoMove => self.undo_move(turn),
+            Input::RestoreMoves(moves) => self.restore_moves(moves, turn),
             Input::PlayAgain => self.play_again(turn),
             Input::Act(action) => self.act(action, turn),
             Input::Return => self.return_to_script(turn),
@@ -329,7 +331,7 @@ impl Machine {
     /// Whether the user's step or action is waiting for a lab that is being built out of sight.
     pub fn awaits_lab(&self) -> bool {
         matches!(self.phase, Phase::Loading(Load::Build { is_hidden: true, .. }))
-            && (self.demand == Demand::Step || self.is_acting())
+            && (self.demand == Demand::Step || self.is_acting() || self.has_queued_move())
     }
 
     pub fn is_autoplaying(&self) -> bool {

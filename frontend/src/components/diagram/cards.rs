@@ -1,13 +1,39 @@
-//! What lies over each card: a button if its nodes have actions, and its description for screen readers.
+//! What lies over each card: its controls, a button that selects it, and its description for screen readers.
 
 use frontend_core::kinds;
 use frontend_core::layout::grid::Grid;
+use frontend_core::layout::shape::Rect;
 use frontend_core::playback::{Activity, Snapshot};
 use frontend_core::wording::role;
 use leptos::prelude::*;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::selection::{Selection, control_id};
+use crate::components::stage::{Stage, card};
+
+/// They are keyed by title, so the coordinator's keep the focus from one transfer to the next.
+pub(super) fn controls(grid: Memo<Grid>, stage: Stage) -> AnyView {
+    let titles = move || grid.read().columns.iter().map(|it| it.title.clone()).collect::<Vec<_>>();
+    let group = move |title: String| {
+        let own = title.clone();
+        let column =
+            Memo::new(move |_| grid.read().columns.iter().find(|it| it.title == own).cloned());
+        let nodes = Memo::new(move |_| column.get().map(|it| it.nodes).unwrap_or_default());
+        // A still is stretched to its frame, so the position is in percent.
+        let style = move || {
+            let grid = grid.read();
+            let (area, percent) = (grid.card_area(&column.get()?), 100.0 / grid.view.width);
+            let (left, width) = (area.left * percent, area.width * percent);
+            Some(format!("--left:{left:.2}%;width:{width:.2}%;height:{}px", grid.metrics.buttons))
+        };
+        view! {
+            <div class="card-controls plays" style=style data-client=move || Some(column.get()?.badge?.color)>
+                {card::controls(stage, nodes.into(), title)}
+            </div>
+        }
+    };
+    view! { <For each=titles key=String::clone children=group /> }.into_any()
+}
 
 pub(super) fn buttons(
     grid: Memo<Grid>,
@@ -29,7 +55,7 @@ fn button(
     let style = move || {
         let grid = grid.read();
         let area = grid.card_area(grid.columns.iter().find(|it| it.nodes == *nodes.read_value())?);
-        Some(area.style())
+        Some(Rect { height: area.height - grid.metrics.buttons, ..area }.style())
     };
     let name = move || {
         let (snapshot, nodes) = (snapshot.read(), nodes.read_value());

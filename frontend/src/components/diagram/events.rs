@@ -1,22 +1,26 @@
 //! The rows as an HTML list over the drawing, for the pointer, the keyboard and screen readers.
 
 use frontend_core::layout::grid::{Entry, Grid, Key};
+use frontend_core::requests::exchange::http_result;
+use frontend_core::wording::latency;
 use leptos::html::Div;
 use leptos::prelude::*;
 use protocol::trace::MessageId;
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, KeyboardEvent};
 
-use super::held::{self, Deliveries};
+use super::held;
 use super::history;
 use super::inspection::Inspection;
+use crate::client::lab_view::LabView;
+use crate::components::stage::Stage;
 
 #[derive(Clone, Copy)]
 struct List {
     grid: Memo<Grid>,
     inspection: Inspection,
-    deliveries: Option<Deliveries>,
-    opens_requests: bool,
+    stage: Option<Stage>,
+    lab_view: Option<LabView>,
     node: NodeRef<Div>,
     /// The one row that Tab stops at. The arrow keys reach the others.
     tab_stop: Memo<Option<Key>>,
@@ -25,16 +29,16 @@ struct List {
 pub(super) fn list(
     grid: Memo<Grid>,
     inspection: Inspection,
-    deliveries: Option<Deliveries>,
-    opens_requests: bool,
+    stage: Option<Stage>,
+    lab_view: Option<LabView>,
 ) -> AnyView {
     let node = NodeRef::<Div>::new();
     let tab_stop = Memo::new(move |_| {
         let grid = grid.read();
-        let is_button = |it: &&Entry| it.is_summary || opens_requests && it.request.is_some();
+        let is_button = |it: &&Entry| it.is_summary || lab_view.is_some() && it.request.is_some();
         grid.visible().iter().rfind(is_button).map(|entry| entry.key)
     });
-    let list = List { grid, inspection, deliveries, opens_requests, node, tab_stop };
+    let list = List { grid, inspection, stage, lab_view, node, tab_stop };
     // Another lab's log can replace this one, with other requests at the same positions.
     let keys = move || {
         let grid = grid.read();
@@ -73,7 +77,20 @@ fn item(list: List, (key, request, is_summary): (Key, Option<MessageId>, bool)) 
             history::focus(list.node);
         }
     };
-    let request = request.filter(|_| list.opens_requests);
+    let request = request.filter(|_| list.lab_view.is_some());
+    let id = request.clone();
+    let status = move || {
+        let grid = grid.read();
+        // A response with its own row would repeat the status.
+        let first = grid.visible().iter().find(|it| it.request == id);
+        first.filter(|it| it.key == key && grid.has_room_for_status(it))?;
+        list.lab_view?.mode.track();
+        let (status, ms) = http_result(&list.lab_view?.driver()?.traffic().read(), id.as_ref()?)?;
+        Some(format!(
+            "{status} · {}",
+            if ms < 1_000 { latency(ms) } else { format!("{:.1} s", ms as f64 / 1_000.0) }
+        ))
+    };
     let control = match is_summary || request.is_some() {
         // The dock opens the request of any element with `data-message`.
         true => view! {
@@ -85,6 +102,7 @@ fn item(list: List, (key, request, is_summary): (Key, Option<MessageId>, bool)) 
                 aria-expanded=is_summary.then_some("false")
                 tabindex=move || if list.tab_stop.get() == Some(key) { "0" } else { "-1" }
                 data-message=request.map(|it| it.to_string())
+                data-status=status
                 on:click=open
             ></button>
         }
@@ -95,7 +113,7 @@ fn item(list: List, (key, request, is_summary): (Key, Option<MessageId>, bool)) 
     view! {
         <li class:held=move || held.read().is_some()>
             {control}
-            {list.deliveries.map(|deliveries| held::controls(held, grid, deliveries, inspection))}
+            {list.stage.map(|stage| held::controls(held, Signal::derive(label), grid, stage))}
         </li>
     }
     .into_any()
@@ -129,7 +147,9 @@ fn on_key(list: List, event: &KeyboardEvent) {
             buttons.iter().position(|button| button.get_bounding_client_rect().top() >= top - 1.0)
         }
     };
-    if let Some(button) = next.and_then(|next| buttons.get(next)).filter(|_| list.opens_requests) {
+    if let Some(button) =
+        next.and_then(|next| buttons.get(next)).filter(|_| list.lab_view.is_some())
+    {
         event.prevent_default();
         list.inspection.hold();
         let _ = button.focus();

@@ -47,8 +47,9 @@ pub(super) fn scroller(
     let style = move || {
         let grid = grid.read();
         format!(
-            "top:{}px;--pitch:{}px;--slots:{};--earlier:{};--remainder:{}px",
+            "top:{}px;--blank:{}px;--pitch:{}px;--slots:{};--earlier:{};--remainder:{}px",
             grid.metrics.head,
+            grid.blank,
             grid.metrics.pitch,
             grid.n_slots,
             grid.resting_slot,

@@ -162,5 +162,7 @@ fn is_on_other_control(event: &web_sys::Event) -> bool {
         let mut elements = path.iter().filter_map(|it| it.dyn_into::<web_sys::Element>().ok());
         elements.any(|element| element.matches(selector).unwrap_or_default())
     };
-    is_in(".stage-card") || is_in("button, input") && !is_in(".stage-canvas, .stakes, .dock")
+    is_in(".stage-card, .card-controls")
+        || event.type_() == "click" && is_in("[data-act]")
+        || is_in("button, input") && !is_in(".stage-canvas, .stakes, .dock")
 }

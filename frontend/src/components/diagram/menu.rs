@@ -46,13 +46,25 @@ fn Menu(selection: Selection, children: Children) -> impl IntoView {
         let target = event.target().and_then(|element| element.dyn_into::<web_sys::Element>().ok());
         // Ignore a press on the opening control, whose click handler toggles the menu.
         let is_inside = |element: &web_sys::Element| {
-            element.closest(".stage-menu, .stage-card[aria-expanded=true]").ok().flatten().is_some()
+            element
+                .closest(".stage-menu, .control, .stage-card[aria-expanded=true]")
+                .ok()
+                .flatten()
+                .is_some()
         };
         if !target.as_ref().is_some_and(is_inside) {
             selection.clear();
         }
     });
-    on_cleanup(move || outside_listener.remove());
+    // The focus may be on one of the card's own buttons.
+    let key_listener = window_event_listener(leptos::ev::keydown, move |event| {
+        if event.key() == "Escape" {
+            selection.clear();
+        }
+    });
+    on_cleanup(move || {
+        [outside_listener, key_listener].into_iter().for_each(WindowListenerHandle::remove)
+    });
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
             event.stop_propagation();

@@ -1,4 +1,4 @@
-//! The fault controls for one Durable Object: crashes, network, clock, alarm and rules.
+//! The fault controls for one Durable Object: network, clock, alarm and rules.
 
 use frontend_core::kinds;
 use frontend_core::kinds::scenario::Scenario;
@@ -10,27 +10,6 @@ use protocol::object::{has_alarm, rules};
 use protocol::rules::Preset;
 
 use super::{action_control, button, group, sends_messages, toggle_button};
-
-/// Crash points as (script syntax, label) pairs. A coordinator has extra points for 2PC.
-fn crash_points(kind: Option<ObjectKind>) -> Vec<(&'static str, &'static str)> {
-    let mut points = vec![
-        ("now", "immediately"),
-        ("before_persist", "before persisting"),
-        ("after_persist", "after persisting, before sending"),
-        ("after_send", "after sending"),
-    ];
-    if kind == Some(ObjectKind::Transaction) {
-        points.extend([
-            ("after_preparing", "after logging PREPARING"),
-            ("after_nth_vote n=1", "after the first vote"),
-            ("before_decision", "after all votes, before deciding"),
-            ("after_decision", "after logging the decision"),
-            ("after_nth_ack n=1", "after the first ACK"),
-            ("before_done", "after all ACKs, before DONE"),
-        ]);
-    }
-    points
-}
 
 fn uses_preset(object: &Object, preset: Preset) -> bool {
     rules(object.kind, preset).iter().all(|(name, value)| object.host.rule(name) == Some(value))
@@ -45,8 +24,6 @@ pub(super) fn object_row(
 ) -> AnyView {
     let name = node.name().to_owned();
     let kind = node.object_kind();
-    let point = RwSignal::new("now".to_owned());
-    let stays_down = RwSignal::new(false);
     let target = node.clone();
     let condition = Memo::new(move |_| {
         snapshot
@@ -63,13 +40,6 @@ pub(super) fn object_row(
             })
             .unwrap_or_default()
     });
-    let crash = {
-        let name = name.clone();
-        move |_| {
-            let down = if stays_down.get_untracked() { " and stay down" } else { "" };
-            on_command.run(format!("crash {name} at {}{down}", point.get_untracked()));
-        }
-    };
     let for_object = |text: &str| text.replace('@', &name);
     let clock = vec![
         button(on_command, "Set 10 s slow", for_object("clock @ -10s")),
@@ -172,7 +142,6 @@ pub(super) fn object_row(
         Some(title) => format!("{title} · {name}"),
         None => wording::title(&target),
     };
-    let restart = for_object("restart @");
     let state = move || {
         let (down, will_crash, has_faults, alarm, offset_ms) = condition.get();
         let mut flags = Vec::new();
@@ -200,32 +169,6 @@ pub(super) fn object_row(
                 <span class="who">{heading.clone()}</span>
                 <span class="tray-state">{state}</span>
             </legend>
-            <div class="tray-group" role="group" aria-label="crash">
-                <span>"crash"</span>
-                <div>
-                    <select
-                        aria-label=format!("Crash point for {heading}")
-                        on:change=move |event| point.set(event_target_value(&event))
-                    >
-                        {crash_points(kind)
-                            .into_iter()
-                            .map(|(point, label)| view! { <option value=point>{label}</option> })
-                            .collect_view()}
-                    </select>
-                    <label class="tick">
-                        <input
-                            type="checkbox"
-                            prop:checked=move || stays_down.get()
-                            on:change=move |event| stays_down.set(event_target_checked(&event))
-                        />
-                        "stay down"
-                    </label>
-                    <button class="chip strong" type="button" on:click=crash>
-                        {move || if point.get() == "now" { "Crash now" } else { "Schedule crash" }}
-                    </button>
-                    {button(on_command, "Restart", restart)}
-                </div>
-            </div>
             {groups}
         </fieldset>
     }

@@ -42,7 +42,7 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
     let undo = Callback::new(move |()| session.undo_start_over());
     let is_autoplaying = Memo::new(move |_| session.is_autoplaying());
     let play_item = move || match is_autoplaying.get() {
-        true => menu_item("pause", "Pause", "Space", play),
+        true => menu_item("pause", "Stop", "Space", play),
         false => menu_item("play", "Play all steps", "Space", play),
     };
     let can_undo = Memo::new(move |_| session.step.get() == 0 && session.has_previous_record());

@@ -1,26 +1,24 @@
-//! "Break it": the goal, the board and the result of a win.
+//! "Break it": the goal, the Hint button, and what follows a win.
 
 use std::cmp::Ordering;
 
+use frontend_core::playback::Tone;
 use leptos::prelude::*;
 
-use super::board::board;
-use super::coach::coach;
-use super::game::Game;
+use super::game::{Game, Hint};
 use super::lab::LiveRun;
-use super::place::Screen;
 use super::share;
-use super::widgets::{action, count_moves, replay_button, reveal};
+use super::widgets::{action, count_moves, reveal};
 use crate::browser::focus::{focus, focus_in_place};
-use crate::browser::scroll::after_paint;
+use crate::browser::scroll::{self, after_paint};
 use crate::components::access::access_code_button;
 use crate::components::inline_code::with_code;
-use crate::room::context::Role;
+use crate::components::stage::Stage;
+use crate::components::stage::report::{REPORT_ID, report};
 
-const RESULT_ID: &str = "challenge-result";
 const LIVE_ID: &str = "challenge-live";
 
-/// The text above the board. `frontend/site/templates/challenges` has the same markup.
+/// The text above the code. `frontend/site/templates/challenges` has the same markup.
 pub(super) fn introduction(game: Game) -> AnyView {
     let challenge = game.challenge.get_value();
     view! {
@@ -31,31 +29,46 @@ pub(super) fn introduction(game: Game) -> AnyView {
     .into_any()
 }
 
-pub(super) fn body(game: Game) -> AnyView {
+pub(super) fn body(game: Game, stage: Stage) -> AnyView {
     let is_won = Memo::new(move |_| game.view.read().is_won);
+    Effect::watch(move || is_won.get(), |is_won, _, _| is_won.then(|| reveal(REPORT_ID)), false);
+    // A hint or a miss.
+    let warning =
+        Memo::new(move |_| Some(stage.report.get()).filter(|it| it.tone == Tone::Warning));
     Effect::watch(
-        move || is_won.get(),
-        |is_won, _, _| {
-            if *is_won {
-                after_paint(|| reveal(RESULT_ID));
-            }
-        },
+        move || warning.get(),
+        |shown, _, _| shown.is_some().then(|| scroll::reveal(REPORT_ID)),
         false,
     );
+    let after_win = view! {
+        <Show when=move || is_won.get()>
+            <div id=LIVE_ID class="challenge-live" role="status" tabindex="-1" data-testid="live-run">{move || live_run(game)}</div>
+            <div class="choices">{game.role.is_none().then(|| share::button("button"))}</div>
+        </Show>
+    };
+    report(stage, after_win.into_any())
+}
+
+/// Asks a question first, and then gives the next move.
+pub(super) fn hint_button(game: Game) -> AnyView {
+    let is_first = move || game.hint.get() == Hint::Hidden;
+    let is_won = move || game.view.read().is_won;
+    let ask = move |_| {
+        if !untrack(is_won) {
+            game.hint.set(if untrack(is_first) { Hint::First } else { Hint::NextMove });
+        }
+    };
     view! {
-        {move || is_won.get().then(|| untrack(|| result(game)))}
-        {board(game, coach(game))}
+        <button class="button" type="button" aria-disabled=move || is_won().to_string() on:click=ask>
+            {move || if is_first() { "Hint" } else { "Show next move" }}
+        </button>
     }
     .into_any()
 }
 
-fn is_own(game: Game) -> bool {
-    game.record.is_own(&game.place.read().attack)
-}
-
 /// Says what a shared link has brought: moves, or a score to beat.
 fn link_note(game: Game) -> Option<String> {
-    if !is_own(game) {
+    if !game.record.is_own(&game.place.read().attack) {
         return Some("These moves came from a link. Start over to earn your own score.".to_owned());
     }
     let beat = game.place.read().beat?;
@@ -71,45 +84,6 @@ fn link_note(game: Game) -> Option<String> {
             format!("This link claims a win in {score}, but no attack is that short.")
         }
     })
-}
-
-fn result(game: Game) -> AnyView {
-    let n_moves = move || game.view.read().moves.len();
-    let title = move || {
-        let subject = match game.role {
-            Some(Role::Presenter) => "This attack",
-            _ if is_own(game) => "You",
-            _ => "This replay",
-        };
-        format!("{subject} broke it in {}", count_moves(n_moves()))
-    };
-    let score = move || match game.fewest_moves() {
-        Some(fewest) if fewest < n_moves() => format!("It can be done in {fewest}."),
-        Some(_) => "No shorter attack exists.".to_owned(),
-        None => String::new(),
-    };
-    let onward = match game.role {
-        None => action("Now fix it", "button primary", move || game.show(Screen::Fixes)),
-        Some(Role::Presenter) => ().into_any(),
-        Some(_) => view! { <p><b>"Next, the room votes on the fix."</b></p> }.into_any(),
-    };
-    let html = game.challenge.with_value(|challenge| challenge.explanation_html.clone());
-    view! {
-        <section id=RESULT_ID class="challenge-result" data-kind="good" aria-label="Result" tabindex="-1">
-            <h2>{title}</h2>
-            <p class="soft">{score}</p>
-            <div class="text" inner_html=html></div>
-            <div id=LIVE_ID class="challenge-live" role="status" tabindex="-1" data-testid="live-run">
-                {move || live_run(game)}
-            </div>
-            <div class="challenge-actions">
-                {onward}
-                {replay_button(game)}
-                {game.role.is_none().then(|| share::button("button"))}
-            </div>
-        </section>
-    }
-    .into_any()
 }
 
 /// Says where the win ran, and why if that was not on Durable Objects.

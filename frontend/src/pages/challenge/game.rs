@@ -10,6 +10,7 @@ use super::checker::Checker;
 use super::lab::Lab;
 use super::place::{Place, Screen};
 use super::record::Record;
+use crate::browser::scroll;
 use crate::room::context::Role;
 
 /// How much help the learner has asked for.
@@ -22,6 +23,19 @@ pub(super) enum Hint {
     Question,
     /// The next move, or the dead end.
     NextMove,
+}
+
+/// What a control on the stage does.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Press {
+    /// Plays the move with this ID.
+    Move(String),
+    /// Keeps only this many moves.
+    Rewind(usize),
+    Show(Screen),
+    /// Lets the learner attack the fix with this ID.
+    Retry(String),
+    Replay,
 }
 
 /// An attack on code that has the right fix.
@@ -190,6 +204,22 @@ impl Game {
 
     pub(crate) fn has_checker_failed(self) -> bool {
         self.checker.failure.read().is_some()
+    }
+
+    /// The ID of the next move of a shortest win, if the learner has asked for it.
+    pub(super) fn hinted_move(self) -> Option<String> {
+        self.advice().filter(|_| self.hint.get() == Hint::NextMove)?.win?.into_iter().next()
+    }
+
+    pub(super) fn press(self, press: Press) {
+        match press {
+            Press::Move(id) => self.play(&id),
+            Press::Rewind(n_moves) => self.rewind(n_moves),
+            Press::Replay => self.lab.play_from(0),
+            Press::Show(screen) => return self.show(screen),
+            Press::Retry(fix) => return self.retry(&fix),
+        }
+        scroll::reveal("stage");
     }
 
     pub(crate) fn play(self, id: &str) {

@@ -1,5 +1,5 @@
-//! A challenge's layout: text and moves on the left, the diagram on the right, and a bar below. On
-//! a phone, the diagram is above the moves.
+//! A challenge's layout: the text, the code, the result and the bar on the left, and the stage on the
+//! right. A phone has one column.
 
 use frontend_core::wording::plain;
 use leptos::prelude::*;
@@ -7,14 +7,14 @@ use search::challenge::SLUGS;
 
 use super::game::Game;
 use super::place::Screen;
-use super::staging::stage;
 use super::widgets::{action, count_moves, reveal};
-use super::{attack, coach, fixes, path};
+use super::{attack, fixes, path, scene, staging};
 use crate::browser::focus::focus_in_place;
-use crate::browser::scroll::after_paint;
 use crate::browser::tab_title::set_title;
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
+use crate::components::stage::report::report;
+use crate::components::stage::{Stage, code};
 use crate::components::stake::{Stake, Why};
 use crate::components::toolbar::Toolbar;
 use crate::inspector::dock::Dock;
@@ -42,11 +42,10 @@ pub(crate) struct Slots {
 pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
     let Slots { toolbar, notices, controls, ballot, status, is_presenting } = slots;
     let challenge = game.challenge.get_value();
-    let topic = challenge.summary.topic.label();
     let (number, title) = (challenge.number, challenge.summary.title);
     set_title(&title);
     // A new screen removes the focused button.
-    Effect::watch(move || game.screen.track(), |(), _, _| after_paint(|| reveal(TITLE_ID)), false);
+    Effect::watch(move || game.screen.track(), |(), _, _| reveal(TITLE_ID), false);
     let on_path = path::next_lesson_url(&challenge.summary.slug).filter(|_| game.role.is_none());
     let place = match on_path {
         Some(_) => "One-hour path: a challenge".to_owned(),
@@ -63,13 +62,22 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
         Screen::Attack => attack::introduction(game),
         screen => fixes::introduction(game, &screen),
     };
+    let is_projected =
+        Signal::derive(move || is_presenting.get() && game.role == Some(Role::Presenter));
+    let stage = scene::stage(game, is_projected);
+    let code = move || {
+        game.screen.read().is_playable().then(|| match is_projected.get() {
+            true => code::all(stage.listings.get()),
+            false => code::code(stage.listings, stage),
+        })
+    };
     let body = move || {
         let screen = game.screen.get();
         untrack(|| match screen {
-            Screen::Attack => attack::body(game),
+            Screen::Attack => attack::body(game, stage),
             Screen::Fixes => ballot.map_or_else(|| fixes::list(game), |ballot| ballot.run(())),
-            Screen::Verdict(fix) => fixes::verdict(game, &fix),
-            Screen::Retry(_) => fixes::retry(game),
+            Screen::Verdict(fix) => fixes::verdict(game, stage, &fix),
+            Screen::Retry(_) => report(stage, fixes::onward(game)),
         })
     };
     let parent = game.role.is_none().then(|| {
@@ -88,16 +96,16 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
                 {toolbar}
                 {skip}
             </Toolbar>
-            <main id="main" class="challenge" data-topic=topic tabindex="-1">
+            <main id="main" class="challenge" tabindex="-1">
                 <div class="challenge-panel">
                     <div class="challenge-intro">
                         <p class="eyebrow">{eyebrow}</p>
                         <h1 id=TITLE_ID class="serif" tabindex="-1">{title}</h1>
                         {introduction}
                     </div>
-                    <div class="challenge-body">{body}</div>
+                    <div class="challenge-body">{code} {body}</div>
                 </div>
-                {figure(game)}
+                {figure(game, stage)}
             </main>
             <div class="lesson-notices">{notices} {problems(game)}</div>
             <footer class="challenge-bar" aria-label="Challenge controls">
@@ -110,11 +118,16 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
     .into_any()
 }
 
-fn figure(game: Game) -> AnyView {
+fn figure(game: Game, stage: Stage) -> AnyView {
     let (lab_view, pane) = (game.lab.view, game.lab.pane);
     let snapshot = lab_view.snapshot();
     let staged = Memo::new(move |_| {
-        stage(&lab_view.playback.read(), snapshot.get(), &game.view.read(), game.lab.current_step())
+        staging::stage(
+            &lab_view.playback.read(),
+            snapshot.get(),
+            &game.view.read(),
+            game.lab.current_step(),
+        )
     });
     let why = Why::new(Callback::new(move |n| game.lab.seek(n)), pane);
     let is_projected = game.role == Some(Role::Presenter);
@@ -141,8 +154,8 @@ fn figure(game: Game) -> AnyView {
         None => Some(String::new()),
     });
     view! {
-        <section id="stage" class="challenge-figure" aria-label="Diagram">
-            <Diagram playback=lab_view.playback snapshot=staged opens_requests=true caption>
+        <section id="stage" class="figure" aria-label="Diagram">
+            <Diagram playback=lab_view.playback snapshot=staged stage lab_view caption>
                 <Stake playback=lab_view.playback snapshot=staged why />
             </Diagram>
             <p class="sr-only" aria-live="polite">{move || caption.get().map(|text| plain(&text))}</p>
@@ -185,7 +198,7 @@ fn learner_controls(game: Game) -> AnyView {
         screen => view! {
             <button class="button" type="button" aria-disabled=is_at_start on:click=move |_| game.undo()>"Undo"</button>
             <button class="button" type="button" aria-disabled=is_at_start on:click=move |_| game.rewind(0)>"Start over"</button>
-            {(screen == Screen::Attack).then(|| coach::hint_button(game))}
+            {(screen == Screen::Attack).then(|| attack::hint_button(game))}
         }
         .into_any(),
     })

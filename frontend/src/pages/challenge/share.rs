@@ -42,7 +42,7 @@ fn link(label: String, button: &str, place: &Place) -> AnyView {
     });
     view! {
         <label>{label} <input type="text" readonly value=value /></label>
-        <p class="challenge-actions">{copy} <span role="status">{move || status.get()}</span></p>
+        <p class="choices">{copy} <span role="status">{move || status.get()}</span></p>
     }
     .into_any()
 }

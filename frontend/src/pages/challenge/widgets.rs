@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::game::Game;
 use crate::browser::focus::focus_in_place;
-use crate::browser::scroll::by_id;
+use crate::browser::scroll;
 use crate::room::widgets::count;
 
 pub(super) fn action(label: &str, class: &'static str, on_click: impl Fn() + 'static) -> AnyView {
@@ -13,26 +12,10 @@ pub(super) fn action(label: &str, class: &'static str, on_click: impl Fn() + 'st
         .into_any()
 }
 
-pub(super) fn replay_button(game: Game) -> AnyView {
-    action("Replay", "button", move || {
-        scroll_to("stage");
-        game.lab.play_from(0);
-    })
-}
-
 /// Focuses an element, and scrolls to it within its `scroll-margin`.
-pub(super) fn reveal(id: &str) {
-    focus_in_place(id);
-    scroll_to(id);
-}
-
-/// Scrolls as little as is needed to show an element.
-pub(super) fn scroll_to(id: &str) {
-    if let Some(element) = by_id(id) {
-        let options = web_sys::ScrollIntoViewOptions::new();
-        options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-        element.scroll_into_view_with_scroll_into_view_options(&options);
-    }
+pub(super) fn reveal(id: &'static str) {
+    scroll::after_paint(|| focus_in_place(id));
+    scroll::reveal(id);
 }
 
 pub(super) fn count_moves(n: usize) -> String {

@@ -2,13 +2,15 @@
 
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
+use frontend_core::stage::Listing;
 use leptos::prelude::*;
 use lessons::focus::{Attempts, Focus};
 
-use super::code::code;
+use super::code::Code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::components::diagram::Diagram;
 use crate::components::picture;
+use crate::figure::listings::listings;
 use crate::session::Session;
 use crate::session::staging::{Staged, staged};
 
@@ -22,14 +24,17 @@ pub(super) fn variant(focus: &Focus, question: &str, option: usize) -> Option<St
 }
 
 pub(super) fn repair(focus: Focus, variant: &str) -> Option<AnyView> {
-    Some(Run::start(focus, variant, REPAIR_PACE)?.view(None))
+    let (code, run) = (use_context::<Code>()?, Run::start(focus, variant, REPAIR_PACE)?);
+    let listings = run.listings;
+    Effect::new(move |_| code.repair.set(listings.get()));
+    Some(run.view(None))
 }
 
 pub(super) struct Run {
     pub(super) session: Session,
     pub(super) is_playing: Memo<bool>,
+    pub(super) listings: Memo<Vec<Listing>>,
     staged: Staged,
-    focus: Focus,
 }
 
 impl Run {
@@ -51,12 +56,12 @@ impl Run {
         let is_playing = Memo::new(move |_| {
             staged.caption.read().is_none() && session.lab_error.read().is_none()
         });
-        Some(Self { session, is_playing, staged, focus })
+        Some(Self { session, is_playing, listings: listings(session, focus), staged })
     }
 
-    /// The diagram and the code. A what-if has a `question`, which Present mode shows above them.
+    /// A what-if has a `question`, which Present mode shows above the diagram.
     pub(super) fn view(self, question: Option<String>) -> AnyView {
-        let Self { session, is_playing, staged: Staged { snapshot, caption, .. }, focus } = self;
+        let Self { session, is_playing, staged: Staged { snapshot, caption, .. }, .. } = self;
         let subject = if question.is_some() { "what-if" } else { "repair" };
         let caption = Signal::derive(move || match session.lab_error.get() {
             Some(_) => Some(SIMULATOR_FAILED.to_owned()),
@@ -67,7 +72,6 @@ impl Run {
                 <Diagram playback=session.playback snapshot caption picture=picture::plain() />
                 {question.map(|question| view! { <h2 class="presented serif">{question}</h2> })}
             </section>
-            {code(session, focus)}
         }
         .into_any()
     }

@@ -2,6 +2,7 @@
 
 use frontend_core::layout::picture::Drawing;
 use frontend_core::map::crashes;
+use frontend_core::stage::{Act, Control, Scene};
 use leptos::html::Figure;
 use leptos::prelude::*;
 use lessons::focus::Focus;
@@ -11,7 +12,8 @@ use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::observe::size_of;
-use crate::components::picture::picture;
+use crate::components::picture::{controls, picture};
+use crate::components::stage::Stage;
 
 pub(super) fn figure(script: TimedScript, focus: Focus) -> AnyView {
     view! {
@@ -33,7 +35,7 @@ fn content(script: &TimedScript, focus: &Focus) -> AnyView {
     let n_frozen = Memo::new(move |_| outages.iter().filter(|is_total| is_total.get()).count());
     let is_reached = move || n_frozen.get() == n_designs;
     let status = move || match (crashed.read().len(), n_frozen.get()) {
-        (0, _) => "Select any box to crash its node. Select it again to undo that.".to_owned(),
+        (0, _) => "Crash any node. It goes down in both designs.".to_owned(),
         (n, _) if is_reached() => format!(
             "✓ It took you {n} crashes to stop the separate nodes. The shared node needs only one."
         ),
@@ -60,26 +62,24 @@ fn side(
         let Ok(log) = &*run.read() else { return Drawing::default() };
         Drawing::new(&Picture::Map(map.get_value()), log, &log.snapshot_at(log.len()), size.get())
     });
-    let button = |(index, node): (usize, NodeId)| {
-        let node = StoredValue::new(node);
-        let is_chosen = move || crashed.read().contains(&node.read_value());
-        let toggle = move |_| match untrack(is_chosen) {
-            true => crashed.write().retain(|it| *it != *node.read_value()),
-            false => crashed.write().push(node.get_value()),
-        };
-        let target = move || drawing.read().boxes.get(index).cloned();
-        view! {
-            <button
-                class="stage-card"
-                type="button"
-                style=move || target().map(|it| it.area.style())
-                aria-label=move || target().map(|it| format!("Crash {}", it.name))
-                aria-pressed=move || is_chosen().to_string()
-                on:click=toggle
-            ></button>
-        }
+    let scene = move || {
+        Scene::of_controls(
+            map.read_value()
+                .places
+                .iter()
+                .map(|place| {
+                    let act = Act::toggling(false, crashed.read().contains(&place.node));
+                    Control::on_card(act, place.node.name(), &place.title, place.node.clone())
+                })
+                .collect(),
+        )
     };
-    let nodes = map.get_value().places.into_iter().map(|place| place.node);
+    let toggle = move |node: NodeId| {
+        crashed.update(|all| match all.contains(&node) {
+            true => all.retain(|it| *it != node),
+            false => all.push(node),
+        })
+    };
     let name = title.clone();
     let is_total = Memo::new(move |_| {
         run.read().as_ref().is_ok_and(|log| crashes::is_total_outage(&map.read_value(), log))
@@ -91,7 +91,7 @@ fn side(
                 {move || run.read().as_ref().err().map(|error| view! { <p role="alert">{format!("The simulation failed: {error}")}</p> })}
                 <div class="stage-canvas">
                     {picture(drawing, size.into())}
-                    {nodes.enumerate().map(button).collect_view()}
+                    {controls(drawing, Stage::new(scene, toggle))}
                 </div>
             </div>
             <p class="sr-only" role="status">{move || format!("{name}: {}", drawing.read().tally)}</p>

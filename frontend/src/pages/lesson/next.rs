@@ -10,7 +10,6 @@ use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
-use super::phone;
 use crate::browser::focus::{focus, focus_in_place, is_lost};
 use crate::browser::scroll;
 use crate::components::playback_bar::NEXT_BUTTON;
@@ -70,19 +69,6 @@ pub(super) fn press_key(session: Session, narrow: RwSignal<bool>) {
     }
 }
 
-/// Handles the introduction's Start button. The button then disappears, so keyboard users get
-/// focus on the next control.
-pub(super) fn press_start(session: Session, has_pointer: bool) {
-    session.next();
-    if has_pointer {
-        return;
-    }
-    match untrack(|| session.next_press()) {
-        Press::Ask => scroll::after_paint(|| focus(QUESTION)),
-        _ => focus(NEXT_BUTTON),
-    }
-}
-
 /// Answers the open question.
 pub(super) fn answer(session: Session, narrow: RwSignal<bool>, option: usize) {
     // Move focus before the focused button is removed.
@@ -93,7 +79,7 @@ pub(super) fn answer(session: Session, narrow: RwSignal<bool>, option: usize) {
         let open = script.steps_of(&variant).nth(session.step.get().saturating_sub(1));
         open.is_some_and(|step| !step.lines.is_empty())
     });
-    if narrow.get_untracked() && runs_commands && !phone::is_pinned() {
+    if narrow.get_untracked() && runs_commands {
         // Show the diagram, where the step now plays. The graded answer is below it.
         scroll::after_paint(|| scroll::page_to("stage"));
     }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::goal::Goal;
 use lessons::lesson::{Lesson, Prediction, VariantProse};
 use wasm_bindgen::JsCast as _;
 
@@ -14,7 +13,8 @@ use crate::chunks::lazy_view;
 use crate::components::prediction::{Grading, PredictionCard, Repairs};
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
-use crate::pages::lesson::{attempt, next, paper, phone};
+use crate::pages::lesson::code::Code;
+use crate::pages::lesson::{attempt, next, paper};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
@@ -26,7 +26,7 @@ mod next_lesson;
 mod offers;
 
 use debrief::debrief;
-use grading::{grading, has_run};
+use grading::grading;
 use introduction::introduction;
 
 /// The lesson's text column.
@@ -113,7 +113,7 @@ fn step_page(
     // end of the step past the cursor, so the grading is kept unless the learner steps back.
     let graded_at = Memo::new(move |previous: Option<&Option<(usize, Grading)>>| {
         let cursor = session.cursor.get();
-        let retained = || previous?.filter(|(from, _)| cursor >= *from && has_run(session, step));
+        let retained = || previous?.filter(|(from, _)| cursor >= *from && session.has_run(step));
         grading(session, step, is_attendee).map(|outcome| (cursor, outcome)).or_else(retained)
     });
     let outcome = Memo::new(move |_| graded_at.get().map(|(_, outcome)| outcome));
@@ -144,21 +144,23 @@ fn step_page(
         let name = if part == Part::One { " · Part 1: " } else { " · Part 2: " };
         view! { {name} {paper::variant_title(lesson, variant)} }
     });
-    let goal = untrack(|| session.goal(step)).map(|goal| {
-        lazy_view!(steps, |session: Session, step: usize, goal: Goal, narrow: RwSignal<bool>| {
-            goal::card(session, step, goal, narrow)
+    let code = expect_context::<Code>();
+    let goal = untrack(|| session.goal(step)).map(|_| {
+        lazy_view!(steps, |session: Session, code: Code, narrow: RwSignal<bool>| {
+            goal::card(session, code.stage, narrow)
         })
     });
     let own = prose.in_variant(variant).unwrap_or_default();
     let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), &prose.html, own].concat();
     view! {
-        <div>
+        <div class="step-text">
             <p class="eyebrow"><span>{format!("Step {number} of {n_total}")}</span> {part}</p>
             <h1 class="serif">{prose.title.clone()}</h1>
             <div class="text" inner_html=html></div>
             // The path's text quotes no TTL.
             {(!lesson.entry.in_an_hour).then(|| view! { <TtlNotice session step /> })}
         </div>
+        {code.in_text()}
         {question}
         {goal}
     }
@@ -207,15 +209,15 @@ fn question_card(
 fn show_verdict(card: &web_sys::Element, is_narrow: bool) {
     let find = |selector| card.query_selector(selector).ok().flatten();
     match find(".option.shown").or_else(|| find("legend")) {
-        Some(verdict) if phone::is_pinned() => scroll::align_top(&verdict),
-        // A review's marked code is just above its verdict.
-        _ if is_narrow
-            && let Ok(Some(code)) = document().query_selector("[data-review] .text > pre") =>
-        {
-            code.scroll_into_view();
-        }
         // The card is below the diagram, of which as much as fits stays in view.
         Some(verdict) if is_narrow => scroll::align_bottom(&verdict),
-        _ => scroll::align_bottom(card),
+        // As much as fits of a wrong repair's code stays in view.
+        _ => scroll::align_bottom(find(".option.shown").as_ref().unwrap_or(card)),
+    }
+    // A review's marked code is just above its verdict, and matters more than the verdict's end.
+    if let Ok(Some(code)) = document().query_selector("[data-review] .text > pre")
+        && (is_narrow || !scroll::is_visible(&code))
+    {
+        code.scroll_into_view();
     }
 }

@@ -1,5 +1,6 @@
 //! Two runs side by side that look the same to Alice, and the buttons with which she guesses.
 
+use frontend_core::stage::{Control, Place, Scene};
 use frontend_core::two_runs::{GUESSER, Run, runs};
 use leptos::prelude::*;
 use protocol::transaction::Decision;
@@ -7,6 +8,8 @@ use protocol::transaction::Decision;
 use crate::browser::scroll::{after_paint, align_bottom, by_id};
 use crate::chunks::lazy_view;
 use crate::components::diagram::{Diagram, Rows};
+use crate::components::stage::Stage;
+use crate::components::stage::report::choices;
 
 pub(super) fn figure() -> AnyView {
     view! {
@@ -27,13 +30,17 @@ fn content() -> AnyView {
         // On a phone, the guess lands below the text's screen.
         after_paint(|| by_id("stage").iter().for_each(align_bottom));
     };
-    let button = |decision, label| {
-        let is_pressed = move || (guess() == Some(decision)).to_string();
-        view! {
-            <button class="button" type="button" aria-pressed=is_pressed on:click=move |_| make_guess(decision)>
-                {label}
-            </button>
-        }
+    let scene = move || {
+        let control = |(decision, label)| {
+            Control::new(label, decision)
+                .primary_if(!guesses.read().contains(&decision))
+                .enabled_if(guess() != Some(decision))
+        };
+        Scene::of_controls(
+            [(Decision::Abort, "Alice aborts"), (Decision::Commit, "Alice commits")]
+                .map(control)
+                .into(),
+        )
     };
     let conclusion = move || match guesses.read().as_slice() {
         [] => "Alice is tired of waiting. What should she do?",
@@ -55,9 +62,8 @@ fn content() -> AnyView {
                 {move || shown.read().iter().map(result).collect_view()}
                 <p class="serif">{conclusion}</p>
             </div>
-            <div class="moves" role="group" aria-label="Alice's guess">
-                {button(Decision::Abort, "Alice aborts")}
-                {button(Decision::Commit, "Alice commits")}
+            <div class="choices" role="group" aria-label="Alice's guess">
+                {choices(Stage::new(scene, make_guess), Place::Text)}
             </div>
         </div>
     }

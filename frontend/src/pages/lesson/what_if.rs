@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::talk::WhatIf;
 
-use super::attempt;
+use super::{attempt, code};
 use crate::room::context::{InRoom, Role};
 
 /// An audience needs more time than a learner who has chosen a repair.
@@ -26,9 +26,11 @@ pub(in crate::pages) fn screen(
     Effect::new(move |_| room.is_replaying.set(is_playing.get()));
     let n_skips = Memo::new(move |_| room.connection.presentation.read().projection.n_skips);
     Effect::watch(move || n_skips.get(), move |_, _, _| session.skip(), false);
+    let code = code::column(run.listings);
     let view = view! {
         <section class="prose" aria-label="What if"><div><h1 class="serif">{question.clone()}</h1></div></section>
         {run.view(Some(question))}
+        {code}
     };
     Some(view.into_any())
 }

@@ -1,11 +1,12 @@
 //! The learner's function before and after the path, from the lessons' own listings.
 
+use frontend_core::stage::{self, Change, Line};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::listing::{Listing, ListingLine};
 
-use crate::components::code_card::code_card;
+use crate::components::stage::code;
 
 struct Version {
     lesson: &'static str,
@@ -47,11 +48,11 @@ pub(super) fn before_and_after(path: &[(Lesson, Focus)]) -> Option<AnyView> {
     // `is_fix` covers only one lesson's repair.
     let line = |line: &ListingLine| {
         let is_new = original.lines.iter().all(|old| old.html != line.html);
-        view! { <li class:fix=is_new><span class="code" inner_html=line.html.clone()></span></li> }
+        Line { html: line.html.clone(), change: is_new.then_some(Change::Added), ..Line::default() }
     };
     let figure = |version: &Version| {
-        let lines = version.find(path)?.lines.iter().map(line).collect_view().into_any();
-        let card = code_card(version.title.to_owned(), None, ().into_any(), lines);
+        let lines = version.find(path)?.lines.iter().map(line).collect();
+        let card = code::still(stage::Listing::new(version.title, lines));
         Some(view! { <figure>{card} <figcaption>{version.caption}</figcaption></figure> })
     };
     let figures = [BEFORE].iter().chain(&AFTER).map(figure).collect_view();

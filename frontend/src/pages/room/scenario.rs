@@ -15,7 +15,7 @@ use crate::components::playback_bar::{PlaybackBar, handle_playback_key};
 use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::components::ttl_notice::TtlNotice;
-use crate::figure::{Details, Figure, initial_pane};
+use crate::figure::{Details, Figure, SessionStage, initial_pane};
 use crate::room::attendee_bar::AttendeeBar;
 use crate::room::context::{InRoom, Role};
 use crate::room::menu::RoomMenu;
@@ -102,7 +102,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <TtlNotice session step=session.step />
                     </div>
                 </section>
-                <Figure session newest pane />
+                <Figure session stage=SessionStage::new(session, newest, tray.into()) pane />
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">

@@ -11,7 +11,7 @@ use lessons::listing::Listing;
 use lessons::script::TimedScript;
 use lessons::talk::{Notes, WhatIf};
 
-use crate::components::code_card::code_card;
+use crate::components::stage::code;
 use crate::room::question::Question;
 use crate::room::widgets::prose;
 
@@ -96,11 +96,8 @@ impl Screen {
     }
 }
 
-pub(super) fn listing(Listing { title, lines, .. }: &Listing) -> AnyView {
-    let lines = lines.iter().map(|line| {
-        view! { <li class:fix=line.is_fix><span class="code" inner_html=line.html.clone()></span></li> }
-    });
-    code_card(title.clone(), None, ().into_any(), lines.collect_view().into_any())
+pub(super) fn listing(listing: &Listing) -> AnyView {
+    code::still(listing.into())
 }
 
 /// A scenario's introduction and steps.

@@ -89,7 +89,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             </p>
         </Show>
         <div class="actions editor-actions">
-            <button class="button primary" type="button" data-testid="play-script" on:click=move |_| play(false)>
+            <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
                 "Step through"
             </button>
             <button class="button" type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>

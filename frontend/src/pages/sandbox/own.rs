@@ -10,7 +10,7 @@ use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
 use super::SandboxState;
-use super::advice::{self, Report};
+use super::advice::{self, Ending};
 use super::state::Version;
 use crate::browser::scroll;
 use crate::components::fault_list::fault_list;
@@ -48,12 +48,12 @@ fn replays(sandbox: SandboxState) -> AnyView {
     });
     let report = Memo::new(move |_| {
         if !is_at_rest.get() || !is_at_end.get() {
-            return Report { before: None, outcome: None, advice: None };
+            return Ending { before: None, outcome: None, advice: None };
         }
         let before = sandbox.version.read().before.clone();
         let outcome = Some(rules::outcome(&session.playback.read()))
             .filter(|it| before.is_some() || it.tone != Tone::Protection);
-        Report { before, outcome, advice: found.get() }
+        Ending { before, outcome, advice: found.get() }
     });
     let replay =
         move |Replay { script, before }| sandbox.switch_to(Version::replay(script, before));

@@ -12,7 +12,7 @@ const BOTTOM_MARGIN: i32 = 8;
 /// Containers that a page may break inside even if they would fit on one.
 const BREAKABLE: &str = ".reading, .text, ul, ol";
 /// The controls after a lesson's text. Next activates them, so they need no page.
-const CONTROLS: &str = ".variants, [data-start], #way-on";
+const CONTROLS: &str = ".variants, #way-on";
 
 pub(super) fn layout(text: &Element, scroller: &Element) -> Layout {
     let mut ruler = Ruler {

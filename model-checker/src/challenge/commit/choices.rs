@@ -6,8 +6,8 @@ use protocol::transaction::coordinator::Phase;
 
 use super::moves::{APP, Kind, MessageId, Move, Route};
 use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS, actors};
-use crate::challenge::Choice;
 use crate::challenge::game::{Game as _, budget_note};
+use crate::challenge::{Choice, MoveKind};
 
 pub(super) fn offered(game: &CommitGame, state: &State) -> Vec<Move> {
     let mut moves: Vec<Move> = state.in_flight().map(Move::Deliver).collect();
@@ -99,6 +99,29 @@ pub(super) fn choice(game: &CommitGame, state: &State, offered: Move) -> Choice 
         note,
         line: actors::line_of(game, offered),
         slot: 0,
+        kind: move_kind(state, offered),
+    }
+}
+
+fn move_kind(state: &State, offered: Move) -> MoveKind {
+    match offered {
+        Move::Deliver(message) | Move::Fail(message) => {
+            let Route { txn, account, kind } = message.route;
+            let (txn, account) = (TRANSACTIONS[txn].to_owned(), ACCOUNTS[account].to_owned());
+            let (from, to) =
+                if kind.is_from_coordinator() { (txn, account) } else { (account, txn) };
+            let earlier = state.in_flight().take_while(|other| *other != message);
+            MoveKind::Message {
+                from,
+                to,
+                operation: kind.operation().to_owned(),
+                n_earlier: earlier.filter(|other| other.route == message.route).count(),
+                fails: matches!(offered, Move::Fail(_)),
+            }
+        }
+        Move::Crash => MoveKind::Crash(TRANSACTIONS[0].to_owned()),
+        Move::Restart => MoveKind::Restart(TRANSACTIONS[0].to_owned()),
+        Move::Retry | Move::VoteTimeout | Move::Timeout(_) => MoveKind::Other,
     }
 }
 

@@ -52,7 +52,7 @@ pub(super) fn check(entry: &Experiment, names: &Names, log: &[TraceEvent], start
     let both_vote = [("", "prepared"), ("", "prepared")];
     let crashed = (coordinator, "crashed");
     match title.split(' ').collect::<Vec<_>>()[..] {
-        ["Pause", .., client] => takeover(client, log, start),
+        ["Pause", .., client, "until", "it", "is", "replaced"] => takeover(client, log, start),
         ["Write", ..] => stale_request(description, log, "write_applied|write_refused"),
         ["Transfer", ..] => stale_request(description, log, "prepared|prepare_refused"),
         ["Lose", ..] => {

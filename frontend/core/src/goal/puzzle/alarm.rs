@@ -3,15 +3,15 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, fault};
+use super::{Rules, crash_coordinator};
 
 pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Where does the coordinator crash?",
+    prompt: "Your move. Select the gap in the code where the coordinator crashes.",
     setup: "",
     moves: &[
-        fault("Crash", "at the start").runs("crash tx-1 at before_persist"),
-        fault("Crash", "after the vote").runs("crash tx-1 at before_decision"),
-        fault("Crash", "after COMMIT").runs("crash tx-1 at after_nth_ack n=1"),
+        crash_coordinator(1, "at the start").runs("crash tx-1 at before_persist"),
+        crash_coordinator(3, "after the vote").runs("crash tx-1 at before_decision"),
+        crash_coordinator(6, "after COMMIT").runs("crash tx-1 at after_nth_ack n=1"),
     ],
     // The wait outlasts the alarm, if the coordinator has set one.
     then: |_| {

@@ -3,21 +3,21 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, fault};
+use super::{Button, Rules};
+use crate::stage::Act;
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Where is A's request when B takes over and writes?",
     setup: "A acquire job-lock ttl=30s",
     moves: &[
-        fault("Stall it", "before the check")
+        stall(1, "before the check")
             .runs("delay request from A 40s\nstart A write ledger price=95"),
-        fault("Stall it", "in the audit call").runs(
+        stall(6, "in the audit call").runs(
             "slow ledger write 1min times=1
              start A write ledger price=95
              wait until ledger.mark=2",
         ),
-        fault("Stall it", "after it returns")
-            .runs("delay reply to A 40s\nstart A write ledger price=95"),
+        stall(9, "after it returns").runs("delay reply to A 40s\nstart A write ledger price=95"),
     ],
     then: |_| {
         "wait until job-lock expires
@@ -28,6 +28,10 @@ pub(in crate::goal) const RULES: Rules = Rules {
     },
     judge,
 };
+
+const fn stall(before: usize, moment: &'static str) -> Button {
+    Button::Gap { act: Act::Stall, actor: "A's request", before, moment }
+}
 
 fn judge(events: &[TraceEvent]) -> Verdict {
     let verdict = events.iter().rev().find_map(|event| match event.kind {

@@ -3,9 +3,10 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules, action};
+use super::{Move, Rules, choice, on_card};
+use crate::stage::Act;
 
-const START_SALE: Move = action("Start sale", "B writes $15").computes(|_| set_price(15));
+const START_SALE: Move = choice("Start the sale at $15").computes(|_| set_price(15));
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. A is paused, with the ETag of a $30 file.",
@@ -13,9 +14,10 @@ pub(in crate::goal) const RULES: Rules = Rules {
         B acquire job-lock ttl=30s",
     moves: &[
         START_SALE,
-        action("End it", "B writes $35").computes(|_| set_price(35)).after(START_SALE),
-        action("End it", "B writes $30").computes(|_| set_price(30)).after(START_SALE),
-        action("Resume A", "it writes $15").runs("resume A\nA write prices ticket=15 if=read"),
+        choice("End it at $35").computes(|_| set_price(35)).after(START_SALE),
+        choice("End it at $30").computes(|_| set_price(30)).after(START_SALE),
+        on_card(Act::Resume, "A", "A", "writes $15")
+            .runs("resume A\nA write prices ticket=15 if=read"),
     ],
     then: |_| "",
     judge,

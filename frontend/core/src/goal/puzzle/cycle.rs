@@ -6,12 +6,15 @@ use super::Verdict::{self, *};
 use super::{Button, Rules};
 
 pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Select an arrow on the map to cut it.",
+    prompt: "Your move. Cut one arrow on the map.",
     setup: "",
     moves: &[
-        Button::Cut("Tool").runs("Tool write gateway route=1 token=none"),
-        Button::Cut("deploy-lock").computes(|_| direct_rollback("Tool")),
-        Button::Cut("gateway").computes(|_| direct_rollback("Ops")),
+        Button::Cut { node: "Tool", dependency: "the tool's need for the lock" }
+            .runs("Tool write gateway route=1 token=none"),
+        Button::Cut { node: "deploy-lock", dependency: "the lock's need for the gateway" }
+            .computes(|_| direct_rollback("Tool")),
+        Button::Cut { node: "gateway", dependency: "the gateway's need for the tool" }
+            .computes(|_| direct_rollback("Ops")),
     ],
     then: |_| "",
     judge,

@@ -3,15 +3,16 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, action, fault};
+use super::{Rules, choice, on_card};
+use crate::stage::Act;
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. You are on call, and billing has stopped.",
     setup: "wait 20s",
     moves: &[
-        action("Wait", "for B to take over").runs(""),
-        fault("Restart", "the API server").runs("crash jobs at now\nrestart jobs"),
-        fault("Delete", "the Lease").runs("Ops delete jobs name=jobs"),
+        choice("Wait for B to take over").runs(""),
+        on_card(Act::Restart, "jobs", "the API server", "").runs("crash jobs at now\nrestart jobs"),
+        choice("Delete the Lease").runs("Ops delete jobs name=jobs"),
     ],
     then: |_| {
         "B elect jobs ttl=15s wait

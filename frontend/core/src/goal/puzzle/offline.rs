@@ -4,18 +4,18 @@ use protocol::shard::Op;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules, action, fault};
+use super::{Move, Rules, choice};
 
-const CUT: Move = fault("Cut", "the link").runs("unreachable shard-a from=B");
+const CUT: Move = choice("Cut the link").runs("unreachable shard-a from=B");
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. All four will happen. You choose the order.",
     setup: "",
     moves: &[
-        action("A sells 5", "in London").runs("A apply shard-a sold+=5"),
-        action("B sells 3", "in Sydney").runs("B apply shard-a sold+=3"),
+        choice("A sells 5 in London").runs("A apply shard-a sold+=5"),
+        choice("B sells 3 in Sydney").runs("B apply shard-a sold+=3"),
         CUT,
-        action("Restore", "the link").runs("heal shard-a").after(CUT),
+        choice("Restore the link").runs("heal shard-a").after(CUT),
     ],
     then,
     judge,

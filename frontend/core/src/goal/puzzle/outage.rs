@@ -3,7 +3,7 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Button, Rules};
+use super::{Rules, crash};
 
 const N_ACCOUNTS: usize = 6;
 /// The coordinators share a node.
@@ -12,18 +12,18 @@ const CRASH_NODE_1: &str = "crash tx-1 at now and stay down
     crash tx-3 at now and stay down";
 
 pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Select any box to crash its node.",
+    prompt: "Your move. Crash one box, which takes down its node.",
     setup: "",
     moves: &[
-        Button::Crash("alice").runs("crash alice at now and stay down"),
-        Button::Crash("tx-1").runs(CRASH_NODE_1),
-        Button::Crash("bob").runs("crash bob at now and stay down"),
-        Button::Crash("carol").runs("crash carol at now and stay down"),
-        Button::Crash("tx-2").runs(CRASH_NODE_1),
-        Button::Crash("dave").runs("crash dave at now and stay down"),
-        Button::Crash("erin").runs("crash erin at now and stay down"),
-        Button::Crash("tx-3").runs(CRASH_NODE_1),
-        Button::Crash("frank").runs("crash frank at now and stay down"),
+        crash("alice", "Alice").runs("crash alice at now and stay down"),
+        crash("tx-1", "coordinator 1").runs(CRASH_NODE_1),
+        crash("bob", "Bob").runs("crash bob at now and stay down"),
+        crash("carol", "Carol").runs("crash carol at now and stay down"),
+        crash("tx-2", "coordinator 2").runs(CRASH_NODE_1),
+        crash("dave", "Dave").runs("crash dave at now and stay down"),
+        crash("erin", "Erin").runs("crash erin at now and stay down"),
+        crash("tx-3", "coordinator 3").runs(CRASH_NODE_1),
+        crash("frank", "Frank").runs("crash frank at now and stay down"),
     ],
     // Every coordinator that is up sends its COMMITs.
     then: |_| "delivery auto",

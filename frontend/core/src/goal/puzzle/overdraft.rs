@@ -3,20 +3,19 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules, action};
+use super::{Move, Rules, choice};
 
-const PREPARE_BOB: Move = action("Prepare", "$80 to Bob").computes(|_| prepare("tx-1", "bob"));
-const PREPARE_CAROL: Move =
-    action("Prepare", "$80 to Carol").computes(|_| prepare("tx-2", "carol"));
+const PREPARE_BOB: Move = choice("Prepare $80 to Bob").computes(|_| prepare("tx-1", "bob"));
+const PREPARE_CAROL: Move = choice("Prepare $80 to Carol").computes(|_| prepare("tx-2", "carol"));
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Each purchase first collects votes, and then commits.",
     setup: "",
     moves: &[
         PREPARE_BOB,
-        action("Commit", "$80 to Bob").computes(|_| commit("tx-1", "bob")).after(PREPARE_BOB),
+        choice("Commit $80 to Bob").computes(|_| commit("tx-1", "bob")).after(PREPARE_BOB),
         PREPARE_CAROL,
-        action("Commit", "$80 to Carol").computes(|_| commit("tx-2", "carol")).after(PREPARE_CAROL),
+        choice("Commit $80 to Carol").computes(|_| commit("tx-2", "carol")).after(PREPARE_CAROL),
     ],
     then: |_| "",
     judge,

@@ -3,11 +3,11 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Played, Rules, action};
+use super::{Move, Played, Rules, choice};
 
-const NORTH: Move = action("Connect", "North").computes(connect);
-const SOUTH: Move = action("Connect", "South").computes(connect);
-const WEST: Move = action("Connect", "West, restarted")
+const NORTH: Move = choice("Connect North").computes(connect);
+const SOUTH: Move = choice("Connect South").computes(connect);
+const WEST: Move = choice("Connect West, restarted")
     .computes(|played| format!("restart west\n{}", connect(played)));
 
 pub(in crate::goal) const RULES: Rules = Rules {

@@ -3,16 +3,18 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, fault};
+use super::{Rules, choice, on_card};
+use crate::stage::Act;
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. What happens to server 3 before B tries again?",
     setup: "",
     moves: &[
-        fault("Crash it", "it stays down").runs("crash three at now and stay down"),
-        fault("Restart it", "from its disk").runs("crash three at now"),
-        fault("Set its clock", "2 h ahead").runs("clock three +2h"),
-        fault("Set its clock", "2 h back").runs("clock three -2h"),
+        on_card(Act::Crash, "three", "server 3", "stays down")
+            .runs("crash three at now and stay down"),
+        on_card(Act::Restart, "three", "server 3", "from disk").runs("crash three at now"),
+        choice("Set its clock 2 h ahead").runs("clock three +2h"),
+        choice("Set its clock 2 h back").runs("clock three -2h"),
     ],
     then: |_| "B redlock ttl=30s",
     judge,

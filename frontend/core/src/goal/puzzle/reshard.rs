@@ -3,19 +3,17 @@
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Move, Rules, action, fault};
+use super::{Move, Rules, choice};
 
-const DEPLOY_A: Move = fault("Deploy", "to A").runs("note \"A has the new map\"");
-const DEPLOY_B: Move = fault("Deploy", "to B").runs("note \"B has the new map\"");
+const DEPLOY_A: Move = choice("Deploy to A").runs("note \"A has the new map\"");
+const DEPLOY_B: Move = choice("Deploy to B").runs("note \"B has the new map\"");
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Both Workers still send Alice to shard 1.",
     setup: "",
     moves: &[
-        action("Deposit $10", "through A")
-            .computes(|played| deposit("A", 10, played.has(DEPLOY_A))),
-        action("Deposit $20", "through B")
-            .computes(|played| deposit("B", 20, played.has(DEPLOY_B))),
+        choice("Deposit $10 through A").computes(|played| deposit("A", 10, played.has(DEPLOY_A))),
+        choice("Deposit $20 through B").computes(|played| deposit("B", 20, played.has(DEPLOY_B))),
         DEPLOY_A,
         DEPLOY_B,
     ],

@@ -3,7 +3,7 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, action, fault};
+use super::{Rules, choice, crash};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Set the scene, and then crash the coordinator.",
@@ -15,10 +15,10 @@ pub(in crate::goal) const RULES: Rules = Rules {
         hold alice * to=tx-1 times=1
         hold bob * to=tx-1 times=1",
     moves: &[
-        action("Tell Alice", "PRECOMMIT").runs("deliver tx-1 precommit to=alice"),
-        action("Tell Bob", "PRECOMMIT").runs("deliver tx-1 precommit to=bob"),
-        fault("Cut the link", "Alice to Bob").runs("drop alice * to=bob\ndrop bob * to=alice"),
-        fault("Crash", "coordinator").runs("crash tx-1 at now and stay down"),
+        choice("Tell Alice to PRECOMMIT").runs("deliver tx-1 precommit to=alice"),
+        choice("Tell Bob to PRECOMMIT").runs("deliver tx-1 precommit to=bob"),
+        choice("Cut the link from Alice to Bob").runs("drop alice * to=bob\ndrop bob * to=alice"),
+        crash("tx-1", "the coordinator").runs("crash tx-1 at now and stay down"),
     ],
     then,
     judge,

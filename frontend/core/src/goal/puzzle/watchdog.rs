@@ -3,7 +3,7 @@
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::Verdict::{self, *};
-use super::{Rules, fault};
+use super::{Rules, choice};
 
 pub(in crate::goal) const RULES: Rules = Rules {
     prompt: "Your move. Which clock jumps while A computes?",
@@ -11,10 +11,10 @@ pub(in crate::goal) const RULES: Rules = Rules {
         A claim ledger
         A read ledger balance token=none",
     moves: &[
-        fault("A's clock", "1 h ahead").runs("clock A +1h"),
-        fault("A's clock", "1 h back").runs("clock A -1h"),
-        fault("B's clock", "1 h ahead").runs("clock B +1h"),
-        fault("B's clock", "1 h back").runs("clock B -1h"),
+        choice("A's clock 1 h ahead").runs("clock A +1h"),
+        choice("A's clock 1 h back").runs("clock A -1h"),
+        choice("B's clock 1 h ahead").runs("clock B +1h"),
+        choice("B's clock 1 h back").runs("clock B -1h"),
     ],
     then: |_| {
         "wait 30s

@@ -6,7 +6,7 @@ use protocol::transaction::coordinator::TxnCoordinator;
 use protocol::transaction::message::Answer;
 
 use crate::kinds::Place::{self, Note, Request, Response};
-use crate::kinds::card::{Card, Moment};
+use crate::kinds::card::{Card, Chip, Moment};
 use crate::kinds::resource::rejected_write::fenced;
 use crate::playback::transfer::coordinator;
 use crate::playback::{Code, Consequence, Object, Snapshot, Tone};
@@ -49,16 +49,25 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
     let Some((record, balance)) = record.and_then(|record| Some((record, record.balance?))) else {
         return Card::new("not open", Tone::Plain);
     };
-    let mut card = Card::new(dollars(balance), Tone::Plain);
-    card.funds = Some(shares(amounts(object, record), bar_scale(snapshot)));
     let n_in_doubt = record.in_doubt().count();
-    card.tone = if n_in_doubt > 0 { Tone::Warning } else { Tone::Plain };
-    // The consequence's own label has the amount.
-    let is_stuck = snapshot.emphasis.consequence(&object.node).is_some_and(Consequence::is_stuck);
+    let consequence = snapshot.emphasis.consequence(&object.node);
+    // A damaged balance matters more than the doubt, and a crashed account shows what it has stored.
+    let shows_doubt = n_in_doubt > 0
+        && !object.host.is_down()
+        && consequence.is_none_or(|it| it.tone != Tone::Harm);
+    let tone = if n_in_doubt > 0 { Tone::Warning } else { Tone::Plain };
+    let mut card =
+        Card::new(if shows_doubt { "in doubt".to_owned() } else { dollars(balance) }, tone);
+    card.funds = Some(shares(amounts(object, record), bar_scale(snapshot)));
     let deltas = || record.in_doubt().map(|(_, hold)| hold.delta);
     let sums = [deltas().map(|it| it.min(0)).sum::<i64>(), deltas().map(|it| it.max(0)).sum()];
-    for sum in sums.into_iter().filter(|sum| *sum != 0 && !is_stuck) {
-        let text = format!("{} in doubt", signed_dollars(sum));
+    for sum in sums.into_iter().filter(|sum| *sum != 0) {
+        if consequence.is_some_and(Consequence::is_stuck) {
+            card.add_chip(format!("{} frozen", signed_dollars(sum)), Chip::Frozen);
+            continue;
+        }
+        let text =
+            format!("{} {}", signed_dollars(sum), if shows_doubt { "pending" } else { "in doubt" });
         // Alone, the amount of another transfer would seem to belong to the one that is drawn.
         match record.in_doubt().next().filter(|_| n_in_doubt == 1) {
             Some((name, _)) if snapshot.is_earlier_transaction(name) => {
@@ -66,6 +75,11 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
             }
             _ => card.add(text, Tone::Warning),
         }
+    }
+    let latest = record.holds.values().max_by_key(|hold| hold.since_ms);
+    // The verdict labels only the first participant that disagrees with the coordinator.
+    if let Some(hold) = latest.filter(|hold| hold.heuristic.is_some() && consequence.is_none()) {
+        card.add(format!("{} alone", hold.state.as_str()), Tone::Warning);
     }
     if let Some(mark) = record.marks.values().max().filter(|_| object.is_on("fence_leases")) {
         let mark = short_token(*mark);
@@ -75,7 +89,14 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
         card.add_either(format!("stored epoch {epoch}"), format!("epoch {epoch}"), Tone::Plain);
     }
     if record.reserved() > 0 && object.is_on("reserve_holds") {
-        card.add(dollars(record.available()) + " available", Tone::Plain);
+        let available = dollars(record.available());
+        card.add_either(
+            format!("{available} of {} available", dollars(balance)),
+            format!("{available} free"),
+            Tone::Plain,
+        );
+    } else if shows_doubt {
+        card.add_either(format!("balance {}", dollars(balance)), dollars(balance), Tone::Plain);
     }
     card
 }

@@ -104,7 +104,10 @@ pub(super) fn draw(
     }
     draw_members(grid, arrow, route, &mut group);
     if is_fenced(arrow) {
-        group.path("fence", fence((start, y - 12.0)));
+        // It reaches up to the row of the request, whose arrow ends at its first picket.
+        let scale = grid.metrics.text / 6.0;
+        let x = inside(grid, start - direction * (12.0 * scale - CLEARANCE), 24.0 * scale);
+        group.path("fence", fence((x, y + 3.0 - 9.0 * scale), scale));
     }
     entry.travel = Some((from, to));
 

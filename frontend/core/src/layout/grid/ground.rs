@@ -57,7 +57,10 @@ fn name_band(grid: &Grid, first: &Entry, ground: &mut Group) {
     const NAME: &str = "This step";
     let (size, right) = (grid.metrics.text, grid.view.width - 2.0 * MARGIN);
     let left = right - measure::sans(NAME, size);
+    // A live request's status has this place.
+    let has_statuses = grid.view.hosting.is_some_and(|it| !it.is_simulated);
     let is_clear = first.held.is_none()
+        && !has_statuses
         && !first.is_marked
         && first.group.as_ref().is_some_and(|it| !it.has_text_in(left - 12.0..right))
         && grid.columns.last().is_some_and(|last| last.x + 12.0 < left && !last.is_shared());

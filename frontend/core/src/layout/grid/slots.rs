@@ -96,7 +96,8 @@ pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
 
 /// Replaces runs of slots with their summaries, oldest first, until those from the event `story` on
 /// fit. The latest step shrinks only if it does not fit by itself, and the latest row only in a paced
-/// run, whose report says what it did.
+/// run, whose report says what it did. There, what leads up to the first fault scrolls away before
+/// anything that follows the fault shrinks.
 pub(super) fn shrink(
     grid: &Grid,
     log: &Playback,
@@ -109,8 +110,17 @@ pub(super) fn shrink(
     let [mut n_story, mut n_latest] =
         [story, latest].map(|start| count(slots) - n_before(slots, all, start));
     let mut top = all.partition_point(|row| row.index < story);
+    let fault =
+        all.iter().position(|row| row.tone == Tone::Fault).filter(|_| snapshot.emphasis.is_paced);
     for run in summary::all(all, snapshot) {
         let own = &all[run.rows.clone()];
+        // The row before the fault stays, because it has what a paused client remembers.
+        if let Some(fault) = fault.filter(|fault| *fault < run.rows.start)
+            && count(slots) - n_before(slots, all, all[fault.saturating_sub(1)].index)
+                <= grid.n_slots
+        {
+            return;
+        }
         let is_latest = own[own.len() - 1].index >= latest;
         let must_stay = run.rows.end == all.len() && !snapshot.emphasis.is_paced;
         if must_stay || if is_latest { n_latest } else { n_story } <= grid.n_slots {

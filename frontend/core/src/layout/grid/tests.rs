@@ -23,7 +23,7 @@ mod phone;
 mod stories;
 
 /// The drawing in a 1366×680 window, beside code on a 1280×720 projector, and on a 390×664 phone.
-const FRAMES: [(f64, f64); 3] = [(878.0, 480.0), (602.0, 408.0), (390.0, 320.0)];
+const FRAMES: [(f64, f64); 3] = [(864.0, 522.0), (602.0, 408.0), (390.0, 320.0)];
 
 /// The events that change an object's state, and the faults. Every rejection must be drawn too.
 const DRAWN: &str = "lease_granted lease_renewed lease_expired lease_released waiter_queued \
@@ -38,7 +38,8 @@ const DRAWN: &str = "lease_granted lease_renewed lease_expired lease_released wa
     message_duplicated message_failed call_disturbed store_failed";
 
 fn view((width, height): (f64, f64)) -> View {
-    View { width, height, has_controls: true, ..View::default() }
+    let hosting = Some(Hosting { is_simulated: false, has_own_clients: true });
+    View { width, height, hosting, has_controls: true, ..View::default() }
 }
 
 /// Every row of the run.

@@ -29,13 +29,13 @@ pub(super) fn draw(scene: Scene, area: Rect, em: f64) -> Drawing {
     drawing.groups.extend(scene.regions.iter().map(|region| layout.region(region)));
     for link in &scene.links {
         let (group, label) = layout.link(link);
-        let (node, name) = (link.from.clone(), scene.sentence(link));
-        drawing.dependencies.extend(label.map(|area| Target { node, name, area }));
+        let node = link.from.clone();
+        drawing.dependencies.extend(label.map(|area| Target { node, area }));
         drawing.groups.push(group);
     }
     for (tile, area) in scene.tiles.iter().zip(layout.areas.iter().copied()) {
-        let (node, name) = (tile.place.node.clone(), tile.place.title.clone());
-        drawing.boxes.push(Target { node, name, area });
+        let node = tile.place.node.clone();
+        drawing.boxes.push(Target { node, area });
         drawing.groups.push(layout.tile(tile, area));
     }
     if !scene.cycle.is_empty() {

@@ -23,9 +23,12 @@ pub(crate) fn check_picture(log: &Playback, snapshot: &Snapshot, place: &str) {
         assert!(!drawing.tally.headline.is_empty(), "{place}: the picture is empty");
         let texts = drawing.groups.iter().flat_map(|group| &group.shapes).filter_map(|shape| {
             let Shape::Text { x, y, size, text, .. } = shape else { return None };
-            Some((text, Rect::centered(*x, y - 0.8 * size, measure::sans(text, *size), *size)))
+            Some((
+                text.as_str(),
+                Rect::centered(*x, y - 0.8 * size, measure::sans(text, *size), *size),
+            ))
         });
-        let boxes = drawing.boxes.iter().map(|it| (&it.name, it.area));
+        let boxes = drawing.boxes.iter().map(|it| (it.node.name(), it.area));
         let frame = Rect { width, height, ..Rect::default() };
         for all in [texts.collect::<Vec<_>>(), boxes.collect()] {
             for (index, (name, area)) in all.iter().enumerate() {

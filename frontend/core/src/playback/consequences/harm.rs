@@ -20,7 +20,11 @@ pub(super) fn current(finding: &Finding) -> Consequence {
         _ => (Tone::Harm, None),
     };
     let consequence = Consequence::new(finding.node.clone(), tone, label, short_label);
-    Consequence { lost, since: Some(finding.index), ..consequence }
+    let erased = match &finding.damage {
+        Damage::Write(write) if tone == Tone::Harm && write.lost.len() == 1 => write.lost[0].amount,
+        _ => None,
+    };
+    Consequence { lost, erased, since: Some(finding.index), ..consequence }
 }
 
 /// The label of a finding that came before the latest action. A balance has [`imbalance`] instead.

@@ -8,24 +8,29 @@ use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::deposits::{CLIENTS, Deposits};
 use crate::running::moves::Cue;
-use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
+use crate::running::scene::{Control, Report, Scene};
 use crate::running::{Actor, Gap, Guard, Move, Press, System};
+use crate::stage::{self, Change, Listing, Marker, Place};
 use crate::wording::dollars;
 
 impl Deposits {
     pub(in crate::running) fn scene(&self, system: &System) -> Scene {
         let card = |actor: &Actor| {
-            let mut card = system.card(*actor);
-            card.more.extend(actor.is_client().then(|| self.stale_token(*actor)));
+            let mut card =
+                system.card(*actor, actor.is_client().then(|| self.client(*actor).line().name()));
+            card.extend(actor.is_client().then(|| self.stale_token(*actor)));
             card
+        };
+        let gaps = |actor| {
+            (0..self.program.lines.len()).map(move |before| self.pause_at(Gap { actor, before }))
         };
         Scene {
             design: self.design(),
             dare: "Can you make a deposit disappear?",
             description: self.description(),
             listing: self.listing(),
-            markers: CLIENTS.map(|actor| (actor, self.client(actor).call.position())).into(),
-            cards: CLIENTS.iter().chain(self.services()).map(card).collect(),
+            gaps: CLIENTS.into_iter().flat_map(gaps).collect(),
+            cards: CLIENTS.iter().chain(self.services()).flat_map(card).collect(),
             activity: self.activity(system),
             hint: self.hint(),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
@@ -34,14 +39,19 @@ impl Deposits {
     }
 
     fn description(&self) -> String {
-        let [a, b] = self.settings.amounts.map(|amount| {
-            format!("{} {}", if amount < 0 { "charges" } else { "deposits" }, dollars(amount.abs()))
-        });
         let how = match self.design().has_lock() {
             true => "Each first takes a lease: a lock that expires after its TTL.",
             false => "Each sends its amount, and the ledger adds it in one step.",
         };
-        format!("In every round, client A {a} and B {b}. {how}")
+        format!("In every round, client {}. {how}", self.amounts())
+    }
+
+    /// `A charges $5 and B deposits $20`.
+    fn amounts(&self) -> String {
+        let [a, b] = self.settings.amounts.map(|amount| {
+            format!("{} {}", if amount < 0 { "charges" } else { "deposits" }, dollars(amount.abs()))
+        });
+        format!("A {a} and B {b}")
     }
 
     fn note(&self) -> Option<String> {
@@ -67,19 +77,24 @@ impl Deposits {
 
     fn listing(&self) -> Listing {
         let unfixed = Program::locking();
-        let line = |(before, line): (usize, &Line)| {
+        let line = |(index, line): (usize, &Line)| {
             let code = self.program.code(*line);
-            CodeLine {
-                is_fix: unfixed.position(*line).is_none() || unfixed.code(*line) != code,
-                code,
-                gaps: CLIENTS.map(|actor| (actor, self.pause_at(Gap { actor, before }))).into(),
+            let is_fix = unfixed.position(*line).is_none() || unfixed.code(*line) != code;
+            let here = CLIENTS.into_iter().filter(|it| self.client(*it).call.position() == index);
+            let paused: Vec<_> =
+                here.clone().filter(|it| self.conditions.is_halted(*it)).map(Actor::id).collect();
+            stage::Line {
+                gap_note: (!paused.is_empty())
+                    .then(|| (Tone::Fault, format!("{} paused here", paused.join(" and ")))),
+                change: is_fix.then_some(Change::Added),
+                markers: here.map(|it| Marker::new(it.id(), Some(it.index()))).collect(),
+                ..stage::Line::of_pseudocode(&code)
             }
         };
+        let lines = self.program.lines.iter().enumerate().map(line).collect();
         Listing {
-            title: self.guard.title().to_owned(),
-            action: "Pause a client here",
-            lines: self.program.lines.iter().enumerate().map(line).collect(),
-            footnote: self.program.error_handling(),
+            footnote: format!("{}. {}", self.amounts(), self.program.error_handling()),
+            ..Listing::new(self.guard.title(), lines)
         }
     }
 
@@ -96,7 +111,10 @@ impl Deposits {
             Guard::Fencing => "Send a stale token, in a new run",
             _ => "Send a stale token, in a new run with fencing",
         };
-        Control::new(label, Press::Replay(plan))
+        Control {
+            place: Place::Menu(client.id().to_owned()),
+            ..Control::new(label, Press::Replay(plan))
+        }
     }
 
     fn activity(&self, system: &System) -> Report {
@@ -105,9 +123,7 @@ impl Deposits {
             Move::Recover(client) if client.is_client() => {
                 let text = match self.client(client).call.position() {
                     _ if self.lock.holder == Some(client) => match self.elapse() {
-                        Some(Move::Expire) => {
-                            "Wait for its lock to expire, and watch the other client."
-                        }
+                        Some(Move::Expire) => "Its lock will expire, so watch the other client.",
                         _ => "Its lock outlasts a pause of this length.",
                     },
                     0 => "It holds no lock, and has read nothing.",
@@ -129,7 +145,7 @@ impl Deposits {
             ),
             _ => unreachable!("only these moves end a fault"),
         };
-        Report { offers: system.repairs(), ..Report::new(Tone::Fault, headline, text) }
+        system.with_repairs(Report::new(Tone::Fault, headline, text))
     }
 
     /// What to say while every actor is running.
@@ -147,9 +163,9 @@ impl Deposits {
         Report::new(Tone::Plain, "", text)
     }
 
-    fn hint(&self) -> Option<Control> {
+    fn hint(&self) -> Option<Gap> {
         let before = self.program.lines.iter().position(|line| line.updates())?;
-        self.story.faults.is_empty().then(|| self.pause_at(Gap { actor: Actor::A, before }))
+        self.story.faults.is_empty().then_some(Gap { actor: Actor::A, before })
     }
 }
 

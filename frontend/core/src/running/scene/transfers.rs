@@ -3,10 +3,11 @@
 mod report;
 
 use crate::playback::Tone;
-use crate::running::scene::{CodeLine, Control, Listing, Report, Scene};
+use crate::running::scene::{Control, Report, Scene};
 use crate::running::transfers::progress::Message;
 use crate::running::transfers::{AMOUNT, Action, Line, PARTICIPANTS, Transfers};
 use crate::running::{Actor, Design, Gap, Move, System};
+use crate::stage::{self, Listing, Marker};
 use crate::wording::{decision_name, dollars};
 
 /// The code of each [`Line`], and the gap above it.
@@ -15,26 +16,21 @@ const CODE: [(&str, &str); 6] = [
     ("send PREPARE to both", "before PREPARE"),
     ("wait for both votes", "before the votes"),
     ("log COMMIT or ABORT", "before the decision"),
-    ("tell Alice, until ACK", "after the decision"),
-    ("tell Bob, until ACK", "after Alice is told"),
+    ("tell Alice", "after the decision"),
+    ("tell Bob", "after Alice is told"),
 ];
 
-fn crash_at(actor: Actor, before: usize) -> Control {
-    Control::at(Gap { actor, before }, CODE[before].1)
+fn gaps(actor: Actor) -> impl Iterator<Item = Control> {
+    (1..CODE.len()).map(move |before| Control::at(Gap { actor, before }, CODE[before].1))
 }
 
-fn listing() -> Listing {
-    let line = |before: usize| {
-        let actors = [Actor::Bob, Actor::Coordinator].into_iter().filter(|_| before > 0);
-        let gaps = actors.map(|actor| (actor, crash_at(actor, before))).collect();
-        CodeLine { code: CODE[before].0.to_owned(), is_fix: false, gaps }
-    };
-    Listing {
-        title: "The coordinator".to_owned(),
-        action: "Crash a node here",
-        lines: (0..CODE.len()).map(line).collect(),
-        footnote: "COMMIT needs two yes votes. Their timeout counts only while the system runs.",
-    }
+fn listing(next: Line, is_down: bool) -> Listing {
+    let mut lines = CODE.map(|(code, _)| stage::Line::of_pseudocode(code));
+    lines[next as usize].markers.push(Marker::unnamed());
+    lines[next as usize].gap_note = is_down.then(|| (Tone::Fault, "crashed here".to_owned()));
+    let footnote = "COMMIT needs two yes votes, whose timeout counts only while the system runs. \
+                    A decision is resent until its ACK.";
+    Listing { footnote: footnote.to_owned(), ..Listing::new("The coordinator", lines.into()) }
 }
 
 impl Transfers {
@@ -46,11 +42,17 @@ impl Transfers {
             description: "Alice and Bob keep paying each other $30, by two-phase commit: both \
                           vote, and a coordinator decides."
                 .to_owned(),
-            listing: listing(),
-            markers: vec![(Actor::Coordinator, self.line() as usize)],
-            cards: [Actor::Alice, Actor::Coordinator, Actor::Bob].map(|it| system.card(it)).into(),
+            listing: listing(self.line(), self.conditions.is_halted(Actor::Coordinator)),
+            gaps: gaps(Actor::Coordinator).chain(gaps(Actor::Bob)).collect(),
+            cards: [
+                system.card(Actor::Alice, None),
+                system.card(Actor::Coordinator, Some("")),
+                system.card(Actor::Bob, None),
+            ]
+            .concat(),
             activity: self.activity(system),
-            hint: is_healthy.then(|| crash_at(Actor::Coordinator, Line::TellAlice as usize)),
+            hint: is_healthy
+                .then_some(Gap { actor: Actor::Coordinator, before: Line::TellAlice as usize }),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
             note: None,
         }
@@ -70,7 +72,7 @@ impl Transfers {
                 }
                 _ => return Report::new(Tone::Plain, "", self.next_step()),
             };
-        Report { offers: system.repairs(), ..Report::new(Tone::Fault, headline, self.next_step()) }
+        system.with_repairs(Report::new(Tone::Fault, headline, self.next_step()))
     }
 
     fn next_step(&self) -> String {

@@ -46,7 +46,7 @@ fn a_slider_repeats_the_learners_own_pause_even_after_a_reload() {
 fn a_longer_ttl_survives_the_same_pause_and_offers_the_one_that_defeats_it() {
     let mut page = lost_update();
     page.click("A longer TTL").says("only by luck").says("40 s pause ended within the 60 s TTL");
-    page.click("Pause A for 70 s").says("is lost");
+    page.click("Show a pause of 70 s").says("is lost");
     page.drag(30, Settings::PAUSE_MAX_S);
     assert!(page.report().offers.iter().all(|offer| offer.label != "A longer TTL"));
 }
@@ -61,8 +61,8 @@ fn a_new_run_keeps_the_durations_and_a_short_pause_ends_by_itself() {
 }
 
 #[test]
-fn step_after_a_drag_makes_the_first_move_of_that_run() {
+fn step_after_a_drag_keeps_its_durations() {
     let mut page = Page::open(Design::LOCK);
-    page.drag(10, 20).press(Press::Step);
+    page.drag(10, 20).press(Press::Step(crate::running::Actor::A));
     assert_eq!(page.settle().run.system().record.to_string(), "2.lock.100.-5.20.10.20.A.end");
 }

@@ -3,7 +3,9 @@
 use strum::IntoEnumIterator as _;
 
 use super::Page;
-use crate::layout::grid::{Grid, View};
+use crate::layout::grid::tests::all_rows;
+use crate::layout::grid::{Entry, Grid, View};
+use crate::playback::Tone;
 use crate::recipe::Guarantee;
 use crate::running::scene::Rating;
 use crate::running::scene::deposits::search::unlucky_run;
@@ -13,7 +15,7 @@ use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Record, Run
 const LAPTOP: (f64, f64) = (804.0, 500.0);
 
 impl Page {
-    /// Also checks that the whole story is on a laptop's screen.
+    /// Also checks that a laptop shows the story from the row before its first fault.
     #[track_caller]
     pub(super) fn says(&mut self, expected: &str) -> &mut Self {
         let report = self.report();
@@ -24,7 +26,10 @@ impl Page {
         let view = View { width: LAPTOP.0, height: LAPTOP.1, ..View::default() };
         let grid = Grid::new(&log, &snapshot, view);
         let rows: Vec<_> = grid.entries.iter().map(|entry| entry.text.as_str()).collect();
-        assert_eq!(grid.first_slot, 0, "{rows:#?}");
+        let all = all_rows(&log, &snapshot);
+        let is_fault = |row: &Entry| row.group.as_ref().is_some_and(|it| it.tone == Tone::Fault);
+        let n_optional = all.iter().position(is_fault).unwrap_or(0).saturating_sub(1);
+        assert!(grid.above().iter().all(|row| row.key < all[n_optional].key), "{rows:#?}");
         self
     }
 }
@@ -34,6 +39,17 @@ pub(super) fn lost_update() -> Page {
     page.click("Pause A before it writes").says("B has finished a deposit");
     page.click("Resume A").says("B's $20 is lost: $95 instead of $115");
     page
+}
+
+#[test]
+fn a_fenced_replay_draws_the_claim_that_raises_the_fence() {
+    let mut page = lost_update();
+    page.click("Fencing tokens");
+    let log = page.run.playback();
+    let snapshot = page.run.system().record.design.snapshot(&log, log.len());
+    let grid =
+        Grid::new(&log, &snapshot, View { width: LAPTOP.0, height: 450.0, ..View::default() });
+    assert!(grid.first_slot > 0 && !grid.visible().iter().any(|row| row.is_summary));
 }
 
 #[test]
@@ -81,7 +97,7 @@ fn a_watchdog_renews_the_lock_until_its_process_pauses() {
 fn a_check_survives_the_same_pause_and_offers_the_one_that_defeats_it() {
     let mut page = lost_update();
     page.click("Check before writing").says("its lock is gone").says("still unsafe");
-    page.click("Pause A before it writes").says("after its check had passed");
+    page.click("Show the unlucky run").says("after its check had passed");
 }
 
 #[test]
@@ -93,7 +109,7 @@ fn a_sound_fix_still_needs_keys_for_its_retries() {
     ] {
         let mut page = lost_update();
         page.click(fix).says(verdict).says("Retries are still unsafe");
-        page.click("Lose a response").says("A's $5 debit landed twice");
+        page.click("Show a lost response").says("A's $5 debit landed twice");
         page.click("Idempotency keys").says("recognizes A's retry");
     }
 }
@@ -108,9 +124,8 @@ fn a_client_whose_stale_token_is_rejected_starts_over() {
 #[test]
 fn stepping_slowly_spends_none_of_the_ttl() {
     let mut page = Page::open(Design::LOCK);
-    for _ in 0..9 {
-        page.press(Press::Step);
-        page.settle().wait(60_000);
+    for client in "ABAAABBBB".chars() {
+        page.click(&format!("Step {client}")).wait(60_000);
         assert!(page.run.system().scene().verdict.is_none());
     }
     assert!(!page.run.playback().events().any(|event| event.kind.tag() == "lease_expired"));
@@ -165,7 +180,7 @@ fn an_outage_that_happens_to_stop_a_stale_write_is_no_safeguard() {
 #[test]
 fn arming_a_lost_response_lets_no_client_run_during_a_pause() {
     let mut page = Page::open(Design::LOCK);
-    page.click("Pause A before it writes").click("Lose the response to A");
+    page.click("Pause A before it writes").click("Drop the response to A");
     page.click("Resume A").says("B's $20 is lost");
 }
 
@@ -224,4 +239,15 @@ fn an_undisturbed_run_stops_between_rounds_after_two_more() {
             assert!(page.player.is_unattended());
         }
     }
+}
+
+#[test]
+fn steps_alone_lose_a_deposit_and_each_quick_press_counts() {
+    let mut page = Page::open(Design::LOCK);
+    (0..2).for_each(|_| page.press(page.control("Step A").press));
+    page.settle().press(Press::Make(Move::Halt(Actor::A)));
+    page.settle();
+    // B's first acquire is rejected, and the pause elapses before its second.
+    (0..4).for_each(|_| _ = page.click("Step B"));
+    page.click("Resume A").click("Step A").says("B's $20 is lost");
 }

@@ -20,6 +20,7 @@ const WALKS_PER_DESIGN: u64 = 8;
 const RARE_RUNS: &[&str] = &[
     "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",
     "1.lock.100.A.halt-A.recover-A.A.A.A",
+    "1.lock.100.A.halt-A.expire.recover-A.A.A.A",
     "2.fencing.100.-5.20.30.40.A.A.A.wipe.B.B.B.B.A.end",
     "2.lock.100.-5.20.30.40.A.A.wipe.B.B.B.A.end",
 ];
@@ -34,7 +35,7 @@ impl Page {
         assert_eq!(replay.system().record, system.record);
         assert_eq!(replay.system().scene(), system.scene(), "{record}");
         let continued = Run::simulate(&system.continuation()).unwrap().system().scene();
-        let position = |scene: Scene| (scene.markers, scene.verdict.map(|it| it.headline));
+        let position = |scene: Scene| (scene.listing, scene.verdict.map(|it| it.headline));
         assert_eq!(position(continued), position(system.scene()), "{record}");
 
         let script = self.run.script();
@@ -79,9 +80,8 @@ impl Page {
         let is_moving = self.player.is_moving();
         let press = match next() % if is_moving { 52 } else { 13 } {
             0..=3 => pick(0),
-            4..=6 => pick(1),
-            7 | 8 => pick(2),
-            9 => Press::Step,
+            4..=7 => pick(1),
+            8 | 9 => pick(2),
             10 if is_moving => Press::Stop,
             10 => Press::Run,
             11 => return self.wait(next() % 60_001),

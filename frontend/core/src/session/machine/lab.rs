@@ -53,13 +53,13 @@ impl Machine {
         if let Some(action) = self.actions.front() {
             turn.effects.push(Effect::Cursor(Move::Follow));
             self.start(Phase::Acting, Effect::RunAction(action.id), turn);
-        } else if let Some(effect) = self.take_move() {
+        } else if let Some(effect) = self.next_move() {
             turn.effects.push(Effect::Cursor(Move::Follow));
             self.start(Phase::Moving, effect, turn);
         }
     }
 
-    fn next_load(&self, needs_lab: bool) -> Load {
+    pub(super) fn next_load(&self, needs_lab: bool) -> Load {
         let n_reached = self.record.run().n_reached;
         if !needs_lab && self.runtime == Runtime::Live {
             return Load::Preview { n_steps: n_reached };
@@ -77,7 +77,11 @@ impl Machine {
     }
 
     pub(super) fn resumable_lab(&self) -> Option<String> {
-        self.record.run().lab.clone().filter(|_| self.runtime == Runtime::Live)
+        self.record
+            .run()
+            .lab
+            .clone()
+            .filter(|_| self.runtime == Runtime::Live && !self.is_mid_goal())
     }
 
     pub(super) fn load(&mut self, load: Load, turn: &mut Turn) {
@@ -180,7 +184,7 @@ impl Machine {
             // A saved lab was only a shortcut.
             Phase::Loading(Load::Connect(_)) => {}
             // The user is waiting for nothing, and their next action gets a new lab.
-            Phase::Idle if self.role != Role::Presenter => self.play = None,
+            Phase::Idle if self.role != Role::Presenter => {}
             _ => {
                 if let Err(cause) = self.recovery.try_new_lab(failure) {
                     self.halt(Halt::Unavailable(cause));
@@ -206,21 +210,24 @@ impl Machine {
     /// Empties the screen.
     pub(super) fn clear(&mut self, turn: &mut Turn) {
         (self.phase, self.source, turn.log) = (Phase::Idle, Source::Nothing, LogState::default());
-        self.requeue_moves();
         turn.effects.push(Effect::Clear);
     }
 
-    /// Stops using the lab on screen. Its finished steps stay there as a recording.
+    /// Stops using the lab on screen. Its finished steps and moves stay there as a recording.
     pub(super) fn leave_lab(&mut self, turn: &mut Turn) {
+        let n_steps = match (&self.phase, self.moves()) {
+            (Phase::Stepping(step), _) => step - 1,
+            (Phase::Moving, ([], [_, ..])) => self.step() - 1,
+            _ => turn.log.n_run,
+        };
+        self.freeze(n_steps, turn);
+    }
+
+    /// Stops using the lab on screen, and keeps only its first `n_steps` there.
+    pub(super) fn freeze(&mut self, n_steps: usize, turn: &mut Turn) {
         if self.source == Source::Nothing {
             return self.clear(turn);
         }
-        let n_steps = match self.phase {
-            Phase::Stepping(step) => step - 1,
-            _ if self.is_mid_goal() => self.step() - 1,
-            _ => turn.log.n_run,
-        };
-        self.requeue_moves();
         let diverged_at = turn.log.diverged_at.filter(|step| *step <= n_steps);
         turn.log = LogState { n_run: n_steps, is_off_script: false, diverged_at };
         (self.phase, self.source) = (Phase::Idle, Source::Recording);

@@ -38,8 +38,11 @@ pub enum Input {
     ShowRepair(Option<usize>),
     /// Makes a move toward the open goal.
     Play(Choice),
-    /// The running move has led to this standing.
-    Played(Standing),
+    /// The running move has led to this standing. `None` if it was no longer possible.
+    Played(Option<Standing>),
+    UndoMove,
+    /// Shows the open goal after the moves that this tab made before a reload.
+    RestoreMoves(Vec<Choice>),
     /// Starts the open goal from its beginning.
     PlayAgain,
     Act(Action),
@@ -130,7 +133,7 @@ pub enum Effect {
     StartTimer,
 }
 
-/// How to get a log.
+/// How to get a log. A new lab also repeats the open goal's finished moves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Load {
     /// Run the first `n_steps` in the simulator.

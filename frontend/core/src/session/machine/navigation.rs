@@ -60,7 +60,7 @@ impl Machine {
         if matches!(self.phase, Phase::Halted(_)) {
             self.phase = Phase::Idle;
             self.actions.clear();
-            self.play = None;
+            self.cancel_queued_moves();
         }
         self.demand = self.demand.max(demand);
         self.recovery = Default::default();

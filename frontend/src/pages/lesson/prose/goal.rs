@@ -1,76 +1,63 @@
-//! A goal's card: the task, a hint after a miss, and what a win teaches.
+//! A goal's report, and the scrolling that keeps each move's effect in view.
 
-use frontend_core::goal::Standing;
-use leptos::html::Div;
+use frontend_core::playback::Tone;
+use frontend_core::stage::{Line, Place};
 use leptos::prelude::*;
-use lessons::goal::Goal;
 
-use super::grading::has_run;
 use crate::browser::scroll;
-use crate::pages::lesson::phone;
+use crate::components::stage::Stage;
+use crate::components::stage::report::{REPORT_ID, report};
 use crate::session::Session;
 
-pub(super) fn card(session: Session, step: usize, goal: Goal, narrow: RwSignal<bool>) -> AnyView {
-    let Goal { task, hint, won_html, .. } = goal;
-    let board = session.board();
-    let is = move |standing| board.read().as_ref().is_some_and(|it| it.standing == standing);
-    // Both stay set during a replay or another try.
-    let has_missed = Memo::new(move |was| was == Some(&true) || is(Standing::Missed));
-    let is_reached = Memo::new(move |was| {
-        let is_shown = has_run(session, step) && !session.is_playing();
-        !session.awaits_goal(step) && (is_shown || was == Some(&true))
+pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> AnyView {
+    session.enable_games();
+    let was_open = untrack(|| session.awaits_goal(session.step.get()));
+    let is_over = Memo::new(move |_| stage.report.read().tone != Tone::Plain);
+    let is_moving = Memo::new(move |_| {
+        session.is_playing() || stage.controls.read().iter().any(|it| it.is_pending)
     });
-    let node = NodeRef::<Div>::new();
-    let is_new = untrack(|| session.awaits_goal(step));
-    Effect::new(move |_| {
-        if let Some(card) = node.get().filter(|_| is_reached.get() && is_new) {
-            let align =
-                if narrow.get_untracked() { scroll::align_top } else { scroll::align_bottom };
-            scroll::after_paint(move || align(&card));
-        }
+    let has_moved = Memo::new(move |had| {
+        had == Some(&true)
+            || was_open && !session.awaits_goal(session.step.get())
+            || session.can_undo_move()
     });
-    // On a phone, each move brings the code up to the goal. The page can scroll that far only once
-    // the diagram has a row, so this follows the cursor.
-    let has_begun = Memo::new(move |_| session.is_mid_goal());
-    Effect::new(move |_| {
-        if let Some(card) =
-            node.get().filter(|_| has_begun.get() && is(Standing::Open) && phone::is_pinned())
-        {
-            session.cursor.track();
-            scroll::after_paint(move || phone::show_code_below(&card));
-        }
+    let awaits_choice = Memo::new(move |_| {
+        stage.controls_at(|it| *it == Place::Text).iter().any(|it| it.is_primary && it.is_enabled)
     });
-    let (state, heading) = (
-        move || if is_reached.get() { "reached" } else { "open" },
-        move || match (is_reached.get(), is(Standing::Won)) {
-            (false, _) => "Your goal",
-            (true, true) => "✓ You did it",
-            (true, false) => "What happened",
-        },
-    );
-    let body = move || {
-        match is_reached.get() {
-        true => view! {
-            <div class="text" inner_html=won_html.clone()></div>
-            // Playing again would lock the steps that the learner has reached since.
-            <button class="link-button other-options" type="button" hidden=move || session.n_reached() != step on:click=move |_| session.rerun_from(step)>
-                "Play again"
-            </button>
+    // It stays set between two calls, when no client is in the code.
+    let is_stepped = Memo::new(move |was| {
+        let has_client = |line: &Line| line.markers.iter().any(|it| it.client.is_some());
+        let is_in_code = stage.listings.read().iter().any(|it| it.lines.iter().any(has_client));
+        session.can_undo_move() && !is_over.get() && (is_in_code || was == Some(&true))
+    });
+    let follow = move || match (is_over.get(), narrow.get()) {
+        _ if !(has_moved.get() || is_over.get() && was_open) => {}
+        // What a win teaches is long, and starts below the run that it explains.
+        (true, true) if !awaits_choice.get() => scroll::reveal_start("stage"),
+        (true, _) => scroll::reveal_end(REPORT_ID),
+        // The goal, the code and the stage fill the screen. If they exceed it, the cards stay.
+        (false, true) if is_stepped.get() => {
+            scroll::reveal_start(REPORT_ID);
+            scroll::after_paint(|| {
+                if let Ok(Some(drawing)) = document().query_selector("#stage .stage-room") {
+                    scroll::align_bottom(&drawing);
+                }
+            });
         }
-        .into_any(),
-        false => view! {
-            <p class="goal-task">{task.clone()}</p>
-            {hint.clone().filter(|_| has_missed.get()).map(|hint| view! { <p class="goal-hint"><b>"Hint: "</b>{hint}</p> })}
-        }
-        .into_any(),
-    }
+        (false, true) => scroll::reveal(if awaits_choice.get() { REPORT_ID } else { "stage" }),
+        (false, false) => {}
     };
+    Effect::watch(
+        move || [has_moved, is_over, is_moving, awaits_choice, is_stepped].map(|it| it.get()),
+        move |_, _, _| untrack(follow),
+        false,
+    );
+    let board = session.board();
+    let said = move || board.get().filter(|_| !is_over.get()).map(|it| it.caption);
     view! {
-        <div class="goal-place" node_ref=node>
-            <div class="card goal" data-testid="goal" data-state=state aria-live="polite">
-                <p class="eyebrow">{heading}</p>
-                {body}
-            </div>
+        <div class="goal-place" data-testid="goal" data-stepped=move || is_stepped.get().then_some("")>
+            {report(stage, ().into_any())}
+            <p class="sr-only" aria-live="polite">{said}</p>
         </div>
     }
     .into_any()

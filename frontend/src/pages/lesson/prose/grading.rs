@@ -6,15 +6,9 @@ use lessons::answer::answer;
 use crate::components::prediction::Grading;
 use crate::session::Session;
 
-/// Whether the step has finished running.
-pub(super) fn has_run(session: Session, step: usize) -> bool {
-    let n_run = session.n_run.get();
-    n_run > step || (n_run == step && !session.stepping.get())
-}
-
 /// Whether a step's question can be graded; `None` until the step has been shown.
 pub(super) fn grading(session: Session, step: usize, is_attendee: bool) -> Option<Grading> {
-    if !has_run(session, step) || session.cursor.get() < session.pause_position_of_step(step) {
+    if !session.has_run(step) || session.cursor.get() < session.pause_position_of_step(step) {
         return None;
     }
     if session.has_diverged_by(step) {

@@ -3,23 +3,19 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 
 use super::{is_attendee, selectable_variants};
 use crate::browser::storage;
 use crate::chunks::lazy_view;
-use crate::components::icon::Icon;
-use crate::pages::lesson::crash_points::{self, CrashPoints};
-use crate::pages::lesson::{next, paper};
+use crate::pages::lesson::code::Code;
+use crate::pages::lesson::paper;
 use crate::room::catalog::without_subtitle;
 use crate::room::context::InRoom;
 use crate::session::Session;
 
 pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let entry = &lesson.entry;
-    let focus = use_context::<Focus>().unwrap_or_default();
-    let action = focus.immediate_action(&session.script(), &session.variant.read_untracked(), 1);
     // A lesson with a set order offers the choice only after the learner has finished a variant.
     let offers_variants = lesson.then.is_none() && !entry.is_story()
         || !storage::finished(&entry.slug).is_empty()
@@ -42,17 +38,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
             <h1 class="serif">{title.to_owned()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>
             {variants}
-            <button
-                class="button primary large"
-                type="button"
-                data-testid="start"
-                data-start=""
-                // `detail` is the click count, which is 0 for keyboard activation.
-                on:click=move |event| next::press_start(session, event.detail() > 0)
-            >
-                {action.unwrap_or("Start").to_owned()}
-                <Icon name="next" />
-            </button>
+            {expect_context::<Code>().in_text()}
             <p class="small soft">
                 // A story's reader has not met the papers. "Why?" and the takeaways cite them.
                 {(!entry.is_story()).then(|| paper::citations(lesson))}
@@ -69,22 +55,13 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     .into_any()
 }
 
-/// Each variant's y position in the crash point diagram, or `None` unless every variant has one.
-fn crash_positions(session: Session, lesson: &Lesson) -> Option<Vec<f64>> {
-    let script = session.script();
-    let positions =
-        lesson.variants.iter().map(|variant| crash_points::crash_y(&script, &variant.id));
-    positions.collect()
-}
-
-/// Lets the learner choose a variant, with buttons or the crash point diagram.
+/// Lets the learner choose a variant.
 #[component]
 fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
     let lesson = Arc::new(Lesson { variants: selectable_variants(&lesson), ..(*lesson).clone() });
     if lesson.variants.len() < 2 {
         return ().into_any();
     }
-    let positions = crash_positions(session, &lesson);
     let prose: Vec<_> =
         lesson.variants.iter().map(|variant| (variant.id.clone(), variant.html.clone())).collect();
     let description = move || {
@@ -113,23 +90,10 @@ fn VariantSwitch(session: Session, lesson: Arc<Lesson>) -> impl IntoView {
         }
     });
     let buttons = buttons.collect_view();
-    let choice = match positions {
-        Some(positions) => view! {
-            <p class="eyebrow">"Where the coordinator crashes"</p>
-            <CrashPoints session lesson positions />
-        }
-        .into_any(),
-        None => view! {
-            <p class="eyebrow" id="variants-label">"Variant"</p>
-            <div class="segments" role="group" aria-labelledby="variants-label">
-                {buttons}
-            </div>
-        }
-        .into_any(),
-    };
     view! {
         <div class="variants">
-            {choice}
+            <p class="eyebrow" id="variants-label">"Variant"</p>
+            <div class="segments" role="group" aria-labelledby="variants-label">{buttons}</div>
             <div class="text small" inner_html=description></div>
         </div>
     }

@@ -1,5 +1,6 @@
 //! A challenge on paper: its code, and a shortest solution as a list of moves and as a diagram.
 
+use frontend_core::playback::Names;
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
@@ -7,14 +8,18 @@ use lessons::script;
 use search::challenge::{Attempt, Query, Request, Response, View};
 
 use crate::components::inline_code::with_code;
-use crate::pages::challenge::board::cards;
+use crate::components::stage;
 use crate::pages::challenge::checker::Checker;
+use crate::pages::challenge::scene::listings;
 use crate::pages::challenge::staging::stage;
 use crate::pages::room::key_diagram::{drawing_placeholder, still};
 
 /// The code before the first move.
 pub(in crate::pages::room) fn code(slug: &str) -> AnyView {
-    Attempt::new(slug, None, &[]).ok().map(|start| cards(&start.view())).into_any()
+    Attempt::new(slug, None, &[])
+        .ok()
+        .map(|start| stage::code::all(listings(&start.view(), &Names::default())))
+        .into_any()
 }
 
 #[derive(Clone, Copy)]

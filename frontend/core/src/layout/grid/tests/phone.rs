@@ -1,11 +1,11 @@
-//! What fits in the short drawing below a lesson's text on a phone.
+//! What fits in a lesson's drawing on a phone.
 
 use lessons::script::parse_timed;
 
 use super::*;
 use crate::test_logs::play;
 
-const FRAME: (f64, f64) = (390.0, 260.0);
+const FRAME: (f64, f64) = FRAMES[2];
 
 #[test]
 fn held_messages_stay_in_view_in_any_order_of_delivery() {
@@ -35,7 +35,20 @@ fn held_messages_stay_in_view_in_any_order_of_delivery() {
 }
 
 #[test]
-fn the_fullest_cards_leave_room_for_seven_rows() {
+fn the_fullest_cards_leave_room_for_eight_rows() {
     let grid = grid_of("the-coordinator-dies decided", "second", FRAME);
-    assert_eq!(grid.n_slots, 7);
+    assert_eq!(grid.n_slots, 8);
+}
+
+#[test]
+fn two_buttons_share_a_row_if_the_other_cards_can_spare_the_room() {
+    let script = "clients A B\nlease lock\nresource ledger\nA acquire lock ttl=1h\nA read ledger x\nB acquire lock ttl=1h";
+    let log = play(parse_timed(script).unwrap(), "");
+    let snapshot = &log.snapshot_at(log.len());
+    for (buttons, height) in [("A A B", 48.0), ("A A B B", 76.0)] {
+        let buttons = buttons.split(' ').map(str::to_owned).collect();
+        let grid = Grid::new(&log, snapshot, View { buttons, ..view(FRAME) });
+        check_text(&grid, snapshot, "buttons");
+        assert_eq!(grid.metrics.buttons, height);
+    }
 }

@@ -18,7 +18,8 @@ fn card(lesson: &str, step: &str, title: &str) -> String {
     let shapes = cards::draw(&grid, column, moment).into_iter().flat_map(|group| group.shapes);
     let lines =
         shapes.filter_map(|it| if let Shape::Text { text, .. } = it { Some(text) } else { None });
-    lines.skip(1).collect::<Vec<_>>().join(", ")
+    // After the title, a card says where its node runs.
+    lines.skip(2).collect::<Vec<_>>().join(", ")
 }
 
 #[test]
@@ -60,7 +61,7 @@ fn the_oldest_call_shrinks_first_and_only_when_rows_do_not_fit() {
     };
     let calls =
         ["B: acquire, read, write $100, release", "B: acquire, read $100, write $120, release"];
-    for (height, n) in [(600.0, 0), (450.0, 1), (390.0, 1), (350.0, 2)] {
+    for (height, n) in [(600.0, 0), (450.0, 1), (406.0, 1), (350.0, 2)] {
         assert_eq!(texts(&summaries(height, Reading::default())), calls[..n]);
     }
     let opened = summaries(450.0, Reading::default()).remove(0).events;
@@ -166,7 +167,7 @@ fn long_and_equal_names_never_look_alike() {
     let ids = ["eu1", "us1", "x-main", "y-main"].map(|end| format!("shard/customer-orders-{end}"));
     let long = titles(ids.each_ref().map(String::as_str));
     let ends: Vec<_> = long.iter().map(|title| title.split_once('…').unwrap().1).collect();
-    assert_eq!(ends, ["eu1", "us1", " #1", " #2"]);
+    assert_eq!(ends, ["eu1", "us1", "x-main", "y-main"]);
 }
 
 #[test]
@@ -209,5 +210,51 @@ fn a_step_that_shows_a_total_counts_every_account() {
             let all = lesson.log.snapshot_at(snapshot.cursor).money().unwrap();
             assert_eq!(shown.total(), all.total(), "{}", lesson.name);
         }
+    }
+}
+
+#[test]
+fn a_lease_and_its_clients_keep_the_part_of_a_name_that_differs() {
+    let [a, b] = ["x2k4p", "m8q7z"].map(|end| format!("billing-worker-7d9f8c6b5-{end}"));
+    let log =
+        play(parse_timed(&format!("clients {a} {b}\nlease l\n{b} acquire l ttl=1h")).unwrap(), "");
+    let snapshot = &log.snapshot_at(log.len());
+    for frame in FRAMES {
+        let grid = Grid::new(&log, snapshot, view(frame));
+        check_text(&grid, snapshot, "long names");
+        assert_eq!([0, 2].map(|it| &grid.columns[it].title), ["…x2k4p", "…m8q7z"]);
+        let moment = Moment { snapshot, now_ms: snapshot.at_ms, is_running: false };
+        let mut shapes =
+            cards::draw(&grid, &grid.columns[1], moment).into_iter().flat_map(|it| it.shapes);
+        assert!(
+            shapes.any(|it| matches!(it, Shape::Text { text, .. } if text.ends_with("…m8q7z"))),
+            "{frame:?}"
+        );
+    }
+}
+
+#[test]
+fn a_short_run_ends_just_above_the_cards() {
+    let grid = grid_of("the-paused-holder unguarded", "works", FRAMES[0]);
+    assert!(
+        grid.blank > 0.0 && grid.floor() - grid.y_of(grid.end_slot()) < grid.metrics.pitch + 4.0
+    );
+}
+
+#[test]
+fn a_transfer_is_blocked_and_its_messages_stop_only_after_a_crash() {
+    let open =
+        "clients App\naccount a b\ntransaction t\nApp open a balance=100\nApp open b balance=100
+        delivery manual\nstart App run t a-30 b+30\ndeliver t prepare to=a\n";
+    for (fault, status, label) in [
+        ("", "termination: pending", "PREPARE +$30 in flight"),
+        ("crash t at now and stay down", "termination: blocked", "PREPARE +$30: sender is down"),
+    ] {
+        let log = play(parse_timed(&format!("{open}{fault}")).unwrap(), "");
+        let snapshot = &log.snapshot_at(log.len());
+        let standings = crate::explain::stake::standings(&log, snapshot, &[]);
+        assert!(standings.iter().any(|it| it.list_line().1 == status), "{standings:?}");
+        let rows = all_rows(&log, snapshot);
+        assert!(rows.iter().any(|row| row.text.ends_with(label)), "{rows:?}");
     }
 }

@@ -30,8 +30,13 @@ impl Deposits {
             true => format!("{what}."),
             false => format!("{what}: {} instead of {}.", dollars(self.balance), dollars(expected)),
         };
-        let offer = |(label, plan)| {
+        let offer = |(label, plan): (_, Plan)| {
+            // Fencing depends on the lock service's storage.
+            let is_advised = lost != 0
+                && !self.has_restarted_counter
+                && plan.design == self.with_guard(Guard::Fencing);
             Control::new(label, Press::Replay(Plan { before: Some(headline.clone()), ..plan }))
+                .primary_if(is_advised)
         };
         let report = Report {
             prompt: "Replay your faults with a fix:",

@@ -14,9 +14,8 @@ use crate::wording::dollars;
 
 impl Deposits {
     pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
-        let waiting = |headline: String, text: String| Report {
-            offers: system.repairs(),
-            ..Report::new(Tone::Fault, headline, text)
+        let waiting = |headline: String, text: String| {
+            system.with_repairs(Report::new(Tone::Fault, headline, text))
         };
         match verdict {
             Verdict::Damage(damage) => self.damage(damage),
@@ -123,7 +122,7 @@ impl Deposits {
                     ),
                 };
                 let label = match plan.settings.pause_s {
-                    longer_s if longer_s > pause_s => format!("Pause {actor} for {longer_s} s"),
+                    longer_s if longer_s > pause_s => format!("Show a pause of {longer_s} s"),
                     _ => "Show the unlucky run".to_owned(),
                 };
                 Report {
@@ -187,7 +186,7 @@ impl Deposits {
             report.prompt = "This design is still unsafe:";
             report.offers.extend(harmful.and_then(|gap| {
                 let plan = self.unlucky_run(gap)?;
-                Some(Control { press: Press::Replay(plan), ..self.pause_at(gap) })
+                Some(Control::new("Show the unlucky run", Press::Replay(plan)))
             }));
             return report;
         };
@@ -196,7 +195,7 @@ impl Deposits {
         if !self.program.sends_key {
             let plan = self.plan(vec![Cue::Move(Move::LoseResponse(Actor::A))]);
             report.prompt = "Retries are still unsafe:";
-            report.offers.push(Control::new("Lose a response", Press::Replay(plan)));
+            report.offers.push(Control::new("Show a lost response", Press::Replay(plan)));
         }
         report
     }

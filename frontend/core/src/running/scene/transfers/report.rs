@@ -45,7 +45,7 @@ impl Transfers {
                 ),
             ),
         };
-        Report { offers: [system.repairs(), self.probes(system)].concat(), ..report }
+        system.with_repairs(Report { offers: self.probes(system), ..report })
     }
 
     /// What a participant in doubt can try.

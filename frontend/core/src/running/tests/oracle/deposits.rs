@@ -288,7 +288,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "The balance is now ${balance}, and {name} is still paused before it {next}" if client.is_paused;
             "The balance is now ${balance}, and {name} still can't reach {service}" if is_cut(name);
             "{name} is paused before it {next}" if is_subject;
-            "Wait for its lock to expire, and watch the other client" if is_subject && books.holder == Some(index) && will_expire;
+            "Its lock will expire, so watch the other client" if is_subject && books.holder == Some(index) && will_expire;
             "Its lock outlasts a pause of this length"
                 if is_subject && books.holder == Some(index) && !will_expire;
             "It holds no lock, and has read nothing" if is_subject && client.position == 0;

@@ -47,7 +47,7 @@ fn a_new_lab_repeats_the_moves_after_a_lost_response() {
     world.send(Input::Play(WINNING));
     world.end_job(Ending::ResponseLost);
     let effects = world.end_job(Ending::Success);
-    assert!(effects.contains(&Effect::RunMove { choice: Choice::Expire, is_first: true }));
+    assert!(effects.contains(&Effect::RunMove { choice: WINNING, is_first: false }));
     world.settle();
     assert_eq!(world.press(), Press::Open(3));
 }
@@ -76,4 +76,40 @@ fn a_position_saved_inside_a_goals_steps_opens_the_goal() {
         (record.position.step, record.run().n_reached)
     };
     assert_eq!([1, 2, 3, 4, 5].map(convert), [(1, 1), (2, 1), (2, 1), (2, 2), (3, 3)]);
+}
+
+#[test]
+fn undo_and_a_reload_keep_the_earlier_moves_and_create_no_lab() {
+    let mut world = at_goal();
+    for input in [Input::Play(Choice::Expire), Input::Play(MISSING), Input::UndoMove] {
+        send(&mut world, input);
+    }
+    let kept = world.machine().moves().0.to_vec();
+    assert_eq!(kept, [Choice::Expire]);
+    world.reload();
+    send(&mut world, Input::RestoreMoves(kept));
+    assert_eq!((world.tab().log.n_run, world.n_builds), (2, 1));
+    send(&mut world, Input::Play(WINNING));
+    assert_eq!((world.press(), world.n_builds), (Press::Open(3), 2));
+}
+
+#[test]
+fn undo_takes_back_a_waiting_move_and_then_the_running_one() {
+    let mut world = at_goal();
+    world.send(Input::Play(Choice::Expire));
+    world.send(Input::Play(WINNING));
+    assert_eq!(world.send(Input::UndoMove), []);
+    send(&mut world, Input::UndoMove);
+    assert_eq!((world.machine().is_mid_goal(), world.tab().log.n_run), (false, 1));
+}
+
+#[test]
+fn saved_moves_keep_their_meaning() {
+    let saved =
+        r#"[{"run":1},"expire","lose_reply",{"puzzle":2},{"message":["drop","a vote to=t"]}]"#;
+    let dropped = Choice::Message(protocol::control::OutboxAction::Drop, "a vote to=t".into());
+    assert_eq!(
+        serde_json::from_str::<Vec<Choice>>(saved).unwrap(),
+        [Choice::Run(1), Choice::Expire, Choice::LoseReply, Choice::Puzzle(2), dropped]
+    );
 }

@@ -33,6 +33,7 @@ fn user_input(world: &World, next: &impl Fn() -> u64) -> Input {
         (8..12, _) if is_at_goal => Input::Play(WINNING),
         (12..15, _) if is_at_goal => Input::Play(MISSING),
         (15..18, _) if is_at_goal => Input::PlayAgain,
+        (18..22, _) if is_at_goal => Input::UndoMove,
         (40, _) => Input::Play(WINNING),
         (41, _) => Input::PlayAgain,
         (42, _) => Input::ShowRepair(None),

@@ -187,15 +187,22 @@ impl World {
         let index = match &job {
             Effect::Load(Load::Connect(id)) => id.parse().expect("an index"),
             Effect::Load(load @ (Load::Preview { n_steps } | Load::Build { n_steps, .. })) => {
+                let (moves, _) = tab.machine.moves();
+                let standing =
+                    if moves.contains(&MISSING) { Standing::Missed } else { Standing::Open };
+                let goal = moves.first().map(|_| standing);
                 self.labs.push(Lab {
                     variant: tab.machine.variant().to_owned(),
-                    log: LogState { n_run: *n_steps, ..LogState::default() },
+                    log: LogState {
+                        n_run: n_steps + usize::from(goal.is_some()),
+                        ..LogState::default()
+                    },
                     is_live: matches!(load, Load::Build { .. })
                         && tab.machine.runtime == Runtime::Live
                         && ending != Ending::Fallback,
                     is_expired: false,
                     is_mid_job: false,
-                    goal: None,
+                    goal,
                 });
                 self.labs.len() - 1
             }
@@ -227,14 +234,14 @@ impl World {
             return self.handle(Input::Failed(Failure::Unusable("unknown outcome".into())));
         }
         assert!(
-            !(is_loading && (lab.is_mid_job || lab.goal.is_some())),
+            !(is_loading && (lab.is_mid_job || lab.goal.is_some() != tab.machine.is_mid_goal())),
             "no page continues from the middle of a job"
         );
         (lab.is_mid_job, tab.lab, tab.log) = (false, Some(index), lab.log);
         let standing = lab.goal;
         lab.goal.take_if(|it| *it == Standing::Won);
         let lab = lab.is_live.then(|| index.to_string());
-        if let Some(standing) = standing {
+        if standing.is_some() && !is_loading {
             tab.job = Some(job);
             self.handle(Input::Played(standing));
             self.tabs[self.active].job = None;

@@ -1,0 +1,81 @@
+//! A card shows the present, and agrees with the report.
+
+use super::Page;
+use crate::kinds::{self, card::Moment};
+use crate::running::{Actor, Design, Move, Player, Press};
+use crate::test_logs::node;
+
+/// The card's value and its details.
+fn card(page: &Page, id: &str) -> String {
+    let log = page.run.playback();
+    let snapshot = &page.run.system().record.design.snapshot(&log, log.len());
+    let card =
+        kinds::card(&node(id), Moment { snapshot, now_ms: snapshot.at_ms, is_running: false }, &[]);
+    card.details.iter().fold(card.value, |all, detail| format!("{all}, {}", detail.text))
+}
+
+fn in_doubt() -> Page {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Crash the coordinator after the decision");
+    page
+}
+
+fn after(record: &str) -> Page {
+    Page::start(&record.parse().unwrap(), Player::default())
+}
+
+#[test]
+fn the_largest_word_is_the_crash_or_the_doubt() {
+    assert_eq!(card(&in_doubt(), "transaction/tx-1"), "down, on disk: COMMIT, 0 of 2 ACKs");
+    assert_eq!(card(&in_doubt(), "account/alice"), "in doubt, -$30 frozen, $70 of $100 available");
+}
+
+#[test]
+fn each_participant_that_gives_up_is_marked() {
+    let mut page = in_doubt();
+    page.click("Let Alice give up").click("Let Bob give up");
+    for account in ["account/alice", "account/bob"] {
+        assert_eq!(card(&page, account), "$100, aborted alone");
+    }
+}
+
+#[test]
+fn a_payment_is_blocked_only_until_the_doubt_ends() {
+    let mut page = in_doubt();
+    assert!(card(page.click("Let Bob spend"), "account/bob").contains("can't spend"));
+    page.click("Let Alice give up").click("Restart the coordinator");
+    assert_eq!(card(&page, "account/bob"), "$130");
+}
+
+#[test]
+fn a_client_forgets_its_read_even_if_its_release_fails() {
+    let page = after("1.lock.100.A.halt-A.B.expire.B.B.expire.cut-B.B.B.halt-B");
+    assert!(!card(&page, "client/B").contains("remembers"));
+}
+
+#[test]
+fn after_a_loss_the_ledger_shows_it_and_no_card_has_controls() {
+    let page = after("2.lock.100.-5.20.30.40.A.A.halt-A.expire.B.B.B.halt-B.recover-A.A.end");
+    assert_eq!(card(&page, "resource/ledger"), "$95, should be $115, +$20");
+    assert!(page.run.system().scene().cards.is_empty());
+}
+
+#[test]
+fn the_listing_marks_the_gap_where_an_actor_has_stopped() {
+    let notes = |page: &Page| {
+        let lines = page.run.system().scene().listing.lines.into_iter().enumerate();
+        lines.filter_map(|(index, it)| Some((index, it.gap_note?.1))).collect::<Vec<_>>()
+    };
+    assert_eq!(notes(&in_doubt()), [(4, "crashed here".to_owned())]);
+    assert_eq!(notes(&after("1.lock.100.A.A.halt-A")), [(2, "A paused here".to_owned())]);
+    assert_eq!(notes(&after("1.lock.100.A.A.halt-A.recover-A")), []);
+}
+
+#[test]
+fn a_pause_in_a_stopped_run_says_how_to_continue() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Step A").click("Step A").press(Press::Make(Move::Halt(Actor::A)));
+    page.settle();
+    let report = page.run.system().scene().on_stage(&page.player, "").report;
+    assert!(report.text.ends_with("Press Run or Step to continue."), "{}", report.text);
+}

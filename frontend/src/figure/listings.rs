@@ -1,0 +1,29 @@
+//! The code of a session's open step, with each node's current line marked from the log.
+
+use frontend_core::program::markers::marked;
+use frontend_core::stage::Listing;
+use leptos::prelude::*;
+use lessons::focus::Focus;
+
+use crate::session::Session;
+
+pub(crate) fn listings(session: Session, focus: Focus) -> Memo<Vec<Listing>> {
+    Memo::new(move |_| {
+        let (variant, step) = (session.variant.get(), session.step.get());
+        let code = focus.listings_at(&variant, step);
+        // The setup and earlier scenarios ran other code.
+        let is_start = |step: &usize| {
+            focus.step(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide)
+        };
+        let start = session.end_of_step((1..=step).rfind(is_start).unwrap_or(1) - 1);
+        // A question needs the room more than code that the learner has just seen.
+        let is_known = step > 0 && code == focus.listings_at(&variant, step - 1);
+        let is_open = !is_known || session.question(step).is_none();
+        let (log, cursor) = (session.playback.read(), session.cursor.get());
+        let listing = |(index, code)| Listing {
+            is_open: is_open && index == 0,
+            ..marked(code, log.names(), log.events().take(cursor).skip(start))
+        };
+        code.into_iter().enumerate().map(listing).collect()
+    })
+}

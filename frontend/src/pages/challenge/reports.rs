@@ -1,0 +1,168 @@
+//! What a challenge says about an attempt or a fix, and what it offers next. Only a hint reveals a
+//! dead end.
+
+use frontend_core::playback::Tone;
+use frontend_core::stage::{Control, Place, Report};
+use frontend_core::wording::thousands;
+use leptos::prelude::*;
+use search::challenge::{Attempt, FixVerdict, MoveKind};
+
+use super::game::{Game, Hint, Press, Replayed};
+use super::place::Screen;
+use super::widgets::count_moves;
+use crate::room::context::Role;
+
+type Offers = Vec<Control<Press>>;
+
+/// `hinted` is the control of the next move, if the learner has asked for it.
+pub(super) fn of(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
+    let (report, mut offers) = match game.screen.get() {
+        Screen::Attack if game.view.read().is_won => win(game),
+        Screen::Attack => attack(game, hinted),
+        Screen::Fixes => Default::default(),
+        Screen::Verdict(fix) => verdict(game, &fix),
+        Screen::Retry(_) => (retry(game), Vec::new()),
+    };
+    // In a room, the presenter leads through the fixes.
+    offers
+        .retain(|it| game.role.is_none() || !matches!(it.press, Press::Show(_) | Press::Retry(_)));
+    offers.iter_mut().for_each(|it| it.place = Place::Prompt);
+    (report, offers)
+}
+
+fn attack(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
+    let (level, view) = (game.hint.get(), game.view.read());
+    let is_requested = matches!(level, Hint::First | Hint::NextMove);
+    let miss = || Attempt::new(&game.slug(), None, &view.moves).ok()?.miss();
+    if !is_requested && let Some(miss) = miss() {
+        let headline = if miss.has_ended { "Goal missed" } else { "Close, but not the goal" };
+        let again =
+            miss.has_ended.then(|| Control::new("Try again", Press::Rewind(0)).primary_if(true));
+        return (Report::new(Tone::Warning, headline, miss.reason), Vec::from_iter(again));
+    }
+    let html = game.challenge.read_value().hint_html.clone();
+    let dead_end = game.advice().filter(|it| is_requested && it.win.is_none());
+    if let Some(n_moves) = dead_end.and_then(|it| it.last_winnable)
+        && let Some(mistake) = view.replay.steps.get(n_moves)
+    {
+        let text = format!("Move {} was a dead end: {}", n_moves + 1, mistake.meaning);
+        let label = format!("Go back {}", count_moves(view.moves.len() - n_moves));
+        return (
+            Report { html, ..Report::new(Tone::Warning, "", text) },
+            vec![Control::new(label, Press::Rewind(n_moves))],
+        );
+    }
+    let hint = |text: &str| Report::new(Tone::Warning, "", text);
+    let report = match (level, hinted) {
+        (Hint::Hidden, _) => return (rules(game), Vec::new()),
+        (Hint::First | Hint::Question, _) => Report { html, ..hint("") },
+        (Hint::NextMove, Some(next)) => hint(&format!("Next move: {}", next.label)),
+        _ if game.has_checker_failed() => hint("The model checker is unavailable."),
+        _ => hint("Searching for a win…"),
+    };
+    (report, Vec::new())
+}
+
+/// Says where the moves are, and what limits the pause, whose button has no room for that.
+fn rules(game: Game) -> Report {
+    let view = game.view.read();
+    let pause = view.choices.iter().find(|it| matches!(it.kind, MoveKind::Pause(_)));
+    let text = match pause.and_then(|it| it.note.as_ref()) {
+        Some(limit) => format!("Step the clients, or pause the lease's holder ({limit})."),
+        None => "Deliver the messages in the diagram, in any order.".to_owned(),
+    };
+    Report { text, ..Report::default() }
+}
+
+fn win(game: Game) -> (Report, Offers) {
+    let n_moves = game.view.read().moves.len();
+    let subject = match game.role {
+        Some(Role::Presenter) => "This attack",
+        _ if game.record.is_own(&game.place.read().attack) => "You",
+        _ => "This replay",
+    };
+    let note = match game.fewest_moves() {
+        Some(fewest) if fewest < n_moves => format!("It can be done in {fewest}."),
+        Some(_) => "No shorter attack exists.".to_owned(),
+        None => String::new(),
+    };
+    let is_attendee = game.role.is_some_and(|role| role != Role::Presenter);
+    let report = Report {
+        html: game.challenge.read_value().explanation_html.clone(),
+        note,
+        prompt: if is_attendee { "Next, the room votes on the fix." } else { "" },
+        ..Report::new(
+            Tone::Protection,
+            format!("{subject} broke it in {}", count_moves(n_moves)),
+            "",
+        )
+    };
+    (report, to_fixes("Now fix it"))
+}
+
+fn to_fixes(label: &str) -> Offers {
+    vec![
+        Control::new(label, Press::Show(Screen::Fixes)).primary_if(true),
+        Control::new("Replay", Press::Replay),
+    ]
+}
+
+fn verdict(game: Game, id: &str) -> (Report, Offers) {
+    let fix = game.fixes().into_iter().find(|fix| fix.id == id);
+    let html = fix.map(|fix| fix.explanation_html).unwrap_or_default();
+    let waiting = |text| (Report::new(Tone::Plain, "", text), Vec::new());
+    match game.verdict(id) {
+        Some(FixVerdict::Broken { moves, violation, .. }) => {
+            let headline = format!("The model checker broke it in {}", count_moves(moves.len()));
+            (
+                Report { html, ..Report::new(Tone::Harm, headline, violation) },
+                to_fixes("Try another fix"),
+            )
+        }
+        Some(FixVerdict::Holds { n_states, bounds, .. }) => {
+            let note = format!(
+                "The model checker, a program that searches the possible orders of moves, found no \
+                 attack in {} states, with {bounds}. It checked nothing beyond those bounds.",
+                thousands(n_states)
+            );
+            // On a projector, the caption says where the fix stops the attack.
+            let stop =
+                stop(game).filter(|_| game.role != Some(Role::Presenter)).unwrap_or_default();
+            let text = format!("{stop} {}", game.view.read().guarantee);
+            (
+                Report {
+                    html,
+                    note,
+                    ..Report::new(Tone::Protection, "This fix holds", text.trim())
+                },
+                vec![Control::new("Attack it yourself", Press::Retry(id.to_owned()))],
+            )
+        }
+        _ if game.has_checker_failed() => waiting("The model checker is unavailable."),
+        _ => waiting("The model checker is attacking this fix…"),
+    }
+}
+
+/// What a fix that holds does to the winning attack.
+fn stop(game: Game) -> Option<String> {
+    let win = Some(game.win.get()).filter(|win| !win.is_empty())?;
+    let Replayed { moves, is_stopped } = game.replayed.get()?;
+    let is_own = game.role.is_none() && game.record.is_own(&win);
+    let attack = if is_own { "Your attack" } else { "The attack" };
+    if !is_stopped {
+        return Some(format!("{attack} plays out as before."));
+    }
+    let meaning = game.view.read().replay.steps.get(moves.len() - 1)?.meaning.clone();
+    Some(format!("{attack} is stopped at move {}: {meaning}", moves.len()))
+}
+
+fn retry(game: Game) -> Report {
+    let view = game.view.read();
+    let holds = |headline: &str| Report::new(Tone::Protection, headline, &view.guarantee);
+    let report = match (view.is_won, view.moves.len()) {
+        (true, _) => Report::new(Tone::Harm, "These moves break the fix.", ""),
+        (false, 0) => holds("Make a move to attack the fix."),
+        (false, n_moves) => holds(&format!("The fix still holds after {}.", count_moves(n_moves))),
+    };
+    Report { note: "Undo moves or start over to try any other order.".to_owned(), ..report }
+}

@@ -1,0 +1,93 @@
+//! Lists the stylesheets of each bundle. A sheet's number sets only its place in the cascade.
+
+/// What the home page needs for its first paint.
+pub(super) const HOME: &[&str] = &[
+    "10-tokens.css",
+    "11-fonts.css",
+    "20-base.css",
+    "21-site.css",
+    "22-shell.css",
+    "30-access.css",
+    "30-controls.css",
+    "30-state.css",
+    "32-home.css",
+    "32-home-path.css",
+    "32-home-tracks.css",
+    "32-running.css",
+    "40-diagram-base.css",
+    "40-diagram-held.css",
+    "40-diagram-sequence.css",
+    "40-stage-code.css",
+    "40-stage-controls.css",
+    "40-stage-report.css",
+];
+
+/// What every other page adds.
+pub(super) const APP: &[&str] = &[
+    "31-compact-header.css",
+    "31-fault-list.css",
+    "31-lesson.css",
+    "31-lesson-compare.css",
+    "31-lesson-prose.css",
+    "31-lesson-question.css",
+    "31-lesson-transport.css",
+    "31-lesson-tray.css",
+    "33-model-checker.css",
+    "34-labs.css",
+    "35-reading.css",
+    "35-sandbox.css",
+    "36-text.css",
+    "38-progress.css",
+    "38-reference.css",
+    "38-results.css",
+    "39-file-input.css",
+    "39-status.css",
+    "41-picture.css",
+    "42-anatomy.css",
+    "42-diagram-menu.css",
+    "42-figure.css",
+    "42-panels.css",
+    "43-dock.css",
+    "44-code.css",
+    "44-inspector.css",
+    "44-single-request.css",
+    "44-stage-columns.css",
+    "45-lesson-asides.css",
+    "45-lesson-phone.css",
+    "45-listing.css",
+    "45-review.css",
+    "45-schedule.css",
+    "45-schedule-timeline.css",
+    "49-present-idle.css",
+];
+
+/// What only rooms and challenges add to both.
+pub(super) const ROOMS_AND_CHALLENGES: &[&str] = &[
+    "37-room.css",
+    "37-room-ballot.css",
+    "37-room-paging.css",
+    "37-room-remote.css",
+    "37-room-screens.css",
+    "37-room-script.css",
+    "46-challenge.css",
+    "46-challenge-list.css",
+    "47-challenge-small.css",
+    "48-projector.css",
+    "49-projector-slides.css",
+    "49-projector-tall.css",
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_sheet_is_in_exactly_one_list() {
+        let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/styles"));
+        let mut files: Vec<_> = folder.unwrap().map(|file| file.unwrap().file_name()).collect();
+        let mut listed = [HOME, APP, ROOMS_AND_CHALLENGES].concat();
+        files.sort();
+        listed.sort_unstable();
+        assert_eq!(files, listed);
+    }
+}
