@@ -77,10 +77,15 @@ test("a swipe brings back older rows", () =>
     const input = await context.newCDPSession(page);
     const touch = (type, ...ys) =>
       input.send("Input.dispatchTouchEvent", { type, touchPoints: ys.map((dy) => ({ x: 200, y: y + dy })) });
-    await touch("touchStart", 10);
-    for (let dy = 30; dy <= 210; dy += 20) await touch("touchMove", dy);
-    await touch("touchEnd");
-    await drawn(diagram, "read: $100");
+    const read = diagram.locator(".event").getByText("read: $100").first();
+    assert.ok(await read.isHidden());
+    // How far one swipe scrolls depends on its momentum.
+    for (let nSwipes = 0; nSwipes < 3 && (await read.isHidden()); nSwipes += 1) {
+      await touch("touchStart", 10);
+      for (let dy = 30; dy <= 210; dy += 20) await touch("touchMove", dy);
+      await touch("touchEnd");
+    }
+    await read.waitFor();
   }));
 
 test("a long log gets more rows at the top, until its first", () =>

@@ -17,7 +17,7 @@ export class RunningPage {
     await this.diagram.getByRole("button", { name: "Inspect", exact: true }).waitFor();
   }
 
-  /** @param {string} name */
+  /** @param {string | RegExp} name */
   button(name) {
     return this.page.getByRole("button", { name, exact: true });
   }

@@ -176,10 +176,10 @@ test("Undo takes back a step, and the next step replays the transfer live", () =
   visit({}, async (system, page) => {
     await system.open("/#run=2.transfer.100.tx.tx.tx.tx.end");
     for (const [button, n_moves] of [
-      ["Step the coordinator", 5],
-      ["Step the coordinator", 6],
+      [/^Step the coordinator: /, 5],
+      [/^Step the coordinator: /, 6],
       ["Undo", 5],
-      ["Step the coordinator", 6],
+      [/^Step the coordinator: /, 6],
     ]) {
       await system.button(button).click();
       await page.waitForURL(`/#run=2.transfer.100${".tx".repeat(n_moves)}.end`);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { play } from "./goals.mjs";
 import { LessonPage, assertAccessibleInBothThemes, browserForTests, chunksLoaded } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { DOUBLE_REFUND, LOST_DEPOSIT } from "./published.mjs";
+import { DOUBLE_REFUND, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 import { RunningPage } from "./running-page.mjs";
 
@@ -62,7 +62,7 @@ test("a gap can pause either client, a live row has its status, and Inspect keep
     await page.waitForFunction(isUncovered, await system.button("Resume B").elementHandle());
   }));
 
-test("on a phone, a client's line and every move stay in view while it is stepped", () =>
+test("on a phone, a goal's moves are in view, with the line of a client that is stepped", () =>
   browser.visit({ viewport: PHONE }, async (page) => {
     const lesson = new LessonPage(page);
     for (const goal of [LOST_DEPOSIT, DOUBLE_REFUND]) {
@@ -70,6 +70,8 @@ test("on a phone, a client's line and every move stay in view while it is steppe
       await play(lesson, ["Step A", "Step A"]);
       for (const part of await page.locator(".control, .listing-line[aria-current]").all()) await inView(part);
     }
+    await lesson.openAt((await publishedLesson("two-accounts-one-decision")).step("phase-two"));
+    await inView(page.getByRole("button", { name: "Crash Bob", exact: true }));
   }));
 
 test("Inject faults leaves the stage in place, and its cards' buttons uncovered", () =>

@@ -140,6 +140,7 @@ fn undo_button(session: Session) -> impl IntoView {
         <button
             class="button"
             type="button"
+            id="undo-button"
             hidden=move || !session.awaits_goal(session.step.get())
             aria-disabled=move || (!session.can_undo_move()).to_string()
             on:click=move |_| session.undo_move()

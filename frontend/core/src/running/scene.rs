@@ -113,7 +113,10 @@ impl Scene {
         // Time is held, so waiting for a fault's effect would achieve nothing.
         if tone == Tone::Fault && awaited.is_none() && self.verdict.is_none() && !player.is_moving()
         {
-            text += " Press Run or Step to continue.";
+            text += match self.cards.iter().any(|it| it.act == Some(Act::Resume)) {
+                true => " Press Run or Step to continue, or Resume to end the pause.",
+                false => " Press Run or Step to continue.",
+            };
         }
         let before = player.before().map(str::to_owned);
         let report =

@@ -18,7 +18,7 @@ pub enum Act {
     Resume,
     Crash,
     Restart,
-    /// Holds up a request that is under way.
+    /// Delays a request that is in progress.
     Stall,
     /// Removes a dependency.
     Cut,

@@ -153,7 +153,8 @@ pub(super) fn height(grid: &Grid, snapshot: &Snapshot) -> f64 {
         let own_need = |card: &Card| {
             let n_lines =
                 lines(&card.details, size, text_width(grid, column), n_lines_max(card, grid)).len();
-            let fall = if has_loss(card) && grid.metrics.is_compact { 2.0 * FALL } else { 0.0 };
+            let is_tight = grid.metrics.is_compact || !grid.view.buttons.is_empty();
+            let fall = if has_loss(card) && is_tight { 2.0 * FALL } else { 0.0 };
             baselines(card, grid, n_lines.max(1) - 1)[2] + fall + padding(grid)
         };
         // A member can get its own card when other rows are in view.

@@ -20,6 +20,9 @@ const CODE: [(&str, &str); 6] = [
     ("tell Bob", "after Alice is told"),
 ];
 
+/// Each [`Line`] in a word or two, for the Step button.
+const STEPS: [&str; 6] = ["begin", "prepare", "collect", "decide", "tell Alice", "tell Bob"];
+
 fn gaps(actor: Actor) -> impl Iterator<Item = Control> {
     (1..CODE.len()).map(move |before| Control::at(Gap { actor, before }, CODE[before].1))
 }
@@ -46,7 +49,7 @@ impl Transfers {
             gaps: gaps(Actor::Coordinator).chain(gaps(Actor::Bob)).collect(),
             cards: [
                 system.card(Actor::Alice, None),
-                system.card(Actor::Coordinator, Some("")),
+                system.card(Actor::Coordinator, Some(STEPS[self.line() as usize])),
                 system.card(Actor::Bob, None),
             ]
             .concat(),

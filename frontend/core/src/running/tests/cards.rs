@@ -77,5 +77,9 @@ fn a_pause_in_a_stopped_run_says_how_to_continue() {
     page.click("Step A").click("Step A").press(Press::Make(Move::Halt(Actor::A)));
     page.settle();
     let report = page.run.system().scene().on_stage(&page.player, "").report;
-    assert!(report.text.ends_with("Press Run or Step to continue."), "{}", report.text);
+    assert!(
+        report.text.ends_with("Step to continue, or Resume to end the pause."),
+        "{}",
+        report.text
+    );
 }

@@ -55,7 +55,12 @@ pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> An
     let board = session.board();
     let said = move || board.get().filter(|_| !is_over.get()).map(|it| it.caption);
     view! {
-        <div class="goal-place" data-testid="goal" data-stepped=move || is_stepped.get().then_some("")>
+        <div
+            class="goal-place"
+            data-testid="goal"
+            data-moved=move || session.can_undo_move().then_some("")
+            data-stepped=move || is_stepped.get().then_some("")
+        >
             {report(stage, ().into_any())}
             <p class="sr-only" aria-live="polite">{said}</p>
         </div>
