@@ -67,7 +67,7 @@ pub(crate) struct Compiled {
 
 /// Runs cargo if the sources changed. This step needs neither Node nor the build tools.
 pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Compiled> {
-    let digest = Fingerprint::new(concat!(file!(), " 9"))
+    let digest = Fingerprint::new(concat!(file!(), " 10"))
         .inputs(project, MANIFESTS)?
         .inputs(project, SOURCES)?
         .text(profile.name())
@@ -135,7 +135,9 @@ fn bind(project: &Project, profile: Profile, name: &str, wasm: &Path, folder: &P
     command
         .args(["--target", "web", "--no-typescript", "--out-name", name])
         // Function names are 40% of a development build. Panics still report their location.
-        .args(["--remove-name-section", "--no-demangle"])
+        // In a release, wasm-opt needs them, and then removes them.
+        .args((profile == Profile::Dev).then_some("--remove-name-section"))
+        .arg("--no-demangle")
         // Chunks import the function table and the stack pointer.
         .args((profile == Profile::Release).then_some("--keep-lld-exports"))
         .arg("--out-dir")
@@ -166,9 +168,11 @@ fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf
 
 fn optimize(project: &Project, label: &str, input: &Path, output: &Path) -> Result<()> {
     let mut command = project.command(project.node_bin("wasm-opt"));
-    // Higher levels take longer and compress no better, and the linker's order keeps similar functions
-    // together. The stack grows down toward address 0, so only an overflow reaches the first KiB.
+    // Higher levels take longer and compress no better. The stack grows down toward address 0, so
+    // only an overflow reaches the first KiB.
     command.args(["-O1", "--low-memory-unused"]).arg(input).arg("-o").arg(output);
+    // This puts the instances of a generic function within one gzip window.
+    command.arg("--reorder-functions-by-name");
     // Browsers ignore these sections, and every chunk has a copy.
     command.args(["--strip-producers", "--strip-target-features"]);
     progress::run(project, &format!("{label}: wasm-opt"), &mut command)?;
