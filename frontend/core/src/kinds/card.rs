@@ -2,7 +2,7 @@
 
 use protocol::ids::{NodeId, ObjectKind};
 
-use crate::playback::{Badge, Consequence, HostState, Snapshot, Tone};
+use crate::playback::{Badge, Consequence, HostState, Snapshot, Tone, is_partition};
 use crate::wording::{clock_offset_label, countdown, round_span, signed_dollars};
 
 /// The present, as a card sees it.
@@ -101,7 +101,11 @@ impl Card {
             self.add(clock_offset_label(host.clock_offset_ms), Tone::Fault);
         }
         if host.is_partitioned() {
-            self.add("partitioned", Tone::Fault);
+            let partitions = host.faults.iter().filter(|fault| is_partition(fault));
+            let senders: Option<Vec<_>> =
+                partitions.map(|it| Some(it.from.as_ref()?.as_str())).collect();
+            let text = senders.map(|all| format!("partitioned from {}", all.join(", ")));
+            self.add_either(text.as_deref().unwrap_or("partitioned"), "partitioned", Tone::Fault);
         }
         self.details.extend(own);
         let is_lasting = host.faults.iter().all(|fault| fault.times.is_none());
@@ -117,9 +121,10 @@ impl Card {
     /// Adds what the node has suffered or prevented. Damage has its own row, so the card says what the
     /// value should be instead.
     pub(super) fn with_consequence(mut self, shown: Option<&Consequence>) -> Self {
-        // An account's own card shows the money that is stuck.
+        // An account's own card shows the money that is stuck, and what has survived its crash.
+        let is_crashed_account = self.is_down && self.funds.is_some();
         let Some(Consequence { tone, label, short_label, lost, erased, .. }) =
-            shown.filter(|it| !it.is_stuck())
+            shown.filter(|it| !it.is_stuck() && (it.tone == Tone::Harm || !is_crashed_account))
         else {
             return self;
         };

@@ -139,6 +139,12 @@ fn without_belief(
     let has = |kind| snapshot.objects.iter().any(|object| object.kind == kind);
     match snapshot.objects.iter().any(|lease| snapshot.holds(&client.node, &lease.node, now_ms)) {
         // The card must not deny what the lease's card shows.
+        true if snapshot.emphasis.is_paced && client.activity != Activity::Idle => plain("waiting"),
+        true if client.has_given_up => {
+            let mut card = plain("backs off");
+            card.add_either("still the lease's holder", "still holder", Tone::Warning);
+            card
+        }
         true => {
             let mut card =
                 plain(if snapshot.emphasis.hides_tokens { "no reply" } else { "no token" });

@@ -79,6 +79,8 @@ pub struct Client {
     pub clock_offset_ms: i64,
     /// At most one per lease.
     pub beliefs: Vec<Belief>,
+    /// Whether it has dropped a belief since it last asked for a lease.
+    pub has_given_up: bool,
     /// The token in the client's latest request that had one, since it last gained a belief.
     pub sent_token: Option<FencingToken>,
     /// Set while the client believes that it holds a majority of the locks.
@@ -140,6 +142,7 @@ impl Client {
             activity: Activity::Idle,
             clock_offset_ms: 0,
             beliefs: Vec::new(),
+            has_given_up: false,
             sent_token: None,
             majority: None,
             reads: Vec::new(),

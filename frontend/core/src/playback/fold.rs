@@ -102,6 +102,7 @@ impl Snapshot {
                 }
                 client.activity = Activity::Waiting { on: to.clone() };
                 let token = asked.as_ref().and_then(|params| params.token);
+                client.has_given_up &= operation != Operation::Acquire.as_str();
                 client.sent_token = token.filter(|token| token.get() > 0).or(client.sent_token);
             }
             TraceKind::ReplyReceived { from, outcome, .. }
@@ -137,6 +138,7 @@ impl Snapshot {
             }
             TraceKind::MajorityMissed { .. } => client.majority = None,
             TraceKind::BeliefLost { lease, .. } => {
+                client.has_given_up = true;
                 client.beliefs.retain(|belief| belief.lease != *lease);
             }
             _ => {}

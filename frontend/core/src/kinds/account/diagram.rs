@@ -76,9 +76,15 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
             _ => card.add(text, Tone::Warning),
         }
     }
-    let latest = record.holds.values().max_by_key(|hold| hold.since_ms);
+    // A guess matters until its coordinator has finished, even if another transfer came later.
+    let latest = record.holds.iter().max_by_key(|(txn, hold)| {
+        let is_open = snapshot.object(&coordinator(txn)).is_some_and(|it| !it.is_finished());
+        (hold.heuristic.is_some() && is_open, hold.since_ms)
+    });
     // The verdict labels only the first participant that disagrees with the coordinator.
-    if let Some(hold) = latest.filter(|hold| hold.heuristic.is_some() && consequence.is_none()) {
+    if let Some((_, hold)) =
+        latest.filter(|(_, hold)| hold.heuristic.is_some() && consequence.is_none())
+    {
         card.add(format!("{} alone", hold.state.as_str()), Tone::Warning);
     }
     if let Some(mark) = record.marks.values().max().filter(|_| object.is_on("fence_leases")) {

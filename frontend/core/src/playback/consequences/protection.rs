@@ -42,7 +42,7 @@ pub(super) fn of(
             }
         }
         TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. } => {
-            ("stale holder blocked", "fenced off")
+            ("stale holder blocked", "token rejected")
         }
         TraceKind::WriteRepeated { .. } | TraceKind::OperationRepeated { .. } => {
             ("retry not applied twice", "applied once")
