@@ -15,9 +15,12 @@ test("axe finds nothing on the first page", () =>
     const home = new HomePage(page);
     await home.open();
     await home.lesson("The fence").waitFor();
+    await assertAccessibleInBothThemes(page, "before a run");
+    await home.pauseA();
+    await page.getByRole("heading", { name: "B has finished a deposit" }).waitFor();
     await page.getByRole("button", { name: "More faults for Client A" }).click();
     await page.getByRole("button", { name: "Partition A" }).waitFor();
-    await assertAccessibleInBothThemes(page, "at the beginning");
+    await assertAccessibleInBothThemes(page, "with a run's tools");
   }));
 
 test("axe finds nothing in a lesson", () =>

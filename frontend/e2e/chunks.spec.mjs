@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { HomePage, LessonPage, assertAccessible, browserForTests, openTab } from "./pages.mjs";
+import { RunningPage } from "./running-page.mjs";
 
 const browser = browserForTests();
 const options = { skip: process.env.FENCEPOST_PROFILE === "dev" && "a development build is not split" };
@@ -36,10 +37,24 @@ test("a page downloads only the wasm that it preloads, which its size budget cou
     await home.pauseA();
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     const [, ...chunks] = await assertPreloaded();
-    assert.ok(chunks.length > 0 && chunks.every((url) => url.includes("running")));
+    assert.ok(chunks.length === 4 && chunks.every((url) => url.includes("running")));
     await lesson.open(SLUG);
     await lesson.run();
-    assert.equal((await assertPreloaded()).length, 4);
+    assert.equal((await assertPreloaded()).length, 5);
+  }),
+);
+
+test("the tabs and Show me need no simulator, and a link waits for it", options, () =>
+  browser.visit({ networkErrors: ["ERR_FAILED", "chunk"] }, async (page) => {
+    const [system, allow] = [new RunningPage(page), await block(page, "simulator")];
+    await system.open();
+    await system.press("Fencing token", "stale token");
+    await system.press("Show me", "rejects A's stale write");
+    await page.reload();
+    await page.getByText("The simulator failed to load").waitFor();
+    await allow();
+    await system.press("Retry", "rejects A's stale write");
+    assert.match(await system.badge.innerText(), /SIMULATED/);
   }),
 );
 
@@ -74,16 +89,16 @@ test("a lesson survives the failure of each chunk, and a retry recovers", option
     await openTab(page, "Objects");
     await page.getByRole("tabpanel", { name: "Objects" }).getByTestId("chunk-failed").waitFor();
     await assertAccessible(page, "a failed chunk");
-    await lesson.run();
     await allowPanels();
     await page.getByRole("button", { name: "Try again" }).click();
     await page.getByRole("tabpanel").getByRole("table").first().waitFor();
+    await lesson.run();
   }),
 );
 
 test("a part that fails to load offline says so, and loads when the connection is back", options, () =>
   browser.visit({ networkErrors: ["ERR_FAILED", "ERR_INTERNET_DISCONNECTED", "chunk"] }, async (page, context) => {
-    const [lesson, allow] = [new LessonPage(page), await block(page, "steps")];
+    const [lesson, allow] = [new LessonPage(page), await block(page, "panels")];
     await lesson.open(SLUG);
     await lesson.run();
     await context.setOffline(true);

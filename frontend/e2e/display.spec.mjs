@@ -58,7 +58,7 @@ test("an unsupported browser gets the text and a notice, and no lab", () =>
     await page.getByRole("heading", { level: 1 }).waitFor();
     await page.goto("/");
     await notice.waitFor();
-    await page.getByRole("heading", { name: "Can you make a deposit disappear?" }).waitFor();
+    await page.getByText("a lock that expires after its TTL").waitFor();
     assert.equal(await page.getByRole("main").getByRole("button").count(), 0);
   }));
 
@@ -80,7 +80,7 @@ test("with forced colors, a vote, its result, a chosen answer and the selected s
   browser.visit({ forcedColors: "active" }, async (page) => {
     const system = new RunningPage(page);
     await system.open();
-    await assertChanges(system.button("Lock"), () => system.press("Transfer", "crash a node"), "the system");
+    await assertChanges(system.button("Lease"), () => system.press("Two-phase commit", "Crash a node"), "the system");
 
     const room = await roomAtQuestion(serverAt(baseURL));
     await page.goto(`/room/${room.code}`);

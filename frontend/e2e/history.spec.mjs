@@ -132,6 +132,7 @@ test("an export and a printout have every row, and the export only plain colors"
     const diagram = await run(page, lostUpdate(20));
     const story = /acquire: token 1.*read: \$100.*write \$120(.*?no key\d+){20}.*write \$95/;
     await page.getByRole("button", { name: "Share" }).click();
+    await page.getByText("Export or embed").click();
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("save-svg").click()]);
     const svg = await readFile(await download.path(), "utf8");
     assert.match(svg, story);

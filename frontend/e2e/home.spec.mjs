@@ -27,7 +27,7 @@ test("without a server the same machines run in the page, and the badge says so"
     const home = new HomePage(page);
     await home.open();
     await home.pauseA();
-    await page.getByText("B has finished a deposit").waitFor();
+    await page.getByRole("heading", { name: "B has finished a deposit" }).waitFor();
     assert.match(await home.badge.innerText(), /SIMULATED/);
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");

@@ -11,7 +11,7 @@ import { RunningPage } from "./running-page.mjs";
 const holder = serverForTests({ LAB_REQUESTS_PER_HOUR: "10000" });
 const browser = browserForTests();
 
-for (const name of ["Lock", "Transfer"]) {
+for (const name of ["Lease", "Two-phase commit"]) {
   test(`the cost of ${name} until it stops by itself`, () =>
     browser.visit({ baseURL: holder.server.url }, async (/** @type {import("playwright-core").Page} */ page) => {
       const [system, labs] = [new RunningPage(page), watchLabs(page)];

@@ -2,6 +2,23 @@
 
 /** @typedef {import("playwright-core").Page} Page */
 
+export const LAPTOP = { viewport: { width: 1366, height: 680 } };
+export const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+
+/**
+ * Waits until the whole element is in the window.
+ * @param {import("playwright-core").Locator} locator
+ */
+export async function isOnScreen(locator) {
+  await locator.page().waitForFunction(
+    (element) => {
+      const box = element?.getBoundingClientRect();
+      return box && box.height > 0 && box.top >= 0 && box.bottom <= innerHeight + 1;
+    },
+    await locator.elementHandle(),
+  );
+}
+
 export class RunningPage {
   /** @param {Page} page */
   constructor(page) {
@@ -14,7 +31,8 @@ export class RunningPage {
   /** Opens the page, and waits for its wasm. */
   async open(url = "/") {
     await this.page.goto(url);
-    await this.diagram.getByRole("button", { name: "Inspect", exact: true }).waitFor();
+    await this.page.locator("#shell").waitFor({ state: "detached" });
+    await this.report.filter({ hasNotText: "Waiting for the simulator" }).waitFor();
   }
 
   /** @param {string | RegExp} name */

@@ -5,10 +5,9 @@ import { test } from "node:test";
 
 import { watchLabs } from "./faults.mjs";
 import { browserForTests } from "./pages.mjs";
-import { RunningPage } from "./running-page.mjs";
+import { PHONE, RunningPage } from "./running-page.mjs";
 
 const browser = browserForTests();
-const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const LOST = "B's $20 is lost: $95 instead of $115";
 
 const pauseSlider = (page) => page.getByRole("slider", { name: "Holder pauses for" });
@@ -16,7 +15,7 @@ const pauseSlider = (page) => page.getByRole("slider", { name: "Holder pauses fo
 test("each position of a slider is simulated in the next frame, and Run repeats the last one live", () =>
   browser.visit({}, async (page) => {
     const [system, labs, pause] = [new RunningPage(page), watchLabs(page), pauseSlider(page)];
-    await system.open();
+    await system.open("/#ready=lock");
     for (const seconds of [31, 10, 29]) {
       const drawn = await pause.evaluate(async (input, value) => {
         input.value = value;

@@ -5,23 +5,12 @@ import { test } from "node:test";
 
 import { watchLabs } from "./faults.mjs";
 import { assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
-import { RunningPage } from "./running-page.mjs";
+import { LAPTOP, PHONE, RunningPage, isOnScreen } from "./running-page.mjs";
 
 const browser = browserForTests();
-const LAPTOP = { viewport: { width: 1366, height: 680 } };
-const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const OVERTAKEN = "#run=1.lock.100.A.B.A.halt-A.expire.B.B.B.B";
 
 const visit = (options, run) => browser.visit(options, (page) => run(new RunningPage(page), page));
-
-const isOnScreen = async (locator) =>
-  locator.page().waitForFunction(
-    (element) => {
-      const { top, bottom } = element.getBoundingClientRect();
-      return top >= 0 && bottom <= innerHeight + 1;
-    },
-    await locator.elementHandle(),
-  );
 
 test("a pause loses a deposit, and fencing tokens reject the same stale write", () =>
   visit(LAPTOP, async (system, page) => {
@@ -30,19 +19,19 @@ test("a pause loses a deposit, and fencing tokens reject the same stale write", 
     await system.press("Resume A", "B's $20 is lost: $95 instead of $115");
     assert.deepEqual((await rowsIn(system.diagram)).slice(-2), ["A to Ledger: write $95", "Ledger: B's $20 is lost"]);
     await page.getByRole("region", { name: "Code" }).getByText("loses money").waitFor();
-    await system.press("Fencing tokens", "The ledger rejects A's stale write");
-    assert.match(await system.report.innerText(), /Before\s+B's \$20 is lost/);
+    await system.press("Fix it with a fencing token", "The ledger rejects A's stale write");
+    assert.match(await system.report.innerText(), /Before:\s+B's \$20 is lost/);
     assert.match(await system.badge.innerText(), /LIVE/);
     await Promise.all([system.report, system.diagram].map(isOnScreen));
     await page.getByRole("button", { name: /^A to Ledger: write/ }).click();
     await page.getByRole("tabpanel", { name: "Requests" }).getByText("high_water_mark").first().waitFor();
-    await system.press("Try another fix", "Compare-and-swap");
+    await system.press("Undo", "Other fixes");
   }));
 
 test("a crashed coordinator leaves money in doubt until it restarts", () =>
   visit(PHONE, async (system) => {
     await system.open("/lab");
-    await system.button("Transfer").tap();
+    await system.button("Two-phase commit").tap();
     await system.button("Crash the coordinator after the decision").tap();
     await system.says("$30 is stuck in doubt");
     await Promise.all(
@@ -56,7 +45,7 @@ test("a crashed coordinator leaves money in doubt until it restarts", () =>
 
 test("a missing vote aborts after a countdown, by keyboard", () =>
   visit({}, async (system, page) => {
-    await system.open("/#run=1.transfer.100");
+    await system.open("/lab#run=1.transfer.100");
     await system.button("More faults for Bob").press("Enter");
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
@@ -67,7 +56,7 @@ test("a missing vote aborts after a countdown, by keyboard", () =>
 
 test("a press is acknowledged during a request, and a stopped run's lock keeps its TTL", () =>
   visit({}, async (system, page) => {
-    await system.open();
+    await system.open("/lab");
     const held = Promise.withResolvers();
     await page.route("**/acquire", held.resolve);
     await system.button("Step A: acquire").click();
@@ -75,7 +64,7 @@ test("a press is acknowledged during a request, and a stopped run's lock keeps i
     await system.button("Pause B").dblclick();
     await system.button("Pause B").and(page.locator("[data-pressed]")).waitFor();
     await acquire.continue();
-    await page.waitForURL("/#run=2.lock.100.-5.20.30.40.A.halt-B.end");
+    await page.waitForURL("/lab#run=2.lock.100.-5.20.30.40.A.halt-B.end");
     await system.diagram.locator("svg").getByText("30 s left").waitFor();
   }));
 
@@ -93,10 +82,6 @@ test("a run's record serves a link, Undo, a reload and a script, and its next mo
     await page.reload();
     await system.says("is lost");
     assert.match(await system.badge.innerText(), /SIMULATED/);
-    await system.button("Share").click();
-    const link = page.getByRole("dialog").getByRole("textbox").first();
-    await page.waitForFunction((input) => input.value === location.href, await link.elementHandle());
-    await page.keyboard.press("Escape");
     await page.getByRole("link", { name: "Edit as script" }).click();
     assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
     await page.getByRole("link", { name: "Running system" }).click();
@@ -166,6 +151,7 @@ test("a spent guest budget is said once, above the result, and then only by the 
     await system.press("Resume A", "is lost");
     const notice = await page.getByTestId("trouble").boundingBox();
     assert.ok(notice.y + notice.height <= (await system.report.boundingBox()).y);
+    await system.button("Other fixes").tap();
     await system.press("One Durable Object", "landed once");
     assert.equal(await page.getByTestId("trouble").count(), 0);
     await system.badge.tap();

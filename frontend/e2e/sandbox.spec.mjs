@@ -49,6 +49,7 @@ class Workbench {
 
   async save(what, folder) {
     await this.link();
+    await this.page.getByText("Export or embed").click();
     const [file] = await Promise.all([this.page.waitForEvent("download"), this.page.getByTestId(`save-${what}`).click()]);
     const path = join(folder, file.suggestedFilename());
     await file.saveAs(path);

@@ -115,7 +115,7 @@ test("a press on the first page is kept until the program runs", () =>
     await home.open();
     await home.pauseA();
     letCome();
-    await page.getByText("B has finished a deposit").waitFor();
+    await page.getByRole("heading", { name: "B has finished a deposit" }).waitFor();
     assert.match(await home.badge.innerText(), /LIVE/);
   }));
 

@@ -21,14 +21,14 @@ use crate::pages::room::{
 };
 use crate::pages::sandbox::SandboxPage;
 use crate::pages::schedule::SchedulePage;
-use crate::running::{Running, widget};
+use crate::running;
 
 #[component]
 pub(crate) fn App() -> impl IntoView {
-    keep_lesson_in_one_file();
+    keep_first_pages_whole();
     let path = window().location().pathname().unwrap_or_default();
     match segments(&path)[..] {
-        [] => lazy_view!(running, || widget(Running::new())),
+        [] => lazy_view!(running, || running::home()),
         ["lessons", ..] => lazy_view!(lesson, |path: String| lesson_page(&path)),
         ["challenges", slug] => {
             let slug = slug.to_owned();
@@ -75,20 +75,21 @@ fn tool_page(path: &str) -> AnyView {
     }
 }
 
-/// Makes every chunk but the home page's depend on the whole lesson page. Nothing is downloaded: the
-/// futures never run.
+/// Makes later chunks depend on the whole home page and the whole lesson page. Nothing is downloaded:
+/// the futures never run.
 ///
-/// The splitter writes one file for each combination of chunks that share code. The lesson page
-/// would otherwise be spread over dozens of files, which compress worse than one.
-fn keep_lesson_in_one_file() {
-    drop(black_box([
-        load!(steps, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(panels, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(simulator, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(challenge, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(room, lesson_page => fn(&str) -> AnyView).boxed_local(),
-        load!(tools, lesson_page => fn(&str) -> AnyView).boxed_local(),
-    ]));
+/// The splitter writes one file for each combination of chunks that share code. These two pages
+/// would otherwise be spread over dozens of files, which compress worse than a few.
+fn keep_first_pages_whole() {
+    type Home = fn() -> AnyView;
+    type Lesson = fn(&str) -> AnyView;
+    drop(black_box((
+        load!(simulator, running::home => Home).boxed_local(),
+        load!(room, lesson_page => Lesson).boxed_local(),
+        load!(panels, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
+        load!(challenge, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
+        load!(tools, (running::home, lesson_page) => (Home, Lesson)).boxed_local(),
+    )));
 }
 
 /// Makes the experiments in a static article interactive.

@@ -7,9 +7,8 @@
 //! |---|---|
 //! | `running` | the home page's running system |
 //! | `lesson` | the lesson page, as far as a first step needs it |
-//! | `steps` | a lesson's goals, questions, pictures and simulated repairs |
-//! | `panels` | the dock's tabs, faults and manual commands, rejection cards, dialogs, exports and closing pages |
-//! | `simulator` | the simulator, and the experiments in prose |
+//! | `panels` | a lesson's goals, questions and pictures; the dock's tabs, faults, dialogs and exports |
+//! | `simulator` | the simulator, the experiments in prose, and the running system's links and sliders |
 //! | `challenge` | challenges, on their own page and in a room |
 //! | `room` | workshop rooms, talks and their scripts |
 //! | `tools` | all other pages |
@@ -70,12 +69,6 @@ pub(crate) use {lazy_view, load};
 pub async fn load_ahead() {
     // The view that needs the chunk retries, and reports a failure.
     let _ = load!(panels, || {} => fn()).await;
-}
-
-/// Does the same for a lesson's later steps.
-#[wasm_bindgen::prelude::wasm_bindgen(js_name = loadSteps)]
-pub async fn load_steps() {
-    let _ = load!(steps, || {} => fn()).await;
 }
 
 pub(crate) type Render = Box<dyn Fn() -> AnyView>;

@@ -24,7 +24,7 @@ use crate::components::picture;
 type Sizes = [StillSize; 2];
 
 const FRAMED: Sizes = [StillSize(860.0, Some(440.0)), StillSize(356.0, Some(340.0))];
-const RUNNING: Sizes = [StillSize(828.0, Some(537.0)), StillSize(390.0, Some(480.0))];
+const RUNNING: Sizes = [StillSize(828.0, Some(537.0)), StillSize(390.0, Some(304.0))];
 /// A diagram in the text cannot scroll, and is printed, so it has every row.
 const WHOLE: Sizes = [StillSize(FRAMED[0].0, None), StillSize(FRAMED[1].0, None)];
 

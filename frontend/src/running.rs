@@ -4,40 +4,75 @@
 //! runs the moves in real time, and [`scene`] puts the result on the stage.
 
 mod engine;
+mod reveal;
 mod scene;
+mod simulator;
 mod sliders;
 mod state;
+mod table;
 
 use frontend_core::links;
 use frontend_core::playback::Snapshot;
-use frontend_core::running::{Design, Press, Record, Run};
+use frontend_core::running::{Press, Record, Topic, Tried};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use strum::IntoEnumIterator as _;
 
+use crate::browser::focus::focus_in_place;
 use crate::browser::history::{self, replace_url};
-use crate::browser::scroll;
-use crate::client::lab_view::CursorTarget;
+use crate::chunks::lazy_view;
 use crate::client::lab_view::clock::diagram_clock;
+use crate::client::lab_view::{CursorTarget, LabView};
 use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
 use crate::components::icon::Icon;
 use crate::components::notice::Notices;
-use crate::components::share_dialog::{Share, SharedScenario};
+use crate::components::share_dialog::share_button;
 use crate::components::stage::Stage;
 use crate::components::stage::code::code;
 use crate::components::stage::report::{REPORT_ID, report};
 use crate::inspector::dock::{Dock, initial_pane};
-pub(crate) use state::Running;
+use state::Running;
 
-const BAR: &str = "running-bar";
-/// The dock opens the requests of the diagram with this ID.
-const FIGURE: &str = "stage";
 /// Browsers limit how often a page may change its URL, so a slider has to rest for this long.
 const URL_DELAY_MS: u32 = 150;
-const SYSTEMS: [(&str, Design); 2] = [("Lock", Design::LOCK), ("Transfer", Design::Transfers)];
+
+pub(crate) fn home() -> AnyView {
+    let running = Running::new();
+    widget(running, None, |stage| home_column(running, stage))
+}
+
+pub(crate) fn sandbox() -> AnyView {
+    let running = Running::new();
+    let tried = table::tried(running);
+    widget(running, Some(tried), |stage| {
+        view! {
+            <a class="running-edit" href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
+            {table::table(running, tried)}
+            {report(stage, countdown(running))}
+            {code(stage.listings, stage)}
+            {sliders::sliders(running)}
+        }
+        .into_any()
+    })
+}
+
+fn home_column(running: Running, stage: Stage) -> AnyView {
+    view! {
+        <p class="running-intro">{move || Topic::of(running.record.read().design).description()}</p>
+        <Show when=move || !running.is_opening()>{sliders::sliders(running)}</Show>
+        {code(stage.listings, stage)}
+        {report(stage, countdown(running))}
+    }
+    .into_any()
+}
 
 /// Shows the run in the page's URL, and keeps that URL up to date.
-pub(crate) fn widget(running: Running) -> AnyView {
+fn widget(
+    running: Running,
+    tried: Option<Memo<Tried>>,
+    column: impl FnOnce(Stage) -> AnyView,
+) -> AnyView {
     let lab_view = running.lab_view;
     follow_url(running);
     // The run sets the pace, so each event is shown as it arrives. Only a skip takes time.
@@ -50,32 +85,22 @@ pub(crate) fn widget(running: Running) -> AnyView {
         running.wake();
     });
     let snapshot = snapshot(running);
-    let stage = scene::stage(running, snapshot);
-    reveal_verdicts(running);
+    let stage = scene::stage(running, snapshot, tried);
+    reveal::results(running);
     let on_seek = move |n_events: usize| {
         running.player.update(|player| player.stop());
         lab_view.jump(n_events);
     };
     let clock = diagram_clock(lab_view, snapshot, false.into());
+    // Only an exported image shows it.
+    let caption = Signal::derive(move || Some(stage.report.read().headline.clone()));
     let figure = view! {
-        <Diagram playback=lab_view.playback snapshot clock stage lab_view />
+        <Diagram playback=lab_view.playback snapshot clock stage lab_view caption describe=|_| None />
         <Dock lab_view snapshot pane=initial_pane() on_seek />
     };
-    let scenario = Signal::derive(move || {
-        let record = running.record.get();
-        let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
-        SharedScenario {
-            script,
-            variant: String::new(),
-            step: 1,
-            run: Some(format!("run={record}")),
-        }
-    });
-    let title = Signal::derive(move || running.record.read().design.title());
-    let share = view! { <Share lab_view title scenario=Some(scenario) /> };
     let on_simulate = Callback::new(move |()| running.use_simulator());
     let notices = view! { <Notices lab_view on_retry=move |()| running.retry() on_simulate /> };
-    layout(running, stage, figure.into_any(), share.into_any(), notices.into_any())
+    layout(running, stage, column(stage), figure.into_any(), notices.into_any())
 }
 
 /// The widget before the wasm has loaded. `in_each_size` renders its diagram.
@@ -83,15 +108,13 @@ pub(crate) fn widget(running: Running) -> AnyView {
 pub(crate) fn still(in_each_size: impl Fn(&dyn Fn() -> String) -> String) -> String {
     let running = Running::new();
     let (playback, snapshot) = (running.lab_view.playback, snapshot(running));
-    let stage = scene::stage(running, snapshot);
+    let stage = scene::stage(running, snapshot, None);
+    let caption = Signal::stored(Some("A sample round without faults.".to_owned()));
     let diagrams = in_each_size(&|| {
-        view! { <Diagram playback snapshot stage lab_view=running.lab_view /> }.to_html()
+        view! { <Diagram playback snapshot stage lab_view=running.lab_view caption /> }.to_html()
     });
     let figure = view! { <div class="running-stills" inner_html=diagrams></div> };
-    let share = view! {
-        <button class="pill share-button" type="button"><Icon name="share" /><span>"Share"</span></button>
-    };
-    layout(running, stage, figure.into_any(), share.into_any(), ().into_any()).to_html()
+    layout(running, stage, home_column(running, stage), figure.into_any(), ().into_any()).to_html()
 }
 
 fn snapshot(running: Running) -> Memo<Snapshot> {
@@ -122,94 +145,92 @@ fn follow_url(running: Running) {
     Effect::watch(move || running.record.get(), save, false);
 }
 
-fn layout(
-    running: Running,
-    stage: Stage,
-    figure: AnyView,
-    share: AnyView,
-    notices: AnyView,
-) -> AnyView {
-    let scene = running.scene;
-    let system = Memo::new(move |_| scene.read().design.unfixed());
-    let choice = |(name, design): (&'static str, Design)| {
-        let is_open = move || (system.get() == design).to_string();
-        let open = move |_| running.switch_to(&Record::new(design));
-        view! { <button type="button" aria-pressed=is_open on:click=open>{name}</button> }
-    };
-
-    let countdown = move || {
+fn countdown(running: Running) -> AnyView {
+    let content = move || {
         let text = format!("ABORT in {} s", running.countdown_s.get()?);
         Some(view! { <p class="running-countdown" role="timer">{text}</p> })
     };
+    content.into_any()
+}
+
+fn layout(
+    running: Running,
+    stage: Stage,
+    column: AnyView,
+    figure: AnyView,
+    notices: AnyView,
+) -> AnyView {
+    let tab = |topic: Topic| {
+        let is_open = move || (Topic::of(running.record.read().design) == topic).to_string();
+        let open = move |_| running.switch_to(&topic.start());
+        view! { <button type="button" aria-pressed=is_open on:click=open>{topic.title()}</button> }
+    };
     view! {
-        <div class="running">
-            <div class="running-intro">
-                <h2 class="serif">{move || scene.read().dare}</h2>
-                <p>{move || scene.read().description.clone()}</p>
-            </div>
-            {code(stage.listings, stage)}
-            {sliders::sliders(running)}
-            {report(stage, countdown.into_any())}
+        <div class="running" data-opening=move || running.is_opening()>
+            {column}
             <div class="running-stage">
-                <div class="running-systems plays">
-                    <div class="segments" role="group" aria-label="System">{SYSTEMS.map(choice)}</div>
-                    <a href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
-                </div>
-                {bar(running, stage, share)}
+                <div class="tabs plays" id=reveal::TABS role="group" aria-label="Topic">{Topic::iter().map(tab).collect_view()}</div>
+                {bar(running, stage)}
                 {notices}
-                <section class="running-figure" id=FIGURE aria-label="Diagram">{figure}</section>
+                <section class="running-figure" id=reveal::FIGURE aria-label="Diagram">
+                    {figure}
+                    <p class="running-sample">"A sample round. Your first press runs it live."</p>
+                </section>
             </div>
         </div>
     }
     .into_any()
 }
 
-fn bar(running: Running, stage: Stage, share: AnyView) -> AnyView {
+/// The tools appear once there is a run.
+fn bar(running: Running, stage: Stage) -> AnyView {
+    let Running { lab_view, record, .. } = running;
+    let has_run = move || !running.is_opening();
     let is_running = Memo::new(move |_| running.player.read().is_running());
     let is_primary = move || !stage.controls.read().iter().any(|it| it.is_primary);
     let toggle =
         move |_| running.press(if is_running.get_untracked() { Press::Stop } else { Press::Run });
     let label = move || {
-        let (icon, label) = if is_running.get() { ("pause", "Stop") } else { ("play", "Run") };
-        view! { <Icon name=icon />{label} }
+        let starts_over = running.system.read().is_over() && !running.player.read().is_previewing();
+        let (icon, label) = match is_running.get() {
+            true => (Some("pause"), "Stop"),
+            false if starts_over => (None, "New run"),
+            false => (Some("play"), "Run"),
+        };
+        view! { {icon.map(|name| view! { <Icon name /> })} {label} }
     };
-    let reset =
-        move |_| running.switch_to(&Record::new(running.record.get_untracked().design.unfixed()));
+    let reset = move |_| {
+        running.switch_to(&Topic::of(record.get_untracked().design).start());
+        focus_in_place(REPORT_ID);
+    };
+    let undo = move |_| {
+        running.undo();
+        if !untrack(|| has_run() || running.can_undo()) {
+            focus_in_place(REPORT_ID);
+        }
+    };
+    let panel = Callback::new(move |()| {
+        lazy_view!(simulator, |lab_view: LabView, record: Memo<Record>| simulator::share_panel(
+            lab_view, record
+        ))
+    });
     view! {
-        <div class="running-bar plays" id=BAR role="group" aria-label="Run controls">
-            <button class="button" class:primary=is_primary type="button" on:click=toggle>{label}</button>
-            <Badge lab_view=running.lab_view />
-            <button class="pill" type="button" aria-disabled=move || (!running.can_undo()).to_string() on:click=move |_| running.undo()>
-                <Icon name="undo" />
-                <span>"Undo"</span>
-            </button>
-            <button class="pill" type="button" on:click=reset><Icon name="again" /><span>"Reset"</span></button>
-            {share}
+        <div class="running-bar plays" role="group" aria-label="Run controls">
+            <Show when=has_run>
+                <button class="button" class:primary=is_primary type="button" on:click=toggle>{label}</button>
+            </Show>
+            <Badge lab_view />
+            <Show when=move || has_run() || running.can_undo()>
+                <button class="pill" type="button" aria-disabled=move || (!running.can_undo()).to_string() on:click=undo>
+                    <Icon name="undo" />
+                    <span>"Undo"</span>
+                </button>
+            </Show>
+            <Show when=has_run>
+                <button class="pill" type="button" on:click=reset><Icon name="again" /><span>"Reset"</span></button>
+                {share_button(panel)}
+            </Show>
         </div>
     }
     .into_any()
-}
-
-/// On a phone, the code and the report's buttons are below the diagram.
-fn reveal_diagram() {
-    if !is_on_screen(FIGURE) {
-        scroll::page_to(BAR);
-    }
-}
-
-/// In a small window, a long verdict ends below the screen.
-fn reveal_verdicts(running: Running) {
-    let has_stopped = Memo::new(move |_| {
-        !running.player.read().is_moving() && running.scene.read().verdict.is_some()
-    });
-    let reveal = |has_stopped: &bool, _: Option<&bool>, _: Option<()>| {
-        if *has_stopped && [BAR, FIGURE].into_iter().any(is_on_screen) {
-            scroll::reveal(REPORT_ID);
-        }
-    };
-    Effect::watch(move || has_stopped.get(), reveal, false);
-}
-
-fn is_on_screen(id: &str) -> bool {
-    scroll::by_id(id).is_some_and(|element| scroll::is_visible(&element))
 }

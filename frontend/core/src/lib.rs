@@ -32,6 +32,8 @@ pub mod stage;
 mod stalls;
 #[cfg(test)]
 mod sweep;
+#[cfg(test)]
+mod golden;
 #[cfg(any(test, feature = "test-logs"))]
 pub mod test_logs;
 pub mod two_runs;

@@ -74,9 +74,8 @@ impl Recipe {
 
 /// The advice for a program in which no pause can lose a write.
 pub(crate) struct Guarantee {
-    /// When to choose it, as a sentence.
-    pub choice: &'static str,
-
+    /// Why it works, and on what condition.
+    pub advice: &'static str,
     pub recipe: Recipe,
 }
 
@@ -85,17 +84,20 @@ impl Guarantee {
     pub(crate) fn of(program: &Program) -> Option<Self> {
         if program.position(Line::Add).is_some() {
             Some(Self {
-                choice: "If the data must stay in SQL, one UPDATE that adds the amount does the same.",
+                advice: "The object adds each amount in one step, so no read goes stale. One SQL \
+                         statement that adds the amount does the same.",
                 recipe: Recipe::OneObject,
             })
         } else if program.sends_version {
             Some(Self {
-                choice: "For one row, this is the smallest change.",
+                advice: "Compare-and-swap doesn't depend on the lock, and for one row it is the \
+                         smallest change.",
                 recipe: Recipe::CompareAndSwap,
             })
         } else if program.sends_token && program.position(Line::Claim).is_some() {
             Some(Self {
-                choice: "Choose this if clients should take turns at slow work on one row.",
+                advice: "You can keep Redis and its TTL, provided that tokens only increase: take \
+                 them from your database.",
                 recipe: Recipe::FencedRedisLock,
             })
         } else {

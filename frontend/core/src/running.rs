@@ -6,6 +6,8 @@
 //! | [`Run`] | Performs moves as script commands in a live or simulated lab, and keeps their [`Record`] |
 //! | [`Player`] | Turns the learner's presses into moves, and decides when the run stops |
 //! | [`Scene`] | Everything that the page shows beside the diagram |
+//! | [`Topic`] | A tab, with its dare and its sample round |
+//! | [`Entry`] | A cell of the sandbox's table, or an outcome to find |
 //!
 //! Invariant: the moves alone decide the outcome. Locks run on held time, which only a move skips, and
 //! a vote timeout is a move too.
@@ -13,6 +15,8 @@
 mod conditions;
 mod deposits;
 mod design;
+mod fault;
+mod findings;
 mod model;
 mod moves;
 mod plan;
@@ -20,13 +24,18 @@ mod player;
 mod record;
 mod run;
 pub mod scene;
+#[cfg(test)]
+mod search;
 mod settings;
 mod system;
+mod table;
 #[cfg(test)]
 mod tests;
+mod topic;
 mod transfers;
 
 pub use design::{Design, Guard};
+pub use fault::Fault;
 pub use moves::{Actor, Gap, Move};
 pub use player::{Player, Press};
 pub use record::Record;
@@ -34,3 +43,5 @@ pub use run::Run;
 pub use scene::Scene;
 pub use settings::Settings;
 pub use system::System;
+pub use table::{Entry, Outcome, Tried};
+pub use topic::Topic;

@@ -1,6 +1,6 @@
 // Starts the wasm. esbuild bundles this with wasm-bindgen's output, because the Content Security
 // Policy forbids inline scripts.
-import init, { loadAhead, loadSteps } from "./app.js";
+import init, { loadAhead } from "./app.js";
 import { prefetch } from "./fetch_chunk.js";
 import { fetchGzippedWasm } from "./gzipped_wasm.js";
 import { followPresenting } from "./presenting.js";
@@ -22,22 +22,18 @@ addEventListener("prepare-for-offline", () => {
 // The build defines IS_DEV.
 const wasm = () => (IS_DEV ? fetchGzippedWasm("/app.wasm") : "/app.wasm");
 
-/** The home page's inline styles cover only its first paint. Its inspector and dialogs need the rest. */
-function loadStyles() {
-  if (location.pathname !== "/") return undefined;
-  const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: "/app.css" });
-  document.head.append(link);
-  return new Promise((resolve, reject) => Object.assign(link, { onload: resolve, onerror: reject }));
-}
-
 // Runs the app's `main`, which mounts the page.
-const hasStarted = await replaceBy(() => Promise.all([init({ module_or_path: wasm() }), loadStyles()]));
+const hasStarted = await replaceBy(() => init({ module_or_path: wasm() }));
+const isHome = location.pathname === "/";
+
+// The home page's inline styles cover a run. Its inspector and dialogs need the rest.
+if (isHome) document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "/app-later.css" }));
 
 /** Downloads what the reader will need next. */
 async function downloadAhead() {
-  if (location.pathname.startsWith("/lessons/")) await loadSteps();
-  await prefetch(location.pathname === "/" ? "/lesson.chunk" : "/panels.chunk");
-  if (document.getElementById("dock") && location.pathname !== "/") await loadAhead();
+  if (isHome) await prefetch("/simulator.chunk");
+  await prefetch(isHome ? "/lesson.chunk" : "/panels.chunk");
+  if (document.getElementById("dock") && !isHome) await loadAhead();
   // A room needs the network anyway, and its phones all share the venue's.
   if (!/^\/room\b/.test(location.pathname)) await keepOfflineCopy();
 }

@@ -38,8 +38,8 @@ pub(crate) const SECTIONS: &[Section] = &[
     Section {
         title: "Sandbox",
         summary: Some(
-            "Model your own system and inject faults, or let the model checker find the \
-             shortest way to break it.",
+            "Find out which fix survives which fault. Or model your own system, and let the model \
+             checker break it.",
         ),
         links: &[("/lab", "Sandbox"), ("/break", "Model checker")],
     },

@@ -9,15 +9,20 @@ fn clipboard() -> Option<Clipboard> {
     (!clipboard.is_undefined()).then_some(clipboard)
 }
 
-/// Copies the text and returns a status message.
-pub(crate) fn copy(text: &str) -> impl Future<Output = &'static str> + use<> {
+/// Copies the text and returns whether the browser allowed it.
+pub(crate) fn write(text: &str) -> impl Future<Output = bool> + use<> {
     // Start outside the future: some browsers allow the write only during the click handler.
     let writing = clipboard().map(|clipboard| JsFuture::from(clipboard.write_text(text)));
     async move {
-        let is_copied = match writing {
+        match writing {
             Some(writing) => writing.await.is_ok(),
             None => false,
-        };
-        if is_copied { "Copied" } else { "Select and copy manually" }
+        }
     }
+}
+
+/// Like [`write()`], and returns a status message.
+pub(crate) fn copy(text: &str) -> impl Future<Output = &'static str> + use<> {
+    let writing = write(text);
+    async move { if writing.await { "Copied" } else { "Select and copy manually" } }
 }

@@ -61,7 +61,9 @@ pub(crate) fn narrow_screen() -> RwSignal<bool> {
         // Present mode scales the breakpoints.
         let scale = document().document_element().and_then(|root| {
             let style = web_sys::HtmlElement::style(root.unchecked_ref());
-            style.get_property_value("--window-scale").ok()?.parse().ok()
+            // Rust's float parser would add its tables to every page.
+            let scale = js_sys::parse_float(&style.get_property_value("--window-scale").ok()?);
+            scale.is_finite().then_some(scale)
         });
         let query = format!("(max-width: {}rem)", 60.0 * scale.unwrap_or(1.0));
         matches_media(&query)

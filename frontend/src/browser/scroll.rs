@@ -91,12 +91,7 @@ pub(crate) fn reveal_bottom(element: Element) {
 
 /// After the next paint, scrolls the element with this id to the top of the page.
 pub(crate) fn page_to(id: &str) {
-    let id = id.to_owned();
-    after_paint(move || {
-        if let Some(element) = document().get_element_by_id(&id) {
-            element.scroll_into_view();
-        }
-    });
+    align(id, ScrollLogicalPosition::Start);
 }
 
 /// After the next paint, scrolls as little as is needed to show the element with this ID.
@@ -109,16 +104,12 @@ pub(crate) fn reveal_end(id: &'static str) {
     align(id, ScrollLogicalPosition::End);
 }
 
-/// Like [`reveal`], and shows as much as possible of what is below the element.
-pub(crate) fn reveal_start(id: &'static str) {
-    align(id, ScrollLogicalPosition::Start);
-}
-
-fn align(id: &'static str, position: ScrollLogicalPosition) {
+fn align(id: &str, position: ScrollLogicalPosition) {
+    let id = id.to_owned();
     after_paint(move || {
         let options = web_sys::ScrollIntoViewOptions::new();
         options.set_block(position);
-        by_id(id).inspect(|it| it.scroll_into_view_with_scroll_into_view_options(&options));
+        by_id(&id).inspect(|it| it.scroll_into_view_with_scroll_into_view_options(&options));
     });
 }
 

@@ -8,6 +8,7 @@ pub(crate) mod scenarios;
 use std::collections::BTreeMap;
 
 use frontend_core::goal::Choice;
+use frontend_core::running::Tried;
 use frontend_core::session::record::Answers;
 use frontend_core::session::saved::Place;
 use lessons::former_names;
@@ -15,6 +16,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 const GOAL_MOVES: &str = "fencepost.moves";
+const TRIED: &str = "fencepost.tried";
 const PREFIX: &str = "fencepost.";
 
 /// The learner's furthest progress in a lesson.
@@ -248,12 +250,29 @@ pub(crate) fn claim_budget_notice() -> bool {
 
 /// The ID of the goal that this tab is playing, and its finished moves.
 pub(crate) fn goal_moves() -> Option<(String, Vec<Choice>)> {
-    protocol::json::from_str(&tab_storage()?.get_item(GOAL_MOVES).ok()??).ok()
+    get_for_tab(GOAL_MOVES)
 }
 
 /// Returns `None` if the storage is full or disabled.
 pub(crate) fn set_goal_moves(goal: &str, moves: &[Choice]) -> Option<()> {
-    tab_storage()?.set_item(GOAL_MOVES, &serde_json::to_string(&(goal, moves)).ok()?).ok()
+    set_for_tab(GOAL_MOVES, &(goal, moves))
+}
+
+/// The part of the sandbox's table that this tab has filled in.
+pub(crate) fn tried() -> Option<Tried> {
+    get_for_tab(TRIED)
+}
+
+pub(crate) fn set_tried(tried: &Tried) {
+    set_for_tab(TRIED, tried);
+}
+
+fn get_for_tab<T: DeserializeOwned>(key: &str) -> Option<T> {
+    protocol::json::from_str(&tab_storage()?.get_item(key).ok()??).ok()
+}
+
+fn set_for_tab(key: &str, value: &impl Serialize) -> Option<()> {
+    tab_storage()?.set_item(key, &serde_json::to_string(value).ok()?).ok()
 }
 
 pub(crate) fn tab_storage() -> Option<web_sys::Storage> {

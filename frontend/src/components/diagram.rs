@@ -66,6 +66,12 @@ impl Rows {
     }
 }
 
+fn current_event(snapshot: &Snapshot) -> Option<String> {
+    // An event's sentence names its token.
+    let event = snapshot.spotlight.as_deref().filter(|_| !snapshot.emphasis.hides_tokens)?;
+    Some(narration::sentence_with_code(event, &snapshot.emphasis.names))
+}
+
 /// Draws a log up to a snapshot, with a caption.
 #[component]
 pub(crate) fn Diagram(
@@ -94,6 +100,9 @@ pub(crate) fn Diagram(
     /// Replaces the default caption, which describes the current event.
     #[prop(optional, into)]
     caption: Signal<Option<String>>,
+    /// Writes the default caption. A page that has none doesn't download the events' sentences.
+    #[prop(default = current_event)]
+    describe: fn(&Snapshot) -> Option<String>,
     /// What goes beside the caption.
     #[prop(optional)]
     children: Option<Children>,
@@ -159,13 +168,7 @@ pub(crate) fn Diagram(
         )
     };
     let caption = Memo::new(move |_| {
-        let of_event = || {
-            let snapshot = snapshot.read();
-            // An event's sentence names its token.
-            let event = snapshot.spotlight.as_deref().filter(|_| !snapshot.emphasis.hides_tokens);
-            let event = event.filter(|_| !shows_picture.get());
-            event.map(|event| narration::sentence_with_code(event, &snapshot.emphasis.names))
-        };
+        let of_event = || describe(&snapshot.read()).filter(|_| !shows_picture.get());
         caption.get().or_else(of_event).unwrap_or_default()
     });
     provide_context(Rows { grid, inspection });

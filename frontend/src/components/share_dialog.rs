@@ -1,23 +1,24 @@
 //! Sharing and export: a link to the scenario, images of the diagram, and the event log.
 
+mod links;
+
 use frontend_core::narration;
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use lessons::html::escape_attribute;
 use lessons::script::TimedScript;
 use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 use wasm_bindgen_futures::spawn_local;
 
-use super::copy_button::CopyButton;
 use super::diagram::whole;
 use super::icon::Icon;
 use super::keys::Dialog;
 use crate::browser::storage;
 use crate::chunks::lazy_view;
 use crate::client::lab_view::LabView;
-use crate::sharing::link::{Fragment, LENGTH_SAFE};
+use crate::sharing::link::Fragment;
 use crate::sharing::{deployment_url, file, image, link, mermaid, recording};
+use links::{Embed, Link};
 
 /// A scenario and the position at which a shared link opens it.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,6 +43,17 @@ pub(crate) fn Share(
     #[prop(optional_no_strip)]
     scenario: Option<Signal<SharedScenario>>,
 ) -> impl IntoView {
+    share_button(Callback::new(move |()| {
+        lazy_view!(panels, |lab_view: LabView,
+                            title: Signal<String>,
+                            scenario: Option<Signal<SharedScenario>>| {
+            view! { <SharePanel lab_view title scenario /> }
+        })
+    }))
+}
+
+/// Like [`Share`], for a page that loads the `panel` itself.
+pub(crate) fn share_button(panel: Callback<(), AnyView>) -> AnyView {
     let open = RwSignal::new(false);
     view! {
         <button class="pill share-button" type="button" data-testid="share" on:click=move |_| open.set(true)>
@@ -49,16 +61,13 @@ pub(crate) fn Share(
             <span>"Share"</span>
         </button>
         <Dialog title="Share and export" open=open>
-            <Show when=move || open.get()>
-                {lazy_view!(panels, |lab_view: LabView, title: Signal<String>, scenario: Option<Signal<SharedScenario>>| {
-                    view! { <SharePanel lab_view title scenario /> }
-                })}
-            </Show>
+            <Show when=move || open.get()>{panel.run(())}</Show>
         </Dialog>
     }
+    .into_any()
 }
 
-/// The share link, embed code and export buttons.
+/// Copies the link, and has the embed code and the exports behind it.
 #[component]
 pub(crate) fn SharePanel(
     #[prop(into)] lab_view: LabView,
@@ -152,23 +161,36 @@ pub(crate) fn SharePanel(
         true => "The diagram of the whole run, and its caption. Can be imported into the sandbox.",
         false => "The diagram of the whole run, and its caption.",
     };
+    let origin = window().location().origin().unwrap_or_default();
+    let saved = storage::deployment_url().filter(|_| deployment_url::is_local(&origin));
+    let base_url = RwSignal::new(saved.unwrap_or(origin));
+    let url_of = move |page: &'static str| {
+        Memo::new(move |_| Some(format!("{}/{page}#{}", base_url.read(), fragment.get()?)))
+    };
+    // The home page says what the site is, which the recipient of a run may not know.
+    let is_run = scenario.is_some_and(|it| it.read_untracked().run.is_some());
+    let (link, embed_url) = (url_of(if is_run { "" } else { "lab" }), url_of("embed"));
+    let has_link = move || has_scenario && no_link.read().is_none();
     view! {
         <section class="take-along" aria-label="Share and export" data-testid="take-along">
             {scenario.map(|_| view! {
-                <Show when=move || no_link.read().is_some() fallback=move || view! { <Links fragment title /> }>
+                <Show when=move || no_link.read().is_some() fallback=move || view! { <Link link base_url /> }>
                     <p class="small" role="alert">{no_link}</p>
                 </Show>
             })}
-            <h2>"Export"</h2>
-            <ul class="files">
-                {has_scenario
-                    .then(|| file("script", "Script", "The scenario's commands, to edit and run.", on_script))}
-                {file("png", "PNG image", png_description, on_png)}
-                {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
-                {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}
-                {file("transcript", "Transcript", "One sentence per event, in plain text.", on_transcript)}
-                {file("mermaid", "Mermaid", "A sequence diagram for Markdown.", on_mermaid)}
-            </ul>
+            <details open=move || !has_link()>
+                <summary>{move || if has_link() { "Export or embed" } else { "Export" }}</summary>
+                <ul class="files">
+                    {has_scenario
+                        .then(|| file("script", "Script", "The scenario's commands, to edit and run.", on_script))}
+                    {file("png", "PNG image", png_description, on_png)}
+                    {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
+                    {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}
+                    {file("transcript", "Transcript", "One sentence per event, in plain text.", on_transcript)}
+                    {file("mermaid", "Mermaid", "A sequence diagram for Markdown.", on_mermaid)}
+                </ul>
+                <Show when=has_link><Embed url=embed_url title /></Show>
+            </details>
             <p class="small" role="status">{status}</p>
         </section>
     }
@@ -192,108 +214,4 @@ fn transcript(title: &str, log: &Playback) -> String {
         is_included.then(|| format!("{elapsed_s:>9.3} s  {}\n", narration::sentence(event)))
     });
     format!("{title}\n\n{}", lines.collect::<String>())
-}
-
-/// The share link and the `<iframe>` code that embeds it.
-#[component]
-fn Links(fragment: Signal<Option<String>>, title: Signal<String>) -> impl IntoView {
-    let origin = window().location().origin().unwrap_or_default();
-    let is_local = deployment_url::is_local(&origin);
-    let base_url = RwSignal::new(storage::deployment_url().filter(|_| is_local).unwrap_or(origin));
-    let is_shareable = move || !is_local || !deployment_url::is_local(&base_url.read());
-    let page_url = move |page: &str| {
-        fragment.read().as_ref().map(|fragment| format!("{}/{page}#{fragment}", base_url.read()))
-    };
-    let link = Memo::new(move |_| page_url("lab"));
-    let embed_code = Memo::new(move |_| {
-        let title = escape_attribute(&title.get());
-        page_url("embed").map(|url| {
-            let url = escape_attribute(&url);
-            format!(
-                "<iframe src=\"{url}\" title=\"{title}\" width=\"720\" height=\"520\" style=\"max-width:100%;border:0\" loading=\"lazy\"></iframe>"
-            )
-        })
-    });
-    let (field, error) = (RwSignal::new(String::new()), RwSignal::new(""));
-    let on_submit = move |event: web_sys::SubmitEvent| {
-        event.prevent_default();
-        let typed = field.get_untracked();
-        let url = deployment_url::normalize(&typed);
-        error.set(match &url {
-            None => "That isn't a valid URL. Enter a host name, with an optional port.",
-            Some(url) if deployment_url::is_local(url) => "That URL also points to localhost.",
-            Some(_) => "",
-        });
-        if let Some(url) = url {
-            storage::set_deployment_url(&url);
-            base_url.set(url);
-        }
-    };
-    view! {
-        <h2>"Share a link"</h2>
-        <p class="small soft">"The link contains the whole scenario and opens at this step. Recipients get their own \
-         copy."</p>
-        <CopyField text=link name="link" />
-        {move || {
-            let length = link.read().as_ref().map_or(0, String::len);
-            (length > LENGTH_SAFE)
-                .then(|| {
-                    view! {
-                        <p class="small" data-testid="long-link">
-                            {format!(
-                                "This link is {length} characters long, and some chat apps \
-                                 truncate links at {LENGTH_SAFE}. Send the script or an image \
-                                 instead.",
-                            )}
-                        </p>
-                    }
-                })
-        }}
-        <Show when=move || !is_shareable()>
-            <form class="copy-address" on:submit=on_submit data-testid="copy-address">
-                <label>
-                    "This link points to localhost, so it works only on your computer. To share \
-                     it, enter the URL of a deployment that others can reach."
-                    <input
-                        type="text"
-                        inputmode="url"
-                        placeholder="https://fencepost.example.workers.dev"
-                        prop:value=move || field.get()
-                        on:input=move |event| field.set(event_target_value(&event))
-                    />
-                </label>
-                <button class="button small" type="submit">"Use this URL"</button>
-            </form>
-            <p class="small" role="alert" hidden=move || error.get().is_empty()>{error}</p>
-        </Show>
-        <h2>"Embed"</h2>
-        <p class="small soft">"Paste this HTML into your page. Readers can step through the scenario, simulated in \
-         their browser."</p>
-        <CopyField text=embed_code name="frame" />
-    }
-}
-
-/// A read-only text field with a Copy button.
-#[component]
-fn CopyField(text: Memo<Option<String>>, name: &'static str) -> impl IntoView {
-    let select = |event: web_sys::FocusEvent| {
-        let field: web_sys::HtmlInputElement = event_target(&event);
-        field.select();
-    };
-    let text = Signal::derive(move || text.get().unwrap_or_default());
-    view! {
-        <div class="copied-line">
-            <input
-                type="text"
-                readonly
-                class="mono"
-                aria-label=name
-                data-testid=format!("{name}-text")
-                placeholder="Creating the link…"
-                prop:value=move || text.get()
-                on:focus=select
-            />
-            <CopyButton text />
-        </div>
-    }
 }

@@ -5,6 +5,7 @@
 pub(crate) mod button;
 pub(crate) mod card;
 pub(crate) mod code;
+mod menu;
 pub(crate) mod report;
 
 use frontend_core::stage::{Control, Listing, Place, Report, Scene};

@@ -24,7 +24,7 @@ pub(super) fn stage(
     why: Why,
 ) -> AnyView {
     if anatomy::is_selected() {
-        let diagram = lazy_view!(steps, |session: Session| anatomy::diagram(session));
+        let diagram = lazy_view!(panels, |session: Session| anatomy::diagram(session));
         return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
             .into_any();
     }
@@ -37,7 +37,7 @@ pub(super) fn stage(
     // Workshop attendees get a read-only diagram.
     let can_act = use_context::<InRoom>().is_none_or(|room| room.role != Role::Attendee);
     let picture = Callback::new(move |inputs| {
-        lazy_view!(steps, |stage: Stage, inputs: PictureInputs| picture::with_controls(
+        lazy_view!(panels, |stage: Stage, inputs: PictureInputs| picture::with_controls(
             inputs, stage
         ))
     });

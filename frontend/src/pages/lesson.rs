@@ -253,7 +253,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         provide_context(focus.clone());
         code.repair.set(Vec::new());
         untrack(|| match aside {
-            Some(aside) => lazy_view!(steps, |aside: Aside, session: Session, focus: Focus| aside
+            Some(aside) => lazy_view!(panels, |aside: Aside, session: Session, focus: Focus| aside
                 .view(session, focus)),
             None => view! { <Figure session stage pane sources /> }.into_any(),
         })

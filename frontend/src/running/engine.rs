@@ -16,13 +16,15 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::Running;
 use crate::browser::clock::uptime_ms;
+use crate::client::lab_view::open::{SIMULATOR_FAILED, simulated_lab};
 use crate::client::lab_view::{Mode, PRESET};
 use crate::client::live::LabDriver;
-use crate::client::simulated;
 use crate::notify::Notify;
 
 /// The least time from one move to the next.
 const BEAT_MS: f64 = 700.0;
+/// A replay is quicker, because the learner has no moment to catch.
+const REPLAY_BEAT_MS: f64 = 600.0;
 /// How often a wait for the diagram or a vote timeout looks at the clock.
 const TICK_MS: f64 = 250.0;
 
@@ -58,12 +60,12 @@ impl Engine {
     /// Returns only if the lab fails.
     async fn run(&self, record: &Record, is_live: bool) -> Result<(), Failure> {
         let lab_view = self.running.lab_view;
-        let lab = if is_live { lab_view.create_lab(lab_view.generation()).await } else { None };
-        // This chunk has the simulator anyway, so it needs no download that could fail.
-        let (driver, mode) = lab.unwrap_or_else(|| {
-            lab_view.lab_error.set(None);
-            (Rc::new(LabDriver::simulated(simulated::lab, PRESET)), Mode::Simulated)
-        });
+        let lab = match is_live {
+            true => lab_view.create_lab(lab_view.generation()).await,
+            false => simulated_lab(PRESET).await.map(|driver| (Rc::new(driver), Mode::Simulated)),
+        };
+        let (driver, mode) =
+            lab.ok_or_else(|| Failure::Unavailable(SIMULATOR_FAILED.to_owned()))?;
         let work = async { self.play(self.replay(record, &driver, mode).await?).await };
         driver.until_failure(work.map_err(Failure::Unavailable)).await
     }
@@ -102,7 +104,8 @@ impl Engine {
                 }
                 Some(_) if left_ms.is_some() => self.sleep(TICK_MS).await,
                 Some(next) => {
-                    due_ms = now_ms + BEAT_MS;
+                    let is_replay = player.read_untracked().is_replaying();
+                    due_ms = now_ms + if is_replay { REPLAY_BEAT_MS } else { BEAT_MS };
                     run.perform(next).await?;
                     // The report must not announce an expiry while the lease is still draining.
                     while untrack(|| lab_view.is_playing()) {

@@ -1,21 +1,23 @@
 //! Adds what only the page knows to the system's scene: its lab, and the learner's earlier runs.
 
 use frontend_core::playback::{Snapshot, Tone};
-use frontend_core::running::{Actor, Design, Press};
-use frontend_core::stage::{Control, Place, Report, Scene};
+use frontend_core::running::scene::{Choice, Venue};
+use frontend_core::running::{Actor, Tried};
+use frontend_core::stage::{Place, Report, Scene};
 use leptos::prelude::*;
+use lessons::catalogue::PATH_START;
 
 use super::Running;
+use crate::browser::history;
 use crate::client::lab_view::Mode;
 use crate::components::stage::Stage;
 
-#[derive(Clone, PartialEq)]
-enum PagePress {
-    System(Press),
-    BackToFixes,
-}
-
-pub(super) fn stage(running: Running, snapshot: Memo<Snapshot>) -> Stage {
+/// Only the sandbox keeps what has been `tried`.
+pub(super) fn stage(
+    running: Running,
+    snapshot: Memo<Snapshot>,
+    tried: Option<Memo<Tried>>,
+) -> Stage {
     let coordinator = Memo::new(move |_| {
         let snapshot = snapshot.read();
         let drawn =
@@ -31,36 +33,36 @@ pub(super) fn stage(running: Running, snapshot: Memo<Snapshot>) -> Stage {
         all
     });
     let scene = move || {
+        let (system, tried) = (running.system.read(), tried.map(|it| it.get()));
+        let venue = tried.as_ref().map_or(Venue::Home, Venue::Sandbox);
+        let Scene { mut listings, mut controls, mut report, .. } =
+            system.on_stage(&running.player.read(), venue, &coordinator.read());
         let own = running.scene.read();
-        let Scene { mut listings, controls, mut report, .. } =
-            own.on_stage(&running.player.read(), &coordinator.read());
-        let known = ratings.get().into_iter().rev().filter(|it| it.0 == own.design);
+        let known =
+            ratings.get().into_iter().rev().filter(|it| own.shows_ratings && it.0 == own.design);
         for (_, (before, rating)) in known {
             let (tone, label) = rating.label();
             listings[0].lines[before].gap_note.get_or_insert_with(|| (tone, label.to_owned()));
         }
-        let mut controls: Vec<_> =
-            controls.into_iter().map(|it| it.map(PagePress::System)).collect();
-        let has_survived = report.before.is_some()
-            && matches!(report.tone, Tone::Protection | Tone::Warning)
-            // A duplicate and a split transfer each have only one fix.
-            && matches!(own.design, Design::Deposits { has_keys: false, .. });
-        controls
-            .extend(has_survived.then(|| Control::new("Try another fix", PagePress::BackToFixes)));
         report.note = note(running).unwrap_or_default();
-        if running.lab_view.mode.get() == Mode::Starting {
-            report = Report {
-                before: report.before,
-                ..Report::new(Tone::Plain, "", "Setting up a lab…")
-            };
-            controls.retain(|it| !matches!(it.place, Place::Text | Place::Prompt));
+        if let Some(text) = delay(running) {
+            report = Report { before: report.before, ..Report::new(Tone::Plain, "", text) };
+            controls.retain(|it| it.act.is_some() || matches!(it.place, Place::Menu(_)));
         }
         Scene { listings, report, ..Scene::of_controls(controls) }
     };
-    Stage::new(scene, move |press| match press {
-        PagePress::System(press) => running.press(press),
-        PagePress::BackToFixes => running.back_to_fixes(),
+    Stage::new(scene, move |choice| match choice {
+        Choice::Press(press) => running.press(press),
+        Choice::Course => history::go_to(&format!("/lessons/{PATH_START}")),
     })
+}
+
+/// What the learner is waiting for.
+fn delay(running: Running) -> Option<&'static str> {
+    match running.request.read().is_some() {
+        true => Some("Waiting for the simulator to load…"),
+        false => (running.lab_view.mode.get() == Mode::Starting).then_some("Setting up a lab…"),
+    }
 }
 
 /// Explains what the page has done without being asked.
@@ -73,9 +75,8 @@ fn note(running: Running) -> Option<String> {
             "Simulated in your browser. Press Run to repeat it live."
         }
         _ if let Some(note) = &running.scene.read().note => return Some(note.clone()),
-        Mode::Ready => "Until your first press, the diagram shows a sample round.",
         Mode::Simulated if running.lab_view.driver().is_none() => {
-            "Replayed in your browser. Your next move is live."
+            "Simulated in your browser. Your next move is live."
         }
         _ => return None,
     };

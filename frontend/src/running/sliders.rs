@@ -47,8 +47,6 @@ fn slider(
             max=max_s.to_string()
             value=seconds
             prop:value=seconds
-            // The prerendered page could not show the result of a drag.
-            disabled=!cfg!(target_family = "wasm")
             aria-label=label
             aria-valuetext=text
             on:input=on_input

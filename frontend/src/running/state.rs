@@ -6,11 +6,14 @@ use std::rc::Rc;
 
 use frontend_core::playback::Playback;
 use frontend_core::recovery::{Failure, Recovery};
-use frontend_core::running::{Design, Player, Press, Record, Run, Scene, Settings, System};
+use frontend_core::running::{Design, Player, Press, Record, Scene, Settings, System, Topic};
 use leptos::prelude::*;
-use lessons::sim_driver::SimDriver;
+use wasm_bindgen_futures::spawn_local;
 
 use super::engine::Engine;
+use super::simulator::{self, Position, Request, Simulate};
+use crate::chunks::load;
+use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::client::lab_view::{LabError, LabView, Mode};
 
 /// Bounds the memory that Undo uses.
@@ -18,8 +21,8 @@ const HISTORY_MAX: usize = 100;
 
 /// Cheap to copy.
 #[derive(Clone, Copy)]
-pub(crate) struct Running {
-    pub(crate) record: Memo<Record>,
+pub(super) struct Running {
+    pub(super) record: Memo<Record>,
     pub(super) lab_view: LabView,
     pub(super) system: RwSignal<System>,
     pub(super) player: RwSignal<Player>,
@@ -30,16 +33,17 @@ pub(crate) struct Running {
     pub(super) countdown_s: RwSignal<Option<u64>>,
     /// The record before each of the learner's changes, oldest first.
     history: RwSignal<Vec<Record>>,
-    /// The run from which the latest replay began.
-    replayed: StoredValue<Record>,
+    /// What to show once the simulator has loaded. A later press replaces it.
+    pub(super) request: RwSignal<Option<Request>>,
+    simulate: StoredValue<Option<Simulate>>,
     recovery: StoredValue<Recovery>,
     prefers_simulator: StoredValue<bool>,
     engine: StoredValue<Option<Rc<Engine>>, LocalStorage>,
 }
 
 impl Running {
-    pub(crate) fn new() -> Self {
-        let start = Record::new(Design::LOCK);
+    pub(super) fn new() -> Self {
+        let start = Topic::Lease.start();
         let system = RwSignal::new(System::at_start_of(&start));
         let running = Self {
             record: Memo::new(move |_| system.read().record.clone()),
@@ -50,7 +54,8 @@ impl Running {
             drawn: RwSignal::new(start.design),
             countdown_s: RwSignal::default(),
             history: RwSignal::default(),
-            replayed: StoredValue::new(start.clone()),
+            request: RwSignal::default(),
+            simulate: StoredValue::default(),
             recovery: StoredValue::default(),
             prefers_simulator: StoredValue::new(false),
             engine: StoredValue::new_local(None),
@@ -65,9 +70,7 @@ impl Running {
         if press != Press::Stop {
             self.remember();
         }
-        if matches!(press, Press::Replay(_)) {
-            self.replayed.set_value(system.record.clone());
-        }
+        self.request.set(None);
         let start = self.player.write().press(press, &system);
         self.recovery.set_value(Recovery::default());
         self.lab_view.jump(usize::MAX);
@@ -75,7 +78,7 @@ impl Running {
             (None, Some(engine)) => engine.wake(),
             (start, _) => self.launch(start.unwrap_or_else(|| system.continuation())),
         }
-        super::reveal_diagram();
+        super::reveal::diagram();
     }
 
     /// Shows the run with other durations. If this `continues` a drag, Undo skips the position before it.
@@ -83,13 +86,7 @@ impl Running {
         if !continues {
             self.remember();
         }
-        let run = self.player.write().preview(settings, &self.system.read_untracked());
-        run.inspect(|run| self.show(run));
-    }
-
-    /// Returns to the damage that this run's design is meant to fix.
-    pub(super) fn back_to_fixes(self) {
-        self.switch_to(&self.replayed.get_value());
+        self.simulate(Request::Preview(settings));
     }
 
     /// Continues in a new lab, or says why not. The player still has the move that failed.
@@ -109,8 +106,11 @@ impl Running {
         }
     }
 
-    /// Runs on in a new lab.
+    /// Loads the simulator again if that has failed, or else runs on in a new lab.
     pub(super) fn retry(self) {
+        if let Some(request) = self.request.get_untracked() {
+            return self.simulate(request);
+        }
         self.stop_engine();
         self.press(Press::Run);
     }
@@ -121,7 +121,9 @@ impl Running {
     }
 
     pub(super) fn switch_to(self, record: &Record) {
-        self.remember();
+        if !self.record.read_untracked().is_new() {
+            self.remember();
+        }
         self.open(record);
     }
 
@@ -130,6 +132,10 @@ impl Running {
             Ok(record) => self.open(&record),
             Err(problem) => self.lab_view.lab_error.set(Some(LabError::Unreadable(problem))),
         }
+    }
+
+    pub(super) fn is_opening(self) -> bool {
+        self.system.read().is_opening(&self.player.read())
     }
 
     pub(super) fn can_undo(self) -> bool {
@@ -161,28 +167,52 @@ impl Running {
     }
 
     fn open(self, record: &Record) {
-        match Run::simulate(record) {
-            Ok(run) => {
-                self.show(&run);
-                self.player.set(Player::default());
-            }
-            Err(problem) => self.lab_view.lab_error.set(Some(LabError::Unreadable(problem))),
+        match Topic::sample_round(record) {
+            Some(log) => self.show(Position {
+                system: System::at_start_of(record),
+                player: Player::default(),
+                log,
+            }),
+            None => self.simulate(Request::Open(record.clone())),
         }
     }
 
-    /// Shows the end of a simulated run. Before its first move, that is a healthy round.
-    fn show(self, run: &Run<SimDriver>) {
-        let record = &run.system().record;
-        let (log, mode) = match *record == record.restarted() {
-            true => (Run::healthy_round(record).playback(), Mode::Ready),
-            false => (run.playback(), Mode::Simulated),
+    fn simulate(self, request: Request) {
+        let Some(simulate) = self.simulate.get_value() else {
+            self.request.set(Some(request));
+            return spawn_local(self.load_simulator());
         };
+        match simulate(request, &self.system.get_untracked(), self.player.get_untracked()) {
+            Ok(position) => self.show(position),
+            Err(problem) => {
+                self.request.set(None);
+                self.lab_view.lab_error.set(Some(LabError::Unreadable(problem)));
+            }
+        }
+    }
+
+    async fn load_simulator(self) {
+        let loaded = load!(simulator, simulator::simulate => Simulate).await.ok();
+        let Some(request) = self.request.try_get_untracked().flatten() else { return };
+        self.simulate.set_value(loaded);
+        match loaded {
+            Some(_) => self.simulate(request),
+            None => self
+                .lab_view
+                .lab_error
+                .set(Some(LabError::Unavailable(SIMULATOR_FAILED.to_owned()))),
+        }
+    }
+
+    fn show(self, Position { system, player, log }: Position) {
         self.stop_engine();
+        self.request.set(None);
         self.lab_view.reset(log);
-        self.lab_view.mode.set(mode);
+        self.lab_view.mode.set(if system.record.is_new() { Mode::Ready } else { Mode::Simulated });
         self.lab_view.jump(usize::MAX);
-        self.drawn.set(record.design);
-        self.system.set(run.system().clone());
+        self.drawn.set(system.record.design);
+        self.system.set(system);
+        self.player.set(player);
     }
 
     /// A Durable Object cannot be rolled back, so a new lab replays the moves so far.

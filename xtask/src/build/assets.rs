@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 
 use crate::build::bundles::SCRIPTS;
-use crate::build::sheets::{APP, HOME, ROOMS_AND_CHALLENGES};
+use crate::build::sheets::{APP, FONTS, HOME, ROOMS_AND_CHALLENGES};
 use crate::build::{chunks, fonts};
 use crate::fingerprint;
 use crate::progress;
@@ -63,12 +63,14 @@ pub(crate) fn write(
     bundles: &Path,
     dist: &Path,
 ) -> Result<()> {
-    let home_css = styles(project, profile, "home", &[HOME])?;
-    let app_css = styles(project, profile, "app", &[HOME, APP])?;
-    let full_css = styles(project, profile, "app-full", &[HOME, APP, ROOMS_AND_CHALLENGES])?;
+    let home_css = styles(project, profile, "home", &[FONTS, HOME])?;
+    let app_css = styles(project, profile, "app", &[FONTS, HOME, APP])?;
+    let full_css = styles(project, profile, "app-full", &[FONTS, HOME, APP, ROOMS_AND_CHALLENGES])?;
+    let later_css = styles(project, profile, "app-later", &[HOME, APP])?;
     let mut manifest = Manifest(fonts::copy(project, dist, &full_css)?);
     manifest.add(dist, "app.css", manifest.rewrite(&app_css).as_bytes())?;
     manifest.add(dist, "app-full.css", manifest.rewrite(&full_css).as_bytes())?;
+    manifest.add(dist, "app-later.css", later_css.as_bytes())?;
     manifest.add(dist, "popover.js", popover_polyfill(project)?.as_bytes())?;
     let early = fs::read_to_string(project.path(SCRIPTS).join("early.js"))?;
     manifest.add(dist, "early.js", manifest.rewrite(&early).as_bytes())?;

@@ -1,9 +1,11 @@
 //! Lists the stylesheets of each bundle. A sheet's number sets only its place in the cascade.
 
-/// What the home page needs for its first paint.
+/// Declaring the fonts a second time makes the browser lay out the whole page again.
+pub(super) const FONTS: &[&str] = &["11-fonts.css"];
+
+/// What the home page needs until a panel or a dialog opens.
 pub(super) const HOME: &[&str] = &[
     "10-tokens.css",
-    "11-fonts.css",
     "20-base.css",
     "21-site.css",
     "22-shell.css",
@@ -20,6 +22,7 @@ pub(super) const HOME: &[&str] = &[
     "40-stage-code.css",
     "40-stage-controls.css",
     "40-stage-report.css",
+    "43-dock.css",
 ];
 
 /// What every other page adds.
@@ -36,6 +39,7 @@ pub(super) const APP: &[&str] = &[
     "34-labs.css",
     "35-reading.css",
     "35-sandbox.css",
+    "35-sandbox-table.css",
     "36-text.css",
     "38-progress.css",
     "38-reference.css",
@@ -47,7 +51,6 @@ pub(super) const APP: &[&str] = &[
     "42-diagram-menu.css",
     "42-figure.css",
     "42-panels.css",
-    "43-dock.css",
     "44-code.css",
     "44-inspector.css",
     "44-single-request.css",
@@ -85,7 +88,7 @@ mod tests {
     fn every_sheet_is_in_exactly_one_list() {
         let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/styles"));
         let mut files: Vec<_> = folder.unwrap().map(|file| file.unwrap().file_name()).collect();
-        let mut listed = [HOME, APP, ROOMS_AND_CHALLENGES].concat();
+        let mut listed = [FONTS, HOME, APP, ROOMS_AND_CHALLENGES].concat();
         files.sort();
         listed.sort_unstable();
         assert_eq!(files, listed);

@@ -50,8 +50,7 @@ function offlineFiles() {
 
 const total = (files) => sum(Object.values(parts(files)));
 const lesson = load("lessons/the-paused-holder.html");
-// The home page's script adds the lessons' stylesheet.
-const home = load("index.html").add([...lesson].find((file) => file.endsWith(".css")));
+const home = load("index.html");
 console.log(JSON.stringify({
   worker_gzip_bytes: sum(worker),
   first_load_gzip_bytes: total(home),

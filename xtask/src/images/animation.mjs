@@ -15,11 +15,9 @@ const BYTES_MAX = 1_500_000;
 
 /** Each button, and the report that it leads to. */
 const PRESSES = [
-  ["Pause A before it writes", "B has finished a deposit"],
-  ["Resume A", "is lost"],
-  ["Fencing tokens", "rejects A's stale write"],
-  ["Transfer", "crash a node"],
-  ["Crash the coordinator after the decision", "stuck in doubt"],
+  ["Show me", "is lost"],
+  ["Fix it with a fencing token", "rejects A's stale write"],
+  ["Next: break two-phase commit", "stuck in doubt"],
 ];
 
 /** A screenshot has no pointer, so a ring shows what is about to be pressed. */

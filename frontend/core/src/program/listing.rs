@@ -30,8 +30,10 @@ impl Program {
     pub fn error_handling(&self) -> &'static str {
         match (self.position(Line::Release), self.resends) {
             (None, _) => "On a timeout: send it again.",
-            (_, true) => "Resend a write that times out. On other errors: release, and start over.",
-            (_, false) => "On an error or a timeout: release, and start over.",
+            (_, true) => {
+                "Resend a write that times out. On other errors before the last line: release, and start over."
+            }
+            (_, false) => "On an error or a timeout before the last line: release, and start over.",
         }
     }
 }

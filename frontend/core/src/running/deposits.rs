@@ -15,6 +15,7 @@ use protocol::trace::TraceKind;
 use super::conditions::Conditions;
 use super::model::{Effect, Model, Repeat};
 use super::moves::{Cue, object};
+use super::plan::Fix;
 use super::{Actor, Design, Gap, Guard, Move, Settings};
 use crate::playback::Code;
 use crate::program::{Call, Line, Program, Response, Target};
@@ -31,6 +32,8 @@ pub(super) struct Deposits {
     clients: [Client; 2],
     pub conditions: Conditions,
     pub balance: i64,
+    /// How many of each client's updates the ledger has applied.
+    pub n_landed: [usize; 2],
     pub settings: Settings,
     pub lock: Lock,
     /// Whether the lock service has ever lost its storage, after which fencing tokens repeat.
@@ -102,7 +105,7 @@ impl Client {
                 .with_lock(object(ObjectKind::Lease, "lock"), settings.ttl_ms()),
             None => Target::new(object(ObjectKind::Shard, "ledger"), "balance"),
         };
-        let key = format!("{}{}", actor.id().to_lowercase(), n_finished + 1);
+        let key = format!("{}{}", actor.id().to_ascii_lowercase(), n_finished + 1);
         let call = Call::new(program.clone(), target, actor.id(), settings.amount(actor), &key);
         Self { call, n_finished, is_disturbed: false, obstacle: None }
     }
@@ -126,6 +129,7 @@ impl Deposits {
             conditions: Conditions::default(),
             balance,
             settings,
+            n_landed: [0; 2],
             lock: Lock::default(),
             has_restarted_counter: false,
             turn: Actor::A,
@@ -148,7 +152,7 @@ impl Deposits {
     }
 
     /// Whether the client is in the middle of a call, and not paused.
-    fn is_working(&self, actor: Actor) -> bool {
+    pub(super) fn is_working(&self, actor: Actor) -> bool {
         self.client(actor).call.position() > 0 && !self.conditions.is_halted(actor)
     }
 
@@ -174,6 +178,7 @@ impl Deposits {
         let (client, outcome) = (&mut self.clients[actor.index()], effect.outcome?);
         let response = Response::from(outcome);
         client.call.receive(response);
+        self.story.has_timed_out = *outcome == Outcome::Silence;
         match (outcome, line, response) {
             (Outcome::Silence, ..) => {
                 self.conditions.end(Move::LoseResponse(actor));
@@ -181,6 +186,9 @@ impl Deposits {
             }
             (.., Response::Missing) => {
                 (client.obstacle, client.is_disturbed) = (Some(Obstacle::Unavailable), true);
+                // A failed acquire only delays a call that has not begun.
+                self.story.failed.take_if(|(_, earlier)| *earlier == Line::Acquire);
+                self.story.failed.get_or_insert((actor, line));
             }
             (_, Line::Acquire, Response::Rejected) => client.obstacle = Some(Obstacle::LockHeld),
             (.., Response::Rejected) => client.is_disturbed = true,
@@ -210,12 +218,21 @@ impl Deposits {
                 }
                 self.lock = Lock::default();
             }
-            WriteApplied { value, .. } => self.balance = *value,
-            OperationApplied { .. } => self.balance += self.settings.amount(actor),
-            _ => return Some(Verdict::Blocked(actor, Safeguard::of(event, line)?)),
+            WriteApplied { value, .. } => self.land(actor, *value),
+            OperationApplied { .. } => self.land(actor, self.balance + self.settings.amount(actor)),
+            _ => {
+                let safeguard = Safeguard::of(event, line)?;
+                self.story.blocked = Some((actor, safeguard));
+                return Some(Verdict::Blocked(actor, safeguard));
+            }
         }
 
         None
+    }
+
+    fn land(&mut self, actor: Actor, balance: i64) {
+        self.balance = balance;
+        self.n_landed[actor.index()] += 1;
     }
 
     /// Whether the client's watchdog fires again before its lock expires.
@@ -407,6 +424,11 @@ impl Model for Deposits {
 
     fn has_verdict(&self) -> bool {
         self.verdict.is_some()
+    }
+
+    fn acting_fix(&self) -> Option<Fix> {
+        let Some(Verdict::Blocked(_, safeguard)) = self.verdict else { return None };
+        Some(if safeguard == Safeguard::Key { Fix::Keys } else { Fix::Guard })
     }
 
     fn is_damaged(&self) -> bool {

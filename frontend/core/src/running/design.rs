@@ -20,7 +20,7 @@ pub enum Design {
 }
 
 /// What is meant to keep two updates apart. Shared links contain the names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumIter, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Guard {
     /// A lock with a TTL, as in Redis. The clients ignore the lease's token.
@@ -33,7 +33,7 @@ pub enum Guard {
 }
 
 impl Guard {
-    pub(super) fn title(self) -> &'static str {
+    pub fn title(self) -> &'static str {
         match self {
             Self::Lock => "A Redis-style lock",
             Self::Watchdog => "A watchdog",
@@ -86,9 +86,8 @@ impl Design {
         Guard::iter().flat_map(both).chain([Self::Transfers])
     }
 
-    /// The same system without any fix.
-    pub fn unfixed(self) -> Self {
-        if self == Self::Transfers { self } else { Self::LOCK }
+    pub fn has_keys(self) -> bool {
+        matches!(self, Self::Deposits { has_keys: true, .. })
     }
 
     pub fn has_lock(self) -> bool {

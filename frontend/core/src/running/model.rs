@@ -6,6 +6,7 @@ use protocol::trace::TraceEvent;
 
 use super::conditions::Conditions;
 use super::moves::{Cue, Gap, Move};
+use super::plan::Fix;
 use crate::playback::verdict::Verdict;
 
 /// What a move did.
@@ -46,6 +47,10 @@ pub(super) trait Model {
     fn apply(&mut self, done: Move, effect: Effect<'_>) -> Option<String>;
     /// Whether the latest move is a reason to stop.
     fn has_verdict(&self) -> bool;
+    /// The fix that has kept the latest move from taking effect.
+    fn acting_fix(&self) -> Option<Fix> {
+        None
+    }
     fn is_damaged(&self) -> bool;
     /// The balance, if nothing is in progress and no fault is in effect.
     fn balance_at_rest(&self) -> Option<i64>;

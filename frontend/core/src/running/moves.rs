@@ -112,12 +112,13 @@ pub enum Move {
 }
 
 impl Move {
-    /// Every move, whether or not a system allows it.
-    pub(super) fn all() -> impl Iterator<Item = Self> {
+    pub(super) fn with_id(id: &str) -> Option<Self> {
         use Move::*;
         let kinds = [Run, Renew, Halt, Recover, LoseResponse, Partition, Heal, Spend, GiveUp];
         let of_actors = kinds.into_iter().flat_map(|kind| Actor::iter().map(kind));
-        of_actors.chain([Expire, Wait, LoseStorage, TimeOut, CrashUndecided])
+        of_actors
+            .chain([Expire, Wait, LoseStorage, TimeOut, CrashUndecided])
+            .find(|it| it.id() == id)
     }
 
     /// Its name in a record. Shared links contain it.
@@ -161,7 +162,10 @@ pub struct Gap {
 pub(super) enum Cue {
     /// The client runs this line, if its program has it.
     Line(Actor, Line),
+    /// This move, where it makes sense, and after any renewal that is due.
     Move(Move),
+    /// This move and no other, for a replay in the same design.
+    Exact(Move),
     /// The holder's pause elapses, whether or not its lock then expires.
     Elapse,
     /// If this paused client has lost its lock, the other one finishes a call.

@@ -45,6 +45,7 @@ enum Motion {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Player {
     motion: Motion,
+    has_begun: bool,
     /// A move stays here until it is done, so that its button can acknowledge the press.
     pressed: VecDeque<Move>,
     /// The same for the actors that are to take a step.
@@ -53,13 +54,19 @@ pub struct Player {
     cues: VecDeque<Cue>,
     /// The move that repeats the first cue. The cue stays until it is done, in case the lab fails.
     repeating: Option<Move>,
-    before: Option<String>,
+    /// The plan that this run has followed so far.
+    replay: Option<Plan>,
     n_rounds_left: usize,
     /// The plan behind the simulated run that a slider has put on screen.
     preview: Option<Plan>,
 }
 
 impl Player {
+    /// Whether nothing has been pressed since the run was opened.
+    pub fn is_untouched(&self) -> bool {
+        !self.has_begun && !self.is_previewing()
+    }
+
     pub fn is_running(&self) -> bool {
         self.motion == Motion::Running
     }
@@ -93,13 +100,14 @@ impl Player {
             Press::Make(pressed) => self.pressed.contains(pressed),
             Press::Toggle(gap) => self.gaps.contains(gap),
             Press::Step(actor) => self.steps.contains(actor),
-            _ => false,
+            Press::Replay(plan) => self.is_replaying() && self.replay.as_ref() == Some(plan),
+            Press::Run | Press::Stop => false,
         }
     }
 
     /// The damage that this run's design is meant to fix.
     pub fn before(&self) -> Option<&str> {
-        self.before.as_deref()
+        self.replay.as_ref()?.before.as_deref()
     }
 
     /// Returns the start of a new run, if the press needs one.
@@ -111,6 +119,7 @@ impl Player {
         if start.is_some() {
             *self = Self::default();
         }
+        self.has_begun = true;
         self.n_rounds_left =
             UNATTENDED_ROUNDS + usize::from(start.is_none() && system.is_mid_round());
         let is_pending = self.is_pending(&press);
@@ -143,8 +152,9 @@ impl Player {
                 self.leave_replay();
                 self.motion = Motion::Running;
             }
-            Press::Replay(Plan { cues, before, .. }) => {
-                (self.cues, self.before, self.motion) = (cues.into(), before, Motion::Running);
+            Press::Replay(plan) => {
+                self.cues = plan.cues.iter().copied().collect();
+                (self.replay, self.motion) = (Some(plan), Motion::Running);
             }
         }
         start
@@ -220,7 +230,9 @@ impl Player {
         if self.repeating.take() == Some(done) {
             self.cues.pop_front();
         }
-        if self.cues.iter().all(|cue| matches!(model.repeat(*cue), Repeat::Skip)) {
+        if self.has_made_its_point(system)
+            || self.cues.iter().all(|cue| matches!(model.repeat(*cue), Repeat::Skip))
+        {
             self.cues.clear();
         }
         let is_last = !self.is_replaying() && self.pressed.is_empty();
@@ -228,7 +240,7 @@ impl Player {
             self.n_rounds_left = self.n_rounds_left.saturating_sub(1);
         }
         if system.is_over() {
-            *self = Self { before: self.before.take(), ..Self::default() };
+            *self = Self { has_begun: true, replay: self.replay.take(), ..Self::default() };
         } else if self.motion == Motion::Stepping {
             self.steps.pop_front_if(|actor| done == Move::Run(*actor) || !actor.is_client());
             if self.steps.is_empty() {
@@ -239,6 +251,14 @@ impl Player {
         } else if self.n_rounds_left == 0 && !system.is_mid_round() {
             self.leave();
         }
+    }
+
+    /// Whether a replay has injected all of its faults, and its fix has just taken effect.
+    fn has_made_its_point(&self, system: &System) -> bool {
+        let fix = self.replay.as_ref().and_then(|plan| plan.fix);
+        let is_fault =
+            |cue: &Cue| matches!(cue, Cue::Move(it) if it.is_fault() || *it == Move::LoseStorage);
+        fix.is_some() && fix == system.model().acting_fix() && !self.cues.iter().any(is_fault)
     }
 
     fn new_run(&self, press: &Press, system: &System) -> Option<Record> {
@@ -260,7 +280,7 @@ impl Player {
     /// With a fault of its own, the run can no longer be compared with the earlier one.
     fn leave_replay(&mut self) {
         self.cues.clear();
-        self.before = None;
+        self.replay = None;
     }
 
     fn next_cue(&mut self, system: &System) -> Option<Move> {

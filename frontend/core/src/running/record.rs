@@ -39,6 +39,11 @@ impl Record {
         Self { settings: self.settings, ..Self::new(self.design) }
     }
 
+    /// Whether it is a new run, before which the page shows a sample round.
+    pub fn is_new(&self) -> bool {
+        *self == self.restarted()
+    }
+
     /// Whether nothing has happened yet.
     pub fn is_empty(&self) -> bool {
         self.moves.is_empty()
@@ -80,7 +85,7 @@ impl FromStr for Record {
         if fields.clone().nth(MOVES_MAX).is_some() {
             return Err(format!("This run has more than {MOVES_MAX} moves. Start a new one."));
         }
-        let named = |id| Move::all().find(|it| it.id() == id).ok_or_else(|| unknown("move", id));
+        let named = |id| Move::with_id(id).ok_or_else(|| unknown("move", id));
         Ok(Self { design, settings, balance, moves: fields.map(named).collect::<Result<_, _>>()? })
     }
 }

@@ -11,9 +11,10 @@ use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
+use super::deposits::CLIENTS;
 use super::model::Effect;
 use super::record::OPENING_BALANCE;
-use super::{Design, Move, Record, System, transfers};
+use super::{Actor, Design, Move, Record, System, transfers};
 use crate::playback::Playback;
 
 /// A system in a live or simulated lab. After an error, the lab's state is unknown.
@@ -103,7 +104,7 @@ impl<D: Driver + 'static> Run<D> {
         parse_timed(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
     }
 
-    async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
+    pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
         let command = parse_command(&self.runner.script().cast, &text).map_err(|it| it.problem)?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
         let is_request = matches!(command, Command::Act { .. });
@@ -136,16 +137,19 @@ impl Run<SimDriver> {
         block_on(Self::start(record, Rc::new(SimDriver::new(1_000_000, Preset::Repaired))))
     }
 
-    /// A round without faults, which ends with the balances that a new run opens with.
+    /// A round without faults or contention, which ends with the balances that a new run opens with.
     pub fn healthy_round(record: &Record) -> Self {
-        let gain = match record.design {
-            Design::Deposits { .. } => record.settings.amounts.iter().sum(),
-            Design::Transfers => transfers::AMOUNT,
+        let (gain, actors): (_, &[Actor]) = match record.design {
+            Design::Deposits { .. } => (record.settings.amounts.iter().sum(), &CLIENTS),
+            Design::Transfers => (transfers::AMOUNT, &[Actor::Coordinator]),
         };
         let start = Record { balance: OPENING_BALANCE - gain, ..record.restarted() };
         let mut run = Self::simulate(&start).expect("a record without moves");
-        while run.system.model().balance_at_rest() != Some(OPENING_BALANCE) {
-            run.advance(run.system.model().next().expect("a healthy system keeps running"));
+        for actor in actors {
+            run.advance(Move::Run(*actor));
+            while run.system.is_mid_round() {
+                run.advance(Move::Run(*actor));
+            }
         }
         run
     }
@@ -153,6 +157,11 @@ impl Run<SimDriver> {
     /// Performs a move that the system allows.
     pub(super) fn advance(&mut self, next: Move) {
         block_on(self.perform(next)).expect("the simulator can perform an allowed move");
+    }
+
+    #[cfg(test)]
+    pub(super) fn lab(&self) -> (&Runner<SimDriver>, std::cell::Ref<'_, protocol::sim::World>) {
+        (&self.runner, self.driver.world())
     }
 
     pub fn playback(&self) -> Playback {

@@ -1,14 +1,16 @@
 //! What the page shows beside the diagram: the code, the cards' controls and the report.
 
-pub(super) mod deposits;
+mod deposits;
 mod transfers;
+mod venue;
 
 use super::record::MOVES_MAX;
 use super::system::State;
-use super::{Actor, Design, Gap, Move, Player, Press, System};
+use super::{Actor, Design, Entry, Gap, Move, Player, Press, System, Topic};
 use crate::playback::Tone;
 use crate::stage::{self, Act, Listing, Place};
 use crate::wording::capitalize;
+pub use venue::{Choice, Venue};
 
 /// How long the coordinator waits for a missing vote.
 pub const VOTE_TIMEOUT_S: u64 = protocol::transaction::VOTE_WITHIN_MS / 1_000;
@@ -16,16 +18,16 @@ pub const VOTE_TIMEOUT_S: u64 = protocol::transaction::VOTE_WITHIN_MS / 1_000;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scene {
     pub design: Design,
-    pub dare: &'static str,
-    pub description: String,
     pub(super) listing: Listing,
     /// The controls on the cards, and in their menus.
     pub(super) cards: Vec<Control>,
     pub(super) gaps: Vec<Control>,
     /// What is going on, for as long as the run does not stop at a verdict.
     pub(super) activity: Report,
-    /// A gap that shows the problem, while no fault has been injected.
-    pub(super) hint: Option<Gap>,
+    /// Answers the dare, while no fault has been injected.
+    pub(super) show_me: Option<Press>,
+    /// Whether the gaps' ratings apply to this run. They are about a pause, and no other fault.
+    pub shows_ratings: bool,
     pub verdict: Option<Report>,
     /// Explains what the run could be mistaken to show.
     pub note: Option<String>,
@@ -40,15 +42,15 @@ pub struct Report {
     pub text: String,
     /// Where to read more: the link's text, and its URL.
     pub link: Option<(&'static str, &'static str)>,
-    /// Finishes the work that a safeguard has interrupted.
-    pub continuation: Option<Control>,
     /// The move on a card for which the run is waiting.
     pub awaited: Option<Move>,
-    /// Introduces the offers.
+    /// Introduces the offers at [`Place::Prompt`].
     pub prompt: &'static str,
     pub offers: Vec<Control>,
     /// What this run has shown about a gap, with the index of the line below it.
     pub rating: Option<(usize, Rating)>,
+    /// The entry of the sandbox's table that this run has shown.
+    pub entry: Option<Entry>,
 }
 
 /// What a pause in one gap can do.
@@ -71,80 +73,31 @@ impl Rating {
     }
 }
 
-impl Scene {
-    /// `coordinator` is the name of the one that the diagram shows, because each transfer has its own.
-    pub fn on_stage(&self, player: &Player, coordinator: &str) -> stage::Scene<Press> {
-        let Report {
-            tone, headline, mut text, link, continuation, awaited, prompt, offers, ..
-        } = self.report(player);
-        let is_only = offers.len() == 1
-            && continuation.is_none()
-            && awaited.is_none()
-            && self.verdict.is_some();
-        let offers = offers.into_iter().map(|it| Control {
-            place: Place::Prompt,
-            is_primary: it.is_primary || is_only,
-            ..it
-        });
-        let continuation = continuation.map(|it| it.primary_if(true));
-        let mut controls: Vec<_> = self
-            .cards
-            .iter()
-            .chain(&self.gaps)
-            .cloned()
-            .chain(continuation)
-            .chain(offers)
-            .collect();
-        for control in &mut controls {
-            control.is_pending = player.is_pending(&control.press);
-            if awaited.map(Press::Make).as_ref() == Some(&control.press) && !player.is_moving() {
-                control.is_primary = true;
-            }
-            if control.place == Place::Card(Actor::Coordinator.id().to_owned()) {
-                control.place = Place::Card(coordinator.to_owned());
-            }
-        }
-        if let Some(Move::Recover(actor)) = awaited.filter(|_| !player.is_moving()) {
-            text += &format!(
-                " Press {} on {actor}'s card to continue.",
-                Act::toggling(actor.is_client(), true)
-            );
-        }
-        // Time is held, so waiting for a fault's effect would achieve nothing.
-        if tone == Tone::Fault && awaited.is_none() && self.verdict.is_none() && !player.is_moving()
-        {
-            text += match self.cards.iter().any(|it| it.act == Some(Act::Resume)) {
-                true => " Press Run or Step to continue, or Resume to end the pause.",
-                false => " Press Run or Step to continue.",
-            };
-        }
-        let before = player.before().map(str::to_owned);
-        let report =
-            stage::Report { before, link, prompt, ..stage::Report::new(tone, headline, text) };
-        stage::Scene {
-            listings: vec![self.listing.clone()],
-            controls,
-            has_manual_delivery: false,
-            report,
-        }
+fn coming_loss(actor: Actor) -> String {
+    match actor.is_client() {
+        true => format!("The response to {actor}'s next write will be lost."),
+        false => format!("{actor}'s next response will be lost."),
     }
+}
 
+impl Scene {
     /// What to tell the learner now.
     pub(super) fn report(&self, player: &Player) -> Report {
         if let Some(verdict) = self.verdict.as_ref().filter(|_| !player.is_moving()) {
             return verdict.clone();
         }
         let mut report = self.activity.clone();
-        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), self.hint) {
-            (_, hint) if player.is_replaying() => {
+        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), &self.show_me) {
+            (_, show_me) if player.is_replaying() => {
                 report.offers.clear();
-                if hint.is_some() {
-                    report.text = "This run injects its faults by itself.".to_owned();
+                if show_me.is_some() {
+                    report.text = "Watch the diagram: this run injects its own faults.".to_owned();
                 }
             }
             (Some(gap), Some(_)) => report.text = format!("Coming up: {}.", gap.label),
-            (None, Some(hint)) => {
-                report.offers = vec![Control::new("Show me", Press::Toggle(hint))];
+            (None, Some(press)) => {
+                report.headline = Topic::of(self.design).dare().to_owned();
+                report.offers = vec![Control::new("Show me", press.clone())];
             }
             (_, None) => {}
         }
@@ -177,6 +130,23 @@ impl Control {
 }
 
 impl Report {
+    /// Names a fault, in the headline if that is free.
+    fn announce(self, fault: &str) -> Self {
+        if self.headline.is_empty() {
+            Self::new(Tone::Fault, fault, self.text)
+        } else {
+            self.and(fault)
+        }
+    }
+
+    fn and_all(self, sentences: impl IntoIterator<Item = Option<String>>) -> Self {
+        sentences.into_iter().flatten().fold(self, |report, it| report.and(&it))
+    }
+
+    fn and(self, sentence: &str) -> Self {
+        Self { text: format!("{} {sentence}", self.text).trim_start().to_owned(), ..self }
+    }
+
     pub(super) fn new(tone: Tone, headline: impl Into<String>, text: impl Into<String>) -> Self {
         Self { tone, headline: capitalize(&headline.into()), text: text.into(), ..Self::default() }
     }
@@ -191,14 +161,25 @@ impl System {
         if self.is_over() {
             scene.cards.clear();
         }
+        for fault in self.model().conditions().all().iter().filter(|_| !self.is_over()) {
+            if let Move::LoseResponse(actor) = *fault {
+                let announce = |report: Report| report.announce(&coming_loss(actor));
+                (scene.activity, scene.verdict) =
+                    (announce(scene.activity), scene.verdict.map(announce));
+            }
+        }
+        let ended = |report| {
+            let offers = vec![Control::new("Start a new run", Press::Run).primary_if(true)];
+            Some(Report { offers, ..report })
+        };
         if self.has_diverged {
             let text =
                 "The diagram shows its effect, but the code here no longer explains this run.";
             let headline = "A request from outside changed the lab.";
-            scene.verdict = Some(Report::new(Tone::Warning, headline, text));
+            scene.verdict = ended(Report::new(Tone::Warning, headline, text));
         } else if self.is_full() && !self.model().is_damaged() {
             let text = format!("A run has at most {MOVES_MAX} moves.");
-            scene.verdict = Some(Report::new(Tone::Plain, "This run is full.", text));
+            scene.verdict = ended(Report::new(Tone::Plain, "This run is full.", text));
         }
         scene
     }
@@ -217,8 +198,7 @@ impl System {
         let more = [Move::LoseResponse, Move::Partition, Move::Heal, Move::GiveUp];
         let loss = (actor == Actor::Lock).then_some(Move::LoseStorage);
         let more = self.controls(more.map(|fault| fault(actor)).into_iter().chain(loss));
-        let menu =
-            more.into_iter().map(|it| Control { place: Place::Menu(actor.id().to_owned()), ..it });
+        let menu = more.into_iter().map(|it| it.placed(Place::Menu(actor.id().to_owned())));
         step.into_iter().chain([toggle]).chain(menu).collect()
     }
 
@@ -226,8 +206,14 @@ impl System {
     fn with_repairs(&self, mut report: Report) -> Report {
         let (on_cards, others): (Vec<_>, Vec<_>) =
             self.model().conditions().repairs().partition(|it| matches!(it, Move::Recover(_)));
-        report.offers.splice(..0, self.controls(others));
-        Report { awaited: on_cards.last().copied(), ..report }
+        let heals = self.controls(others).into_iter().enumerate();
+        report
+            .offers
+            .splice(..0, heals.map(|(n, it)| it.primary_if(n == 0 && on_cards.is_empty())));
+        // The latest fault, unless the coordinator is down, without which no transfer can finish.
+        let awaited =
+            on_cards.into_iter().max_by_key(|it| *it == Move::Recover(Actor::Coordinator));
+        Report { awaited, ..report }
     }
 
     fn controls(&self, faults: impl IntoIterator<Item = Move>) -> Vec<Control> {

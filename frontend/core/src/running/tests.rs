@@ -6,6 +6,8 @@ mod records;
 mod sliders;
 mod storage_loss;
 mod stories;
+mod table;
+mod trail;
 mod walks;
 
 use std::rc::Rc;
@@ -15,7 +17,7 @@ use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 
 use super::scene::{Control, Report};
-use super::{Design, Player, Press, Record, Run, Settings};
+use super::{Design, Player, Press, Record, Run, Settings, Topic};
 use crate::test_logs::START_MS;
 
 /// What the page does, on a virtual clock.
@@ -28,6 +30,13 @@ struct Page {
 impl Page {
     fn open(design: Design) -> Self {
         Self::start(&Record::new(design), Player::default())
+    }
+
+    /// After the ledger has rejected a stale token.
+    fn fenced() -> Self {
+        let mut page = Self::open(Topic::Fencing.start().design);
+        page.click("Show me");
+        page
     }
 
     fn start(record: &Record, player: Player) -> Self {
@@ -87,8 +96,7 @@ impl Page {
     fn controls(&self) -> [Vec<Control>; 3] {
         let scene = self.run.system().scene();
         let cards = scene.cards.into_iter().filter(|it| it.is_enabled);
-        let Report { continuation, offers, .. } = self.report();
-        [continuation.into_iter().chain(offers).collect(), cards.collect(), scene.gaps]
+        [self.report().offers, cards.collect(), scene.gaps]
     }
 
     /// The control whose label starts with `label`.

@@ -261,7 +261,7 @@ impl Model for Transfers {
 
     fn repeat(&self, cue: Cue) -> Repeat {
         match cue {
-            Cue::Move(next) => Repeat::With(next),
+            Cue::Move(next) | Cue::Exact(next) => Repeat::With(next),
             _ => Repeat::Skip,
         }
     }

@@ -67,6 +67,8 @@ pub enum Place {
     Text,
     /// After the report's prompt.
     Prompt,
+    /// The menu that follows the prompt's controls.
+    OtherFixes,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -133,6 +135,10 @@ impl<P> Control<P> {
     pub fn on_dependency(node: &str, dependency: &str, press: P) -> Self {
         let place = Place::Dependency(node.to_owned());
         Self::acting(Act::Cut, place, format!("{} {dependency}", Act::Cut), press)
+    }
+
+    pub fn placed(self, place: Place) -> Self {
+        Self { place, ..self }
     }
 
     pub fn with_detail(self, detail: impl Into<String>) -> Self {

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 const MANUAL: &str = include_str!("../../../../docs/frontend.md");
 
 /// Crate roots, and modules that only tests compile.
-const UNLISTED: [&str; 8] =
-    ["bin", "fidelity", "lib", "main", "prerender", "stalls", "sweep", "test_logs"];
+const UNLISTED: [&str; 9] =
+    ["bin", "fidelity", "golden", "lib", "main", "prerender", "stalls", "sweep", "test_logs"];
 
 /// The row of each module in `folder`.
 fn rows(folder: &str) -> BTreeMap<&'static str, usize> {

@@ -102,7 +102,9 @@ impl Gaps {
             let controls = stage.controls_at(|_| open.get() == Some(0)).into_iter();
             let mut actors: Vec<_> = controls
                 .filter_map(|it| match it.place {
-                    Place::Gap { actor, .. } => Some((actor, it.act?.to_string().to_lowercase())),
+                    Place::Gap { actor, .. } => {
+                        Some((actor, it.act?.to_string().to_ascii_lowercase()))
+                    }
                     _ => None,
                 })
                 .collect();

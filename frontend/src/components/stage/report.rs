@@ -5,19 +5,26 @@ use leptos::prelude::*;
 
 use super::Stage;
 use super::button::buttons;
+use super::menu::menu;
 use crate::components::inline_code::with_code;
 
 /// A page has one report.
 pub(crate) const REPORT_ID: &str = "report";
+const OTHER_FIXES: &str = "Other fixes";
 
 /// `more` is what only this page adds, such as a countdown or its links.
 pub(crate) fn report(stage: Stage, more: AnyView) -> AnyView {
     let prompt = move || Some(stage.report.read().prompt).filter(|it| !it.is_empty());
+    let fixes = Memo::new(move |_| stage.controls_at(|it| *it == Place::OtherFixes));
     view! {
         <section class="report plays" id=REPORT_ID aria-label="Outcome" tabindex="-1" data-tone=move || stage.report.read().tone.class()>
             <div role="status">{move || status(stage.report.get())}</div>
             <div class="choices">{choices(stage, Place::Text)}</div>
-            <div class="choices">{move || prompt().map(|it| view! { <b>{it}</b> })} {choices(stage, Place::Prompt)}</div>
+            <div class="choices">
+                {move || prompt().map(|it| view! { <b>{it}</b> })}
+                {choices(stage, Place::Prompt)}
+                <Show when=move || !fixes.read().is_empty()>{menu(stage, OTHER_FIXES, OTHER_FIXES.into(), fixes)}</Show>
+            </div>
             {more}
         </section>
     }
@@ -29,11 +36,11 @@ pub(crate) fn choices(stage: Stage, place: Place) -> AnyView {
 }
 
 fn status(Report { eyebrow, before, headline, text, link, html, note, .. }: Report) -> AnyView {
-    let now = before.is_some().then(|| view! { <span>"Now "</span> });
+    let now = before.is_some().then(|| view! { <span>"Now: "</span> });
     let link = link.map(|(text, url)| view! { " " <a href=url>{text}</a> "." });
     view! {
         {(!eyebrow.is_empty()).then(|| view! { <p class="eyebrow">{eyebrow}</p> })}
-        {before.map(|before| view! { <p class="report-before"><span>"Before "</span>{before}</p> })}
+        {before.map(|before| view! { <p class="report-before"><span>"Before: "</span>{before}</p> })}
         {(!headline.is_empty()).then(|| view! { <h2 class="serif">{now}{headline}</h2> })}
         {(!text.is_empty()).then(|| view! { <p class="report-text">{with_code(&text)} {link}</p> })}
         {(!html.is_empty()).then(|| view! { <div class="text" inner_html=html></div> })}

@@ -128,11 +128,11 @@ fn step_page(
             Some(room) => (room.hooks.vote)(room, prediction, outcome, narrow),
             None => {
                 let prediction = prediction.clone();
-                lazy_view!(steps, |session: Session,
-                                   step: usize,
-                                   prediction: Prediction,
-                                   outcome: Memo<Option<Grading>>,
-                                   narrow: RwSignal<bool>| {
+                lazy_view!(panels, |session: Session,
+                                    step: usize,
+                                    prediction: Prediction,
+                                    outcome: Memo<Option<Grading>>,
+                                    narrow: RwSignal<bool>| {
                     question_card(session, step, prediction, outcome, narrow)
                 })
             }
@@ -146,7 +146,7 @@ fn step_page(
     });
     let code = expect_context::<Code>();
     let goal = untrack(|| session.goal(step)).map(|_| {
-        lazy_view!(steps, |session: Session, code: Code, narrow: RwSignal<bool>| {
+        lazy_view!(panels, |session: Session, code: Code, narrow: RwSignal<bool>| {
             goal::card(session, code.stage, narrow)
         })
     });

@@ -1,6 +1,6 @@
 //! `/room/talk` and `/room/demo`: a room without audience devices. See [`talk`].
 
-use futures_util::future::{join_all, join4};
+use futures_util::future::{join_all, join3};
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;
 use protocol::room::plan::{Content, Plan};
@@ -8,7 +8,7 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::course::{self, with_course};
 use super::{DEMO, Joined, TALK};
-use crate::chunks::{load, load_steps};
+use crate::chunks::load;
 use crate::client::api;
 use crate::client::searcher::Searcher;
 use crate::room::catalog::{is_challenge, lesson_file};
@@ -65,12 +65,6 @@ pub(super) fn preload(plan: &Plan) {
     }
     spawn_local(async move {
         let files = join_all(files.iter().map(|path| api::preload(path)));
-        _ = join4(
-            files,
-            load_steps(),
-            load!(simulator, || {} => fn()),
-            load!(panels, || {} => fn()),
-        )
-        .await;
+        _ = join3(files, load!(simulator, || {} => fn()), load!(panels, || {} => fn())).await;
     });
 }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::browser::history;
 use crate::browser::storage::scenarios;
-use crate::running::{Running, widget};
+use crate::running;
 use crate::sharing::link;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,10 +21,10 @@ pub(super) fn page() -> AnyView {
     view! {
         <main id="main" class="running-page" tabindex="-1">
             <header class="running-title">
-                <h1 class="serif">"Sandbox"</h1>
+                <h1 class="sr-only">"Sandbox"</h1>
                 {tabs(SYSTEM)}
             </header>
-            {widget(Running::new())}
+            {running::sandbox()}
         </main>
     }
     .into_any()

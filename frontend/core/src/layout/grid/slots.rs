@@ -96,8 +96,8 @@ pub(super) fn story_start(log: &Playback, snapshot: &Snapshot) -> usize {
 
 /// Replaces runs of slots with their summaries, oldest first, until those from the event `story` on
 /// fit. The latest step shrinks only if it does not fit by itself, and the latest row only in a paced
-/// run, whose report says what it did. There, what leads up to the first fault scrolls away before
-/// anything that follows the fault shrinks.
+/// run with a fault, whose report says what it did. There, what leads up to the first fault scrolls
+/// away before anything that follows the fault shrinks.
 pub(super) fn shrink(
     grid: &Grid,
     log: &Playback,
@@ -122,7 +122,7 @@ pub(super) fn shrink(
             return;
         }
         let is_latest = own[own.len() - 1].index >= latest;
-        let must_stay = run.rows.end == all.len() && !snapshot.emphasis.is_paced;
+        let must_stay = run.rows.end == all.len() && fault.is_none();
         if must_stay || if is_latest { n_latest } else { n_story } <= grid.n_slots {
             return;
         }

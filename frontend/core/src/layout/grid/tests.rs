@@ -3,8 +3,6 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::path::Path;
-use std::{env, fs};
 
 use super::*;
 use crate::kinds::{self, card::Moment};
@@ -367,12 +365,5 @@ fn diagrams_match_the_golden_file() {
         writeln!(text, "{name}").unwrap();
         all_rows(&log, &snapshot).iter().for_each(|row| writeln!(text, "  {}", row.text).unwrap());
     }
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("diagrams.txt");
-    if env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(&file, &text).unwrap();
-    }
-    assert!(
-        fs::read_to_string(file).unwrap() == text,
-        "run with UPDATE_GOLDEN=1, and read the diff"
-    );
+    crate::golden::assert_current("diagrams.txt", &text);
 }

@@ -51,7 +51,9 @@ fn is_ready(system: &Deposits, actor: Actor) -> bool {
 /// A fault follows the same line as in the original run. A line that a fix has added runs as late as
 /// it can.
 pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
-    if let Some(renewal) = due_renewal(system).filter(|_| cue != Cue::Finish) {
+    if let Some(renewal) =
+        due_renewal(system).filter(|_| !matches!(cue, Cue::Finish | Cue::Exact(_)))
+    {
         return Repeat::After(renewal);
     }
     match cue {
@@ -75,7 +77,7 @@ pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
             }
         }
         Cue::Finish => toward_result(system).map_or(Repeat::Skip, Repeat::After),
-        Cue::Move(other) => Repeat::With(other),
+        Cue::Move(other) | Cue::Exact(other) => Repeat::With(other),
         Cue::Line(actor, line) => match system.client(actor).line() {
             own if own == line || own.updates() && line.updates() => Repeat::With(Move::Run(actor)),
             own @ (Line::Claim | Line::Renew) if own < line => Repeat::After(Move::Run(actor)),

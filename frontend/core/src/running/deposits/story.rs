@@ -1,10 +1,13 @@
 //! Remembers a run's faults, so that it can be repeated with a fix or with other durations.
 
-use super::Deposits;
+use strum::IntoEnumIterator as _;
+
+use super::{Deposits, Safeguard};
+use crate::program::Line;
 use crate::running::model::Model as _;
 use crate::running::moves::Cue;
 use crate::running::plan::Plan;
-use crate::running::{Actor, Gap, Move};
+use crate::running::{Actor, Fault, Gap, Guard, Move};
 
 /// What has happened since the system was last at rest.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +26,12 @@ pub(in crate::running) struct Story {
     pub was_forgotten: [bool; 2],
     /// The client that has released the other's lock, because both had the same token.
     pub false_owner: Option<Actor>,
+    /// The client whose request a safeguard last stopped.
+    pub blocked: Option<(Actor, Safeguard)>,
+    /// Whether the latest line got no response.
+    pub has_timed_out: bool,
+    /// The request that best shows what a crash or a partition did.
+    pub failed: Option<(Actor, Line)>,
     /// Whether the run has stopped to say that one client has overtaken the other.
     pub has_prompted: bool,
 }
@@ -48,8 +57,7 @@ impl Deposits {
     /// If it has no fault yet, A pauses before it writes.
     pub(in crate::running) fn timed_story(&self) -> Plan {
         if self.story.faults.is_empty() {
-            let pause = [Cue::Move(Move::Halt(Actor::A)), Cue::Finish];
-            return self.plan(self.lines_before_update(Actor::A).chain(pause).collect());
+            return self.trial(Fault::Pause);
         }
         let mut plan = self.story();
         for &(position, client) in self.story.early_resumes.iter().rev() {
@@ -63,15 +71,39 @@ impl Deposits {
         plan
     }
 
-    /// A run in which `client` suffers `faults` before its write, and the other one then makes a call.
-    pub(in crate::running) fn overtaking(&self, client: Actor, faults: &[Cue]) -> Plan {
-        let call = self.program.lines.iter().map(|line| Cue::Line(client.peer(), *line));
-        let cues = self.lines_before_update(client).chain(faults.iter().copied()).chain(call);
-        self.plan(cues.chain([Cue::Finish]).collect())
+    /// A run in which `fault` strikes at A's write. Every design gets the same schedule.
+    pub(in crate::running) fn trial(&self, fault: Fault) -> Plan {
+        let call: Vec<_> =
+            self.program.lines.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
+        let update = self.program.lines.iter().take_while(|line| !line.updates()).count();
+        let [pause, loss, wipe] =
+            [Move::Halt(Actor::A), Move::LoseResponse(Actor::A), Move::LoseStorage].map(Cue::Move);
+        let rest = match fault {
+            Fault::Pause => vec![pause],
+            Fault::LostResponse => [&[loss], &call[update..], &call[..=update]].concat(),
+            Fault::LostStorage => vec![pause, wipe],
+        };
+        let cues = [&call[..update], &rest, &[Cue::Finish]].concat();
+        Plan { settings: self.settings.with_long_pause(), ..self.plan(cues) }
     }
 
-    fn lines_before_update(&self, client: Actor) -> impl Iterator<Item = Cue> {
-        let lines = self.program.lines.iter().take_while(|line| !line.updates());
-        lines.map(move |line| Cue::Line(client, *line))
+    /// A run in which a pause in `gap` does harm, with this TTL.
+    pub(in crate::running) fn unlucky_run(&self, gap: Gap) -> Option<Plan> {
+        let cues = self.design().unlucky_moves(gap)?.into_iter().map(Cue::Move).collect();
+        Some(Plan { settings: self.settings.with_long_pause(), ..self.plan(cues) })
+    }
+
+    /// The kinds of fault in the story. A crash or a partition delays a client, as a pause does.
+    pub(in crate::running) fn faults(&self) -> Vec<Fault> {
+        let kinds = self.story.cues.iter().filter_map(|cue| match cue {
+            Cue::Move(Move::Halt(_) | Move::Partition(_)) => Some(Fault::Pause),
+            Cue::Move(Move::LoseResponse(_)) => Some(Fault::LostResponse),
+            Cue::Move(Move::LoseStorage) => Some(Fault::LostStorage),
+            _ => None,
+        });
+        // A restarted counter outlasts its story.
+        let has_bad_tokens = self.guard == Guard::Fencing && self.has_restarted_counter;
+        let kinds: Vec<_> = kinds.chain(has_bad_tokens.then_some(Fault::LostStorage)).collect();
+        Fault::iter().filter(|it| kinds.contains(it)).collect()
     }
 }

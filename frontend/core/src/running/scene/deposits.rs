@@ -1,49 +1,36 @@
 //! The clients' code and controls, and what they are doing.
 
+mod advice;
 mod damage;
 mod report;
-pub(in crate::running) mod search;
 
 use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::deposits::{CLIENTS, Deposits};
-use crate::running::moves::Cue;
 use crate::running::scene::{Control, Report, Scene};
-use crate::running::{Actor, Gap, Guard, Move, Press, System};
-use crate::stage::{self, Change, Listing, Marker, Place};
-use crate::wording::dollars;
+use crate::running::{Actor, Fault, Gap, Guard, Move, Press, System};
+use crate::stage::{self, Change, Listing, Marker};
+use crate::wording::{capitalize, dollars};
 
 impl Deposits {
     pub(in crate::running) fn scene(&self, system: &System) -> Scene {
         let card = |actor: &Actor| {
-            let mut card =
-                system.card(*actor, actor.is_client().then(|| self.client(*actor).line().name()));
-            card.extend(actor.is_client().then(|| self.stale_token(*actor)));
-            card
+            system.card(*actor, actor.is_client().then(|| self.client(*actor).line().name()))
         };
         let gaps = |actor| {
             (0..self.program.lines.len()).map(move |before| self.pause_at(Gap { actor, before }))
         };
         Scene {
             design: self.design(),
-            dare: "Can you make a deposit disappear?",
-            description: self.description(),
             listing: self.listing(),
             gaps: CLIENTS.into_iter().flat_map(gaps).collect(),
             cards: CLIENTS.iter().chain(self.services()).flat_map(card).collect(),
             activity: self.activity(system),
-            hint: self.hint(),
+            show_me: self.story.faults.is_empty().then(|| Press::Replay(self.trial(Fault::Pause))),
+            shows_ratings: self.faults().is_empty() || self.only_pause().is_some(),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
             note: self.note(),
         }
-    }
-
-    fn description(&self) -> String {
-        let how = match self.design().has_lock() {
-            true => "Each first takes a lease: a lock that expires after its TTL.",
-            false => "Each sends its amount, and the ledger adds it in one step.",
-        };
-        format!("In every round, client {}. {how}", self.amounts())
     }
 
     /// `A charges $5 and B deposits $20`.
@@ -94,78 +81,80 @@ impl Deposits {
         let lines = self.program.lines.iter().enumerate().map(line).collect();
         Listing {
             footnote: format!("{}. {}", self.amounts(), self.program.error_handling()),
-            ..Listing::new(self.guard.title(), lines)
+            ..Listing::new(self.design().title(), lines)
         }
     }
 
-    pub(super) fn pause_at(&self, gap: Gap) -> Control {
+    fn pause_at(&self, gap: Gap) -> Control {
         Control::at(gap, place(self.program.lines[gap.before]))
     }
 
-    /// A client sends only what its program says, so a token goes stale through a pause.
-    fn stale_token(&self, client: Actor) -> Control {
-        let fenced =
-            Self::new(Guard::Fencing, self.program.sends_key, self.settings.with_long_pause(), 0);
-        let plan = fenced.overtaking(client, &[Cue::Move(Move::Halt(client)), Cue::Elapse]);
-        let label = match self.guard {
-            Guard::Fencing => "Send a stale token, in a new run",
-            _ => "Send a stale token, in a new run with fencing",
-        };
-        Control {
-            place: Place::Menu(client.id().to_owned()),
-            ..Control::new(label, Press::Replay(plan))
+    fn activity(&self, system: &System) -> Report {
+        self.with_storage_loss(match self.conditions.repairs().last() {
+            Some(repair) => self.during_fault(repair, system),
+            None => self.invitation(),
+        })
+    }
+
+    fn with_storage_loss(&self, report: Report) -> Report {
+        match self.guard {
+            _ if !self.story.has(Move::LoseStorage) => report,
+            Guard::OneObject => report,
+            Guard::Fencing => report
+                .announce("The lock service lost its storage, and restarted its token counter."),
+            _ => report.announce("The lock service lost its storage, and any lock with it."),
         }
     }
 
-    fn activity(&self, system: &System) -> Report {
-        let Some(repair) = self.conditions.repairs().last() else { return self.invitation() };
-        let (headline, text) = match repair {
+    fn fault_ended_by(&self, repair: Move) -> String {
+        match repair {
             Move::Recover(client) if client.is_client() => {
-                let text = match self.client(client).call.position() {
+                format!("{client} is paused {}.", place(self.client(client).line()))
+            }
+            Move::Recover(service) => capitalize(&format!("{service} is down.")),
+            Move::Heal(client) => format!("{client} can't reach {}.", self.services()[0]),
+            _ => unreachable!("only these moves end a fault"),
+        }
+    }
+
+    fn during_fault(&self, repair: Move, system: &System) -> Report {
+        let report = |text| Report::new(Tone::Fault, self.fault_ended_by(repair), text);
+        let text = match repair {
+            // An offer to resume would invite the learner to end the pause too early.
+            Move::Recover(client) if client.is_client() => {
+                return report(match self.client(client).call.position() {
                     _ if self.lock.holder == Some(client) => match self.elapse() {
                         Some(Move::Expire) => "Its lock will expire, so watch the other client.",
                         _ => "Its lock outlasts a pause of this length.",
                     },
                     0 => "It holds no lock, and has read nothing.",
                     _ => "It has lost its lock, and doesn't know.",
-                };
-                // An offer to resume would invite the learner to end the pause too early.
-                let headline = format!("{client} is paused {}.", place(self.client(client).line()));
-                return Report::new(Tone::Fault, headline, text);
+                });
             }
-            Move::Recover(service) => {
-                (format!("{service} is down."), "Requests to it fail, but its storage survives.")
+            Move::Heal(client) if self.conditions.is_halted(client) => "It is also paused.",
+            Move::Heal(_) if self.design().has_lock() => {
+                "It keeps running, but can't acquire, renew or release a lock."
             }
-            Move::Heal(client) => (
-                format!("{client} can't reach {}.", self.services()[0]),
-                match self.conditions.is_halted(client) {
-                    true => "It is also paused.",
-                    false => "It keeps running, and retries when the partition heals.",
-                },
-            ),
-            _ => unreachable!("only these moves end a fault"),
+            Move::Heal(_) => "It keeps running, and retries when the partition heals.",
+            _ => "Requests to it fail, but its storage survives.",
         };
-        system.with_repairs(Report::new(Tone::Fault, headline, text))
+        system.with_repairs(report(text))
     }
 
     /// What to say while every actor is running.
     fn invitation(&self) -> Report {
         let loses = |client: &Actor| self.conditions.has(Move::LoseResponse(*client));
-        if let Some(client) = CLIENTS.into_iter().find(loses) {
-            let headline = format!("The response to {client}'s next write will be lost.");
-            return Report::new(Tone::Fault, headline, "A timeout doesn't say whether it landed.");
+        if CLIENTS.iter().any(loses) {
+            return Report::new(Tone::Plain, "", "A timeout doesn't say whether it landed.");
         }
         if !self.story.faults.is_empty() {
-            return Report::new(Tone::Plain, "", "The clients continue with what they remember.");
+            return Report::new(
+                Tone::Plain,
+                "",
+                "Both clients can run, and continue with what they remember.",
+            );
         }
-        let text = "Select a gap in the code to pause a client there. Or run the system, and press \
-                    Pause whenever you like.";
-        Report::new(Tone::Plain, "", text)
-    }
-
-    fn hint(&self) -> Option<Gap> {
-        let before = self.program.lines.iter().position(|line| line.updates())?;
-        self.story.faults.is_empty().then_some(Gap { actor: Actor::A, before })
+        Report::new(Tone::Plain, "", "Pause a client at the worst moment of a run.")
     }
 }
 

@@ -5,8 +5,8 @@ mod report;
 use crate::playback::Tone;
 use crate::running::scene::{Control, Report, Scene};
 use crate::running::transfers::progress::Message;
-use crate::running::transfers::{AMOUNT, Action, Line, PARTICIPANTS, Transfers};
-use crate::running::{Actor, Design, Gap, Move, System};
+use crate::running::transfers::{AMOUNT, Action, Line, Transfers};
+use crate::running::{Actor, Design, Entry, Gap, Move, Outcome, System};
 use crate::stage::{self, Listing, Marker};
 use crate::wording::{decision_name, dollars};
 
@@ -15,7 +15,7 @@ const CODE: [(&str, &str); 6] = [
     ("log PREPARING", ""),
     ("send PREPARE to both", "before PREPARE"),
     ("wait for both votes", "before the votes"),
-    ("log COMMIT or ABORT", "before the decision"),
+    ("log COMMIT or ABORT, tell App", "before the decision"),
     ("tell Alice", "after the decision"),
     ("tell Bob", "after Alice is told"),
 ];
@@ -31,8 +31,8 @@ fn listing(next: Line, is_down: bool) -> Listing {
     let mut lines = CODE.map(|(code, _)| stage::Line::of_pseudocode(code));
     lines[next as usize].markers.push(Marker::unnamed());
     lines[next as usize].gap_note = is_down.then(|| (Tone::Fault, "crashed here".to_owned()));
-    let footnote = "COMMIT needs two yes votes, whose timeout counts only while the system runs. \
-                    A decision is resent until its ACK.";
+    let footnote = "COMMIT needs two yes votes. After a timeout, or a restart without a decision: \
+     ABORT. A decision is resent until its ACK.";
     Listing { footnote: footnote.to_owned(), ..Listing::new("The coordinator", lines.into()) }
 }
 
@@ -41,10 +41,6 @@ impl Transfers {
         let is_healthy = self.conditions.is_clear() && !self.transfer.is_disturbed;
         Scene {
             design: Design::Transfers,
-            dare: "Can you freeze the money?",
-            description: "Alice and Bob keep paying each other $30, by two-phase commit: both \
-                          vote, and a coordinator decides."
-                .to_owned(),
             listing: listing(self.line(), self.conditions.is_halted(Actor::Coordinator)),
             gaps: gaps(Actor::Coordinator).chain(gaps(Actor::Bob)).collect(),
             cards: [
@@ -54,27 +50,24 @@ impl Transfers {
             ]
             .concat(),
             activity: self.activity(system),
-            hint: is_healthy
-                .then_some(Gap { actor: Actor::Coordinator, before: Line::TellAlice as usize }),
+            show_me: is_healthy
+                .then(|| Entry::Outcome(Outcome::InDoubt).press(system.record.settings)),
+            shows_ratings: false,
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
             note: None,
         }
     }
 
     fn activity(&self, system: &System) -> Report {
-        let loses = |it: &Actor| self.conditions.has(Move::LoseResponse(*it));
-        let headline =
-            match (self.conditions.repairs().last(), PARTICIPANTS.into_iter().find(loses)) {
-                (Some(Move::Recover(actor)), _) => format!("{actor} is down."),
-                (Some(Move::Heal(actor)), _) => format!("{actor} is cut off."),
-                (_, Some(actor)) => format!("{actor}'s next response will be lost."),
-                _ if system.record.is_empty() => {
-                    let text = "Select a gap in the code to crash a node there. Or run the system, \
-                                and press Crash whenever you like.";
-                    return Report::new(Tone::Plain, "", text);
-                }
-                _ => return Report::new(Tone::Plain, "", self.next_step()),
-            };
+        let headline = match self.conditions.repairs().last() {
+            Some(Move::Recover(actor)) => format!("{actor} is down."),
+            Some(Move::Heal(actor)) => format!("{actor} is cut off."),
+            _ if system.record.is_empty() => {
+                let text = "Crash a node at the worst moment of a run.";
+                return Report::new(Tone::Plain, "", text);
+            }
+            _ => return Report::new(Tone::Plain, "", self.next_step()),
+        };
         system.with_repairs(Report::new(Tone::Fault, headline, self.next_step()))
     }
 

@@ -2,6 +2,7 @@
 
 use super::Page;
 use crate::kinds::{self, card::Moment};
+use crate::running::scene::Venue;
 use crate::running::{Actor, Design, Move, Player, Press};
 use crate::test_logs::node;
 
@@ -76,10 +77,40 @@ fn a_pause_in_a_stopped_run_says_how_to_continue() {
     let mut page = Page::open(Design::LOCK);
     page.click("Step A").click("Step A").press(Press::Make(Move::Halt(Actor::A)));
     page.settle();
-    let report = page.run.system().scene().on_stage(&page.player, "").report;
+    let report = page.run.system().on_stage(&page.player, Venue::Home, "").report;
     assert!(
         report.text.ends_with("Step to continue, or Resume to end the pause."),
         "{}",
         report.text
     );
+}
+
+#[test]
+fn a_holder_that_the_fence_has_rejected_knows_of_its_grant() {
+    let page = after("2.fencing.100.-5.20.30.40.A.A.A.A.A.B.B.wipe.A.A.end");
+    assert_eq!(card(&page, "client/A"), "backs off, still the lease's holder");
+}
+
+#[test]
+fn a_crashed_participant_shows_its_hold_and_the_report_awaits_the_coordinator() {
+    let page = after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.halt-alice.end");
+    assert!(card(&page, "account/alice").starts_with("down, on disk: $100, -$30"));
+    assert_eq!(page.report().awaited, Some(Move::Recover(Actor::Coordinator)));
+}
+
+#[test]
+fn an_armed_fault_is_named_beside_another_fault() {
+    after("1.lock.100.A.halt-A.halt-B.lose-B").says("The response to B's next write will be lost");
+    in_doubt().click("Drop Bob's next response").says("Bob's next response will be lost");
+}
+
+#[test]
+fn a_participant_that_gives_up_after_a_blocked_payment_is_marked() {
+    let page = after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.quit-alice.end");
+    assert_eq!(card(&page, "account/alice"), "$100, aborted alone");
+}
+
+#[test]
+fn a_partition_names_the_client_that_it_cuts_off() {
+    assert_eq!(card(&after("1.lock.100.cut-A"), "lease/lock"), "free, partitioned from A");
 }

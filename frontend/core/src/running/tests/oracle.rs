@@ -41,7 +41,7 @@ impl Coverage {
             ),
             Design::Transfers => transfers::checks(&page.driver.world(), record, report.tone),
         };
-        allow!(checks; "This run injects its faults by itself" if page.player.is_replaying(););
+        allow!(checks; "Watch the diagram: this run injects its own faults" if page.player.is_replaying(););
         for gap in &page.controls()[2] {
             let label = &gap.label;
             allow!(checks; "Coming up: {label}" if page.player.is_pending(&gap.press););
@@ -54,7 +54,8 @@ impl Coverage {
 
     /// Returns the sentences that no check confirms.
     fn confirm<'a>(&mut self, checks: &Checks, text: &'a str) -> BTreeSet<&'a str> {
-        let mut sentences: BTreeSet<_> = text.trim().split_terminator('.').map(str::trim).collect();
+        let mut sentences: BTreeSet<_> =
+            text.trim().split_terminator(['.', '?']).map(str::trim).collect();
         for (template, sentence) in checks {
             *self.0.entry(template).or_default() |=
                 sentence.as_deref().is_some_and(|it| sentences.remove(it));

@@ -57,7 +57,7 @@ fn a_new_run_keeps_the_durations_and_a_short_pause_ends_by_itself() {
     page.drag(10, 9)
         .click("Pause B before it reads")
         .says("B's 9 s pause ended within the 10 s TTL");
-    page.click("Send a stale token").says("rejects A's stale write");
+    page.click("Show a pause of 20 s").says("is lost");
 }
 
 #[test]

@@ -9,10 +9,10 @@ const LOSE: &str = "Lose the lock service's storage";
 #[test]
 fn only_a_fix_that_needs_no_lock_survives_a_lost_lock() {
     for (fix, tone, reason) in [
-        ("A watchdog", Tone::Harm, "had forgotten the lock"),
+        ("A watchdog", Tone::Harm, "a watchdog can neither renew"),
         ("Check before writing", Tone::Warning, "its lock is gone"),
         ("Fencing tokens", Tone::Harm, "had the same token. Tokens must come from"),
-        ("Compare-and-swap", Tone::Protection, "version has changed"),
+        ("Fix it with compare-and-swap", Tone::Protection, "version has changed"),
         ("One Durable Object", Tone::Protection, "landed once: $115"),
     ] {
         let mut page = Page::open(Design::LOCK);
@@ -24,8 +24,8 @@ fn only_a_fix_that_needs_no_lock_survives_a_lost_lock() {
 
 #[test]
 fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
-    let mut page = Page::open(Design::LOCK);
-    let report = page.click("Send a stale token").click(LOSE).report();
+    let mut page = Page::fenced();
+    let report = page.click(LOSE).report();
     assert!(report.text.contains("has token 1, and the ledger has seen 2"), "{}", report.text);
     assert_eq!(report.tone, Tone::Warning);
     let (log, design) = (page.run.playback(), page.run.system().record.design);

@@ -6,9 +6,8 @@ use super::Page;
 use crate::layout::grid::tests::all_rows;
 use crate::layout::grid::{Entry, Grid, View};
 use crate::playback::Tone;
-use crate::recipe::Guarantee;
+use crate::recipe::{Guarantee, Recipe};
 use crate::running::scene::Rating;
-use crate::running::scene::deposits::search::unlucky_run;
 use crate::running::{Actor, Design, Gap, Guard, Move, Player, Press, Record, Run};
 
 /// The home page's diagram in a window of 1366×680.
@@ -44,7 +43,7 @@ pub(super) fn lost_update() -> Page {
 #[test]
 fn a_fenced_replay_draws_the_claim_that_raises_the_fence() {
     let mut page = lost_update();
-    page.click("Fencing tokens");
+    page.click("Fix it with a fencing token");
     let log = page.run.playback();
     let snapshot = page.run.system().record.design.snapshot(&log, log.len());
     let grid =
@@ -74,12 +73,20 @@ fn a_pause_before_the_read_is_only_lucky() {
 }
 
 #[test]
+fn a_replay_stops_where_its_fix_takes_effect() {
+    let mut page = Page::open(Design::LOCK);
+    page.click("Pause A before it reads").click("Resume A").click("Show the unlucky run");
+    page.click("Fix it with a fencing token").says("rejects A's stale claim");
+    page.click("Let A retry").says("The ledger rejected A, which started over");
+}
+
+#[test]
 fn a_design_has_a_guarantee_exactly_if_no_gap_does_harm() {
     let harmful: [&[usize]; 6] = [&[1, 2], &[1, 2], &[3], &[], &[], &[]];
     for (guard, expected) in Guard::iter().zip(harmful) {
         let (design, program) = (Design::Deposits { guard, has_keys: false }, guard.program(false));
         let gaps = (0..program.lines.len())
-            .filter(|&before| unlucky_run(design, Gap { actor: Actor::B, before }).is_some());
+            .filter(|&before| design.unlucky_moves(Gap { actor: Actor::B, before }).is_some());
         assert_eq!(gaps.collect::<Vec<_>>(), expected, "{guard:?}");
         assert_eq!(Guarantee::of(&program).is_some(), expected.is_empty(), "{guard:?}");
     }
@@ -96,28 +103,34 @@ fn a_watchdog_renews_the_lock_until_its_process_pauses() {
 #[test]
 fn a_check_survives_the_same_pause_and_offers_the_one_that_defeats_it() {
     let mut page = lost_update();
-    page.click("Check before writing").says("its lock is gone").says("still unsafe");
-    page.click("Show the unlucky run").says("after its check had passed");
+    page.click("Check before writing")
+        .says("its lock is gone")
+        .says("a pause that comes before it");
+    assert_eq!(page.report().tone, Tone::Warning);
+    page.click("Pause A after its check").says("after its check had passed");
 }
 
 #[test]
 fn a_sound_fix_still_needs_keys_for_its_retries() {
     for (fix, verdict) in [
-        ("Fencing tokens", "A has 1, but B has claimed 2"),
+        ("Fix it with a fencing token", "token 2, so A's token 1 is too old"),
         ("Compare-and-swap", "version has changed"),
         ("One Durable Object", "Every update landed once: $115"),
     ] {
         let mut page = lost_update();
         page.click(fix).says(verdict).says("Retries are still unsafe");
         page.click("Show a lost response").says("A's $5 debit landed twice");
-        page.click("Idempotency keys").says("recognizes A's retry");
+        page.click("Fix it with idempotency keys")
+            .says("recognizes A's retry")
+            .says("Use both fixes");
+        assert_eq!(page.report().link.unwrap().1, Recipe::IdempotencyKeys.url());
     }
 }
 
 #[test]
 fn a_client_whose_stale_token_is_rejected_starts_over() {
-    let mut page = Page::open(Design::LOCK);
-    page.click("Send a stale token").says("rejects A's stale write");
+    let mut page = Page::fenced();
+    page.says("rejects A's stale write");
     assert_eq!(page.click("Let A retry").report().headline, "Every update landed once: $115.");
 }
 
@@ -156,9 +169,7 @@ fn a_press_comes_before_the_next_request_and_counts_once() {
 
 #[test]
 fn a_new_lab_finishes_what_was_pressed_wherever_the_old_one_failed() {
-    for (label, verdict) in
-        [("Send a stale", "stale write"), ("Pause A before it writes", "finished")]
-    {
+    for (label, verdict) in [("Show me", "is lost"), ("Pause A before it writes", "finished")] {
         for n_moves in 0..8 {
             let mut page = Page::open(Design::LOCK);
             page.press(page.control(label).press);
@@ -200,7 +211,7 @@ fn giving_up_is_a_guess() {
     page.click("Crash the coordinator before the decision").says("never returns");
     page.click("Let Alice give up").click("Restart the coordinator").says("only by luck");
     page.click("Show the unlucky run").says("$30 was created: the total is $230");
-    page.click("Wait for the coordinator").says("Alice paid Bob $30");
+    page.click("Fix it by waiting").says("Alice paid Bob $30");
 }
 
 #[test]

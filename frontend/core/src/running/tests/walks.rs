@@ -7,7 +7,6 @@ use lessons::driver::Driver as _;
 use super::{Page, oracle};
 use crate::playback::Tone;
 use crate::running::scene::Rating;
-use crate::running::scene::deposits::search::unlucky_run;
 use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Scene, Settings};
 use crate::stalls::Screen;
 use crate::test_logs::random;
@@ -18,11 +17,18 @@ const WALKS_PER_DESIGN: u64 = 8;
 
 /// Runs whose reports a walk is unlikely to reach.
 const RARE_RUNS: &[&str] = &[
+    "1.fencing.100.A.A.A.halt-A.expire.B.B.lose-A.recover-A.A",
+    "2.transfer.100.tx.tx.tx.tx.undecided.quit-alice.quit-bob.recover-tx.tx.tx.tx.end",
     "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",
     "1.lock.100.A.halt-A.recover-A.A.A.A",
     "1.lock.100.A.halt-A.expire.recover-A.A.A.A",
     "2.fencing.100.-5.20.30.40.A.A.A.wipe.B.B.B.B.A.end",
     "2.lock.100.-5.20.30.40.A.A.wipe.B.B.B.A.end",
+    "1.compare-and-swap.100.A.A.halt-A.expire.B.B.B.B.recover-A.A.A.A.A.A.A",
+    "2.check.100.-5.20.30.40.A.A.A.wipe.B.B.B.B.A.end",
+    "2.watchdog.100.-5.20.30.40.A.A.wipe.B.B.B.A.end",
+    "2.fencing.100.-5.20.30.40.A.A.A.wipe.B.B.B.B.B.B.B.A.end",
+    "1.check.100.A.halt-A.expire.recover-A.A.A.A.A.A.A.A.A",
 ];
 
 impl Page {
@@ -37,6 +43,8 @@ impl Page {
         let continued = Run::simulate(&system.continuation()).unwrap().system().scene();
         let position = |scene: Scene| (scene.listing, scene.verdict.map(|it| it.headline));
         assert_eq!(position(continued), position(system.scene()), "{record}");
+
+        self.check_link();
 
         let script = self.run.script();
         let scripted = what_if::simulate(&script).unwrap_or_else(|| panic!("{record}\n{script}"));
@@ -107,12 +115,13 @@ fn sweep_every_verdict_agrees_with_the_oracle_and_every_record_replays() {
             page.take_turn(&next);
             page.beat();
             coverage.check(&page);
+            page.check_next_step();
             let report = page.report();
             tones.insert((design == Design::Transfers, report.tone.class()));
             if let Some((before, Rating::Harmful)) = report.rating {
                 let gap = Gap { actor: Actor::A, before };
                 let design = page.run.system().record.design;
-                let found = unlucky_run(design, gap);
+                let found = design.unlucky_moves(gap);
                 assert!(found.is_some(), "a safe gap did harm: {}", page.run.system().record);
             }
         }

@@ -33,11 +33,11 @@ pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> An
     let follow = move || match (is_over.get(), narrow.get()) {
         _ if !(has_moved.get() || is_over.get() && was_open) => {}
         // What a win teaches is long, and starts below the run that it explains.
-        (true, true) if !awaits_choice.get() => scroll::reveal_start("stage"),
+        (true, true) if !awaits_choice.get() => scroll::page_to("stage"),
         (true, _) => scroll::reveal_end(REPORT_ID),
         // The goal, the code and the stage fill the screen. If they exceed it, the cards stay.
         (false, true) if is_stepped.get() => {
-            scroll::reveal_start(REPORT_ID);
+            scroll::page_to(REPORT_ID);
             scroll::after_paint(|| {
                 if let Ok(Some(drawing)) = document().query_selector("#stage .stage-room") {
                     scroll::align_bottom(&drawing);

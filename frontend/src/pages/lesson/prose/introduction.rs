@@ -23,7 +23,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     let variants = offers_variants.then(|| {
         let lesson = Arc::clone(lesson);
         lazy_view!(
-            steps,
+            panels,
             |session: Session, lesson: Arc<Lesson>| view! { <VariantSwitch session lesson /> }
         )
     });

@@ -1,15 +1,12 @@
-//! Says why the clients have stopped, and what to try next.
+//! Says why the clients have stopped.
 
 use super::place;
-use super::search::unlucky_run;
 use crate::playback::Tone;
 use crate::program::Line;
-use crate::recipe::{Guarantee, Recipe};
-use crate::running::deposits::{Deposits, Safeguard, Verdict};
+use crate::running::deposits::{CLIENTS, Deposits, Safeguard, Verdict};
 use crate::running::moves::Cue;
-use crate::running::plan::Plan;
 use crate::running::scene::{Control, Rating, Report};
-use crate::running::{Actor, Gap, Guard, Move, Press, Settings, System};
+use crate::running::{Actor, Fault, Gap, Press, Settings, System};
 use crate::wording::dollars;
 
 impl Deposits {
@@ -18,49 +15,68 @@ impl Deposits {
             system.with_repairs(Report::new(Tone::Fault, headline, text))
         };
         match verdict {
-            Verdict::Damage(damage) => self.damage(damage),
+            Verdict::Damage(damage) => self.damage(damage, system.record.balance),
             Verdict::Blocked(client, safeguard) => self.blocked(client, safeguard),
-            Verdict::Survived => self.survival(),
-            Verdict::Stalled => waiting(
-                format!("No {} can finish.", self.settings.common_noun()),
-                format!("The balance stays at {} until a fault ends.", dollars(self.balance)),
-            ),
+            Verdict::Survived => self.survival(system.record.balance),
+            Verdict::Stalled => {
+                let faults: Vec<_> =
+                    self.conditions.repairs().map(|it| self.fault_ended_by(it)).collect();
+                waiting(format!("No {} can finish.", self.settings.common_noun()), faults.join(" "))
+                    .and(&format!(
+                        "The balance stays at {} until a fault ends.",
+                        dollars(self.balance)
+                    ))
+            }
             Verdict::Overtaken(client) => {
                 let state = match self.conditions.is_halted(client) {
                     true => format!("is still paused {}", place(self.client(client).line())),
                     false => format!("still can't reach {}", self.services()[0]),
                 };
                 let (other, balance) = (client.peer(), dollars(self.balance));
-                waiting(
+                let is_only_update = self.n_landed.iter().sum::<usize>() == 1;
+                let tally =
+                    (!is_only_update).then(|| self.tally(system.record.balance, self.n_landed));
+                let report = waiting(
                     format!("{other} has finished a {}.", self.settings.noun(other)),
                     format!("The balance is now {balance}, and {client} {state}."),
-                )
+                );
+                self.with_storage_loss(report.and_all([tally]))
             }
         }
     }
 
     /// The gap of the story's only fault, if that is a pause.
     pub(super) fn only_pause(&self) -> Option<Gap> {
-        if let [gap] = self.story.faults[..] { gap } else { None }
+        let [gap] = self.story.faults[..] else { return None };
+        gap.filter(|_| self.faults() == [Fault::Pause])
     }
 
     fn blocked(&self, client: Actor, safeguard: Safeguard) -> Report {
         let other = client.peer();
         let (headline, text) = match safeguard {
-            Safeguard::Fence { line, token, highest } if self.has_restarted_counter => (
-                format!("The ledger rejects {client}'s {}.", line.name()),
-                format!(
-                    "{client} has token {token}, and the ledger has seen {highest}. But the counter \
-                     has restarted, so the lower token may be the newer one."
-                ),
-            ),
+            Safeguard::Fence { line, token, highest } if self.has_restarted_counter => {
+                let cause = match self.lock.holder == Some(client) {
+                    true => {
+                        "has a valid new lease, but its token is from the restarted counter, so \
+                         the rightful holder is locked out"
+                    }
+                    false => "has lost its lock, so this rejection happens to be right",
+                };
+                (
+                    format!("The ledger rejects {client}'s {}.", line.name()),
+                    format!(
+                        "{client} has token {token}, and the ledger has seen {highest}. {client} {cause}."
+                    ),
+                )
+            }
             Safeguard::Fence { line, token, highest } => {
                 let request = line.name();
                 (
                     format!("The ledger rejects {client}'s stale {request}."),
                     format!(
-                        "Each lease has a higher token, and its holder first claims the ledger with \
-                         it. {client} has {token}, but {other} has claimed {highest}."
+                        "Before it reads, each holder claims the ledger with its token. {other} \
+                         has claimed token {highest}, so {client}'s token {token} is too old, and \
+                          it must retry."
                     ),
                 )
             }
@@ -74,129 +90,117 @@ impl Deposits {
             ),
             Safeguard::Key => (
                 format!("The ledger recognizes {client}'s retry."),
-                "It stored the key together with the update, so that lands once.".to_owned(),
+                format!(
+                    "{client} resent its request instead of starting over, and its {} shows that \
+                     it has already landed.",
+                    // The diagram has these two names for an idempotency key.
+                    if self.design().has_lock() {
+                        "idempotency key"
+                    } else {
+                        "idempotency key (the ID)"
+                    }
+                ),
             ),
         };
-        let mut report = self.with_advice(Report::new(Tone::Protection, headline, text));
+        let timeout = self
+            .story
+            .has_timed_out
+            .then(|| format!("This response is lost, so {client} only sees a timeout."));
+        let mut report =
+            self.with_advice(Report::new(Tone::Protection, headline, text).and_all([timeout]));
         if safeguard != Safeguard::Key {
-            report.continuation = Some(Control::new(format!("Let {client} retry"), Press::Run));
+            report.offers.push(Control::new(format!("Let {client} retry"), Press::Run));
         }
         report
     }
 
-    fn survival(&self) -> Report {
+    fn survival(&self, opening_balance: i64) -> Report {
         let noun = self.settings.common_noun();
-        let headline = format!("Every {noun} landed once: {}.", dollars(self.balance));
-        if self.fears_storage_loss() {
-            let text =
-                format!("{headline} But a lock service that loses a lock can grant it twice.");
-            return self.with_advice(Report::new(Tone::Warning, "No harm in this run.", text));
+        let result = format!("Every {noun} landed once: {}.", dollars(self.balance));
+        let pause = self.only_pause();
+        if let Some(lucky) = pause.and_then(|gap| self.luck(gap, &result)) {
+            return lucky;
         }
-        let Some(gap) = self.only_pause() else {
-            let stale = self.story.expired.filter(|_| Guarantee::of(&self.program).is_none());
-            return self.with_advice(match stale {
-                Some(stale) => {
-                    let risk = "and this ledger would accept a former holder's write";
-                    let text = format!("{headline} But {stale}'s lock expired, {risk}.");
-                    Report::new(Tone::Warning, "No harm in this run.", text)
-                }
-                None => Report::new(Tone::Protection, headline, ""),
-            });
+        let was_exposed =
+            self.story.expired.is_some() && pause.is_none() && !self.design().holds(Fault::Pause);
+        let report = match was_exposed || self.risk() == Some(Fault::LostStorage) {
+            true => Report::new(Tone::Warning, "No harm in this run.", result),
+            false => Report::new(Tone::Protection, result, ""),
         };
-        let Gap { actor, before } = gap;
-        let line = self.program.lines[before];
-        match self.unlucky_run(gap) {
-            Some(plan) => {
-                let Settings { ttl_s, pause_s, .. } = self.settings;
-                let risk = format!("A pause {} can also lose an update.", place(line));
-                let text = match self.story.expired {
-                    None if self.story.cues.contains(&Cue::Elapse) => format!(
-                        "{headline} {actor}'s {pause_s} s pause ended within the {ttl_s} s TTL, but \
-                         no TTL outlasts every pause. A longer one also keeps a crashed client's \
-                         lock for longer."
-                    ),
-                    None => format!("{actor} resumed before its lock expired. {risk}"),
-                    Some(_) => format!(
-                        "{actor} went on without the lock, but the updates happened not to overlap. \
-                         {risk}"
-                    ),
-                };
-                let label = match plan.settings.pause_s {
-                    longer_s if longer_s > pause_s => format!("Show a pause of {longer_s} s"),
-                    _ => "Show the unlucky run".to_owned(),
-                };
-                Report {
-                    offers: vec![Control::new(label, Press::Replay(plan))],
-                    rating: Some((before, Rating::Lucky)),
-                    ..Report::new(Tone::Warning, "No harm, but only by luck.", text)
-                }
+        let tally = (self.n_landed != [1, 1]).then(|| self.tally(opening_balance, self.n_landed));
+        let sentences = [tally, self.failure(), self.why_harmless(pause)];
+        self.with_advice(report.and_all(sentences))
+    }
+
+    /// Explains the balance.
+    pub(super) fn tally(&self, opening_balance: i64, n_updates: [usize; 2]) -> String {
+        let [a, b] = CLIENTS.map(|it| match (n_updates[it.index()], self.settings.noun(it)) {
+            (1, noun) => format!("1 {noun}"),
+            (0, noun) => format!("no {noun}"),
+            (n, noun) => format!("{n} separate {noun}s"),
+        });
+        format!("From {}, A made {a} and B made {b}.", dollars(opening_balance))
+    }
+
+    fn failure(&self) -> Option<String> {
+        let (client, line) = self.story.failed?;
+        let request = if line == Line::Renew { "check (a renew)" } else { line.name() };
+        Some(match line {
+            Line::Release => {
+                format!("{client}'s release failed during the outage, but a lock expires anyway.")
             }
-            None => {
-                let condition = match line {
-                    Line::Release => ", provided that a release checks the lock's owner",
-                    _ => "",
-                };
-                let text = format!(
-                    "Pausing {actor} {} is safe{condition}. With only this pause, two updates \
-                     survive in every possible order.",
-                    place(line)
-                );
-                self.with_advice(Report::new(Tone::Protection, headline, text))
+            _ => format!("{client}'s {request} failed during the outage, so {client} tried again."),
+        })
+    }
+
+    /// `pause` is the only fault, and its gap is safe.
+    fn why_harmless(&self, pause: Option<Gap>) -> Option<String> {
+        let pause = pause.map(|gap| (gap.actor, self.program.lines[gap.before]));
+        Some(match (self.story.blocked, pause) {
+            (Some((client, Safeguard::Key)), _) => {
+                format!("The ledger recognized {client}'s retry.")
             }
-        }
+            (Some((client, Safeguard::LockCheck)), _) => {
+                format!("{client}'s check found its lock gone, so {client} started over.")
+            }
+            (Some((client, _)), _) => format!("The ledger rejected {client}, which started over."),
+            (_, Some((client, Line::Release))) => format!(
+                "Pausing {client} before it releases is safe, provided that a release checks the lock's owner."
+            ),
+            _ if !self.design().has_lock() => return None,
+            _ if self.risk().is_none() => {
+                "The ledger had nothing to reject in this run, but it would stop a stale write."
+                    .to_owned()
+            }
+            (_, Some((client, line))) => format!("Pausing {client} {} is safe.", place(line)),
+            (None, None) => "By luck, no write used an outdated read.".to_owned(),
+        })
     }
 
-    /// A run in which a pause in `gap` does harm, with this TTL.
-    fn unlucky_run(&self, gap: Gap) -> Option<Plan> {
-        Some(Plan { settings: self.settings.with_long_pause(), ..unlucky_run(self.design(), gap)? })
-    }
-
-    /// Whether the lock service has lost storage that this design relies on.
-    fn fears_storage_loss(&self) -> bool {
-        match self.guard {
-            Guard::Fencing => self.has_restarted_counter,
-            _ => self.story.has(Move::LoseStorage) && Guarantee::of(&self.program).is_none(),
-        }
-    }
-
-    /// After a storage loss, adds the condition on which fencing depends.
-    pub(super) fn with_token_source(&self, mut report: Report) -> Report {
-        if self.guard == Guard::Fencing {
-            report.text += " Tokens must come from storage as durable as the data, such as a \
-                            counter in the ledger's database.";
-            report.link = Some(("See the recipe", Recipe::FencedRedisLock.url()));
-        }
-        report
-    }
-
-    /// Adds what one harmless run does not show.
-    fn with_advice(&self, mut report: Report) -> Report {
-        if self.fears_storage_loss() {
-            let plan = self.overtaking(Actor::A, &[Cue::Move(Move::LoseStorage)]);
-            let offers = vec![Control::new("Show the unlucky run", Press::Replay(plan))];
-            return self.with_token_source(Report { tone: Tone::Warning, offers, ..report });
-        }
-        report.rating = self
-            .only_pause()
-            .map(|gap| (gap.before, self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
-        let Some(guarantee) = Guarantee::of(&self.program) else {
-            let mut gaps =
-                (0..self.program.lines.len()).map(|before| Gap { actor: Actor::A, before });
-            let harmful = gaps.rfind(|gap| self.unlucky_run(*gap).is_some());
-            report.prompt = "This design is still unsafe:";
-            report.offers.extend(harmful.and_then(|gap| {
-                let plan = self.unlucky_run(gap)?;
-                Some(Control::new("Show the unlucky run", Press::Replay(plan)))
-            }));
-            return report;
+    /// The report on a harmless pause, if another pause in the same gap does harm.
+    fn luck(&self, gap: Gap, result: &str) -> Option<Report> {
+        let (plan, Gap { actor, before }) = (self.unlucky_run(gap)?, gap);
+        let Settings { ttl_s, pause_s, .. } = self.settings;
+        let risk =
+            format!("A pause {} can also lose an update.", place(self.program.lines[before]));
+        let text = match self.story.expired {
+            None if self.story.cues.contains(&Cue::Elapse) => format!(
+                "{result} {actor}'s {pause_s} s pause ended within the {ttl_s} s TTL, but no TTL \
+                 outlasts every pause. A longer one also keeps a crashed client's lock for longer."
+            ),
+            None => format!("{actor} resumed before its lock expired. {risk}"),
+            Some(_) => format!(
+                "{actor} went on without the lock, but the updates happened not to overlap. {risk}"
+            ),
         };
-        report.text = format!("{} {}", report.text, guarantee.choice).trim_start().to_owned();
-        report.link = Some(("See the recipe", guarantee.recipe.url()));
-        if !self.program.sends_key {
-            let plan = self.plan(vec![Cue::Move(Move::LoseResponse(Actor::A))]);
-            report.prompt = "Retries are still unsafe:";
-            report.offers.push(Control::new("Show a lost response", Press::Replay(plan)));
-        }
-        report
+        let label = match plan.settings.pause_s {
+            longer_s if longer_s > pause_s => format!("Show a pause of {longer_s} s"),
+            _ => "Show the unlucky run".to_owned(),
+        };
+        Some(Report {
+            offers: vec![Control::new(label, Press::Replay(plan)).primary_if(true)],
+            rating: Some((before, Rating::Lucky)),
+            ..Report::new(Tone::Warning, "No harm, but only by luck.", text)
+        })
     }
 }

@@ -10,40 +10,64 @@ use crate::running::scene::{Control, Report};
 use crate::running::transfers::progress::Leg;
 use crate::running::transfers::{AMOUNT, OVERSPEND, PARTICIPANTS, Transfers, Verdict};
 
-use crate::running::{Actor, Design, Move, Press, System};
+use crate::running::{Actor, Entry, Move, Outcome, Press, System};
 use crate::wording::{decision_name, dollars, lost_or_created};
 
-/// The request, two PREPAREs and two votes.
-const MOVES_TO_DECISION: usize = 5;
 const CONSENSUS: (&str, &str) =
     ("See how consensus avoids the wait", "/lessons/where-consensus-is-the-answer");
 
 impl Transfers {
     pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
+        Report { entry: self.outcome(verdict).map(Entry::Outcome), ..self.explain(verdict, system) }
+    }
+
+    fn outcome(&self, verdict: Verdict) -> Option<Outcome> {
+        match verdict {
+            Verdict::Waiting => self.transfer.with(Leg::InDoubt).map(|_| Outcome::InDoubt),
+            Verdict::Spent(_) => Some(Outcome::Blocked),
+            Verdict::GaveUp(_) => None,
+            Verdict::Split => Some(Outcome::WrongGuess),
+            Verdict::Done(_) if self.transfer.with(Leg::GaveUp).is_some() => {
+                Some(Outcome::LuckyGuess)
+            }
+            Verdict::Done(Decision::Commit) => Some(Outcome::Committed),
+            Verdict::Done(Decision::Abort) => Some(Outcome::Aborted),
+        }
+    }
+
+    fn explain(&self, verdict: Verdict, system: &System) -> Report {
         let report = match verdict {
             Verdict::Done(decision) => return self.done(decision),
             Verdict::Split => return self.split(),
             Verdict::Waiting => self.waiting(),
             Verdict::Spent(spender) => {
                 let available = self.transfer.available(spender);
+                let side = if spender == self.transfer.payer() { "outgoing" } else { "incoming" };
                 let headline = format!("{spender} can't spend {}.", dollars(available + OVERSPEND));
                 let text = format!(
                     "This is a second transfer, with its own coordinator. {spender} votes no: only \
-                     {} is available while {} is in doubt.",
+                     {} is available while the {side} {} is in doubt.",
                     dollars(available),
                     dollars(AMOUNT)
                 );
                 Report::new(Tone::Warning, headline, text)
             }
-            Verdict::GaveUp(participant) => Report::new(
-                Tone::Warning,
-                format!("{participant} gives up, and aborts alone."),
-                format!(
-                    "App stands in for an operator, and forces ABORT. Such a heuristic decision is \
-                     a guess, because {participant} can't see the coordinator's log. Restart the \
-                     coordinator to see the result."
-                ),
-            ),
+            Verdict::GaveUp(participant) => {
+                let text = format!(
+                    "An operator who has seen neither the log nor App's result forces {participant} to \
+                     abort, and the diagram draws that request from App."
+                );
+                let result = match self.transfer.decision {
+                    Some(Decision::Commit) => "The log says COMMIT, so this guess is wrong.",
+                    _ => "Such a heuristic decision is a guess.",
+                };
+                Report::new(
+                    Tone::Warning,
+                    format!("{participant} gives up, and aborts alone."),
+                    text,
+                )
+                .and(result)
+            }
         };
         system.with_repairs(Report { offers: self.probes(system), ..report })
     }
@@ -66,8 +90,8 @@ impl Transfers {
     /// The coordinator is down.
     fn without_coordinator(&self) -> Report {
         let Some(stuck) = self.transfer.with(Leg::InDoubt) else {
-            let text = "The coordinator is down, but no participant is waiting for its decision. Try \
-                        a gap after PREPARE.";
+            let text = "The coordinator is down, but no participant is waiting for its decision. \
+             That takes a crash after a participant votes yes, and before it learns the decision.";
             return Report::new(Tone::Fault, "No money is stuck.", text);
         };
         let other = stuck.peer();
@@ -76,8 +100,8 @@ impl Transfers {
             _ => (stuck.to_string(), format!(" This version of the protocol never asks {other}.")),
         };
         let text = format!(
-            "{voters} voted yes, and can't safely commit or abort alone.{aside} If the coordinator \
-             never returns, the doubt lasts until an operator steps in."
+            "{voters} voted yes but got no decision, and can't safely commit or abort alone.{aside} \
+             If the coordinator never returns, an operator has to step in."
         );
         let headline = format!("{} is stuck in doubt.", dollars(AMOUNT));
         Report { link: Some(CONSENSUS), ..Report::new(Tone::Warning, headline, text) }
@@ -110,7 +134,7 @@ impl Transfers {
         match decision {
             Decision::Commit => "Both yes votes had arrived.",
             _ if self.transfer.has_lost_votes => {
-                "The coordinator restarted without a decision in its log."
+                "The coordinator restarted without a decision in its log, so it aborted."
             }
             _ if self.transfer.moves.contains(&Move::TimeOut) => {
                 "A vote was missing at the timeout."
@@ -122,19 +146,19 @@ impl Transfers {
     fn done(&self, decision: Decision) -> Report {
         let (transfer, payer) = (&self.transfer, self.transfer.payer());
         if let Some(guesser) = transfer.with(Leg::GaveUp) {
-            let mut moves = vec![Move::Run(Actor::Coordinator); MOVES_TO_DECISION];
-            let coordinator = Actor::Coordinator;
-            moves.extend([
-                Move::Halt(coordinator),
-                Move::GiveUp(guesser),
-                Move::Recover(coordinator),
-            ]);
-            let plan = Plan::new(Design::Transfers, moves.into_iter().map(Cue::Move).collect());
+            let guessers = match transfer.leg(guesser.peer()) {
+                Leg::GaveUp => "Alice and Bob both".to_owned(),
+                _ => guesser.to_string(),
+            };
+            let plan = Outcome::WrongGuess.plan(guesser);
             let text = format!(
-                "The coordinator aborted too. But a crash just after COMMIT looks the same to {guesser}."
+                "{guessers} guessed ABORT, and the coordinator happened to abort too. But a crash \
+                 just after COMMIT looks the same to {guesser}."
             );
             return Report {
-                offers: vec![Control::new("Show the unlucky run", Press::Replay(plan))],
+                offers: vec![
+                    Control::new("Show the unlucky run", Press::Replay(plan)).primary_if(true),
+                ],
                 ..Report::new(Tone::Warning, "No harm, but only by luck.", text)
             };
         }
@@ -152,8 +176,8 @@ impl Transfers {
             ),
             _ => (
                 paid,
-                "Once COMMIT is in the log, a fault can only delay it, provided that every node's \
-                 storage survives."
+                "Both waited for the logged COMMIT, so the fault only delayed it. That holds \
+                 provided that storage survives and no participant decides alone."
                     .to_owned(),
             ),
         };
@@ -172,7 +196,8 @@ impl Transfers {
                     dollars(TOTAL)
                 ),
                 format!(
-                    "The log says COMMIT, so {told} committed. {} gave up, and aborted.",
+                    "The log says COMMIT, so {told} committed. An operator who had seen neither \
+                     the log nor App's result forced {} to abort: a heuristic decision.",
                     told.peer()
                 ),
             ),
@@ -186,8 +211,10 @@ impl Transfers {
         plan.cues.extend(self.conditions.repairs().map(Cue::Move));
         Report {
             link: Some(CONSENSUS),
-            prompt: "Replay your faults with a fix:",
-            offers: vec![Control::new("Wait for the coordinator", Press::Replay(plan))],
+            offers: vec![
+                Control::new("Fix it by waiting for the coordinator", Press::Replay(plan))
+                    .primary_if(true),
+            ],
             ..Report::new(Tone::Harm, headline, text)
         }
     }

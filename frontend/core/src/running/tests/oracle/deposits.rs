@@ -25,6 +25,7 @@ struct Client {
     read: Option<Vec<Deposit>>,
     n_acknowledged: usize,
     n_lost_responses: usize,
+    has_timed_out: bool,
     token: u64,
     /// Whether its latest grant has expired, and whether it was paused then.
     expiry: Option<bool>,
@@ -40,6 +41,10 @@ struct Client {
     pause_ms: u64,
     /// The token of its last applied write.
     written_token: u64,
+    /// The tag of the event in which a safeguard last stopped it.
+    stopped_by: &'static str,
+    /// The lines whose requests met an outage.
+    failed: Vec<Line>,
 }
 
 #[derive(Default)]
@@ -129,11 +134,18 @@ impl<'a> Books<'a> {
             RequestSent { operation, .. } => self.sent = Line::sending(operation),
             // The watchdog's renewal is not a line.
             _ if self.sent == Some(Line::Renew) && program.has_watchdog => {}
+            WriteRefused { .. }
+            | ClaimRefused { .. }
+            | RenewalRefused { .. }
+            | WriteRepeated { .. }
+            | OperationRepeated { .. } => client.stopped_by = event.kind.tag(),
             ReplyReceived { .. } | ReplyFailed { .. } | ReplyDropped { .. } => {
                 let (line, n_lines) = (program.lines[client.position], program.lines.len());
                 let is_success = Code::of(&event.kind).is_success();
                 client.n_acknowledged += usize::from(is_success && line.updates());
-                client.n_lost_responses += usize::from(matches!(event.kind, ReplyDropped { .. }));
+                client.has_timed_out = matches!(event.kind, ReplyDropped { .. });
+                client.n_lost_responses += usize::from(client.has_timed_out);
+                client.failed.extend(matches!(event.kind, ReplyFailed { .. }).then_some(line));
                 client.position = match line {
                     _ if is_success => (client.position + 1) % n_lines,
                     Line::Acquire | Line::Release => 0,
@@ -209,6 +221,23 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         (has(Line::Claim) && !books.has_lost_storage, has(Line::Claim) && books.has_lost_storage);
     assert!(!has_bad_tokens || tone != Tone::Protection, "{record}");
     let is_guarded = has_good_tokens || program.sends_version || !has(Line::Acquire);
+    let has_used_key = program.sends_key && books.clients.iter().any(|it| it.n_lost_responses > 0);
+    assert!(tone != Tone::Protection || is_guarded || has_used_key, "a lucky run: {record}");
+    let guard = match (has(Line::Acquire), has(Line::Claim)) {
+        (false, _) => "one object prevents",
+        (_, true) => "tokens stop",
+        _ => "compare-and-swap stops",
+    };
+    let key = if has(Line::Acquire) { "idempotency key" } else { "idempotency key (the ID)" };
+    let [a, b] = [0, 1].map(|index| {
+        let noun = if amounts[index] < 0 { "debit" } else { "deposit" };
+        match books.applied.iter().filter(|it| it.0 == index).count() {
+            0 => format!("no {noun}"),
+            1 => format!("1 {noun}"),
+            n => format!("{n} separate {noun}s"),
+        }
+    });
+    let opening = record.balance;
     let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
     let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
     let is_cut =
@@ -225,23 +254,43 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "No harm, but only by luck" if is_intact && !is_guarded;
         "No {noun} can finish" if has_outage || is_stopped(0) && is_stopped(1);
         "The balance stays at ${balance} until a fault ends" if true;
-        "It stored the key together with the update, so that lands once" if program.sends_key;
-        "Each lease has a higher token, and its holder first claims the ledger with it" if has_good_tokens;
-        "Choose this if clients should take turns at slow work on one row" if has_good_tokens;
-        "If the data must stay in SQL, one UPDATE that adds the amount does the same" if !has(Line::Acquire);
-        "For one row, this is the smallest change" if program.sends_version;
-        "But a lock service that loses a lock can grant it twice" if books.has_lost_storage;
-        "The lock service restarted its counter, so A and B had the same token"
+        "Before it reads, each holder claims the ledger with its token" if has_good_tokens;
+        "You can keep Redis and its TTL, provided that tokens only increase: take them from your \
+         database" if has_good_tokens;
+        "The object adds each amount in one step, so no read goes stale" if !has(Line::Acquire);
+        "One SQL statement that adds the amount does the same" if !has(Line::Acquire);
+        "Compare-and-swap doesn't depend on the lock, and for one row it is the smallest change"
+            if program.sends_version;
+        "Use both fixes: {guard} stale writes, and keys stop duplicates" if has_used_key && is_guarded;
+        "If the request itself is lost, the retry must arrive before the lock expires" if has_used_key && !is_guarded;
+        "This design survives one pause, one lost message and a lost lock, even together"
+            if program.sends_version && program.sends_key;
+        "This design survives one pause together with one lost message, and has no lock to lose"
+            if !has(Line::Acquire) && program.sends_key;
+        "From ${opening}, A made {a} and B made {b}" if true;
+        "The ledger had nothing to reject in this run, but it would stop a stale write" if is_guarded;
+        "By luck, no write used an outdated read" if lost.is_empty();
+        "But a check only catches a pause that comes before it, and one after it still loses an update"
+            if has(Line::Renew);
+        "But a long pause between the read and the write still loses an update" if !is_guarded;
+        "But without a key, a retry after a lost response can land twice" if !program.sends_key;
+        "But if the storage is lost while a client holds the lock, a second client can get it too"
+            if books.has_lost_storage;
+        "The lock service restarted its counter, like Redis without persistence, so A and B had \
+         the same token"
             if has_bad_tokens && books.clients[0].written_token == books.clients[1].written_token;
-        "But the counter has restarted, so the lower token may be the newer one" if has_bad_tokens;
+        "With a restarted counter, two clients can also get the same token" if has_bad_tokens;
         "Tokens must come from storage as durable as the data, such as a counter in the ledger's \
          database" if has_bad_tokens;
         "The lock service is down" if is_down("lock");
+        "The lock service lost its storage, and restarted its token counter" if has_bad_tokens;
+        "The lock service lost its storage, and any lock with it" if books.has_lost_storage;
         "The ledger is down" if is_down("ledger");
         "Requests to it fail, but its storage survives" if has_outage;
-        "The clients continue with what they remember" if !is_stopped(0) && !is_stopped(1);
-        "Select a gap in the code to pause a client there" if true;
-        "Or run the system, and press Pause whenever you like" if true;
+        "Both clients can run, and continue with what they remember" if !is_stopped(0) && !is_stopped(1);
+        "Can you make a deposit disappear" if is_intact;
+        "Can you sneak in a stale token" if has(Line::Claim);
+        "Pause a client at the worst moment of a run" if true;
     }
     for (index, client) in books.clients.iter().enumerate() {
         let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
@@ -268,6 +317,16 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{name}'s write was based on an outdated read of ${read}" if last == "write_applied";
             "{name} kept going after the lock service had forgotten the lock"
                 if is_cause && client.taken_by == "crashed";
+            "The lock service had forgotten {name}'s lock, and a watchdog can neither renew such a \
+             lock nor stop a write" if is_cause && client.taken_by == "crashed" && program.has_watchdog;
+            "{name}'s check passed, and then the lock service forgot the lock"
+                if is_cause && client.taken_by == "crashed" && client.has_renewed;
+            "{name} has a valid new lease, but its token is from the restarted counter, so the \
+             rightful holder is locked out"
+                if has_bad_tokens && books.holder == Some(index);
+            "{name} has lost its lock, so this rejection happens to be right" if client.is_stale;
+            "It keeps running, but can't acquire, renew or release a lock"
+                if is_cut(name) && !client.is_paused && has(Line::Acquire);
             "The ledger rejects {name}'s write" if last == "write_refused";
             "The ledger rejects {name}'s claim" if last == "claim_refused";
             "{name} has token {token}, and the ledger has seen {highest}" if token < highest;
@@ -276,18 +335,25 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{name} got no response, so it retried" if twice.iter().any(|it| it.0 == index);
             "The ledger rejects {name}'s stale write" if last == "write_refused" && !is_outdated;
             "The ledger rejects {name}'s stale claim" if last == "claim_refused";
-            "{name} has {token}, but {other} has claimed {highest}" if claimant != index;
+            "{other} has claimed token {highest}, so {name}'s token {token} is too old, and it \
+             must retry"
+                if claimant != index && token < highest;
+            "The ledger recognized {name}'s retry" if client.stopped_by.ends_with("_repeated");
+            "{name}'s check found its lock gone, so {name} started over" if client.stopped_by == "renewal_refused";
+            "The ledger rejected {name}, which started over"
+                if ["write_refused", "claim_refused"].contains(&client.stopped_by);
             "The ledger rejects {name}'s outdated write" if last == "write_refused" && is_outdated;
             "The balance's version has changed since {name} read it" if last == "write_refused";
             "{name}'s check finds that its lock is gone" if last == "renewal_refused";
+            "{name} resent its request instead of starting over, and its {key} shows that it has already landed"
+                if last.ends_with("_repeated") && client.n_lost_responses > 0;
+            "This response is lost, so {name} only sees a timeout" if client.has_timed_out;
             "{name} skips its write" if last == "renewal_refused";
             "The ledger recognizes {name}'s retry" if last.ends_with("_repeated");
-            "But {name}'s lock expired, and this ledger would accept a former holder's write"
-                if client.has_expired && !is_guarded;
             "{name} has finished a {update}" if client.n_acknowledged > 0 && client.position == 0;
             "The balance is now ${balance}, and {name} is still paused before it {next}" if client.is_paused;
             "The balance is now ${balance}, and {name} still can't reach {service}" if is_cut(name);
-            "{name} is paused before it {next}" if is_subject;
+            "{name} is paused before it {next}" if client.is_paused;
             "Its lock will expire, so watch the other client" if is_subject && books.holder == Some(index) && will_expire;
             "Its lock outlasts a pause of this length"
                 if is_subject && books.holder == Some(index) && !will_expire;
@@ -298,6 +364,13 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "It is also paused" if is_cut(name) && client.is_paused;
             "The response to {name}'s next write will be lost" if is_armed;
             "A timeout doesn't say whether it landed" if is_armed;
+        }
+        for line in &client.failed {
+            let request = if *line == Line::Renew { "check (a renew)" } else { line.name() };
+            allow! { checks;
+                "{name}'s {request} failed during the outage, so {name} tried again" if *line != Line::Release;
+                "{name}'s release failed during the outage, but a lock expires anyway" if *line == Line::Release;
+            }
         }
     }
     if let Some((index, position)) = books.pause {
@@ -314,7 +387,6 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "Pausing {name} before it {next} is safe" if is_safe && line != Line::Release;
             "Pausing {name} before it releases is safe, provided that a release checks the lock's owner"
                 if line == Line::Release;
-            "With only this pause, two updates survive in every possible order" if is_safe;
         }
     }
     checks

@@ -58,32 +58,33 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         "The log says COMMIT, but both participants gave up and aborted"
             if is_commit && has("alice", "hold_resolved") && has("bob", "hold_resolved");
         "$30 is stuck in doubt" if is_in_doubt && is_tx_down;
-        "Alice and Bob voted yes, and can't safely commit or abort alone" if alice.1 && bob.1;
-        "If the coordinator never returns, the doubt lasts until an operator steps in" if is_in_doubt;
+        "Alice and Bob voted yes but got no decision, and can't safely commit or abort alone" if alice.1 && bob.1;
+        "If the coordinator never returns, an operator has to step in" if is_in_doubt;
         "No money is stuck" if !is_in_doubt;
         "The coordinator is down, but no participant is waiting for its decision" if is_tx_down && !is_in_doubt;
         "The coordinator is down" if is_tx_down;
         "Its log survives, but it can't send or receive" if is_tx_down;
-        "Restart the coordinator to see the result" if is_tx_down;
         "The transfer aborted, and no money moved" if is_abort && committed.is_empty();
         "Both yes votes had arrived" if is_commit;
-        "The coordinator restarted without a decision in its log" if is_abort && has("tx", "restarted");
+        "The coordinator restarted without a decision in its log, so it aborted" if is_abort && has("tx", "restarted");
         "A vote was missing at the timeout" if is_abort && has("tx", "alarm_fired");
         "A PREPARE failed, which counts as a no vote" if is_abort && has("tx", "message_failed");
         "No harm, but only by luck" if is_abort && has_guess;
-        "The coordinator aborted too" if is_abort && has_guess;
-        "App stands in for an operator, and forces ABORT" if has_guess;
-        "Once COMMIT is in the log, a fault can only delay it, provided that every node's storage \
-         survives" if committed.len() == 2;
+        "Alice and Bob both guessed ABORT, and the coordinator happened to abort too"
+            if is_abort && has("alice", "hold_resolved") && has("bob", "hold_resolved");
+        "The log says COMMIT, so this guess is wrong" if has_guess && is_commit;
+        "Such a heuristic decision is a guess" if has_guess;
+        "Both waited for the logged COMMIT, so the fault only delayed it" if committed.len() == 2 && !has_guess;
+        "That holds provided that storage survives and no participant decides alone" if committed.len() == 2;
         "This is a second transfer, with its own coordinator" if !spender.is_empty();
         "The log says {decided}, and each participant must acknowledge it" if decision.is_some();
         "The coordinator asks each participant to prepare" if decision.is_none();
         "The coordinator finds no decision in its log" if decision.is_none() && has("tx", "restarted");
         "A yes vote is a promise to wait for the decision" if has("", "prepared");
         "A vote is missing, so the coordinator waits for its timeout" if decision.is_none();
-        "Try a gap after PREPARE" if true;
-        "Select a gap in the code to crash a node there" if true;
-        "Or run the system, and press Crash whenever you like" if true;
+        "That takes a crash after a participant votes yes, and before it learns the decision" if true;
+        "Can you freeze the money" if !is_tx_down;
+        "Crash a node at the worst moment of a run" if true;
     }
     for (name, (balance, doubts)) in [(Actor::Alice, alice), (Actor::Bob, bob)] {
         let (id, other) = (name.id(), name.peer());
@@ -93,17 +94,21 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         let has_acked = events().filter(is_main).any(
             |it| matches!(&it.kind, TraceKind::AckReceived { account, .. } if account.as_str() == id),
         );
+        let side = if available < balance { "outgoing" } else { "incoming" };
         let (gave_up, has_committed) = (has(id, "hold_resolved"), committed.contains_key(id));
         allow! { checks;
             "{name} paid {other} $30" if committed == BTreeMap::from([(id, -30), (other.id(), 30)]);
             "Next, {name} pays {other} $30" if balance >= 100;
-            "{name} voted yes, and can't safely commit or abort alone" if doubts;
+            "{name} voted yes but got no decision, and can't safely commit or abort alone" if doubts;
             "This version of the protocol never asks {name}" if !doubts;
             "{name} can't spend ${amount}" if spender == id;
-            "{name} votes no: only ${available} is available while $30 is in doubt" if spender == id && is_in_doubt;
+            "{name} votes no: only ${available} is available while the {side} $30 is in doubt"
+                if spender == id && is_in_doubt;
             "{name} gives up, and aborts alone" if gave_up;
-            "{name} gave up, and aborted" if gave_up;
-            "Such a heuristic decision is a guess, because {name} can't see the coordinator's log" if gave_up;
+            "An operator who had seen neither the log nor App's result forced {name} to abort: a \
+             heuristic decision" if gave_up;
+            "An operator who has seen neither the log nor App's result forces {name} to abort, and \
+             the diagram draws that request from App" if gave_up;
             "But a crash just after COMMIT looks the same to {name}" if gave_up;
             "The log says COMMIT, so {name} committed" if is_commit && has_committed;
             "The decision is {decided}, but {name} hasn't confirmed it" if !has_acked;
@@ -111,6 +116,8 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
              acknowledges it" if is_cut || is_down(world, id);
             "{name} had stored the yes vote before the crash, and committed after the restart"
                 if has(id, "restarted") && has_committed;
+            "{name} guessed ABORT, and the coordinator happened to abort too"
+                if is_abort && gave_up && !has(other.id(), "hold_resolved");
             "{name} is down" if is_down(world, id);
             "{name} is cut off" if is_cut;
             "{name}'s next response will be lost" if record.moves.contains(&Move::LoseResponse(name));

@@ -1,0 +1,127 @@
+//! Adds what one harmless run does not show.
+//!
+//! Invariant: a report stays green only if the design holds against every kind of fault in its run.
+
+use strum::IntoEnumIterator as _;
+
+use crate::playback::Tone;
+use crate::recipe::{Guarantee, Recipe};
+use crate::running::deposits::{CLIENTS, Deposits, Safeguard};
+use crate::running::scene::{Control, Rating, Report};
+use crate::running::{Entry, Fault, Guard, Move, Press};
+use crate::stage::Place;
+
+const RECIPE: &str = "See the recipe";
+
+impl Deposits {
+    /// A kind of fault in the story that can break this design.
+    pub(super) fn risk(&self) -> Option<Fault> {
+        self.faults().into_iter().rfind(|it| !self.design().holds(*it))
+    }
+
+    /// The cell of the sandbox's table that has the story's faults.
+    pub(super) fn cell(&self) -> Option<Entry> {
+        let has_pause = CLIENTS.into_iter().any(|it| self.story.has(Move::Halt(it)));
+        let fault = match self.faults()[..] {
+            [Fault::Pause] if !has_pause => return None,
+            [fault] | [Fault::Pause, fault @ Fault::LostStorage] => fault,
+            _ => return None,
+        };
+        Some(Entry::Cell { guard: self.guard, has_keys: self.program.sends_key, fault })
+    }
+
+    pub(super) fn with_advice(&self, report: Report) -> Report {
+        let rating = self
+            .only_pause()
+            .map(|gap| (gap.before, self.unlucky_run(gap).map_or(Rating::Safe, |_| Rating::Lucky)));
+        let report = Report { rating, ..report };
+        match self.risk() {
+            Some(fault) => self.with_warning(report, fault),
+            None => self.with_weakness(self.with_guarantee(report)),
+        }
+    }
+
+    /// After a storage loss, adds the condition on which fencing depends.
+    pub(super) fn with_token_source(&self, report: Report) -> Report {
+        if self.guard != Guard::Fencing || !self.has_restarted_counter {
+            return report;
+        }
+        Report { link: Some((RECIPE, Recipe::FencedRedisLock.url())), ..report }.and(
+            "Tokens must come from storage as durable as the data, such as a counter in the \
+             ledger's database.",
+        )
+    }
+
+    fn with_warning(&self, report: Report, fault: Fault) -> Report {
+        let is_gap_after_check = fault == Fault::Pause && self.guard == Guard::Check;
+        let warning = match fault {
+            _ if is_gap_after_check => {
+                "But a check only catches a pause that comes before it, and one after it still \
+                 loses an update."
+            }
+            Fault::Pause => {
+                "But a long pause between the read and the write still loses an update."
+            }
+            Fault::LostResponse => {
+                "But without a key, a retry after a lost response can land twice."
+            }
+            Fault::LostStorage if self.guard == Guard::Fencing => {
+                "With a restarted counter, two clients can also get the same token."
+            }
+            Fault::LostStorage => {
+                "But if the storage is lost while a client holds the lock, a second client can get it too."
+            }
+        };
+        let label =
+            if is_gap_after_check { "Pause A after its check" } else { "Show the unlucky run" };
+        let offers = vec![self.offer(label, fault)];
+        self.with_token_source(Report { tone: Tone::Warning, offers, ..report }.and(warning))
+    }
+
+    /// The advice is about the fix that took effect last.
+    fn with_guarantee(&self, report: Report) -> Report {
+        let is_about_keys = matches!(self.story.blocked, Some((_, Safeguard::Key)));
+        let (advice, recipe) = match Guarantee::of(&self.program).filter(|_| !is_about_keys) {
+            Some(Guarantee { advice, recipe }) => (advice, recipe),
+            None => {
+                let advice = match self.guard {
+                    Guard::Lock | Guard::Watchdog | Guard::Check => {
+                        "If the request itself is lost, the retry must arrive before the lock \
+                         expires."
+                    }
+                    Guard::Fencing => {
+                        "Use both fixes: tokens stop stale writes, and keys stop duplicates."
+                    }
+                    Guard::CompareAndSwap => {
+                        "Use both fixes: compare-and-swap stops stale writes, and keys stop duplicates."
+                    }
+                    Guard::OneObject => {
+                        "Use both fixes: one object prevents stale writes, and keys stop duplicates."
+                    }
+                };
+                (advice, Recipe::IdempotencyKeys)
+            }
+        };
+        Report { link: Some((RECIPE, recipe.url())), entry: self.cell(), ..report }.and(advice)
+    }
+
+    /// Offers the next fault that breaks the design.
+    fn with_weakness(&self, report: Report) -> Report {
+        let Some(fault) = Fault::iter().find(|it| !self.design().holds(*it)) else {
+            return report.and(match self.design().has_lock() {
+                true => "This design survives one pause, one lost message and a lost lock, even together.",
+                false => "This design survives one pause together with one lost message, and has no lock to lose.",
+            });
+        };
+        let (prompt, label) = match fault {
+            Fault::Pause => ("Pauses are still unsafe:", "Show a long pause"),
+            Fault::LostResponse => ("Retries are still unsafe:", "Show a lost response"),
+            Fault::LostStorage => ("Tokens can still repeat:", "Show a storage loss"),
+        };
+        Report { prompt, offers: vec![self.offer(label, fault).placed(Place::Prompt)], ..report }
+    }
+
+    fn offer(&self, label: &str, fault: Fault) -> Control {
+        Control::new(label, Press::Replay(self.trial(fault))).primary_if(true)
+    }
+}

@@ -1,0 +1,79 @@
+// What a visitor follows: the home page's tabs, the sandbox's table, and a shared link.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
+import { LAPTOP, PHONE, RunningPage, isOnScreen } from "./running-page.mjs";
+
+const browser = browserForTests();
+
+test("on a phone, each press from the first screen to the course is in view", () =>
+  browser.visit(PHONE, async (page) => {
+    const system = new RunningPage(page);
+    await system.open();
+    assert.equal(await system.button(/^(Step|Share|Reset|Inspect|More faults)/).count(), 0);
+    await isOnScreen(system.button("Pause A"));
+    for (const [button, result] of [
+      ["Show me", "B's $20 is lost"],
+      ["Fix it with a fencing token", "rejects A's stale write"],
+      ["Next: break two-phase commit", "$30 is stuck in doubt"],
+    ]) {
+      await isOnScreen(system.button(button));
+      await system.press(button, result);
+    }
+    await isOnScreen(system.report);
+    await system.button("Start the course").tap();
+    await page.waitForURL(/the-paused-holder/);
+  }));
+
+test("a cell of the table fills in after its run, keeps the focus, and survives a reload", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const [system, keys] = [new RunningPage(page), page.getByRole("switch", { name: "Idempotency keys" })];
+    await system.open("/lab");
+    await system.button("One Durable Object, lost response: try").press("Enter");
+    await system.button("One Durable Object, lost response: breaks").and(page.locator(":focus")).waitFor();
+    await system.says("landed twice");
+    await keys.check();
+    await system.press("One Durable Object, with keys, lost response: try", "recognizes A's retry");
+    await system.press("One Durable Object, with keys, long pause: try", "One SQL statement");
+    await Promise.all([system.report, page.getByRole("table")].map(isOnScreen));
+    await page.reload();
+    await system.button("One Durable Object, with keys, lost response: holds").waitFor();
+    await keys.uncheck();
+    await system.button("One Durable Object, lost response: breaks").waitFor();
+    assert.equal(await system.button(/: try$/).count(), 16);
+    await assertAccessibleInBothThemes(page, "the table");
+    await system.button("Two-phase commit").click();
+    await system.press("A clean abort", "no money moved");
+    await system.button("A clean abort: found").waitFor();
+  }));
+
+test("Share copies a link that opens with its result in view, and offers Replay", () =>
+  browser.visit({ ...PHONE, permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {
+    const system = new RunningPage(page);
+    await system.open("/lab#run=1.one-object.100.lose-B.B.B");
+    await isOnScreen(system.report);
+    await system.button("Share").tap();
+    await page.getByText("Link copied").waitFor();
+    assert.ok(await system.button("PNG image").isHidden());
+    const link = await page.evaluate(() => navigator.clipboard.readText());
+    await system.open(link);
+    await system.says("B's $20 landed twice");
+    await isOnScreen(system.report);
+    await system.button("Replay").tap();
+    await system.badge.getByText("LIVE").waitFor();
+    await system.says("B's $20 landed twice");
+    await page.waitForURL(link);
+  }));
+
+test("a laptop's first screen offers deployment, and the tools never cover a tab", () =>
+  browser.visit(LAPTOP, async (page) => {
+    await new RunningPage(page).open("/#ready=transfer");
+    await isOnScreen(page.getByRole("link", { name: "Deploy your own" }));
+    for (const width of [1366, 1190, 1030, 740, 360]) {
+      await page.setViewportSize({ width, height: 680 });
+      const tabs = page.getByRole("group", { name: "Topic" });
+      assert.ok(await tabs.evaluate((row) => row.scrollWidth <= row.clientWidth), `${width} px`);
+    }
+  }));

@@ -1,0 +1,57 @@
+//! What the widget needs the simulator for. It is in a later chunk, so that the first press need not
+//! wait for it.
+
+use frontend_core::playback::Playback;
+use frontend_core::running::{Player, Record, Run, Settings, System};
+use leptos::prelude::*;
+
+use crate::client::lab_view::LabView;
+use crate::components::share_dialog::{SharePanel, SharedScenario};
+
+#[derive(Clone)]
+pub(super) enum Request {
+    Open(Record),
+    /// Repeats the run on screen with other durations.
+    Preview(Settings),
+}
+
+/// A run that stands still.
+pub(super) struct Position {
+    pub(super) system: System,
+    pub(super) player: Player,
+    /// Before the first move, this is a healthy round.
+    pub(super) log: Playback,
+}
+
+pub(super) type Simulate = fn(Request, &System, Player) -> Result<Position, String>;
+
+pub(super) fn simulate(
+    request: Request,
+    system: &System,
+    mut player: Player,
+) -> Result<Position, String> {
+    let (run, player) = match request {
+        Request::Open(record) => (Run::simulate(&record)?, Player::default()),
+        Request::Preview(settings) => {
+            (player.preview(settings, system).ok_or("A transfer has no TTL.")?, player)
+        }
+    };
+    let system = run.system().clone();
+    let drawn = if system.record.is_new() { Run::healthy_round(&system.record) } else { run };
+    Ok(Position { system, player, log: drawn.playback() })
+}
+
+pub(super) fn share_panel(lab_view: LabView, record: Memo<Record>) -> AnyView {
+    let scenario = Signal::derive(move || {
+        let record = record.get();
+        let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
+        SharedScenario {
+            script,
+            variant: String::new(),
+            step: 1,
+            run: Some(format!("run={record}")),
+        }
+    });
+    let title = Signal::derive(move || record.read().design.title());
+    view! { <SharePanel lab_view title scenario=Some(scenario) /> }.into_any()
+}
