@@ -92,7 +92,12 @@ impl Card {
         if host.is_down() {
             let stored = std::mem::replace(&mut self.value, "down".to_owned());
             (self.tone, self.icon) = (Tone::Fault, None);
-            self.add_either(format!("on disk: {stored}"), format!("disk: {stored}"), Tone::Plain);
+            let held = if self.holder.take().is_some() { "held by " } else { "" };
+            self.add_either(
+                format!("on disk: {held}{stored}"),
+                format!("disk: {stored}"),
+                Tone::Plain,
+            );
         } else if self.is_down {
             // The object restarts on its next call or alarm.
             self.add("crashed", Tone::Fault);

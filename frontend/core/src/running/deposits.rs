@@ -186,8 +186,10 @@ impl Deposits {
             }
             (.., Response::Missing) => {
                 (client.obstacle, client.is_disturbed) = (Some(Obstacle::Unavailable), true);
-                // A failed acquire only delays a call that has not begun.
-                self.story.failed.take_if(|(_, earlier)| *earlier == Line::Acquire);
+                // A failed acquire only delays a call that has not begun, and an update matters most.
+                self.story
+                    .failed
+                    .take_if(|(_, earlier)| *earlier == Line::Acquire || line.updates());
                 self.story.failed.get_or_insert((actor, line));
             }
             (_, Line::Acquire, Response::Rejected) => client.obstacle = Some(Obstacle::LockHeld),

@@ -53,7 +53,7 @@ impl Deposits {
             return Some("This design has no lock service, so no storage was lost.".to_owned());
         }
         if self.story.has(Move::Halt(Actor::Lock)) && !has_lost_storage {
-            let text = "This crash keeps the locks. To lose them, use the lock service's “…” menu.";
+            let text = "This crash keeps the locks. To lose them, use the running lock service's “…” menu.";
             return Some(text.to_owned());
         }
         Some(format!(

@@ -114,3 +114,9 @@ fn a_participant_that_gives_up_after_a_blocked_payment_is_marked() {
 fn a_partition_names_the_client_that_it_cuts_off() {
     assert_eq!(card(&after("1.lock.100.cut-A"), "lease/lock"), "free, partitioned from A");
 }
+
+#[test]
+fn a_crashed_lock_service_has_its_holder_on_disk() {
+    let card = card(&after("1.lock.100.A.halt-lock"), "lease/lock");
+    assert!(card.starts_with("down, on disk: held by A"), "{card}");
+}

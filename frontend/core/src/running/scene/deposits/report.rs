@@ -181,8 +181,10 @@ impl Deposits {
     fn luck(&self, gap: Gap, result: &str) -> Option<Report> {
         let (plan, Gap { actor, before }) = (self.unlucky_run(gap)?, gap);
         let Settings { ttl_s, pause_s, .. } = self.settings;
-        let risk =
-            format!("A pause {} can also lose an update.", place(self.program.lines[before]));
+        let risk = format!(
+            "With other timing, the same pause {} can lose an update.",
+            place(self.program.lines[before])
+        );
         let text = match self.story.expired {
             None if self.story.cues.contains(&Cue::Elapse) => format!(
                 "{result} {actor}'s {pause_s} s pause ended within the {ttl_s} s TTL, but no TTL \

@@ -54,8 +54,8 @@ impl Transfers {
             }
             Verdict::GaveUp(participant) => {
                 let text = format!(
-                    "An operator who has seen neither the log nor App's result forces {participant} to \
-                     abort, and the diagram draws that request from App."
+                    "App plays an operator who doesn't know the result, and forces {participant} \
+                     to abort."
                 );
                 let result = match self.transfer.decision {
                     Some(Decision::Commit) => "The log says COMMIT, so this guess is wrong.",

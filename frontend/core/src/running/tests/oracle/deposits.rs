@@ -383,7 +383,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "A longer one also keeps a crashed client's lock for longer" if !is_guarded;
             "{name} resumed before its lock expired" if !client.has_outlasted_ttl;
             "{name} went on without the lock, but the updates happened not to overlap" if client.has_outlasted_ttl;
-            "A pause before it {next} can also lose an update" if !is_safe;
+            "With other timing, the same pause before it {next} can lose an update" if !is_safe;
             "Pausing {name} before it {next} is safe" if is_safe && line != Line::Release;
             "Pausing {name} before it releases is safe, provided that a release checks the lock's owner"
                 if line == Line::Release;

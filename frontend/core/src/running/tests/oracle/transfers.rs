@@ -107,8 +107,7 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
             "{name} gives up, and aborts alone" if gave_up;
             "An operator who had seen neither the log nor App's result forced {name} to abort: a \
              heuristic decision" if gave_up;
-            "An operator who has seen neither the log nor App's result forces {name} to abort, and \
-             the diagram draws that request from App" if gave_up;
+            "App plays an operator who doesn't know the result, and forces {name} to abort" if gave_up;
             "But a crash just after COMMIT looks the same to {name}" if gave_up;
             "The log says COMMIT, so {name} committed" if is_commit && has_committed;
             "The decision is {decided}, but {name} hasn't confirmed it" if !has_acked;
