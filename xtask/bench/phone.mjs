@@ -3,7 +3,8 @@
 // Each folder is a release build's `dist`, beside its `worker/build`; visits alternate between them. The CPU
 // is throttled 4x and the network to 1.6 Mbit/s with 150 ms of latency. The browser's cache is cold.
 // Times are medians in ms. "program" is when the app replaces the prerendered page. "result" is when a
-// lesson has played its first step, for a learner who presses Start at once.
+// lesson has played its first step, for a learner who presses Start at once. On the home page the learner
+// presses Run at once: "request" is when its first API request is sent, and "acquire" is the first client's.
 
 import { resolve } from "node:path";
 
@@ -38,9 +39,18 @@ async function visit(browser, origin, path) {
       if (!seen.program) requestAnimationFrame(look);
     };
     requestAnimationFrame(look);
+    new PerformanceObserver((entries) => {
+      for (const { name, startTime } of entries.getEntries()) {
+        if (name.includes("/api/")) seen.request ??= startTime;
+        if (name.endsWith("/acquire")) seen.acquire ??= startTime;
+      }
+    }).observe({ type: "resource" });
   });
   await page.goto(origin + path, { waitUntil: "commit" });
-  if (path !== "/") {
+  if (path === "/") {
+    await page.getByRole("button", { name: "Run", exact: true }).click();
+    await page.waitForFunction(() => seen.acquire, null, { timeout: 120_000 });
+  } else {
     // The prerendered page remembers this press.
     await page.locator("[data-start]").first().click();
     const hasPlayed = () =>
@@ -69,7 +79,7 @@ for (const path of PATHS) {
   }
   for (const [folder, times] of visits) {
     const of = (what) => median(times.map((one) => one[what]));
-    const result = path === "/" ? "" : `, result ${of("result")}`;
+    const result = path === "/" ? `, request ${of("request")}, acquire ${of("acquire")}` : `, result ${of("result")}`;
     console.log(`${folder} ${path}: first paint ${of("paint")}, heading ${of("heading")}, program ${of("program")}${result}`);
   }
 }

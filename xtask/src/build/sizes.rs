@@ -1,7 +1,7 @@
 //! Size budgets for the release build. Exceeding one fails `cargo xtask test`.
 //!
 //! A page's size is what it downloads before it is interactive. The budgets catch accidents, such as
-//! a lazy chunk that lands in the main bundle, so each leaves about 10% of room. Raise one when a
+//! a lazy chunk that lands in the main bundle, so each leaves about 5% of room. Raise one when a
 //! feature needs it, and give the reason.
 
 use std::process::Stdio;
@@ -14,13 +14,13 @@ use crate::progress;
 use crate::project::{Profile, Project};
 
 const WORKER_GZIP_BYTES_MAX: u64 = 1_172_000;
-const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 1_390_000;
-const LESSON_GZIP_BYTES_MAX: u64 = 1_260_000;
-const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_650_000;
+const FIRST_LOAD_GZIP_BYTES_MAX: u64 = 1_040_000;
+const LESSON_GZIP_BYTES_MAX: u64 = 1_190_000;
+const HOME_AND_LESSON_GZIP_BYTES_MAX: u64 = 1_340_000;
 /// A temporary deployment rejects any static asset above 5 MiB.
 const LARGEST_FILE_BYTES_MAX: u64 = 5 * 1024 * 1024;
 /// A temporary deployment allows 1,000.
-const FILES_MAX: u64 = 750;
+const FILES_MAX: u64 = 725;
 
 const SCRIPT: &str = "xtask/src/build/sizes.mjs";
 
