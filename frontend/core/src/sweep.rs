@@ -1,15 +1,12 @@
 //! Sizes the tests that try thousands of cases. They take a fixed sample, unless
 //! `FENCEPOST_SWEEPS` is `full`, as it is in the extended tier.
 
-use std::{env, thread};
+use std::env;
 
 /// A prime, so that the sample does not follow a period in the cases.
 const STRIDE: usize = 13;
 
 pub(crate) fn is_full() -> bool {
-    let is_selected =
-        thread::current().name().is_none_or(|test| test == "main" || test.contains("::sweep_"));
-    assert!(is_selected, "start this test's name with `sweep_`, so that the extended tier runs it");
     let value = env::var("FENCEPOST_SWEEPS").unwrap_or_default();
     assert!(
         matches!(&*value, "" | "full"),

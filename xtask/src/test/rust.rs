@@ -10,26 +10,39 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 
 use crate::fingerprint;
-use crate::project::Project;
+use crate::project::{Profile, Project};
 use crate::report::{Failure, Report, Timing};
 use crate::setup::postgres;
 use crate::test::context::{Context, Tier};
 
 /// Packages that compile together.
 struct Selection {
-    profile: &'static str,
+    /// The arguments that choose the profile.
+    profile: &'static [&'static str],
     packages: &'static [&'static str],
 }
 
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
 const LIGHT: Selection = Selection {
-    profile: "dev",
-    packages: &["checker", "frontend-core", "lessons", "protocol", "site", "xtask"],
+    profile: &["--profile=dev"],
+    packages: &["checker", "lessons", "protocol", "site", "xtask"],
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.
-const HEAVY: Selection =
-    Selection { profile: "test", packages: &["fencepost-worker", "frontend", "search"] };
+const HEAVY: Selection = Selection {
+    profile: &[
+        "--profile=test",
+        // For the full sweeps. In Cargo.toml, these would slow down `cargo test` after each edit.
+        "--config=profile.test.package.frontend-core.opt-level=1",
+        "--config=profile.test.package.frontend-core.debug-assertions=false",
+    ],
+    packages: &["fencepost-worker", "frontend", "search"],
+};
+
+/// Joins [`HEAVY`] for its full sweeps, and [`LIGHT`] for a quick run on the development build.
+const CORE: &str = "frontend-core";
+
+const OPTIMIZED_TESTS: &str = "front end and Worker tests";
 
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
@@ -50,7 +63,7 @@ impl Selection {
     /// A command that runs these integration tests.
     fn command(&self, context: &Context<'_>, tests: &[&str]) -> Command {
         let mut command = context.cargo();
-        command.args(["test", "--no-fail-fast", "--profile", self.profile]);
+        command.args(["test", "--no-fail-fast"]).args(self.profile);
         command.args(self.packages.iter().flat_map(|package| ["--package", package]));
         command.args(tests.iter().flat_map(|test| ["--test", test]));
         command
@@ -59,17 +72,24 @@ impl Selection {
 
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
+    let optimized = || {
+        let mut command = HEAVY.command(context, &[]);
+        command.args(["--package", CORE, "--lib"]);
+        command
+    };
+    let is_extended = context.includes(Tier::Extended);
     if context.includes(Tier::Quick) {
         let mut command = LIGHT.command(context, &UNIT_TESTS);
+        match context.profile {
+            _ if is_extended => {}
+            // In CI, the extended tier has already compiled these.
+            Profile::Release => report += run(context, OPTIMIZED_TESTS, &mut optimized())?,
+            Profile::Dev => _ = command.args(["--package", CORE]),
+        }
         report += run(context, "unit tests", command.args(["--lib", "--bin", "xtask"]))?;
     }
-    if context.includes(Tier::Extended) {
-        let mut command = HEAVY.command(context, &[]);
-        report += run(context, "view and Worker tests", command.arg("--lib"))?;
-        let mut command = LIGHT.command(context, &[]);
-        command.args(["--lib", "--", context.filter.unwrap_or("::sweep_")]);
-        report +=
-            context.run_tests("full sweeps", command.env("FENCEPOST_SWEEPS", "full"), read)?;
+    if is_extended {
+        report += run(context, OPTIMIZED_TESTS, optimized().env("FENCEPOST_SWEEPS", "full"))?;
         let mut command = LIGHT.command(context, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;
@@ -205,7 +225,7 @@ mod tests {
         let metadata = cargo_output(Command::new(env!("CARGO")).args(args));
         let metadata: serde_json::Value = serde_json::from_str(&metadata).unwrap();
         // The `examples` stage tests the reference Worker, on workerd.
-        let packages = [LIGHT.packages, HEAVY.packages, &["coordination"]].concat();
+        let packages = [LIGHT.packages, HEAVY.packages, &[CORE, "coordination"]].concat();
         let tests = [&UNIT_TESTS[..], &["dependencies", "golden", "model", "stores"]].concat();
         for package in metadata["packages"].as_array().unwrap() {
             assert!(packages.iter().any(|name| package["name"] == *name), "{}", package["name"]);
@@ -220,7 +240,8 @@ mod tests {
     fn the_quick_tier_compiles_neither_leptos_nor_browser_bindings() {
         let mut command = Command::new(env!("CARGO"));
         command.args(["tree", "--prefix=none"]);
-        command.args(LIGHT.packages.iter().flat_map(|package| ["--package", package]));
+        command
+            .args(LIGHT.packages.iter().chain(&[CORE]).flat_map(|package| ["--package", package]));
         for line in cargo_output(&mut command).lines() {
             assert!(!line.starts_with("leptos") && !line.starts_with("wasm-bindgen"), "{line}");
         }
