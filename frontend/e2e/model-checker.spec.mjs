@@ -122,7 +122,7 @@ test("whatever moment a button is pressed at, it does what it says", () =>
 test("what else is asked breaks the rules about money and legs", () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
-    await search.open("?off=reserve_holds");
+    await search.open("?off=reserve_holds&crashes=0&callers=1");
     await page.getByLabel("Special case").selectOption("second");
     assert.match(page.url(), /also=second/);
     assert.equal(await search.search(), "broken");

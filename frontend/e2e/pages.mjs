@@ -15,6 +15,8 @@ import { watchErrors } from "./errors.mjs";
 const URL_DEFAULT = "http://127.0.0.1:8787";
 const BROWSERS = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 const PATIENCE_MS = 30_000;
+/** For a long `waitForFunction`. By default it polls in every frame, which keeps an idle page rendering. */
+export const ON_A_TIMER = { polling: 40 };
 
 export const baseURL = process.env.FENCEPOST_URL ?? URL_DEFAULT;
 
@@ -73,8 +75,11 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        // With fewer processes, a page load spends less CPU time on IPC. The first two features are Playwright's own.
+        "--in-process-gpu",
+        "--enable-features=CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies,NetworkServiceInProcess2",
         // A test's page closes before optimized wasm pays off, so optimize only very hot functions.
-        ...(optimizeWasm ? [] : ["--js-flags=--wasm-tiering-budget=1000000000 --no-wasm-inlining"]),
+        ...(optimizeWasm ? [] : ["--js-flags=--wasm-tiering-budget=1000000000 --no-wasm-inlining --wasm-lazy-validation"]),
       ],
     });
   });
@@ -223,8 +228,10 @@ export class LessonPage {
     await this.page.waitForFunction(() => {
       const next = document.querySelector("[data-testid=next]");
       if (document.querySelector(".chunk-status[aria-busy]")) return false;
-      return next && next.dataset.running === undefined && next.dataset.walking === undefined;
-    });
+      if (!next || next.dataset.running !== undefined || next.dataset.walking !== undefined) return false;
+      // Waits for the next layout. A test's paused clock would hold back `requestAnimationFrame`.
+      return new Promise((done) => new ResizeObserver((_, own) => done(own.disconnect())).observe(document.body));
+    }, null, ON_A_TIMER);
   }
 
   /** Which step is open: the heading's number, 0 for the introduction. */

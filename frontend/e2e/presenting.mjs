@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
 import { until } from "../../worker/tests/support.mjs";
+import { ON_A_TIMER } from "./pages.mjs";
 
 export const PROJECTOR = { viewport: { width: 1280, height: 720 } };
 export const PHONE = { viewport: { width: 390, height: 664 } };
@@ -77,10 +78,14 @@ export async function openRemote(projector) {
 export async function* followCues(projector, remote) {
   let cue = "";
   while (!cue.includes("closing slide")) {
-    const next = await remote.waitForFunction((previous) => {
-      const text = document.querySelector("[data-testid=cue]")?.textContent.replace(" Back reopens voting.", "");
-      return text !== previous && !/only skips|is ignored|has finished/.test(text) && text?.trim() && text;
-    }, cue);
+    const next = await remote.waitForFunction(
+      (previous) => {
+        const text = document.querySelector("[data-testid=cue]")?.textContent.replace(" Back reopens voting.", "");
+        return text !== previous && !/only skips|is ignored|has finished/.test(text) && text?.trim() && text;
+      },
+      cue,
+      ON_A_TIMER,
+    );
     cue = await next.jsonValue();
     yield cue;
     await pressAtRest(projector);
@@ -94,12 +99,16 @@ export async function pressUntilCue(projector, remote, expected) {
 
 /** An alarm can start an animation at any moment, and a press would only skip that. */
 const pressAtRest = (projector) =>
-  projector.waitForFunction(() => {
-    const next = document.querySelector("[data-testid=next]:not([data-walking])");
-    if (!next || next.innerText.startsWith("Voting")) return false;
-    document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
-    return true;
-  });
+  projector.waitForFunction(
+    () => {
+      const next = document.querySelector("[data-testid=next]:not([data-walking])");
+      if (!next || next.innerText.startsWith("Voting")) return false;
+      document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+      return true;
+    },
+    null,
+    ON_A_TIMER,
+  );
 
 /** Presses Next on a clicker, and waits until the next screen has played. */
 export async function pressNext(projector) {
