@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
 import { FENCED_WRITE, LOST_DEPOSIT, STALE_WRITE } from "./published.mjs";
+import { RunningPage } from "./running-page.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
 const browser = browserForTests();
@@ -76,4 +77,16 @@ test("a double click does not change a vote", () =>
     const { right, wrong } = STALE_WRITE.question;
     await doubleClick(answer(right), answer(wrong));
     assert.ok(await page.getByRole("radio", { name: right }).isChecked());
+  }));
+
+test("a double click selects none of the text that replaces its button", () =>
+  browser.visit({}, async (page) => {
+    await page.clock.install();
+    await new RunningPage(page).open();
+    await page.clock.pauseAt(Date.now() + 60_000);
+    await button(page, "Show me").click();
+    const { x, y } = await page.getByRole("heading", { level: 1 }).boundingBox();
+    await page.mouse.move(x + 10, y + 10);
+    await page.mouse.down({ clickCount: 2 });
+    assert.equal(await page.evaluate(() => String(getSelection())), "");
   }));
