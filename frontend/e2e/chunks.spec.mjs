@@ -52,6 +52,7 @@ test("the tabs and Show me need no simulator, and a link waits for it", options,
     await system.press("Show me", "rejects A's stale write");
     await page.reload();
     await page.getByText("The simulator failed to load").waitFor();
+    assert.equal(await page.getByRole("button", { name: "Use the simulator" }).count(), 0);
     await allow();
     await system.press("Retry", "rejects A's stale write");
     assert.match(await system.badge.innerText(), /SIMULATED/);

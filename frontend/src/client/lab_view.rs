@@ -73,6 +73,8 @@ pub(crate) enum LabError {
     Unexpected(String),
     /// An external store did not respond, or the deployment has none.
     NoStore,
+    /// The simulator's code failed to download.
+    NoSimulator,
     /// A manual action was rejected.
     Rejected(String),
     /// A file or a link that cannot be opened.

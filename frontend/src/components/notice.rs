@@ -10,6 +10,7 @@ use super::inline_code::with_code;
 use super::polling_notice::PollingNotice;
 use crate::browser::focus::focus_in_place;
 use crate::browser::storage;
+use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::client::lab_view::{LabError, LabView, Mode};
 use crate::client::retry;
 use crate::client::socket::ConnectionState;
@@ -142,6 +143,7 @@ fn error_notice(
     };
     let (kind, heading, text, button) = match lab_error {
         LabError::Unavailable(cause) => return unavailable(&cause, on_retry, on_simulate),
+        LabError::NoSimulator => return unavailable(SIMULATOR_FAILED, on_retry, None),
         LabError::Expired => (
             "amber",
             "This lab has expired.",

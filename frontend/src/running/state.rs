@@ -13,7 +13,6 @@ use wasm_bindgen_futures::spawn_local;
 use super::engine::Engine;
 use super::simulator::{self, Position, Request, Simulate};
 use crate::chunks::load;
-use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::client::lab_view::{LabError, LabView, Mode};
 
 /// Bounds the memory that Undo uses.
@@ -197,10 +196,7 @@ impl Running {
         self.simulate.set_value(loaded);
         match loaded {
             Some(_) => self.simulate(request),
-            None => self
-                .lab_view
-                .lab_error
-                .set(Some(LabError::Unavailable(SIMULATOR_FAILED.to_owned()))),
+            None => self.lab_view.lab_error.set(Some(LabError::NoSimulator)),
         }
     }
 
