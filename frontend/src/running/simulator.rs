@@ -42,7 +42,7 @@ pub(super) fn simulate(
 }
 
 pub(super) fn share_panel(lab_view: LabView, record: Memo<Record>) -> AnyView {
-    let scenario = Signal::derive(move || {
+    let scenario = Memo::new(move |_| {
         let record = record.get();
         let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
         SharedScenario {
@@ -53,5 +53,5 @@ pub(super) fn share_panel(lab_view: LabView, record: Memo<Record>) -> AnyView {
         }
     });
     let title = Signal::derive(move || record.read().design.title());
-    view! { <SharePanel lab_view title scenario=Some(scenario) /> }.into_any()
+    view! { <SharePanel lab_view title scenario=Some(scenario.into()) /> }.into_any()
 }

@@ -129,9 +129,10 @@ fn label(entry: Entry, is_tried: bool) -> Label {
 
 fn button(running: Running, tried: Memo<Tried>, entry: Signal<Entry>) -> AnyView {
     let label = Memo::new(move |_| label(entry.get(), tried.read().has(entry.get())));
-    let press = move || entry.get().press(running.record.read().settings);
+    let settings = Memo::new(move |_| running.record.read().settings);
+    let press = Memo::new(move |_| entry.get().press(settings.get()));
     let is_current = move || {
-        running.player.read().is_pending(&press())
+        running.player.read().is_pending(&press.read())
             || running.scene.read().verdict.as_ref().is_some_and(|it| it.entry == Some(entry.get()))
     };
     view! {
@@ -141,7 +142,7 @@ fn button(running: Running, tried: Memo<Tried>, entry: Signal<Entry>) -> AnyView
             aria-current=move || is_current().then_some("true")
             data-tone=move || label.read().tone
             data-single-press=""
-            on:click=move |_| running.press(untrack(press))
+            on:click=move |_| running.press(press.get_untracked())
         >
             {move || label.read().text.clone()}
         </button>
