@@ -87,7 +87,11 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let sealed = if shard.sealed { ", sealed" } else { "" };
     let values: String =
         shard.state.iter().map(|(key, value)| keyed_value(key, *value) + ", ").collect();
-    format!("{values}sequence number {}, map epoch {}{sealed}", shard.number, shard.map_epoch)
+    let epoch = match shard.map_epoch {
+        0 => String::new(),
+        epoch => format!(", map epoch {epoch}"),
+    };
+    format!("{values}sequence number {}{epoch}{sealed}", shard.number)
 }
 
 /// The requests that `client` can send from the action menu.

@@ -130,7 +130,7 @@ fn format_vote(vote: Vote) -> String {
 pub(super) fn describe_state(object: &Object, _: u64) -> String {
     let State::Transaction(record) = &object.state else { return String::new() };
     let phase = record.phase.as_str().replace('_', " ");
-    format!("{phase}, {} still to acknowledge", record.n_pending())
+    format!("{phase}, {} still to respond", record.n_pending())
 }
 
 /// The requests that `client` can send from the action menu.

@@ -34,6 +34,8 @@ pub struct Emphasis {
     pub hides_epochs: bool,
     /// Whether fencing tokens and fences are hidden, because the lesson has yet to introduce them.
     pub hides_tokens: bool,
+    /// Whether a client renews its lock only to check that it still has it.
+    pub(crate) renews_to_check: bool,
     pub names: Names,
     /// What the step shows in front of its sequence diagram.
     pub picture: Option<Picture>,

@@ -47,6 +47,7 @@ pub(crate) struct Tenure {
     lease: String,
     /// The grant and its expiry, by the object's clock. A renewal extends it.
     term_ms: Range<u64>,
+    pub is_renewed: bool,
 }
 
 /// The intervals of a log so far.
@@ -112,7 +113,7 @@ impl Intervals {
         if let Some((lease, token, expiry_ms)) = renewal(event, time_ms)
             && let Some(renewed) = self.open_tenure(&event.node, lease, token)
         {
-            renewed.term_ms.end = expiry_ms;
+            (renewed.term_ms.end, renewed.is_renewed) = (expiry_ms, true);
             return;
         }
         let begun = begun_by(event, time_ms);
@@ -224,7 +225,7 @@ fn renewal(event: &TraceEvent, time_ms: u64) -> Option<(&str, u64, u64)> {
 fn begun_by(event: &TraceEvent, time_ms: u64) -> Vec<IntervalKind> {
     let held = |holder: &str, token: u64, lease: &str, term_ms: Range<u64>| {
         let (holder, lease) = (holder.to_owned(), lease.to_owned());
-        IntervalKind::Held(Tenure { holder, token, lease, term_ms })
+        IntervalKind::Held(Tenure { holder, token, lease, term_ms, is_renewed: false })
     };
     vec![match &event.kind {
         TraceKind::LeaseGranted { holder, token, clock_ms, expires_at_ms, .. } => {

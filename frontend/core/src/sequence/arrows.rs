@@ -278,7 +278,8 @@ impl<'a> Context<'a, '_> {
             return false;
         }
         if self.rejection_of(request).is_some() {
-            return true;
+            // Other messages can overtake one that waits for its turn.
+            return response.number.is_none();
         }
         let Fate::Arrived(arrival) = response.fate else { return false };
         let params = self.log.at(response.message.sent).kind.message_params().unwrap_or_default();

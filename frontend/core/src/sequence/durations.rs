@@ -23,8 +23,11 @@ pub(super) fn add(log: &Playback, snapshot: &Snapshot, rows: &mut [Row<'_>]) {
         // A crash that erases a lease is no measure of that lease.
         let is_erased =
             matches!(log.at(end).kind, TraceKind::Crashed { .. }) && !interval.has_expired_silently;
+        // Beside an expiry, a renewed lease's whole term would read as its TTL.
+        let is_misleading = matches!(log.at(end).kind, TraceKind::LeaseExpired { .. })
+            && interval.tenure().is_some_and(|tenure| tenure.is_renewed);
         // A batch's note states its own duration.
-        let has_duration = !is_erased && interval.kind != IntervalKind::Busy;
+        let has_duration = !is_erased && !is_misleading && interval.kind != IntervalKind::Busy;
         if took_ms >= DURATION_MIN_MS && has_duration && !snapshot.emphasis.hides_timers {
             let n_before = rows.partition_point(|row| row.index <= end);
             let ending = rows[..n_before].iter_mut().rfind(|row| ends(row, interval, end));

@@ -10,6 +10,7 @@ use super::arrows::needs_own_response;
 use super::{Arrow, Call, Content, End, Leg, Loss, Note, Part, Row};
 use crate::kinds::{self, Place};
 use crate::playback::call::infer_request;
+use crate::playback::rejection::rejection_outcome;
 use crate::playback::{Code, Names, Snapshot, State};
 use crate::wording::{
     decision_name, dollars, keyed_value, message_name, round_span, short_token, signed_dollars,
@@ -191,6 +192,9 @@ fn routine_response(call: &Call<'_>) -> Option<String> {
 fn response(Arrow { call, legs, .. }: &Arrow<'_>, took_ms: Option<u64>) -> String {
     let rejection = legs[0].result.filter(|result| needs_own_response(&result.kind));
     let label = match (legs[0].end, rejection, call.response.map(|response| &response.kind)) {
+        (End::Lost(Loss::Dropped), Some(it), _) if rejection_outcome(&it.kind).is_some() => {
+            "rejection is lost".to_owned()
+        }
         (End::Lost(Loss::Dropped), ..) => "response is lost".to_owned(),
         (End::Lost(_), ..) => "no response".to_owned(),
         (_, Some(_), _) if legs.len() > 1 => return format!("{} rejected", legs.len()),
@@ -240,6 +244,7 @@ fn client_request(call: &Call<'_>, result: Option<&TraceEvent>, snapshot: &Snaps
             }
             None => with_token("write"),
         },
+        ("renew", _) if snapshot.emphasis.renews_to_check => "check (renew)".to_owned(),
         // The token of a read or a release matters only if the request goes wrong.
         ("read", Some(ReadRefused { .. }))
         | ("release", Some(ReleaseRefused { .. }))

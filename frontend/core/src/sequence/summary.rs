@@ -143,6 +143,11 @@ fn transfer(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2]
     if !is_whole && !snapshot.emphasis.is_paced {
         return None;
     }
+    // The label of an unfinished transfer doesn't say who has been told, so those rows stay.
+    let tells = |row: &Row<'_>| {
+        !is_whole && row.arrow().is_some_and(|it| matches!(it.call.operation, "commit" | "abort"))
+    };
+    let own = own.split(tells).next()?;
     let decision = decision_name(own.iter().find_map(decision_of)?);
     let decision = if is_whole { decision } else { format!("{decision} logged") };
     Some((own.len(), vote_parts(own, snapshot)?.map(|parts| format!("{parts}, {decision}"))))

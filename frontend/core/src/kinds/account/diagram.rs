@@ -82,10 +82,16 @@ pub(in crate::kinds) fn card(object: &Object, Moment { snapshot, .. }: Moment<'_
         (hold.heuristic.is_some() && is_open, hold.since_ms)
     });
     // The verdict labels only the first participant that disagrees with the coordinator.
-    if let Some((_, hold)) =
+    if let Some((txn, hold)) =
         latest.filter(|(_, hold)| hold.heuristic.is_some() && consequence.is_none())
     {
-        card.add(format!("{} alone", hold.state.as_str()), Tone::Warning);
+        let is_like_a_damaged_one = snapshot.objects.iter().any(|other| {
+            let state = other.record_of::<Account>().and_then(|it| Some(it.holds.get(txn)?.state));
+            let damage = snapshot.emphasis.consequence(&other.node);
+            state == Some(hold.state) && damage.is_some_and(|it| it.tone == Tone::Harm)
+        });
+        card.tone = if is_like_a_damaged_one { Tone::Harm } else { Tone::Warning };
+        card.add(format!("{} alone", hold.state.as_str()), card.tone);
     }
     if let Some(mark) = record.marks.values().max().filter(|_| object.is_on("fence_leases")) {
         let mark = short_token(*mark);

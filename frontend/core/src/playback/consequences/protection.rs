@@ -1,11 +1,11 @@
 //! Names the harm that a rejection, or another safeguard, prevented.
 
 use protocol::ids::ObjectKind;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
 use protocol::transaction::account::Account;
 
 use crate::playback::emphasis::{Consequence, Tone};
-use crate::playback::{Code, Snapshot};
+use crate::playback::{Code, Snapshot, State};
 use crate::wording::{dollars, is_money};
 
 /// The consequence of a safeguard's event. `is_repeated_outcome` is set when a coordinator reports
@@ -18,7 +18,13 @@ pub(super) fn of(
     let mut tone = Tone::Protection;
     let (label, short_label) = match &event.kind {
         // Once the counter has restarted, a lower token may be the real holder's.
-        kind if rejects_token(kind) && has_restarted_counter(snapshot) => return None,
+        kind if rejects_token(kind) && has_restarted_counter(snapshot) => {
+            if !is_from_holder(event, snapshot) {
+                return None;
+            }
+            tone = Tone::Warning;
+            ("current holder rejected", "holder rejected")
+        }
         TraceKind::WriteRefused { presented, high_water_mark, key, kept, .. } => {
             match (Code::of(&event.kind), kept) {
                 (Code::NotClaimed, _) => ("unclaimed write blocked", "write blocked"),
@@ -88,6 +94,21 @@ pub(super) fn of(
 fn rejects_token(event: &TraceKind) -> bool {
     matches!(event, TraceKind::ClaimRefused { .. } | TraceKind::ReadRefused { .. })
         || matches!(Code::of(event), Code::Fenced | Code::NotClaimed)
+}
+
+/// Whether the rejected request is from a lease's holder, with that lease's token.
+fn is_from_holder(event: &TraceEvent, snapshot: &Snapshot) -> bool {
+    let (TraceKind::ClaimRefused { presented, .. }
+    | TraceKind::ReadRefused { presented, .. }
+    | TraceKind::WriteRefused { presented, .. }) = &event.kind
+    else {
+        return false;
+    };
+    let Some(sender) = event.request.as_ref().and_then(sender_of) else { return false };
+    snapshot.objects.iter().any(|object| {
+        let State::Lease(lease) = &object.state else { return false };
+        lease.holder.as_ref() == Some(&sender) && lease.token == presented.get()
+    })
 }
 
 fn has_restarted_counter(snapshot: &Snapshot) -> bool {
