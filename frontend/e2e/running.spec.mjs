@@ -51,7 +51,7 @@ test("a missing vote aborts after a countdown, by keyboard", () =>
     await page.keyboard.press("Enter");
     await system.button("More faults for Bob").and(page.locator(":focus")).waitFor();
     await system.says(/ABORT in \d s/);
-    await system.says("A vote was missing at the timeout");
+    await system.says("Bob's vote was missing at the timeout");
   }));
 
 test("a press is acknowledged during a request, and a stopped run's lock keeps its TTL", () =>

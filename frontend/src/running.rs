@@ -174,7 +174,7 @@ fn layout(
                 {notices}
                 <section class="running-figure" id=reveal::FIGURE aria-label="Diagram">
                     {figure}
-                    <p class="running-sample">"A sample round. Your first press runs it live."</p>
+                    <p class="running-sample">"A sample round. Your first press starts a lab."</p>
                 </section>
             </div>
         </div>

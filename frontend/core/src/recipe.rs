@@ -97,7 +97,7 @@ impl Guarantee {
         } else if program.sends_token && program.position(Line::Claim).is_some() {
             Some(Self {
                 advice: "You can keep Redis and its TTL, provided that tokens only increase: take \
-                 them from your database.",
+                 them from your database, not the lock.",
                 recipe: Recipe::FencedRedisLock,
             })
         } else {

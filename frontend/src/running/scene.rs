@@ -35,9 +35,9 @@ pub(super) fn stage(
     let scene = move || {
         let (system, tried) = (running.system.read(), tried.map(|it| it.get()));
         let venue = tried.as_ref().map_or(Venue::Home, Venue::Sandbox);
-        let Scene { mut listings, mut controls, mut report, .. } =
-            system.on_stage(&running.player.read(), venue, &coordinator.read());
         let own = running.scene.read();
+        let Scene { mut listings, mut controls, mut report, .. } =
+            system.on_stage(&own, &running.player.read(), venue, &coordinator.read());
         let known =
             ratings.get().into_iter().rev().filter(|it| own.shows_ratings && it.0 == own.design);
         for (_, (before, rating)) in known {

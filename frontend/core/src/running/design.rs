@@ -6,6 +6,7 @@ use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::Actor;
 use super::moves::object;
+use super::transfers::operator;
 use crate::playback::{Playback, Snapshot};
 use crate::program::{Line, Program};
 
@@ -132,6 +133,7 @@ impl Design {
         match self {
             Self::Deposits { guard, .. } => {
                 emphasis.hides_tokens = guard != Guard::Fencing;
+                emphasis.renews_to_check = guard == Guard::Check;
                 // The lock service rejects an acquire in every round, so that is no result to show.
                 emphasis.consequences.retain(|it| Actor::of(&it.node) != Some(Actor::Lock));
                 if guard == Guard::CompareAndSwap {
@@ -165,6 +167,10 @@ fn show_latest(log: &Playback, snapshot: &mut Snapshot) {
     if let Some(last) = (0..snapshot.cursor).rfind(|index| earlier.contains(&log.at(*index).node)) {
         emphasis.scenario_start = last + 1;
         emphasis.consequences.retain(|shown| shown.since.is_none_or(|since| since > last));
+    }
+    let operator = operator();
+    if (emphasis.scenario_start..snapshot.cursor).all(|index| log.at(index).node != operator) {
+        snapshot.clients.retain(|client| client.node != operator);
     }
     let names = ["the coordinator", "coordinator 2"].map(String::from);
     emphasis.names.set_story(&shown.into_iter().zip(names).collect::<Vec<_>>());

@@ -38,8 +38,8 @@ pub(super) trait Model {
     /// The next move, if the system has reached `gap`.
     fn halt_at(&self, gap: Gap) -> Option<Move>;
     fn repeat(&self, cue: Cue) -> Repeat;
-    /// The object that the move's commands may use for the first time.
-    fn new_object(&self, _next: Move) -> Option<NodeId> {
+    /// The node that the move's commands may use for the first time.
+    fn new_node(&self, _next: Move) -> Option<NodeId> {
         None
     }
     fn commands(&self, next: Move) -> Vec<String>;

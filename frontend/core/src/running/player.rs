@@ -1,6 +1,6 @@
 //! Turns the learner's presses into moves, and decides when a run stops.
 //!
-//! Invariant: a pressed fault comes before any other move.
+//! Invariant: faults and steps happen in the order of their presses, before any other move.
 
 use std::collections::VecDeque;
 
@@ -46,10 +46,8 @@ enum Motion {
 pub struct Player {
     motion: Motion,
     has_begun: bool,
-    /// A move stays here until it is done, so that its button can acknowledge the press.
-    pressed: VecDeque<Move>,
-    /// The same for the actors that are to take a step.
-    steps: VecDeque<Actor>,
+    /// A move or a step stays here until it is done, so that its button can acknowledge the press.
+    pressed: VecDeque<Press>,
     gaps: Vec<Gap>,
     cues: VecDeque<Cue>,
     /// The move that repeats the first cue. The cue stays until it is done, in case the lab fails.
@@ -97,9 +95,8 @@ impl Player {
     /// Whether a press has yet to take effect.
     pub fn is_pending(&self, press: &Press) -> bool {
         match press {
-            Press::Make(pressed) => self.pressed.contains(pressed),
+            Press::Make(_) | Press::Step(_) => self.pressed.contains(press),
             Press::Toggle(gap) => self.gaps.contains(gap),
-            Press::Step(actor) => self.steps.contains(actor),
             Press::Replay(plan) => self.is_replaying() && self.replay.as_ref() == Some(plan),
             Press::Run | Press::Stop => false,
         }
@@ -126,8 +123,8 @@ impl Player {
         match press {
             Press::Run => self.motion = Motion::Running,
             Press::Stop => self.stop(),
-            Press::Step(actor) => {
-                self.steps.push_back(actor);
+            Press::Step(_) => {
+                self.pressed.push_back(press);
                 self.motion = Motion::Stepping;
                 if self.is_replaying() {
                     self.leave_replay();
@@ -135,7 +132,7 @@ impl Player {
             }
             Press::Make(_) if is_pending => {}
             Press::Make(pressed) => {
-                self.pressed.push_back(pressed);
+                self.pressed.push_back(press);
                 self.leave_replay();
                 // A fault that is only armed leaves the learner time to end one that is in effect.
                 let is_armed = matches!(pressed, Move::LoseResponse(_))
@@ -177,7 +174,7 @@ impl Player {
     }
 
     pub fn stop(&mut self) {
-        self.steps.clear();
+        self.pressed.retain(|press| !matches!(press, Press::Step(_)));
         self.motion = Motion::Stopped;
     }
 
@@ -191,16 +188,25 @@ impl Player {
     /// The move to make now. Call [`Self::finish`] once it is done. A vote timeout takes time, and
     /// is returned again until it has happened.
     pub fn next(&mut self, system: &System) -> Option<Move> {
-        self.steps
-            .retain(|actor| self.motion == Motion::Stepping && system.step_of(*actor).is_some());
-        if self.motion == Motion::Stepping && self.steps.is_empty() {
+        let step = loop {
+            match self.pressed.front() {
+                Some(&Press::Make(pressed)) if system.allows(pressed) => return Some(pressed),
+                Some(&Press::Step(actor))
+                    if self.is_moving()
+                        && let Some(step) = system.step_of(actor) =>
+                {
+                    // A timeout counts down first, and a move pressed meanwhile must not wait for it.
+                    if step != Move::TimeOut || self.pressed.len() == 1 {
+                        break Some(step);
+                    }
+                    self.pressed.pop_front()
+                }
+                Some(_) => self.pressed.pop_front(),
+                None => break None,
+            };
+        };
+        if self.motion == Motion::Stepping && step.is_none() {
             self.stop();
-        }
-        while let Some(&pressed) = self.pressed.front() {
-            if system.allows(pressed) {
-                return Some(pressed);
-            }
-            self.pressed.pop_front();
         }
         if !self.is_moving() {
             return None;
@@ -212,7 +218,7 @@ impl Player {
         let mut for_gaps = halts.chain(first.map(|gap| Move::Run(gap.actor)));
         let next = for_gaps
             .find(|next| system.allows(*next))
-            .or_else(|| system.step_of(*self.steps.front()?))
+            .or(step)
             .or_else(|| self.next_cue(system))
             .or_else(|| model.next());
         let next = next.filter(|_| !system.is_over());
@@ -225,7 +231,10 @@ impl Player {
     /// Takes the state after the move `done`.
     pub fn finish(&mut self, done: Move, system: &System) {
         let model = system.model();
-        self.pressed.retain(|pressed| *pressed != done);
+        self.pressed.pop_front_if(|press| match *press {
+            Press::Step(actor) => done == Move::Run(actor) || !actor.is_client(),
+            _ => *press == Press::Make(done),
+        });
         self.gaps.retain(|gap| !model.conditions().is_halted(gap.actor));
         if self.repeating.take() == Some(done) {
             self.cues.pop_front();
@@ -242,8 +251,7 @@ impl Player {
         if system.is_over() {
             *self = Self { has_begun: true, replay: self.replay.take(), ..Self::default() };
         } else if self.motion == Motion::Stepping {
-            self.steps.pop_front_if(|actor| done == Move::Run(*actor) || !actor.is_client());
-            if self.steps.is_empty() {
+            if self.pressed.is_empty() {
                 self.stop();
             }
         } else if self.is_running() && is_last && model.has_verdict() {

@@ -8,6 +8,7 @@ use lessons::driver::Driver;
 use lessons::runner::Runner;
 use lessons::script::{Command, TimedScript, parse_command, parse_timed};
 use lessons::sim_driver::{SimDriver, block_on};
+use protocol::ids::NodeId;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
@@ -78,9 +79,13 @@ impl<D: Driver + 'static> Run<D> {
             let (number, id) = (self.system.record.moves.len() + 1, next.id());
             return Err(format!("Move {number} of this run, “{id}”, is not possible there."));
         }
-        let object = self.system.model().new_object(next);
-        if let Some(object) = object.filter(|it| !self.runner.script().cast.objects.contains(it)) {
-            self.runner.declare(object, RulesUpdate::default()).await?;
+        let cast = &self.runner.script().cast;
+        let is_new = |node: &NodeId| match node {
+            NodeId::Client(name) => !cast.clients.contains(name),
+            _ => !cast.objects.contains(node),
+        };
+        if let Some(node) = self.system.model().new_node(next).filter(is_new) {
+            self.runner.declare(node, RulesUpdate::default()).await?;
         }
         let mut outcome = None;
         for command in self.system.model().commands(next) {

@@ -2,7 +2,9 @@
 
 mod cards;
 mod oracle;
+mod presses;
 mod records;
+mod rows;
 mod sliders;
 mod storage_loss;
 mod stories;
@@ -16,8 +18,9 @@ use lessons::driver::Driver as _;
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 
-use super::scene::{Control, Report};
+use super::scene::{Choice, Control, Report, Venue};
 use super::{Design, Player, Press, Record, Run, Settings, Topic};
+use crate::stage;
 use crate::test_logs::START_MS;
 
 /// What the page does, on a virtual clock.
@@ -37,6 +40,10 @@ impl Page {
         let mut page = Self::open(Topic::Fencing.start().design);
         page.click("Show me");
         page
+    }
+
+    fn after(record: &str) -> Self {
+        Self::start(&record.parse().unwrap(), Player::default())
     }
 
     fn start(record: &Record, player: Player) -> Self {
@@ -90,6 +97,11 @@ impl Page {
 
     fn report(&self) -> Report {
         self.run.system().scene().report(&self.player)
+    }
+
+    fn on_stage(&self, venue: Venue<'_>) -> stage::Scene<Choice> {
+        let system = self.run.system();
+        system.on_stage(&system.scene(), &self.player, venue, "")
     }
 
     /// The report's offers, the cards' controls, and the gaps.

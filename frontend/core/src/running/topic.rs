@@ -43,16 +43,16 @@ impl Topic {
         match self {
             Self::Lease => {
                 "Two clients update one balance, each under a lease: a lock that expires after its \
-                 TTL, as in Redis. The lock service and the ledger are real Cloudflare Durable \
-                 Objects."
+                 TTL, as in Redis. In a live run, the lock service and the ledger are Cloudflare \
+                 Durable Objects."
             }
             Self::Fencing => {
                 "Each lease now has a higher number, its fencing token. The holder first claims the \
-                 ledger, a real Durable Object, which then rejects every lower token."
+                 ledger, a Durable Object, which then rejects every lower token."
             }
             Self::TwoPhaseCommit => {
                 "Alice and Bob take turns paying $30 by two-phase commit: both vote, and a \
-                 coordinator decides. All three are real Cloudflare Durable Objects."
+                 coordinator decides. In a live run, all three are Cloudflare Durable Objects."
             }
         }
     }

@@ -20,6 +20,12 @@ pub(super) const PARTICIPANTS: [Actor; 2] = [Actor::Alice, Actor::Bob];
 pub(super) const AMOUNT: i64 = 30;
 /// A second transfer asks for this much more than is available.
 pub(super) const OVERSPEND: i64 = 10;
+/// The client that forces a heuristic decision. It isn't App, which may have been told the result.
+const OPERATOR: &str = "Operator";
+
+pub(super) fn operator() -> NodeId {
+    NodeId::try_from(format!("client/{OPERATOR}")).expect("a valid name")
+}
 
 /// The lines of the coordinator's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,7 +211,7 @@ impl Model for Transfers {
             Move::Run(_) | Move::TimeOut => self.next() == Some(next),
             Move::CrashUndecided => {
                 let arrives = |voter| !self.conditions.has(Move::LoseResponse(voter));
-                transfer.n_votes == 1
+                transfer.voters.len() == 1
                     && !self.is_coordinator_down()
                     && matches!(self.action(), Some(Action::Deliver(Message::Vote, it)) if arrives(it))
             }
@@ -253,7 +259,7 @@ impl Model for Transfers {
         // These two lines take a move for each participant.
         let is_under_way = match self.line() {
             Line::Prepare => !self.transfer.is_held(Message::Prepare, Actor::Alice),
-            Line::Collect => self.transfer.n_votes > 0,
+            Line::Collect => !self.transfer.voters.is_empty(),
             _ => false,
         };
         (before == self.line() as usize && !is_under_way).then_some(Move::Halt(actor))
@@ -266,8 +272,9 @@ impl Model for Transfers {
         }
     }
 
-    fn new_object(&self, next: Move) -> Option<NodeId> {
+    fn new_node(&self, next: Move) -> Option<NodeId> {
         let name = match next {
+            Move::GiveUp(_) => return Some(operator()),
             Move::Spend(_) => self.transfer.second_name(),
             _ => self.upcoming().name(),
         };
@@ -292,7 +299,7 @@ impl Model for Transfers {
             Move::Heal(actor) => vec![format!("heal {}", actor.id())],
             Move::Spend(spender) => overspend(&transfer, spender),
             Move::GiveUp(actor) => {
-                vec![format!("App resolve {} {tx}=abort reason=\"gave up\"", actor.id())]
+                vec![format!("{OPERATOR} resolve {} {tx}=abort reason=\"gave up\"", actor.id())]
             }
             Move::LoseResponse(_)
             | Move::Renew(_)

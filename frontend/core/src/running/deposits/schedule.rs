@@ -30,8 +30,10 @@ fn renewal(system: &Deposits) -> Option<Move> {
 
 pub(super) fn due_renewal(system: &Deposits) -> Option<Move> {
     let holder = system.lock.holder.filter(|holder| system.has_timer_ahead(*holder))?;
-    (system.lock.n_unrenewed >= LINES_PER_RENEWAL || system.lock.timer_ms == 0)
-        .then_some(Move::Renew(holder))
+    // Slow work would make the other client's pause longer than its slider says.
+    let is_slow =
+        system.lock.n_unrenewed >= LINES_PER_RENEWAL && !system.conditions.is_halted(holder.peer());
+    (is_slow || system.lock.timer_ms == 0).then_some(Move::Renew(holder))
 }
 
 fn is_ready(system: &Deposits, actor: Actor) -> bool {

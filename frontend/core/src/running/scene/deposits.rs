@@ -7,6 +7,7 @@ mod report;
 use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::deposits::{CLIENTS, Deposits};
+use crate::running::model::Model as _;
 use crate::running::scene::{Control, Report, Scene};
 use crate::running::{Actor, Fault, Gap, Guard, Move, Press, System};
 use crate::stage::{self, Change, Listing, Marker};
@@ -53,8 +54,11 @@ impl Deposits {
             return Some("This design has no lock service, so no storage was lost.".to_owned());
         }
         if self.story.has(Move::Halt(Actor::Lock)) && !has_lost_storage {
-            let text = "This crash keeps the locks. To lose them, use the running lock service's “…” menu.";
-            return Some(text.to_owned());
+            let hint = match self.is_damaged() {
+                true => "",
+                false => " To erase its storage, use its “…” menu while it is up.",
+            };
+            return Some(format!("The lock service's crash erased no lock.{hint}"));
         }
         Some(format!(
             "{}'s lock expired in the middle of its call, which has the same effect as a pause.",

@@ -41,14 +41,15 @@ impl System {
         self.record.is_new() && player.is_untouched()
     }
 
-    /// `coordinator` is the name of the one that the diagram shows, because each transfer has its own.
+    /// `scene` is the system's own. `coordinator` is the name of the one that the diagram shows, because
+    /// each transfer has its own.
     pub fn on_stage(
         &self,
+        scene: &Scene,
         player: &Player,
         venue: Venue<'_>,
         coordinator: &str,
     ) -> stage::Scene<Choice> {
-        let scene = self.scene();
         let mut report = scene.report(player);
         let awaited = report.awaited.filter(|_| !player.is_moving()).map(Press::Make);
         let own = scene.cards.iter().chain(&scene.gaps).chain(&report.offers).cloned();
@@ -81,7 +82,7 @@ impl System {
         let is_comparable = scene.show_me.is_none() || player.is_replaying();
         let before = player.before().filter(|_| is_comparable).map(str::to_owned);
         stage::Scene {
-            listings: vec![scene.listing],
+            listings: vec![scene.listing.clone()],
             report: stage::Report {
                 before,
                 link,

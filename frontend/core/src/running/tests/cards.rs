@@ -3,7 +3,7 @@
 use super::Page;
 use crate::kinds::{self, card::Moment};
 use crate::running::scene::Venue;
-use crate::running::{Actor, Design, Move, Player, Press};
+use crate::running::{Actor, Design, Move, Press};
 use crate::test_logs::node;
 
 /// The card's value and its details.
@@ -19,10 +19,6 @@ fn in_doubt() -> Page {
     let mut page = Page::open(Design::Transfers);
     page.click("Crash the coordinator after the decision");
     page
-}
-
-fn after(record: &str) -> Page {
-    Page::start(&record.parse().unwrap(), Player::default())
 }
 
 #[test]
@@ -50,13 +46,13 @@ fn a_payment_is_blocked_only_until_the_doubt_ends() {
 
 #[test]
 fn a_client_forgets_its_read_even_if_its_release_fails() {
-    let page = after("1.lock.100.A.halt-A.B.expire.B.B.expire.cut-B.B.B.halt-B");
+    let page = Page::after("1.lock.100.A.halt-A.B.expire.B.B.expire.cut-B.B.B.halt-B");
     assert!(!card(&page, "client/B").contains("remembers"));
 }
 
 #[test]
 fn after_a_loss_the_ledger_shows_it_and_no_card_has_controls() {
-    let page = after("2.lock.100.-5.20.30.40.A.A.halt-A.expire.B.B.B.halt-B.recover-A.A.end");
+    let page = Page::after("2.lock.100.-5.20.30.40.A.A.halt-A.expire.B.B.B.halt-B.recover-A.A.end");
     assert_eq!(card(&page, "resource/ledger"), "$95, should be $115, +$20");
     assert!(page.run.system().scene().cards.is_empty());
 }
@@ -68,8 +64,8 @@ fn the_listing_marks_the_gap_where_an_actor_has_stopped() {
         lines.filter_map(|(index, it)| Some((index, it.gap_note?.1))).collect::<Vec<_>>()
     };
     assert_eq!(notes(&in_doubt()), [(4, "crashed here".to_owned())]);
-    assert_eq!(notes(&after("1.lock.100.A.A.halt-A")), [(2, "A paused here".to_owned())]);
-    assert_eq!(notes(&after("1.lock.100.A.A.halt-A.recover-A")), []);
+    assert_eq!(notes(&Page::after("1.lock.100.A.A.halt-A")), [(2, "A paused here".to_owned())]);
+    assert_eq!(notes(&Page::after("1.lock.100.A.A.halt-A.recover-A")), []);
 }
 
 #[test]
@@ -77,7 +73,7 @@ fn a_pause_in_a_stopped_run_says_how_to_continue() {
     let mut page = Page::open(Design::LOCK);
     page.click("Step A").click("Step A").press(Press::Make(Move::Halt(Actor::A)));
     page.settle();
-    let report = page.run.system().on_stage(&page.player, Venue::Home, "").report;
+    let report = page.on_stage(Venue::Home).report;
     assert!(
         report.text.ends_with("Step to continue, or Resume to end the pause."),
         "{}",
@@ -87,36 +83,51 @@ fn a_pause_in_a_stopped_run_says_how_to_continue() {
 
 #[test]
 fn a_holder_that_the_fence_has_rejected_knows_of_its_grant() {
-    let page = after("2.fencing.100.-5.20.30.40.A.A.A.A.A.B.B.wipe.A.A.end");
+    let page = Page::after("2.fencing.100.-5.20.30.40.A.A.A.A.A.B.B.wipe.A.A.end");
     assert_eq!(card(&page, "client/A"), "backs off, still the lease's holder");
 }
 
 #[test]
 fn a_crashed_participant_shows_its_hold_and_the_report_awaits_the_coordinator() {
-    let page = after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.halt-alice.end");
+    let page = Page::after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.halt-alice.end");
     assert!(card(&page, "account/alice").starts_with("down, on disk: $100, -$30"));
     assert_eq!(page.report().awaited, Some(Move::Recover(Actor::Coordinator)));
 }
 
 #[test]
 fn an_armed_fault_is_named_beside_another_fault() {
-    after("1.lock.100.A.halt-A.halt-B.lose-B").says("The response to B's next write will be lost");
+    Page::after("1.lock.100.A.halt-A.halt-B.lose-B")
+        .says("The response to B's next write will be lost");
     in_doubt().click("Drop Bob's next response").says("Bob's next response will be lost");
 }
 
 #[test]
 fn a_participant_that_gives_up_after_a_blocked_payment_is_marked() {
-    let page = after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.quit-alice.end");
+    let page = Page::after("2.transfer.100.tx.tx.tx.tx.undecided.tx.spend-alice.quit-alice.end");
     assert_eq!(card(&page, "account/alice"), "$100, aborted alone");
 }
 
 #[test]
 fn a_partition_names_the_client_that_it_cuts_off() {
-    assert_eq!(card(&after("1.lock.100.cut-A"), "lease/lock"), "free, partitioned from A");
+    assert_eq!(card(&Page::after("1.lock.100.cut-A"), "lease/lock"), "free, partitioned from A");
 }
 
 #[test]
 fn a_crashed_lock_service_has_its_holder_on_disk() {
-    let card = card(&after("1.lock.100.A.halt-lock"), "lease/lock");
+    let card = card(&Page::after("1.lock.100.A.halt-lock"), "lease/lock");
     assert!(card.starts_with("down, on disk: held by A"), "{card}");
+}
+
+#[test]
+fn a_stale_client_with_the_holders_token_is_not_called_the_holder() {
+    let page = Page::after("1.fencing.100.A.A.A.halt-A.expire.B.B.B.B.B.wipe.B.recover-A.A");
+    assert!(!card(&page, "resource/ledger").contains("holder"));
+}
+
+#[test]
+fn a_finished_run_points_to_no_menu() {
+    let crashed = "1.lock.100.A.A.halt-A.expire.B.B.B.halt-lock";
+    let note = |record: &str| Page::after(record).run.system().scene().note.unwrap();
+    assert!(note(crashed).contains("menu"));
+    assert!(!note(&format!("{crashed}.recover-A.A")).contains("menu"));
 }

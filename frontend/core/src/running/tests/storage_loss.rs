@@ -2,7 +2,7 @@
 
 use super::Page;
 use crate::playback::Tone;
-use crate::running::Design;
+use crate::running::{Design, Entry, Fault};
 
 const LOSE: &str = "Lose the lock service's storage";
 
@@ -23,7 +23,7 @@ fn only_a_fix_that_needs_no_lock_survives_a_lost_lock() {
 }
 
 #[test]
-fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
+fn after_the_counter_restarts_a_rejection_has_no_green_label() {
     let mut page = Page::fenced();
     let report = page.click(LOSE).report();
     assert!(report.text.contains("has token 1, and the ledger has seen 2"), "{}", report.text);
@@ -33,4 +33,10 @@ fn a_restarted_counter_makes_the_fence_reject_the_real_holder() {
     let in_a_script = log.snapshot_at(log.len()).emphasis.consequences;
     assert!(in_a_script.iter().all(|it| it.node.name() != "ledger"), "{in_a_script:?}");
     page.click("Show the unlucky run").says("had the same token");
+}
+
+#[test]
+fn a_storage_loss_that_takes_no_lock_gets_no_blame_in_the_table() {
+    let entry = Page::after("1.lock.100.A.A.halt-A.expire.B.B.B.B.wipe.recover-A.A").report().entry;
+    assert!(matches!(entry, Some(Entry::Cell { fault: Fault::Pause, .. })));
 }

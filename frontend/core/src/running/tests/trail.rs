@@ -9,7 +9,7 @@ use crate::stage::{Act, Control, Place};
 
 impl Page {
     fn staged(&self, venue: Venue<'_>) -> Vec<Control<Choice>> {
-        self.run.system().on_stage(&self.player, venue, "").controls
+        self.on_stage(venue).controls
     }
 
     pub(super) fn check_next_step(&self) {

@@ -19,6 +19,11 @@ const WALKS_PER_DESIGN: u64 = 8;
 const RARE_RUNS: &[&str] = &[
     "1.fencing.100.A.A.A.halt-A.expire.B.B.lose-A.recover-A.A",
     "2.transfer.100.tx.tx.tx.tx.undecided.quit-alice.quit-bob.recover-tx.tx.tx.tx.end",
+    "1.transfer.100.tx.tx.tx.lose-alice.lose-bob.tx.tx.timeout.tx.tx",
+    "1.transfer.100.tx.tx.tx.tx.undecided.tx.halt-alice.cut-bob",
+    "1.transfer.100.halt-tx.recover-tx.tx.tx.tx.tx.tx.tx.tx",
+    "1.lock.100.A.A.cut-A.heal-A.A.A",
+    "1.lock.100.A.A.halt-A.expire.B.B.B.B.wipe.recover-A.A",
     "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",
     "1.lock.100.A.halt-A.recover-A.A.A.A",
     "1.lock.100.A.halt-A.expire.recover-A.A.A.A",

@@ -3,6 +3,7 @@
 use lessons::runner::delivery::{HeldMessage, held_messages};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
+use protocol::transaction::message::{NoReason, Vote};
 
 use super::{AMOUNT, PARTICIPANTS, TOTAL};
 use crate::playback::verdict::transaction_of;
@@ -16,7 +17,10 @@ pub(in crate::running) struct Progress {
     pub balances: [i64; 2],
     pub moves: Vec<Move>,
     pub has_begun: bool,
-    pub n_votes: u64,
+    /// The participants whose yes votes the coordinator has counted.
+    pub voters: Vec<Actor>,
+    /// The participant whose failed PREPARE counted as a no vote.
+    pub unreached: Option<Actor>,
     /// Whether the coordinator crashed while it was undecided. Votes are only in its memory.
     pub has_lost_votes: bool,
     pub decision: Option<Decision>,
@@ -25,6 +29,8 @@ pub(in crate::running) struct Progress {
     pub is_done: bool,
     /// Whether a fault has been in effect.
     pub is_disturbed: bool,
+    /// The same since the transfer began.
+    pub has_met_fault: bool,
     /// The participant that last crashed while it was in doubt.
     pub crashed_in_doubt: Option<Actor>,
     legs: [Leg; 2],
@@ -136,6 +142,7 @@ impl Progress {
                 self.observe(actor, &event.kind, conditions);
             }
         }
+        self.has_met_fault |= self.has_begun && conditions.repairs().next().is_some();
         self.events.extend_from_slice(events);
         self.held = held_messages(&self.events);
     }
@@ -145,7 +152,14 @@ impl Progress {
         let leg = &mut self.legs[actor.index()];
         match event {
             PreparingRecorded { .. } => self.has_begun = true,
-            VoteReceived { n_votes, .. } => self.n_votes = *n_votes,
+            VoteReceived { account, vote, .. } => {
+                let voter = PARTICIPANTS.into_iter().find(|it| it.id() == account.as_str());
+                match vote {
+                    Vote::Yes => self.voters.extend(voter),
+                    Vote::No(NoReason::Unreachable) => self.unreached = voter,
+                    Vote::No(_) => {}
+                }
+            }
             DecisionRecorded { decision, .. } => self.decision = Some(*decision),
             MessageDelivered { from, operation } if operation == Message::Ack.operation() => {
                 self.has_acked[Actor::of(from).map_or(0, Actor::index)] = true;
@@ -160,7 +174,7 @@ impl Progress {
             DecisionInquired { .. } => self.has_inquiry = true,
             MessageDropped { .. } => {
                 conditions.end(Move::LoseResponse(actor));
-                self.is_disturbed = true;
+                (self.is_disturbed, self.has_met_fault) = (true, true);
             }
             _ => {}
         }

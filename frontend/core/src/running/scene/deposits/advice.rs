@@ -19,11 +19,22 @@ impl Deposits {
         self.faults().into_iter().rfind(|it| !self.design().holds(*it))
     }
 
+    /// Whether the story has a storage loss that took no lock, in a design that relies on nothing else
+    /// in that storage.
+    pub(super) fn is_storage_loss_idle(&self) -> bool {
+        matches!(self.guard, Guard::Lock | Guard::Watchdog | Guard::Check)
+            && self.story.has(Move::LoseStorage)
+            && self.story.was_forgotten == [false; 2]
+    }
+
     /// The cell of the sandbox's table that has the story's faults.
     pub(super) fn cell(&self) -> Option<Entry> {
         let has_pause = CLIENTS.into_iter().any(|it| self.story.has(Move::Halt(it)));
         let fault = match self.faults()[..] {
             [Fault::Pause] if !has_pause => return None,
+            [Fault::Pause, Fault::LostStorage] if self.is_storage_loss_idle() => {
+                has_pause.then_some(Fault::Pause)?
+            }
             [fault] | [Fault::Pause, fault @ Fault::LostStorage] => fault,
             _ => return None,
         };

@@ -114,7 +114,9 @@ impl Deposits {
             }
             _ => format!("{stale} kept going after its lock had expired"),
         };
-        format!("{cause}. {writer}'s write was based on an outdated read of {read}.")
+        let aside =
+            if self.is_storage_loss_idle() { " The storage loss didn't cause this." } else { "" };
+        format!("{cause}. {writer}'s write was based on an outdated read of {read}.{aside}")
     }
 }
 

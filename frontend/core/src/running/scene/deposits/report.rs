@@ -6,7 +6,7 @@ use crate::program::Line;
 use crate::running::deposits::{CLIENTS, Deposits, Safeguard, Verdict};
 use crate::running::moves::Cue;
 use crate::running::scene::{Control, Rating, Report};
-use crate::running::{Actor, Fault, Gap, Press, Settings, System};
+use crate::running::{Actor, Fault, Gap, Move, Press, Settings, System};
 use crate::wording::dollars;
 
 impl Deposits {
@@ -143,8 +143,17 @@ impl Deposits {
     }
 
     fn failure(&self) -> Option<String> {
-        let (client, line) = self.story.failed?;
-        let request = if line == Line::Renew { "check (a renew)" } else { line.name() };
+        let Some((client, line)) = self.story.failed else {
+            let is_outage = |cue: &Cue| {
+                matches!(
+                    cue,
+                    Cue::Move(Move::Partition(_) | Move::Halt(Actor::Lock | Actor::Ledger))
+                )
+            };
+            let text = "The outage ended before it made a line of the code fail.";
+            return self.story.cues.iter().any(is_outage).then(|| text.to_owned());
+        };
+        let request = if line == Line::Renew { "check" } else { line.name() };
         Some(match line {
             Line::Release => {
                 format!("{client}'s release failed during the outage, but a lock expires anyway.")
@@ -158,7 +167,9 @@ impl Deposits {
         let pause = pause.map(|gap| (gap.actor, self.program.lines[gap.before]));
         Some(match (self.story.blocked, pause) {
             (Some((client, Safeguard::Key)), _) => {
-                format!("The ledger recognized {client}'s retry.")
+                format!(
+                    "When {client} retried after its lost response, the ledger recognized the key."
+                )
             }
             (Some((client, Safeguard::LockCheck)), _) => {
                 format!("{client}'s check found its lock gone, so {client} started over.")
@@ -173,6 +184,9 @@ impl Deposits {
                     .to_owned()
             }
             (_, Some((client, line))) => format!("Pausing {client} {} is safe.", place(line)),
+            (None, None) if self.story.expired.is_none() && !self.has_restarted_counter => {
+                "The lock kept the two clients apart this time.".to_owned()
+            }
             (None, None) => "By luck, no write used an outdated read.".to_owned(),
         })
     }

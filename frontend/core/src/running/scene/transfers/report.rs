@@ -30,7 +30,9 @@ impl Transfers {
             Verdict::Done(_) if self.transfer.with(Leg::GaveUp).is_some() => {
                 Some(Outcome::LuckyGuess)
             }
-            Verdict::Done(Decision::Commit) => Some(Outcome::Committed),
+            Verdict::Done(Decision::Commit) => {
+                self.transfer.has_met_fault.then_some(Outcome::Committed)
+            }
             Verdict::Done(Decision::Abort) => Some(Outcome::Aborted),
         }
     }
@@ -54,8 +56,7 @@ impl Transfers {
             }
             Verdict::GaveUp(participant) => {
                 let text = format!(
-                    "App plays an operator who doesn't know the result, and forces {participant} \
-                     to abort."
+                    "An operator who can't read the coordinator's log forces {participant} to abort."
                 );
                 let result = match self.transfer.decision {
                     Some(Decision::Commit) => "The log says COMMIT, so this guess is wrong.",
@@ -91,13 +92,18 @@ impl Transfers {
     fn without_coordinator(&self) -> Report {
         let Some(stuck) = self.transfer.with(Leg::InDoubt) else {
             let text = "The coordinator is down, but no participant is waiting for its decision. \
-             That takes a crash after a participant votes yes, and before it learns the decision.";
+             To freeze money, crash it between a yes vote and the delivery of the decision.";
             return Report::new(Tone::Fault, "No money is stuck.", text);
         };
         let other = stuck.peer();
         let (voters, aside) = match self.transfer.leg(other) {
             Leg::InDoubt => ("Alice and Bob".to_owned(), String::new()),
-            _ => (stuck.to_string(), format!(" This version of the protocol never asks {other}.")),
+            _ => (
+                stuck.to_string(),
+                format!(
+                    " In this version of the protocol, {stuck} can't ask {other} for the decision."
+                ),
+            ),
         };
         let text = format!(
             "{voters} voted yes but got no decision, and can't safely commit or abort alone.{aside} \
@@ -110,7 +116,9 @@ impl Transfers {
     fn waiting(&self) -> Report {
         let transfer = &self.transfer;
         let Some(decision) = transfer.decision.filter(|_| !self.is_coordinator_down()) else {
-            return self.without_coordinator();
+            return self
+                .without_coordinator()
+                .and_all(PARTICIPANTS.map(|it| self.further_fault(it)));
         };
         let stuck = transfer.with(Leg::InDoubt);
         let tone = if stuck.is_some() { Tone::Warning } else { Tone::Fault };
@@ -127,20 +135,32 @@ impl Transfers {
             format!("The decision is {name}, but {absent} hasn't confirmed it."),
             text,
         )
+        .and_all([self.further_fault(absent.peer())])
     }
 
     /// Why the coordinator decided as it did.
-    fn reason(&self, decision: Decision) -> &'static str {
-        match decision {
-            Decision::Commit => "Both yes votes had arrived.",
-            _ if self.transfer.has_lost_votes => {
-                "The coordinator restarted without a decision in its log, so it aborted."
+    fn reason(&self, decision: Decision) -> String {
+        let transfer = &self.transfer;
+        match (decision, transfer.unreached, transfer.voters.first()) {
+            (Decision::Commit, ..) => "Both yes votes had arrived.".to_owned(),
+            _ if transfer.has_lost_votes => {
+                "The coordinator restarted without a decision in its log, so it aborted.".to_owned()
             }
-            _ if self.transfer.moves.contains(&Move::TimeOut) => {
-                "A vote was missing at the timeout."
+            (_, Some(unreached), _) => {
+                format!("The PREPARE to {unreached} failed, which counts as a no vote.")
             }
-            _ => "A PREPARE failed, which counts as a no vote.",
+            (_, None, Some(voter)) => {
+                format!("{}'s vote was missing at the timeout.", voter.peer())
+            }
+            (_, None, None) => "Both votes were missing at the timeout.".to_owned(),
         }
+    }
+
+    /// Names a participant's fault, in a report that is about another one.
+    fn further_fault(&self, participant: Actor) -> Option<String> {
+        let fault = if self.conditions.is_halted(participant) { "down" } else { "cut off" };
+        (!self.conditions.is_reachable(participant))
+            .then(|| format!("Meanwhile, {participant} is {fault}."))
     }
 
     fn done(&self, decision: Decision) -> Report {
@@ -163,11 +183,14 @@ impl Transfers {
             };
         }
         let paid = format!("{payer} paid {} {}.", payer.peer(), dollars(AMOUNT));
+        if !transfer.has_met_fault {
+            let text = "The fault ended before this transfer began, so it had no effect.";
+            return Report::new(Tone::Plain, paid, text);
+        }
         let (headline, text) = match (decision, transfer.crashed_in_doubt) {
-            (Decision::Abort, _) => (
-                "The transfer aborted, and no money moved.".to_owned(),
-                self.reason(decision).to_owned(),
-            ),
+            (Decision::Abort, _) => {
+                ("The transfer aborted, and no money moved.".to_owned(), self.reason(decision))
+            }
             (_, Some(crashed)) => (
                 paid,
                 format!(
@@ -176,8 +199,9 @@ impl Transfers {
             ),
             _ => (
                 paid,
-                "Both waited for the logged COMMIT, so the fault only delayed it. That holds \
-                 provided that storage survives and no participant decides alone."
+                "The coordinator resends its logged COMMIT until both acknowledge it, so a fault \
+                 can only delay it. That holds provided that storage survives and no participant \
+                 decides alone."
                     .to_owned(),
             ),
         };
@@ -196,14 +220,15 @@ impl Transfers {
                     dollars(TOTAL)
                 ),
                 format!(
-                    "The log says COMMIT, so {told} committed. An operator who had seen neither \
-                     the log nor App's result forced {} to abort: a heuristic decision.",
+                    "The log says COMMIT, so {told} committed. But an operator who couldn't read \
+                     that log forced {} to abort: a heuristic decision.",
                     told.peer()
                 ),
             ),
             None => (
                 "A committed payment never happened.".to_owned(),
-                "The log says COMMIT, but both participants gave up and aborted.".to_owned(),
+                "The log says COMMIT, but an operator forced both participants to abort."
+                    .to_owned(),
             ),
         };
         let mut plan = Plan { before: Some(headline.clone()), ..self.story() };

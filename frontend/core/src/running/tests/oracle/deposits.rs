@@ -6,7 +6,7 @@ use protocol::sim::World;
 use protocol::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
 
 use super::Checks;
-use crate::playback::{Code, Tone};
+use crate::playback::{Code, Tone, is_partition};
 use crate::program::{Line, Program};
 use crate::running::moves::object;
 use crate::running::{Actor, Move, Record, Settings};
@@ -63,6 +63,8 @@ struct Books<'a> {
     claim: Option<(usize, u64)>,
     sent: Option<Line>,
     has_lost_storage: bool,
+    /// Whether a line has failed since the latest crash or partition began.
+    has_outage_failed_line: bool,
     clocks: HeldClocks,
     ttl_ms: u64,
     expires_at_ms: u64,
@@ -71,6 +73,11 @@ struct Books<'a> {
 impl<'a> Books<'a> {
     fn observe(&mut self, event: &'a TraceEvent, program: &Program) {
         use TraceKind::*;
+        if matches!(event.kind, Crashed { .. })
+            || event.kind.faults_in_force().iter().flatten().any(is_partition)
+        {
+            self.has_outage_failed_line = false;
+        }
         let sender = event.request.as_ref().and_then(sender_of);
         let name = match &event.kind {
             LeaseExpired { holder, .. } => holder.as_str(),
@@ -145,6 +152,7 @@ impl<'a> Books<'a> {
                 client.n_acknowledged += usize::from(is_success && line.updates());
                 client.has_timed_out = matches!(event.kind, ReplyDropped { .. });
                 client.n_lost_responses += usize::from(client.has_timed_out);
+                self.has_outage_failed_line |= matches!(event.kind, ReplyFailed { .. });
                 client.failed.extend(matches!(event.kind, ReplyFailed { .. }).then_some(line));
                 client.position = match line {
                     _ if is_success => (client.position + 1) % n_lines,
@@ -256,7 +264,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "The balance stays at ${balance} until a fault ends" if true;
         "Before it reads, each holder claims the ledger with its token" if has_good_tokens;
         "You can keep Redis and its TTL, provided that tokens only increase: take them from your \
-         database" if has_good_tokens;
+         database, not the lock" if has_good_tokens;
         "The object adds each amount in one step, so no read goes stale" if !has(Line::Acquire);
         "One SQL statement that adds the amount does the same" if !has(Line::Acquire);
         "Compare-and-swap doesn't depend on the lock, and for one row it is the smallest change"
@@ -269,6 +277,10 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             if !has(Line::Acquire) && program.sends_key;
         "From ${opening}, A made {a} and B made {b}" if true;
         "The ledger had nothing to reject in this run, but it would stop a stale write" if is_guarded;
+        "The lock kept the two clients apart this time" if lost.is_empty() && !books.has_lost_storage;
+        "The outage ended before it made a line of the code fail" if !books.has_outage_failed_line;
+        "The storage loss didn't cause this"
+            if books.has_lost_storage && books.clients.iter().any(|it| it.has_expired);
         "By luck, no write used an outdated read" if lost.is_empty();
         "But a check only catches a pause that comes before it, and one after it still loses an update"
             if has(Line::Renew);
@@ -338,7 +350,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{other} has claimed token {highest}, so {name}'s token {token} is too old, and it \
              must retry"
                 if claimant != index && token < highest;
-            "The ledger recognized {name}'s retry" if client.stopped_by.ends_with("_repeated");
+            "When {name} retried after its lost response, the ledger recognized the key"
+                if client.stopped_by.ends_with("_repeated");
             "{name}'s check found its lock gone, so {name} started over" if client.stopped_by == "renewal_refused";
             "The ledger rejected {name}, which started over"
                 if ["write_refused", "claim_refused"].contains(&client.stopped_by);
@@ -366,7 +379,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "A timeout doesn't say whether it landed" if is_armed;
         }
         for line in &client.failed {
-            let request = if *line == Line::Renew { "check (a renew)" } else { line.name() };
+            let request = if *line == Line::Renew { "check" } else { line.name() };
             allow! { checks;
                 "{name}'s {request} failed during the outage, so {name} tried again" if *line != Line::Release;
                 "{name}'s release failed during the outage, but a lock expires anyway" if *line == Line::Release;

@@ -6,6 +6,7 @@ use protocol::ids::ObjectKind;
 use protocol::sim::World;
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 use protocol::transaction::Decision;
+use protocol::transaction::message::Vote;
 
 use super::{Checks, is_down};
 use crate::playback::{Tone, is_partition};
@@ -49,13 +50,22 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
     assert!(tone != Tone::Protection || total == 200 && !is_in_doubt, "{record}");
     let decided = decision.map_or("nothing", |_| if is_commit { "COMMIT" } else { "ABORT" });
     let (is_tx_down, has_guess) = (is_down(world, "tx"), has("", "hold_resolved"));
+    let voters = events().filter(is_main).filter_map(|event| match &event.kind {
+        TraceKind::VoteReceived { account, vote: Vote::Yes, .. } => Some(account.as_str()),
+        _ => None,
+    });
+    let voters: Vec<_> = voters.collect();
+    let mut tags = events().map(|it| it.kind.tag()).skip_while(|it| *it != "preparing_recorded");
+    let is_untroubled = !tags
+        .any(|tag| matches!(tag, "crashed" | "restarted" | "message_failed" | "message_dropped"));
+    let has_timed_out = is_abort && has("tx", "alarm_fired");
     let change = if total > 200 { "created" } else { "lost" };
 
     let mut checks = Checks::new();
     allow! { checks;
         "$30 was {change}: the total is ${total} instead of $200" if (total - 200).abs() == 30;
         "A committed payment never happened" if is_commit && committed.is_empty();
-        "The log says COMMIT, but both participants gave up and aborted"
+        "The log says COMMIT, but an operator forced both participants to abort"
             if is_commit && has("alice", "hold_resolved") && has("bob", "hold_resolved");
         "$30 is stuck in doubt" if is_in_doubt && is_tx_down;
         "Alice and Bob voted yes but got no decision, and can't safely commit or abort alone" if alice.1 && bob.1;
@@ -67,14 +77,15 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         "The transfer aborted, and no money moved" if is_abort && committed.is_empty();
         "Both yes votes had arrived" if is_commit;
         "The coordinator restarted without a decision in its log, so it aborted" if is_abort && has("tx", "restarted");
-        "A vote was missing at the timeout" if is_abort && has("tx", "alarm_fired");
-        "A PREPARE failed, which counts as a no vote" if is_abort && has("tx", "message_failed");
+        "Both votes were missing at the timeout" if has_timed_out && voters.is_empty();
         "No harm, but only by luck" if is_abort && has_guess;
         "Alice and Bob both guessed ABORT, and the coordinator happened to abort too"
             if is_abort && has("alice", "hold_resolved") && has("bob", "hold_resolved");
         "The log says COMMIT, so this guess is wrong" if has_guess && is_commit;
         "Such a heuristic decision is a guess" if has_guess;
-        "Both waited for the logged COMMIT, so the fault only delayed it" if committed.len() == 2 && !has_guess;
+        "The coordinator resends its logged COMMIT until both acknowledge it, so a fault can only \
+         delay it" if committed.len() == 2 && !has_guess;
+        "The fault ended before this transfer began, so it had no effect" if is_untroubled;
         "That holds provided that storage survives and no participant decides alone" if committed.len() == 2;
         "This is a second transfer, with its own coordinator" if !spender.is_empty();
         "The log says {decided}, and each participant must acknowledge it" if decision.is_some();
@@ -82,7 +93,7 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         "The coordinator finds no decision in its log" if decision.is_none() && has("tx", "restarted");
         "A yes vote is a promise to wait for the decision" if has("", "prepared");
         "A vote is missing, so the coordinator waits for its timeout" if decision.is_none();
-        "That takes a crash after a participant votes yes, and before it learns the decision" if true;
+        "To freeze money, crash it between a yes vote and the delivery of the decision" if true;
         "Can you freeze the money" if !is_tx_down;
         "Crash a node at the worst moment of a run" if true;
     }
@@ -100,14 +111,20 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
             "{name} paid {other} $30" if committed == BTreeMap::from([(id, -30), (other.id(), 30)]);
             "Next, {name} pays {other} $30" if balance >= 100;
             "{name} voted yes but got no decision, and can't safely commit or abort alone" if doubts;
-            "This version of the protocol never asks {name}" if !doubts;
+            "In this version of the protocol, {other} can't ask {name} for the decision" if !doubts;
             "{name} can't spend ${amount}" if spender == id;
             "{name} votes no: only ${available} is available while the {side} $30 is in doubt"
                 if spender == id && is_in_doubt;
             "{name} gives up, and aborts alone" if gave_up;
-            "An operator who had seen neither the log nor App's result forced {name} to abort: a \
-             heuristic decision" if gave_up;
-            "App plays an operator who doesn't know the result, and forces {name} to abort" if gave_up;
+            "But an operator who couldn't read that log forced {name} to abort: a heuristic \
+             decision" if gave_up;
+            "An operator who can't read the coordinator's log forces {name} to abort"
+                if gave_up && is_tx_down;
+            "{name}'s vote was missing at the timeout" if has_timed_out && voters == [other.id()];
+            "The PREPARE to {name} failed, which counts as a no vote"
+                if is_abort && has("tx", "message_failed") && !has(id, "prepared");
+            "Meanwhile, {name} is down" if is_down(world, id);
+            "Meanwhile, {name} is cut off" if is_cut;
             "But a crash just after COMMIT looks the same to {name}" if gave_up;
             "The log says COMMIT, so {name} committed" if is_commit && has_committed;
             "The decision is {decided}, but {name} hasn't confirmed it" if !has_acked;
