@@ -100,8 +100,7 @@ pub fn card(node: &NodeId, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
 
 /// Describes the object's state for screen readers.
 pub fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
-    let at_ms = snapshot.clocks.time_ms(&object.node, snapshot.at_ms);
-    dispatch!(object.kind, describe_state(object, at_ms))
+    dispatch!(object.kind, describe_state(object, snapshot))
 }
 
 /// The requests that `client` can send to `object` from the action menu.

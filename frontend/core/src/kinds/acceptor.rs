@@ -6,7 +6,7 @@ use protocol::transaction::message::{Vote, Votes};
 
 use super::menu_action::MenuAction;
 use super::scenario::Scenario;
-use crate::playback::Object;
+use crate::playback::{Object, Snapshot};
 use crate::wording::capitalize;
 
 pub(super) mod diagram;
@@ -52,7 +52,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
     let lines = accepted_votes(object).map(|(txn, votes)| format!("{txn}: {votes}"));
     let lines: Vec<_> = lines.collect();
     if lines.is_empty() {

@@ -8,7 +8,7 @@ use protocol::transaction::account::Account;
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
-use crate::playback::Object;
+use crate::playback::{Object, Snapshot};
 use crate::wording::{capitalize, dollars, literal, signed_dollars, span};
 
 pub(super) mod diagram;
@@ -114,7 +114,7 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
     let record = object.record_of::<Account>();
     let opened = record.and_then(|record| Some((record, record.balance?)));
     let Some((record, balance)) = opened else { return "not opened yet".to_owned() };

@@ -5,7 +5,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Code, Object};
+use crate::playback::{Code, Object, Snapshot};
 use crate::wording::{literal, possessive, sender_name, span};
 
 pub(super) mod diagram;
@@ -57,7 +57,7 @@ pub(super) fn sentence(_: &str, sender: Option<&str>, event: &TraceKind) -> Opti
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
     let leases = object.record_of::<ApiServer>().map(|record| &record.leases);
     let leases: Vec<_> = leases
         .into_iter()

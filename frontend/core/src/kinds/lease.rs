@@ -4,7 +4,7 @@ use protocol::trace::{GrantedBy, TraceKind};
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Object, State};
+use crate::playback::{Object, Snapshot, State};
 use crate::wording::{capitalize, literal, possessive, span};
 
 pub(super) mod diagram;
@@ -106,11 +106,14 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
+pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
+    let at_ms = snapshot.clocks.time_ms(&object.node, snapshot.at_ms);
     let State::Lease(lease) = &object.state else { return String::new() };
-    match lease.holder_at(at_ms) {
-        Some(holder) => format!("held by {holder} with token {}", lease.token),
-        None => format!("free, last token {}", lease.token),
+    match (lease.holder_at(at_ms), snapshot.emphasis.hides_tokens) {
+        (Some(holder), true) => format!("held by {holder}"),
+        (Some(holder), false) => format!("held by {holder} with token {}", lease.token),
+        (None, true) => "free".to_owned(),
+        (None, false) => format!("free, last token {}", lease.token),
     }
 }
 

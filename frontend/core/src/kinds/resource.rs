@@ -5,7 +5,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Code, Object, State};
+use crate::playback::{Code, Object, Snapshot, State};
 use crate::wording::{literal, possessive, sender_name};
 
 pub(super) mod diagram;
@@ -78,7 +78,7 @@ fn with_token(token: FencingToken) -> String {
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };
     let values = resource.values.iter();
     let mut values: Vec<_> =
@@ -86,7 +86,7 @@ pub(super) fn describe_state(object: &Object, _: u64) -> String {
     if values.is_empty() {
         values.push(NOTHING_STORED.to_owned());
     }
-    let marks = resource.fences.iter();
+    let marks = resource.fences.iter().filter(|_| !snapshot.emphasis.hides_tokens);
     let marks = marks.map(|fence| format!("high-water mark {}", fence.high_water_mark));
     values.into_iter().chain(marks).collect::<Vec<_>>().join(", ")
 }

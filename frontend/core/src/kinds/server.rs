@@ -5,7 +5,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::Object;
+use crate::playback::{Object, Snapshot};
 use crate::wording::{capitalize, possessive, span};
 
 pub(super) mod diagram;
@@ -37,7 +37,8 @@ pub(super) fn sentence(server: &str, sender: Option<&str>, event: &TraceKind) ->
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, at_ms: u64) -> String {
+pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
+    let at_ms = snapshot.clocks.time_ms(&object.node, snapshot.at_ms);
     let clock_ms = at_ms.saturating_add_signed(object.host.clock_offset_ms);
     let record = object.record_of::<LockServer>();
     record.and_then(|record| record.held_at(clock_ms)).map_or("free".to_owned(), |held| {

@@ -4,7 +4,7 @@ use protocol::trace::TraceKind;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
-use crate::playback::{Code, Object, State};
+use crate::playback::{Code, Object, Snapshot, State};
 use crate::wording::{capitalize, keyed_value, possessive};
 
 pub(super) mod diagram;
@@ -82,7 +82,7 @@ fn seconds(ms: u64) -> String {
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
     let State::Shard(shard) = &object.state else { return String::new() };
     let sealed = if shard.sealed { ", sealed" } else { "" };
     let values: String =

@@ -9,7 +9,7 @@ use protocol::transaction::message::{NoReason, Vote};
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;
 use super::two_phase::answer_label;
-use crate::playback::{Object, State};
+use crate::playback::{Object, Snapshot, State};
 use crate::wording::{capitalize, literal, signed_dollars};
 
 pub(super) mod diagram;
@@ -127,7 +127,7 @@ fn format_vote(vote: Vote) -> String {
 }
 
 /// Describes the object's state for screen readers.
-pub(super) fn describe_state(object: &Object, _: u64) -> String {
+pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
     let State::Transaction(record) = &object.state else { return String::new() };
     let phase = record.phase.as_str().replace('_', " ");
     format!("{phase}, {} still to respond", record.n_pending())

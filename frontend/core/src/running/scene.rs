@@ -210,9 +210,9 @@ impl System {
         report
             .offers
             .splice(..0, heals.map(|(n, it)| it.primary_if(n == 0 && on_cards.is_empty())));
-        // The latest fault, unless the coordinator is down, without which no transfer can finish.
-        let awaited =
-            on_cards.into_iter().max_by_key(|it| *it == Move::Recover(Actor::Coordinator));
+        // The latest fault, unless the report names another or the coordinator is down.
+        let preferred = report.awaited.unwrap_or(Move::Recover(Actor::Coordinator));
+        let awaited = on_cards.into_iter().max_by_key(|it| *it == preferred);
         Report { awaited, ..report }
     }
 

@@ -20,6 +20,7 @@ use protocol::rules::Preset;
 
 use super::scene::{Choice, Control, Report, Venue};
 use super::{Design, Player, Press, Record, Run, Settings, Topic};
+use crate::playback::{Playback, Snapshot};
 use crate::stage;
 use crate::test_logs::START_MS;
 
@@ -44,6 +45,13 @@ impl Page {
 
     fn after(record: &str) -> Self {
         Self::start(&record.parse().unwrap(), Player::default())
+    }
+
+    /// The log, and what the diagram shows at its end.
+    fn diagram(&self) -> (Playback, Snapshot) {
+        let log = self.run.playback();
+        let snapshot = self.run.system().record.design.snapshot(&log, log.len());
+        (log, snapshot)
     }
 
     fn start(record: &Record, player: Player) -> Self {

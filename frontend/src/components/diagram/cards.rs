@@ -105,8 +105,11 @@ fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
                 (true, false) => "holds",
                 (false, false) => "wrongly believes it holds",
             };
-            let token = client.token_for(belief);
-            parts.push(format!("{verb} {} with token {token}", belief.lease.name()));
+            let token = match snapshot.emphasis.hides_tokens {
+                true => String::new(),
+                false => format!(" with token {}", client.token_for(belief)),
+            };
+            parts.push(format!("{verb} {}{token}", belief.lease.name()));
         }
         if let Some(majority) = &client.majority {
             let is_true = snapshot.has_majority(majority, snapshot.at_ms);

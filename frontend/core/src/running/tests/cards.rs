@@ -8,8 +8,7 @@ use crate::test_logs::node;
 
 /// The card's value and its details.
 fn card(page: &Page, id: &str) -> String {
-    let log = page.run.playback();
-    let snapshot = &page.run.system().record.design.snapshot(&log, log.len());
+    let snapshot = &page.diagram().1;
     let card =
         kinds::card(&node(id), Moment { snapshot, now_ms: snapshot.at_ms, is_running: false }, &[]);
     card.details.iter().fold(card.value, |all, detail| format!("{all}, {}", detail.text))
@@ -130,4 +129,18 @@ fn a_finished_run_points_to_no_menu() {
     let note = |record: &str| Page::after(record).run.system().scene().note.unwrap();
     assert!(note(crashed).contains("menu"));
     assert!(!note(&format!("{crashed}.recover-A.A")).contains("menu"));
+}
+
+#[test]
+fn the_report_awaits_the_participant_that_has_not_acknowledged() {
+    let page = Page::after("1.transfer.100.tx.tx.tx.tx.tx.halt-bob.tx.tx.halt-alice");
+    assert_eq!(page.report().awaited, Some(Move::Recover(Actor::Bob)));
+}
+
+#[test]
+fn a_screen_reader_gets_no_token_that_the_cards_hide() {
+    let page = Page::after("1.lock.100.A.A.A");
+    let snapshot = page.diagram().1;
+    let describe = |id| kinds::describe_state(snapshot.object(&node(id)).unwrap(), &snapshot);
+    assert_eq!(["lease/lock", "resource/ledger"].map(describe), ["held by A", "balance is 105"]);
 }

@@ -7,8 +7,7 @@ use crate::sequence::{self, labels};
 
 /// The tone and the text of each row whose text contains `part`.
 fn rows(page: &Page, part: &str) -> Vec<(Tone, String)> {
-    let log = page.run.playback();
-    let snapshot = page.run.system().record.design.snapshot(&log, log.len());
+    let (log, snapshot) = page.diagram();
     let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);
     let all = rows.iter().enumerate().map(|(position, row)| {
         let label = labels::label(&rows, position, &snapshot);

@@ -20,8 +20,7 @@ impl Page {
         let report = self.report();
         let text = format!("{} {} {}", report.headline, report.text, report.prompt);
         assert!(text.contains(expected), "{}: {text}", self.run.system().record);
-        let log = self.run.playback();
-        let snapshot = self.run.system().record.design.snapshot(&log, log.len());
+        let (log, snapshot) = self.diagram();
         let view = View { width: LAPTOP.0, height: LAPTOP.1, ..View::default() };
         let grid = Grid::new(&log, &snapshot, view);
         let rows: Vec<_> = grid.entries.iter().map(|entry| entry.text.as_str()).collect();
@@ -44,8 +43,7 @@ pub(super) fn lost_update() -> Page {
 fn a_fenced_replay_draws_the_claim_that_raises_the_fence() {
     let mut page = lost_update();
     page.click("Fix it with a fencing token");
-    let log = page.run.playback();
-    let snapshot = page.run.system().record.design.snapshot(&log, log.len());
+    let (log, snapshot) = page.diagram();
     let grid =
         Grid::new(&log, &snapshot, View { width: LAPTOP.0, height: 450.0, ..View::default() });
     assert!(grid.first_slot > 0 && !grid.visible().iter().any(|row| row.is_summary));

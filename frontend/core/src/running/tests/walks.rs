@@ -22,6 +22,7 @@ const RARE_RUNS: &[&str] = &[
     "1.transfer.100.tx.tx.tx.lose-alice.lose-bob.tx.tx.timeout.tx.tx",
     "1.transfer.100.tx.tx.tx.tx.undecided.tx.halt-alice.cut-bob",
     "1.transfer.100.halt-tx.recover-tx.tx.tx.tx.tx.tx.tx.tx",
+    "2.transfer.100.tx.tx.tx.tx.tx.halt-tx.tx.halt-bob.quit-alice.recover-tx.tx.tx.end",
     "1.lock.100.A.A.cut-A.heal-A.A.A",
     "1.lock.100.A.A.halt-A.expire.B.B.B.B.wipe.recover-A.A",
     "1.lock.100.A.B.A.halt-A.expire.B.B.B.expire.B.recover-A.A",

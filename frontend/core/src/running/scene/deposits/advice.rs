@@ -77,7 +77,7 @@ impl Deposits {
                 "But without a key, a retry after a lost response can land twice."
             }
             Fault::LostStorage if self.guard == Guard::Fencing => {
-                "With a restarted counter, two clients can also get the same token."
+                "A counter that restarts after a grant can give two clients the same token."
             }
             Fault::LostStorage => {
                 "But if the storage is lost while a client holds the lock, a second client can get it too."

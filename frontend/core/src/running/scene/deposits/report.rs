@@ -187,7 +187,7 @@ impl Deposits {
             (None, None) if self.story.expired.is_none() && !self.has_restarted_counter => {
                 "The lock kept the two clients apart this time.".to_owned()
             }
-            (None, None) => "By luck, no write used an outdated read.".to_owned(),
+            (None, None) => "This time, no write used an outdated read.".to_owned(),
         })
     }
 

@@ -130,12 +130,11 @@ impl Transfers {
              acknowledges it.",
             self.reason(decision)
         );
-        Report::new(
-            tone,
-            format!("The decision is {name}, but {absent} hasn't confirmed it."),
-            text,
-        )
-        .and_all([self.further_fault(absent.peer())])
+        let headline = format!("The decision is {name}, but {absent} hasn't confirmed it.");
+        let guesser = transfer.with(Leg::GaveUp).filter(|_| decision == Decision::Commit);
+        let guess = guesser.map(|it| format!("{it} has already aborted alone, and can't commit."));
+        Report { awaited: Some(Move::Recover(absent)), ..Report::new(tone, headline, text) }
+            .and_all([guess, self.further_fault(absent.peer())])
     }
 
     /// Why the coordinator decided as it did.

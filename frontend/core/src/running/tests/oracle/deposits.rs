@@ -281,7 +281,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "The outage ended before it made a line of the code fail" if !books.has_outage_failed_line;
         "The storage loss didn't cause this"
             if books.has_lost_storage && books.clients.iter().any(|it| it.has_expired);
-        "By luck, no write used an outdated read" if lost.is_empty();
+        "This time, no write used an outdated read" if lost.is_empty();
         "But a check only catches a pause that comes before it, and one after it still loses an update"
             if has(Line::Renew);
         "But a long pause between the read and the write still loses an update" if !is_guarded;
@@ -291,7 +291,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "The lock service restarted its counter, like Redis without persistence, so A and B had \
          the same token"
             if has_bad_tokens && books.clients[0].written_token == books.clients[1].written_token;
-        "With a restarted counter, two clients can also get the same token" if has_bad_tokens;
+        "A counter that restarts after a grant can give two clients the same token" if has_bad_tokens;
         "Tokens must come from storage as durable as the data, such as a counter in the ledger's \
          database" if has_bad_tokens;
         "The lock service is down" if is_down("lock");

@@ -115,6 +115,7 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
             "{name} can't spend ${amount}" if spender == id;
             "{name} votes no: only ${available} is available while the {side} $30 is in doubt"
                 if spender == id && is_in_doubt;
+            "{name} has already aborted alone, and can't commit" if gave_up && is_commit;
             "{name} gives up, and aborts alone" if gave_up;
             "But an operator who couldn't read that log forced {name} to abort: a heuristic \
              decision" if gave_up;
