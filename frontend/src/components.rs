@@ -34,6 +34,7 @@ pub(crate) mod notice;
 pub(crate) mod polling_notice;
 pub(crate) mod prediction;
 pub(crate) mod tabs;
+pub(crate) mod seconds_slider;
 pub(crate) mod share_dialog;
 pub(crate) mod toolbar;
 pub(crate) mod ttl_notice;
