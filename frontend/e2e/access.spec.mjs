@@ -68,8 +68,9 @@ test("a lesson can be taken with the keyboard alone, and the focus is seen", () 
     const right = lesson.prediction.getByRole("radio", { name: HOLDER.step("repair").question.right });
     for (let presses = 0; presses < 4 && !(await right.isChecked()); presses += 1) await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
-    await lesson.settled();
-    await page.locator("[data-testid=prediction][data-state=answered]").waitFor();
+    await lesson.goal.locator(":focus").getByText("Now attack it").waitFor();
+    await page.keyboard.press("ArrowRight");
+    await lesson.repairHolds.waitFor();
     await page.keyboard.press("ArrowLeft");
     assert.equal(await lesson.step(), LOST_DEPOSIT.number);
     await page.keyboard.press("1");
@@ -154,10 +155,10 @@ test("on a phone the path shows an open question and its verdict above the diagr
     }
     await lesson.showMe();
     await lesson.ask();
-    assert.ok((await top(lesson.prediction)) < (await top(stage)), "the question");
+    await inView(page.getByRole("slider", { name: "A's pause" }));
     await assertAccessible(page, "question");
     await lesson.answer(repair.question.right);
-    await page.waitForFunction(isUncovered, await lesson.prediction.getByText("Correct", { exact: true }).elementHandle());
+    await page.waitForFunction(isUncovered, await lesson.repairHolds.elementHandle());
     await assertAccessible(page, "verdict");
   }));
 

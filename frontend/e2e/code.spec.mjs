@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests, openTab } from "./pages.mjs";
-import { FENCED_WRITE, publishedLesson } from "./published.mjs";
+import { HOLDER, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -34,7 +34,7 @@ test("the Durable Object lesson leads along its track and to the one-hour path",
 test("the Source tab and the snippet show the deciding comparison, unwrapped on a phone", () =>
   browser.visit({ viewport: { width: 390, height: 844 } }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.openAt(FENCED_WRITE);
+    await lesson.openAt(HOLDER.step("wakes", "strict"));
     await openTab(page, "Source");
     const assertComparison = async (line, comparison) => {
       assert.match(await line.innerText(), comparison);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
-import { FENCED_WRITE, LOST_DEPOSIT, STALE_WRITE } from "./published.mjs";
+import { RETRIED_WRITE, LOST_DEPOSIT, STALE_WRITE } from "./published.mjs";
 import { RunningPage } from "./running-page.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
@@ -66,7 +66,7 @@ test("a double click skips no question, confirms no dialog and leaves no lesson"
     await page.getByRole("link", { name: /Next on the one-hour path/i }).waitFor();
     await lesson.next.dispatchEvent("click", { detail: 2 });
     await lesson.back.click();
-    await lesson.shows(FENCED_WRITE);
+    await lesson.shows(RETRIED_WRITE);
   }));
 
 test("a double click does not change a vote", () =>

@@ -16,7 +16,6 @@ export const GOALS = {
   "lose-deposit": { miss: [A, PAUSE, B, B, B, A, A], win: [A, A, PAUSE, B, B, B, A] },
   "beat-fence": { miss: [A, A, PAUSE, B, B, B, A], win: [A, A, PAUSE, B, B, A, B] },
   "pay-twice": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
-  "pay-once": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
   "lose-transfer": { miss: [APP, "Crash Alice", APP], win: ["Crash Bob", APP, APP] },
   "phase-one": {
     miss: [APP, "Drop: .*to Bob", deliver("to Alice"), deliver("from Alice"), "Wait"],

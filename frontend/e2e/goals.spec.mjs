@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { GOALS, play, playLesson } from "./goals.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { HOLDER, LOST_DEPOSIT, publishedLesson, textOf } from "./published.mjs";
+import { HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
@@ -74,45 +74,40 @@ test("Undo and a reload keep a goal's other moves, Back restarts it, and the foc
     assert.equal(await page.getByTestId(/^(trouble|off-script)$/).count(), 0);
   }));
 
-test("each wrong repair changes the code and fails in the simulator, and the first choice is saved", () =>
+test("the learner attacks each repair that they choose, and reads its verdict only afterward", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    const [repair, { focus }] = [HOLDER.step("repair"), HOLDER.json];
-    const { id, answers, right } = repair.question;
-    const code = page.getByRole("region", { name: "Code" });
+    const repair = HOLDER.step("repair");
+    const [, leaseCheck] = repair.question.answers;
     const run = page.getByRole("region", { name: "Simulated run of the repair" });
-    const assertFails = async (option) => {
-      const attempt = focus.attempts.steps.find(({ variant }) => variant === `${id}-${option + 1}`);
-      const { lines } = focus.listings.find((listing) => listing.id === attempt.listings[0]);
-      await lesson.choose(answers[option]);
-      await run.getByText(attempt.caption).waitFor();
-      assert.deepEqual(
-        await code.locator(".code").allTextContents(),
-        lines.map((line) => textOf(line.html)),
-      );
-      assert.match((await rowsIn(run)).at(-1), /B's \$20 is lost/);
-      assert.match(await lesson.badge.innerText(), /SIMULATED/);
-      await lesson.next.getByText("Choose again").waitFor();
-    };
-    await lesson.openLiveAt(repair);
-    const ownCode = await code.innerText();
-    const [leaseCheck, longerLease] = [1, 0];
-    await assertFails(leaseCheck);
-    assert.match((await rowsIn(run)).join("\n"), /checks its lease: valid\nA: pauses/);
-    await assertAccessible(page, "a failed repair");
-    await assertFails(longerLease);
+    await lesson.open(HOLDER.slug);
+    await page.getByRole("link", { name: "Go straight to the repair" }).click();
+    await page.getByRole("slider", { name: "A's pause" }).press("End");
+    await page
+      .getByRole("region", { name: "Simulated pause" })
+      .getByLabel(/balance is 95/)
+      .waitFor();
 
-    await lesson.next.click();
-    await lesson.diagram.getByText(LOST_DEPOSIT.caption).waitFor();
-    assert.equal(await code.innerText(), ownCode);
-    assert.match(await lesson.badge.innerText(), /LIVE/);
-    await lesson.answer(right);
-    await run.getByText("B's $120 is safe").waitFor();
-    await lesson.run();
-    await lesson.diagram.getByText(HOLDER.step("others", "strict").caption).waitFor();
+    await lesson.choose(leaseCheck);
+    await page.getByRole("region", { name: "Code" }).getByText("lock.renew").waitFor();
+    await play(lesson, ["Step A", "Step A", "Pause A", "Resume A"]);
+    await waitForFocus(button(page, "Try again"));
+    await button(page, "Undo").click();
+    await page.reload();
+    await button(page, "Resume A: check").waitFor();
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /fails|two steps/);
+    assert.match(await lesson.badge.innerText(), /SIMULATED/);
+    await assertAccessible(page, "an attack");
+    await lesson.showMe();
+    await lesson.goal.getByText("two steps").waitFor();
+    assert.match((await rowsIn(run)).join("\n"), /B's \$20 is lost/);
 
-    await lesson.openAt(repair);
-    assert.ok(await page.getByRole("radio", { name: answers[leaseCheck], includeHidden: true }).isChecked());
+    await button(page, "Choose again").click();
+    await lesson.choose(repair.question.right);
+    await play(lesson, GOALS["beat-fence"].win);
+    await lesson.goal.getByText("you found its gap").waitFor();
+    await play(lesson, ["Attack it again", ...GOALS[LOST_DEPOSIT.id].win]);
+    await lesson.repairHolds.waitFor();
   }));
 
 test("each of Alice's guesses breaks a different one of the two runs", () =>

@@ -188,7 +188,8 @@ test("the bar summarizes the latest live request, and a row opens its request fo
 test("the dock's slider moves through the log, and stays in view on a phone", () =>
   browser.visit({ viewport: { width: 390, height: 664 } }, async (page) => {
     const [lesson, inspector] = [new LessonPage(page), new Inspector(page)];
-    await lesson.openAt(HOLDER.step("repair"));
+    await lesson.openAt(LOST_DEPOSIT);
+    await lesson.showMe();
     await inspector.tab("Transcript");
     const slider = inspector.panel.getByRole("slider", { name: "Position in the log" });
     await slider.press("Home");

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, browserForTests, openTab } from "./pages.mjs";
-import { FENCE, FENCED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
+import { FENCE, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -37,12 +37,10 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
 
     // The same script, one rule changed, from where it matters.
     await lesson.startPartTwo();
-    await lesson.runTo(FENCED_WRITE);
-    const card = await lesson.rejection();
-    assert.match(card, /Fenced by the ledger/);
-    assert.match(card, /95/);
+    await lesson.runTo(RETRIED_WRITE);
+    await lesson.diagram.getByText("rejected: token 2 < 3").first().waitFor();
     assert.equal(await lesson.broken.count(), 0);
-    assert.match(await lesson.tables(), /balance\s+120/);
+    assert.match(await lesson.tables(), /balance\s+(changed:\s+)?115/);
     await lesson.runToEnd();
   }));
 
@@ -175,7 +173,7 @@ test("Part 2 follows Part 1 directly and leads to the takeaways, and only then i
     };
     await lesson.openLiveAt(HOLDER.steps().at(-1));
     await lesson.startPartTwo();
-    await page.getByRole("region", { name: "Lesson" }).getByText(/^Each grant of the lease now has/).waitFor();
+    await page.getByRole("region", { name: "Lesson" }).getByText(/^The ledger's half of the repair/).waitFor();
     await assertFinished(0);
 
     await lesson.back.click();
@@ -201,11 +199,11 @@ test("before a room, two keys lead through a whole lesson, its questions and its
     assert.ok(await lesson.debrief.isVisible());
     assert.ok(least > 300, `the picture is ${least} px high`);
     await page.keyboard.press("Escape");
-    while (!(await lesson.prediction.isVisible())) {
+    for (const step of [RETRIED_WRITE, HOLDER.step("repair")]) {
       await page.keyboard.press("PageUp");
-      await lesson.settled();
+      await lesson.shows(step);
     }
-    assert.match(await lesson.prediction.innerText(), /^Answer/i);
+    await lesson.repairHolds.waitFor();
   }));
 
 test("a run that was left for a new one can be taken up again", () =>

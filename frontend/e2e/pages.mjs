@@ -174,6 +174,7 @@ export class LessonPage {
     this.back = page.getByTestId("back");
     this.prediction = page.getByTestId("prediction");
     this.goal = page.getByTestId("goal");
+    this.repairHolds = this.goal.getByText("This repair holds");
     this.diagram = page.getByRole("region", { name: "Diagram" });
     this.stake = this.diagram.getByTestId("stake");
     /** The stake, if it reports a violation. */
@@ -311,12 +312,21 @@ export class LessonPage {
   /** Answers the open question with the option that has this in its text; the step runs. Skips after a wrong repair. */
   async answer(text) {
     await this.choose(text);
+    await this.skipAttack();
     if (await this.next.getByText("Choose again").isVisible()) {
       await this.next.click();
       await this.prediction.getByRole("button", { name: "Skip and show me" }).click();
       await this.settled();
     }
-    await this.page.locator("[data-testid=prediction][data-state=answered]").waitFor();
+    await this.page.locator("[data-testid=prediction][data-state=answered]").or(this.repairHolds).waitFor();
+  }
+
+  /** If an attack on a repair is open, starts its scripted moves and skips to their result. */
+  async skipAttack() {
+    if (!(await this.offersScript())) return;
+    // Both presses are in one task, because the second would leave the step once the moves have ended.
+    await this.next.evaluate((next) => [next.click(), next.click()]);
+    await this.settled();
   }
 
   /** Submits the option that has this in its text. */

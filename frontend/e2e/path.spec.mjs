@@ -55,10 +55,10 @@ test("the main button names each action, and the code marks where each client is
     assert.doesNotMatch(await page.getByRole("main").innerText(), /token|fence/i, "nothing gives the repair away");
     await lesson.prediction.getByRole("radio", { name: HOLDER.step("repair").question.right }).check();
     await press("Submit");
-    await press("Replay with tokens");
     assert.match(await code.locator(".fix").first().innerText(), /const token/);
+    await lesson.skipAttack();
     await assertAccessible(page, "the repaired code");
-    await press("Watch A resume");
+    await press("Back to the story");
   }));
 
 test("Continue leads through a challenge, which can be skipped or solved", () =>
@@ -93,8 +93,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     const mark = page.locator("[data-mark]").first();
     const sign = () => mark.evaluate((line) => getComputedStyle(line, "::before").content);
     const assertMarkedCodeInView = async () => {
-      await inView(lesson.prediction.locator("[data-verdict]"));
-      await inView(page.locator(".text > pre"));
+      await inView(lesson.prediction.locator("[data-state=right]"));
       assert.match(await sign(), /[✓✗]/);
     };
     await lesson.open(REVIEWS);
@@ -107,7 +106,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     }
     await lesson.ask();
     await inView(page.getByText("has the primary key"));
-    await inView(page.locator(".text > pre"));
+    await inView(page.locator(".diff"));
     await page.setViewportSize({ width: 390, height: 664 });
     await lesson.answer(/commit together/);
     await assertMarkedCodeInView();
@@ -127,7 +126,6 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await results.getByText(textOf(HOLDER.step("repair").question.html).trim()).waitFor();
     assert.equal(await results.getByRole("link", { name: STALE_WRITE.title }).count(), 0, "a goal replaced it");
     await inView(results.getByRole("group", { name: "After your repairs" }).getByText("ledger.claim"));
-    await inView(results.getByText("What happens on a retry?"));
     await inView(results.getByRole("link", { name: "Start the next lesson" }));
     assert.equal(await page.getByText("not started").filter({ visible: true }).count(), 0);
     await assertAccessible(page, "the results");

@@ -51,18 +51,31 @@ function mergeGoals({ steps, goals = [] }) {
   });
 }
 
+/** Also leaves out the skipped steps, like `adapt_for_learner`. */
+function adaptForLearner({ focus, then }) {
+  const steps = mergeGoals(focus);
+  let from = then?.from;
+  for (const { variant, step } of focus.skipped ?? []) {
+    const index = steps.findIndex((it) => it.variant === variant && it.step === step);
+    if (variant === then?.variant && step === from) from = steps[index + 1].step;
+    else steps.splice(index, 1);
+  }
+  return { shown: steps, from };
+}
+
 /** A lesson as a learner plays it, in which each goal is one step. */
-export const publishedLesson = (slug) => fetchLesson(slug, mergeGoals);
+export const publishedLesson = (slug) => fetchLesson(slug, adaptForLearner);
 
 /** A lesson as a room, a talk and the prerendered page show it, with every scripted step. */
-export const roomLesson = (slug) => fetchLesson(slug, (focus) => focus.steps);
+export const roomLesson = (slug) => fetchLesson(slug, ({ focus, then }) => ({ shown: focus.steps, from: then?.from }));
 
-async function fetchLesson(slug, stepsOf) {
+async function fetchLesson(slug, adapt) {
   const json = await (await fetch(`${baseURL}/lessons/${slug}.json`)).json();
-  const focusOf = (variant) => stepsOf(json.focus).filter((step) => step.variant === variant);
+  const { shown, from } = adapt(json);
+  const focusOf = (variant) => shown.filter((step) => step.variant === variant);
   const [partOne, partTwo] = [json.focus.steps[0].variant, json.then?.variant];
   // Part 2 fast-forwards through the steps before `then.from`.
-  const nShared = focusOf(partTwo).findIndex(({ step, goal }) => (goal?.steps ?? [step]).includes(json.then.from));
+  const nShared = focusOf(partTwo).findIndex(({ step, goal }) => (goal?.steps ?? [step]).includes(from));
   const offset = partTwo ? focusOf(partOne).length - nShared : 0;
 
   /** @returns {Step[]} */
@@ -71,7 +84,8 @@ async function fetchLesson(slug, stepsOf) {
     const all = [];
     for (const [index, { step: id, caption = "", goal }] of focusOf(variant).entries()) {
       const text = goal ?? json.steps.find((step) => step.id === id);
-      const number = index + 1 + (variant === partTwo && index >= nShared ? offset : 0);
+      const inPartTwo = index >= nShared ? index + 1 + offset : Math.min(index + 1, focusOf(partOne).length);
+      const number = variant === partTwo ? inPartTwo : index + 1;
       const counts = { position: index + 1, number, total: total ?? focusOf(variant).length };
       all.push({
         slug,
@@ -109,8 +123,8 @@ async function fetchLesson(slug, stepsOf) {
 export const HOLDER = await publishedLesson("the-paused-holder");
 /** Its goal: A's stale write overwrites B's deposit. */
 export const LOST_DEPOSIT = HOLDER.step("lose-deposit");
-/** The last step of Part 2, where the fence rejects that write. */
-export const FENCED_WRITE = HOLDER.step("wakes", "strict");
+/** The last step of Part 2, where A starts over because the fence has rejected that write. */
+export const RETRIED_WRITE = HOLDER.step("retries", "strict");
 
 export const ROOM_HOLDER = await roomLesson(HOLDER.slug);
 /** A room's first vote: A resumes and sends a stale write to a ledger with no fence. */

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { GONE } from "./errors.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { FENCE, FENCED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
+import { FENCE, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -23,9 +23,8 @@ function watchApi(page) {
 
 async function assertAnswered(lesson, step, badge) {
   await lesson.shows(step);
-  await (
-    step.question ? lesson.prediction.getByText("Correct", { exact: true }) : lesson.diagram.getByText(step.caption)
-  ).waitFor();
+  const verdict = step === REPAIR ? lesson.repairHolds : lesson.prediction.getByText("Correct", { exact: true });
+  await (step.question ? verdict : lesson.diagram.getByText(step.caption)).waitFor();
   assert.match(await lesson.badge.innerText(), badge);
 }
 
@@ -37,22 +36,22 @@ test("both parts' steps and answers outlive a reload and their labs, and looking
     await lesson.openAt(REPAIR);
     assert.deepEqual(requests, []);
     await lesson.answer(REPAIR.question.right);
-    await lesson.runTo(FENCED_WRITE);
+    await lesson.runTo(RETRIED_WRITE);
 
     requests.length = 0;
     await openStep(page, REPAIR);
     await assertAnswered(lesson, REPAIR, /SIMULATED/);
     await openStep(page, LOST_DEPOSIT);
     await assertAnswered(lesson, LOST_DEPOSIT, /RECORDED/);
-    await openStep(page, FENCED_WRITE);
-    await assertAnswered(lesson, FENCED_WRITE, /RECORDED/);
+    await openStep(page, RETRIED_WRITE);
+    await assertAnswered(lesson, RETRIED_WRITE, /RECORDED/);
     assert.deepEqual(requests, []);
 
     await page.reload();
-    await assertAnswered(lesson, FENCED_WRITE, /LIVE/);
+    await assertAnswered(lesson, RETRIED_WRITE, /LIVE/);
     await page.request.delete(labs.at(-1));
     await page.reload();
-    await assertAnswered(lesson, FENCED_WRITE, /SIMULATED/);
+    await assertAnswered(lesson, RETRIED_WRITE, /SIMULATED/);
     await openStep(page, REPAIR);
     await assertAnswered(lesson, REPAIR, /SIMULATED/);
     assert.equal(labs.length, 2);

@@ -24,19 +24,15 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     assert.match(await stage.innerText(), /Alice\s+◆ Durable Object\s+in doubt\s+-\$30 frozen\s+\$70 of \$100 available/);
     await assertAccessibleInBothThemes(page, "in doubt");
 
-    // Once an answer is selected, the main button names the step's action.
-    await lesson.ask();
-    await lesson.prediction.getByRole("radio", { name: CRASH.step("alone").question.right }).check();
-    await lesson.next.getByText("Let Alice ask").click();
-    await lesson.settled();
-    await lesson.prediction.locator("[data-verdict]").waitFor();
-    assert.match(await lesson.prediction.innerText(), /^Correct/i);
-
     await lesson.runTo(CRASH.step("second"));
     assert.match(await lesson.rejection(), /Bob votes no.*\$120.*\$100/is);
 
-    await lesson.predict(CRASH.step("unrelated").question.right);
-    await stage.getByRole("img", { name: "1 of 2 transfers stuck. $30 frozen." }).waitFor();
+    // Once an answer is selected, the main button names the step's action.
+    await lesson.ask();
+    await lesson.prediction.getByRole("radio", { name: CRASH.step("unrelated").question.right }).check();
+    await lesson.next.getByText("Let Carol pay Dave").click();
+    await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
+    await stage.getByRole("img", { name: "1 of 3 transfers stuck. $30 frozen." }).waitFor();
     await stage.getByText("Dave: received $10").waitFor();
 
     await lesson.run();

@@ -196,10 +196,10 @@ impl Session {
         let (log, cursor) = (self.log_state.get(), self.cursor_state());
         let state = || self.machine.with(|now| (now.record.position.clone(), now.phase.clone()));
         let (position, phase) = state();
-        let n_moves = || self.machine.read().moves().0.len();
-        let n_before = n_moves();
+        let play = || self.machine.read().unfinished_play();
+        let before = play();
         let effects = self.machine.write().handle(input, log, cursor);
-        if n_moves() != n_before {
+        if play() != before {
             self.save_moves();
         }
         effects.into_iter().for_each(|effect| self.perform_effect(effect));

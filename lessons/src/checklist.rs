@@ -1,4 +1,4 @@
-//! The four questions to ask about any lock. The last lesson's takeaways and the results share them.
+//! The four questions to ask about any lock, in the last lesson's takeaways.
 
 /// A question for a design review, in plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,9 +7,9 @@ use protocol::ids::NodeId;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
 
-use crate::goal::Goal;
+use crate::goal::{Goal, Skipped};
 use crate::lesson::SecondHalf;
-use crate::listing::Listing;
+use crate::listing::{Listing, PullRequest};
 use crate::picture::Picture;
 use crate::script::{Script, ScriptError, TimedScript, parse};
 use crate::talk::{Notes, WhatIf};
@@ -42,6 +42,9 @@ pub struct Focus {
     /// The steps that a learner plays instead of watching.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<Goal>,
+    /// The steps that only a room watches.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub skipped: Vec<Skipped>,
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
@@ -60,6 +63,10 @@ pub struct Attempts {
     pub(crate) holds_time: bool,
     /// Each variant's step.
     pub steps: Vec<StepFocus>,
+    /// The repairs that the learner attacks. Each has the ID of its variant, and of a step without
+    /// commands, in which the front end's game makes the moves.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub attacks: Vec<Goal>,
 }
 
 impl Attempts {
@@ -88,6 +95,11 @@ impl Focus {
     /// A variant's step, counting from 1.
     pub fn step(&self, variant: &str, step: usize) -> Option<&StepFocus> {
         self.steps.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
+    }
+
+    /// The attack on the repair with this variant of the attempts.
+    pub fn attack(&self, variant: &str) -> Option<&Goal> {
+        self.attempts.as_ref()?.attacks.iter().find(|attack| attack.id == variant)
     }
 
     /// The what-if with this ID.
@@ -153,6 +165,9 @@ pub struct StepFocus {
     /// Whether the step is a code review, which has nothing to draw until it is answered.
     #[serde(default)]
     pub is_review: bool,
+    /// A code review's pull request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pull_request: Option<PullRequest>,
     /// Whether the step ends by waiting, so that what timers cause is part of it.
     #[serde(default)]
     pub waits: bool,
@@ -169,12 +184,18 @@ pub struct StepFocus {
     /// no effect on held time.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_timers: bool,
-    /// Whether clock jumps are shown even then, because they are the lesson's faults.
+    /// Whether the clients and the lock service show their time of day. It needs held time.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub shows_clocks: bool,
+    /// Whether a map draws a frame only once something in it has crashed.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub hides_frames: bool,
     /// Whether two runs that look the same to a participant replace the diagram.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub shows_two_runs: bool,
+    /// Whether a run with a slider for its pause replaces the diagram, while a learner chooses a repair.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub shows_pause_slider: bool,
     /// Whether every variant's map replaces the diagram, with nodes for the learner to crash.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub shows_crash_maps: bool,
@@ -270,12 +291,15 @@ impl StepFocus {
                 labels: Vec::new(),
                 starts_scenario: false,
                 is_review: false,
+                pull_request: None,
                 waits: false,
                 hides_epochs: false,
                 hides_tokens: false,
                 hides_timers: false,
                 shows_clocks: false,
+                hides_frames: false,
                 shows_two_runs: false,
+                shows_pause_slider: false,
                 shows_crash_maps: false,
                 is_slide: false,
                 hides_verdict: false,

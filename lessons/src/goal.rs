@@ -1,7 +1,7 @@
 //! A goal: steps that a learner plays instead of watching.
 //!
-//! A lesson is published as a room watches it. [`merge_steps`] and [`merge_focus`] derive the lesson
-//! that a learner plays, in which each goal is one step.
+//! A lesson is published as a room watches it. [`adapt_for_learner`] derives the lesson that a
+//! learner plays, in which each goal is one step.
 
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +30,7 @@ pub struct Goal {
     /// Each way to miss: the ID that the game gives it, and its caption.
     #[serde(default)]
     pub misses: Vec<(String, String)>,
-    /// The caption of every win.
+    /// The caption of every win. For an attack that cannot be won, what the search has covered.
     pub caption: String,
     /// What every win teaches.
     pub won_html: String,
@@ -43,6 +43,52 @@ impl Goal {
     pub fn replaces(&self, variant: &str, step: &str) -> bool {
         self.variant == variant && self.steps.iter().any(|own| own == step)
     }
+}
+
+/// A step that a learner skips, because they have played what it shows.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Skipped {
+    /// The variant's ID.
+    pub variant: String,
+    /// The step's ID.
+    pub step: String,
+}
+
+impl Skipped {
+    /// Whether it is this step.
+    pub fn is(&self, variant: &str, step: &str) -> bool {
+        self.variant == variant && self.step == step
+    }
+}
+
+/// Merges each goal's steps, and leaves out the skipped ones. Part 2 fast-forwards through those at
+/// its start, and the others don't run.
+pub fn adapt_for_learner(script: &mut Script, lesson: &mut Lesson, focus: &mut Focus) {
+    merge_steps(&focus.goals, script, lesson);
+    merge_focus(focus);
+    for skipped @ Skipped { variant, step } in &focus.skipped {
+        let next = script.steps_of(variant).skip_while(|it| it.id != *step).nth(1);
+        let then = lesson.then.as_mut().filter(|it| skipped.is(&it.variant, &it.from));
+        if let Some((then, next)) = then.zip(next) {
+            then.from.clone_from(&next.id);
+        } else {
+            remove_steps(script, variant, |it| it.id == *step);
+            focus.steps.retain(|it| !skipped.is(&it.variant, &it.step));
+        }
+    }
+}
+
+/// The other variants keep the steps.
+fn remove_steps(script: &mut Script, variant: &str, is_removed: impl Fn(&Step) -> bool) {
+    let others = script.variants.iter().map(|it| &it.id).filter(|id| *id != variant);
+    script.steps.retain_mut(|step| {
+        if !is_removed(step) {
+            return true;
+        }
+        step.only.0 = others.clone().filter(|id| step.only.includes(id)).cloned().collect();
+        !step.only.0.is_empty()
+    });
 }
 
 /// Replaces each goal's steps with one that runs all of their commands and asks no question.
@@ -61,15 +107,7 @@ pub fn merge_steps(goals: &[Goal], script: &mut Script, lesson: &mut Lesson) {
             lines: lines.filter(|line| line.only.includes(&goal.variant)).cloned().collect(),
         };
         script.steps.insert(first, merged);
-        // The other variants keep the steps.
-        let others = script.variants.iter().map(|it| &it.id).filter(|id| **id != goal.variant);
-        script.steps.retain_mut(|step| {
-            if !is_replaced(step) {
-                return true;
-            }
-            step.only.0 = others.clone().filter(|id| step.only.includes(id)).cloned().collect();
-            !step.only.0.is_empty()
-        });
+        remove_steps(script, &goal.variant, is_replaced);
         for then in lesson.then.iter_mut().filter(|it| goal.replaces(&it.variant, &it.from)) {
             then.from.clone_from(&goal.id);
         }

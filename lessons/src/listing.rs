@@ -46,3 +46,27 @@ pub enum Argument {
     /// The version for a compare-and-swap: `version` in the code.
     Version,
 }
+
+/// A code review's text, split so that each answer can be a comment on a line of the code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PullRequest {
+    /// The step's text, without its code.
+    pub description_html: String,
+    /// The highlighted lines of the code.
+    pub lines_html: Vec<String>,
+    /// For each answer, the index of the line that it is about.
+    pub answer_lines: Vec<usize>,
+}
+
+impl PullRequest {
+    /// The answers' indices, from the top of the code to its end.
+    pub fn shown_order(&self) -> Vec<usize> {
+        (0..self.lines_html.len()).flat_map(|line| self.answers_on(line)).collect()
+    }
+
+    /// The indices of the answers about one line.
+    pub fn answers_on(&self, line: usize) -> impl Iterator<Item = usize> {
+        (0..self.answer_lines.len()).filter(move |answer| self.answer_lines[*answer] == line)
+    }
+}

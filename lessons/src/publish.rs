@@ -5,6 +5,7 @@
 //! and nothing is published.
 
 mod articles;
+mod attacks;
 mod attempts;
 mod cases;
 mod challenges;
@@ -25,6 +26,7 @@ mod page;
 mod plans;
 mod question;
 mod recipes;
+mod review;
 mod short;
 mod simulate;
 mod talk;
@@ -259,7 +261,7 @@ fn present(
 ) -> Result<(Focus, Vec<(Lesson, Focus)>), String> {
     let mut full = focus::read(lesson, page)?;
     full.attempts =
-        attempts::read(lesson, page).map_err(|problem| format!("attempts: {problem}"))?;
+        attempts::read(lesson, page, &full).map_err(|problem| format!("attempts: {problem}"))?;
     full.what_ifs = talk::what_ifs(page, &full)?;
     guide.closings.extend(talk::closing(page, &full)?.map(|it| (lesson.entry.slug.clone(), it)));
     add_to_guide(guide, lesson, &full, &page.notes)?;
@@ -367,7 +369,10 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     lesson.sources = source_links(&page, &mut renderer);
     let takeaways_html = Renderer::new(Vec::new()).html(&page.debrief);
     let goals = goals::read(&page, &script).map_err(|problem| vec![problem])?;
-    lesson.entry.minutes = estimates::reader_minutes(&lesson, &script, &goals, &takeaways_html);
+    let played = Focus { goals, skipped: page.front_matter.skipped.clone(), ..Focus::default() };
+    let has_attack = page.attempts.iter().any(|directive| directive.name == "attack");
+    lesson.entry.minutes =
+        estimates::reader_minutes(&lesson, &script, played, has_attack, &takeaways_html);
     let mut problems = renderer.problems;
     let cases = cases().map_err(|problems| problems.0)?;
     lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);

@@ -111,7 +111,8 @@ function accountOf(id) {
 
 test("without a lock, concurrent operations both count, and only a key stops a retry", async () => {
   const [plain, keyed] = [accountOf("account"), accountOf("account-keys")];
-  const unlocked = compile(listing("lost-replies", "unlocked"), { account: plain });
+  const ACCOUNTS = { idFromName: String, get: (id) => ({ alice: plain })[id] };
+  const unlocked = compile(listing("lost-replies", "unlocked"), { ACCOUNTS });
   const finished = compile(listing("lost-replies", "finished"), { account: keyed });
   await Promise.all([
     unlocked(-5),

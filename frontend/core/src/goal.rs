@@ -3,11 +3,13 @@
 //!
 //! Invariant: every win leaves the script's state, as far as a later step shows it.
 
+pub mod attack;
 mod lab;
 mod load;
 mod plain_transfer;
 mod puzzle;
 mod race;
+mod repairs;
 mod retry;
 #[cfg(test)]
 mod tests;
@@ -51,7 +53,7 @@ pub enum Choice {
         n_shops: usize,
         n_keys: usize,
     },
-    /// Fires the coordinator's alarm.
+    /// Lets a timer fire: the coordinator's alarm, or a client's watchdog.
     Alarm,
     /// Acts on the held message that this script syntax selects.
     Message(OutboxAction, String),
@@ -90,6 +92,8 @@ pub struct Board {
     pub(crate) held: Vec<HeldMessage>,
     /// The ID under which the lesson explains the miss.
     miss: Option<&'static str>,
+    /// The ledger's label, for damage that no invariant detects.
+    damage: Option<&'static str>,
 }
 
 impl Board {
@@ -136,15 +140,25 @@ enum Kind {
     Load(Load),
 }
 
+impl From<Race> for Kind {
+    fn from(game: Race) -> Self {
+        Self::Race(game.into())
+    }
+}
+
+impl From<Retry> for Kind {
+    fn from(game: Retry) -> Self {
+        Self::Retry(game.into())
+    }
+}
+
 impl Game {
     /// The game of a goal, before its first move.
     pub fn new(goal: &Goal) -> Option<Self> {
-        let with_token = Program { sends_token: true, ..Program::locking() };
         let kind = match goal.id.as_str() {
-            "lose-deposit" => Kind::Race(Race::new(&Program::locking(), [-5, 20], race::B).into()),
-            "beat-fence" => Kind::Race(Race::new(&with_token, [-60, -30], race::A).into()),
-            "pay-twice" => Kind::Retry(Retry::new(false).into()),
-            "pay-once" => Kind::Retry(Retry::new(true).into()),
+            "lose-deposit" => repairs::deposit(&Program::locking()).into(),
+            "beat-fence" => repairs::purchases(&repairs::with_token()).into(),
+            "pay-twice" => Retry::new(Program::locking().fenced()).into(),
             "lose-transfer" => Kind::PlainTransfer(PlainTransfer::default()),
             "phase-one" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::One)),
             "phase-two" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::Two)),
@@ -163,7 +177,7 @@ impl Game {
             "cut-cycle" => Kind::Puzzle(Puzzle::new(puzzle::cycle::RULES)),
             "freeze-all" => Kind::Puzzle(Puzzle::new(puzzle::outage::RULES)),
             "serve-rush" => Kind::Load(Load::new()),
-            _ => return None,
+            id => repairs::find(id)?.0,
         };
         Some(Self { kind, misses: goal.misses.clone() })
     }

@@ -90,7 +90,10 @@ pub fn card(node: &NodeId, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
     let snapshot = moment.snapshot;
     let card = match (snapshot.object(node), snapshot.client(node)) {
         (Some(object), _) => {
-            dispatch!(object.kind, diagram::card(object, moment)).with_faults(&object.host)
+            // A ledger never reads its clock.
+            let elapsed_ms = moment.elapsed_ms().filter(|_| object.kind == ObjectKind::Lease);
+            dispatch!(object.kind, diagram::card(object, moment))
+                .with_faults(&object.host, elapsed_ms)
         }
         (_, Some(own)) => client::card(own, moment, transfers),
         _ => Card::default(),

@@ -88,7 +88,14 @@ impl Scene {
         for tile in scene.tiles.iter_mut().filter(|tile| is_down(&snapshot, &tile.place.node)) {
             *tile = Tile::new(&tile.place, Tone::Fault, "down");
         }
+        let crashes = || {
+            log.slice(0..staged.cursor).filter(|it| matches!(it.kind, TraceKind::Crashed { .. }))
+        };
         for frame in &map.frames {
+            if staged.emphasis.hides_frames && crashes().all(|it| !frame.members.contains(&it.node))
+            {
+                continue;
+            }
             let (tone, state) = match frame.members.iter().all(|node| is_down(&snapshot, node)) {
                 true => (Tone::Fault, ": down"),
                 false => (Tone::Plain, ""),

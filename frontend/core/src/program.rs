@@ -24,6 +24,7 @@ pub enum Line {
     /// Repeats until the lock is granted.
     Acquire,
     Claim,
+    /// A second one fails if the value has changed.
     Read,
     /// Fails unless the client still holds the lock.
     Renew,
@@ -72,6 +73,12 @@ pub struct Program {
     pub fails_with_release: bool,
     /// Whether a timer in the client's process renews the lock.
     pub has_watchdog: bool,
+    /// Whether each attempt draws a new idempotency key.
+    pub draws_key: bool,
+    /// Whether a failure ends the call, instead of starting it over.
+    pub gives_up: bool,
+    /// How long the client sleeps before it reads.
+    pub sleep_ms: u64,
 }
 
 impl Program {

@@ -19,6 +19,7 @@ mod fault;
 mod findings;
 mod model;
 mod moves;
+pub mod pause;
 mod plan;
 mod player;
 mod record;

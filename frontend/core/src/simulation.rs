@@ -10,7 +10,7 @@ use lessons::script::TimedScript;
 use lessons::sim_driver::SimDriver;
 use protocol::trace::TraceEvent;
 
-use crate::playback::Playback;
+use crate::playback::{Playback, Snapshot};
 
 /// A script may wait for a response that never comes, while alarms keep the simulator busy.
 const TICKS_MAX: u64 = 20_000;
@@ -20,6 +20,14 @@ pub struct Simulation {
     runner: Runner<SimDriver>,
     driver: Rc<SimDriver>,
     variant: String,
+}
+
+/// The end of a simulated run, as a diagram shows it.
+#[derive(Clone)]
+pub struct Preview {
+    pub log: Playback,
+    pub snapshot: Snapshot,
+    pub caption: String,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -64,6 +72,10 @@ impl Simulation {
 
     pub fn run_to_end(&mut self) -> Result<Vec<StepReport>, SimulationError> {
         self.run(async |runner| runner.run_to_end().await)
+    }
+
+    pub(crate) fn driver(&self) -> Rc<SimDriver> {
+        Rc::clone(&self.driver)
     }
 
     pub(crate) fn script(&self) -> &TimedScript {

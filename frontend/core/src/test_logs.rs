@@ -28,6 +28,7 @@ use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
 use search::challenge::{Attempt, SLUGS, View};
 
+use crate::goal::attack::{self, Attack};
 use crate::playback::{Playback, Snapshot};
 use crate::session::plan::Plan;
 use crate::simulation::Simulation;
@@ -398,7 +399,16 @@ pub fn scripted_talks() -> Vec<ScriptedLesson> {
             .attempts
             .iter()
             .flat_map(|it| scripted(&lesson.entry.slug, &it.script, &it.steps));
-        all.extend(attempts.filter(|run| focus.what_if(&run.steps[0].variant).is_some()));
+        all.extend(attempts.filter(|run| focus.what_if(&run.steps[0].variant).is_some()).map(
+            |mut run| {
+                if let Some(attack) =
+                    attack::Run::new(focus, &run.steps[0].variant, &Attack::FINISHED.moves)
+                {
+                    run.log = attack.preview.log;
+                }
+                run
+            },
+        ));
     }
     all
 }

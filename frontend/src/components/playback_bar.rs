@@ -61,8 +61,16 @@ pub(crate) fn PlaybackBar(
     let works_at_start = back_handler.is_some_and(|handler| handler.works_at_start);
     let is_running = move || press.get() == Press::Wait;
     let awaits_answer = move || matches!(press.get(), Press::Ask | Press::Answer);
-    let offers_script =
-        move || press.get() == Press::Run && session.awaits_goal(session.step.get());
+    let offers_script = move || match press.get() {
+        Press::Run => session.awaits_goal(session.step.get()),
+        Press::ShowAttack => session.n_attack_moves().is_some(),
+        _ => false,
+    };
+    let is_walking = move || {
+        session.is_playing()
+            || session.is_busy()
+            || press.get() == Press::ShowAttack && !offers_script()
+    };
     let can_submit = move || awaits_answer() && session.picked.read().is_some();
     let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
     let action = move || {
@@ -76,8 +84,8 @@ pub(crate) fn PlaybackBar(
     let general_label = move || match press.get() {
         Press::Continue => "Continue",
         Press::Wait => "Running…",
-        Press::Skip => "Skip to the result",
         _ if offers_script() => "Show me",
+        Press::Skip | Press::ShowAttack => "Skip to the result",
         Press::Ask | Press::Answer if can_submit() => "Submit",
         Press::Ask | Press::Answer => ask_label.get(),
         Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label,
@@ -105,8 +113,8 @@ pub(crate) fn PlaybackBar(
                     data-testid="next"
                     data-start=move || (session.step.get() == 0).then_some("")
                     data-running=move || is_running().then_some("")
-                    data-walking=move || (session.is_playing() || session.is_busy()).then_some("")
-                    data-waits=move || (awaits_answer() && !can_submit()).then_some("")
+                    data-walking=move || is_walking().then_some("")
+                    data-waits=move || (awaits_answer() && !can_submit() && session.attack().is_none()).then_some("")
                     data-goal=move || offers_script().then_some("")
                     data-by-hand=move || session.awaits_manual_delivery(session.step.get()).then_some("")
                     aria-disabled=move || is_running().to_string()
@@ -141,7 +149,7 @@ fn undo_button(session: Session) -> impl IntoView {
             class="button"
             type="button"
             id="undo-button"
-            hidden=move || !session.awaits_goal(session.step.get())
+            hidden=move || !session.awaits_goal(session.step.get()) && session.n_attack_moves().is_none()
             aria-disabled=move || (!session.can_undo_move()).to_string()
             on:click=move |_| session.undo_move()
         >
@@ -158,7 +166,7 @@ fn tray_button(session: Session, tray: RwSignal<bool>) -> impl IntoView {
             type="button"
             id="tray-button"
             data-testid="break"
-            hidden=move || session.is_at_goal()
+            hidden=move || session.is_at_goal() || session.n_attack_moves().is_some()
             aria-expanded=move || tray.get().to_string()
             aria-controls="fault-tray"
             on:click=move |_| tray.update(|open| *open = !*open)

@@ -3,6 +3,7 @@
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
+use lessons::listing::PullRequest;
 
 use super::icon::Icon;
 
@@ -34,6 +35,8 @@ pub(crate) fn PredictionCard(
     /// What the step does, as the label of the button that submits the answer.
     action: Option<String>,
     repairs: Repairs,
+    /// A code review's code, on whose lines the options are comments.
+    pull_request: Option<PullRequest>,
     /// The selected option, before it is submitted.
     picked: RwSignal<Option<usize>>,
     /// The submitted option, or [`NO_GUESS`] if the learner skipped the question.
@@ -58,6 +61,7 @@ pub(crate) fn PredictionCard(
     let (prompt, default_label) = match is_repair {
         true if repairs.runnable.is_empty() => ("Your choice", "Check"),
         true => ("Your choice", "Try it"),
+        false if pull_request.is_some() => ("Pull request", "Submit review"),
         false => ("What will happen, and why?", "See what happens"),
     };
     let submit_label = action.unwrap_or(default_label.to_owned());
@@ -80,11 +84,11 @@ pub(crate) fn PredictionCard(
         Some(if answer == right || is_repair { "right" } else { "wrong" })
     };
     let all_label = if repairs.runnable.is_empty() { "All answers" } else { "Try the others" };
-    let rows = prediction
-        .shown_order()
-        .into_iter()
-        .map(|index| option_row(index, &prediction, picked, chosen, right, &repairs))
-        .collect_view();
+    let row = |index| option_row(index, &prediction, picked, chosen, right, &repairs);
+    let rows = match &pull_request {
+        Some(code) => commented_code(code, row),
+        None => prediction.shown_order().into_iter().map(row).collect_view().into_any(),
+    };
     // Once graded, the card shows only the explanations that apply, until it is expanded.
     let shows_all = RwSignal::new(false);
     let submit = move |event: web_sys::SubmitEvent| {
@@ -104,7 +108,7 @@ pub(crate) fn PredictionCard(
             }
             on:submit=submit
         >
-            <fieldset class:collapsed=move || right.get().is_some() && !shows_all.get()>
+            <fieldset class:collapsed=move || right.get().is_some() && !shows_all.get() && repairs.shown.get().is_none()>
                 <legend>
                     <span class="eyebrow" data-verdict=verdict_kind aria-live="polite">{heading}</span>
                     <span class="question" inner_html=prediction.question_html.clone()></span>
@@ -152,6 +156,16 @@ pub(crate) fn PredictionCard(
     }
 }
 
+fn commented_code(code: &PullRequest, comment: impl Fn(usize) -> AnyView) -> AnyView {
+    let lines = code.lines_html.iter().enumerate().map(|(line, html)| {
+        view! {
+            <div class="diff-line mono"><span class="code" inner_html=html.trim_end().to_owned()></span></div>
+            {code.answers_on(line).map(&comment).collect_view()}
+        }
+    });
+    view! { <div class="diff">{lines.collect_view()}</div> }.into_any()
+}
+
 fn option_row(
     index: usize,
     prediction: &Prediction,
@@ -196,7 +210,7 @@ fn option_row(
                         <div inner_html=explanation.clone()></div>
                         {(has_run && right.get().is_some()).then(|| view! {
                             <button class="button small" type="button" aria-pressed=move || is_shown().to_string() on:click=move |_| on_show.run((!is_shown()).then_some(index))>
-                                "Watch it fail"
+                                "Try it"
                             </button>
                         })}
                     </div>

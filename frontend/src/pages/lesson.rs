@@ -2,13 +2,16 @@
 //! A phone has one column.
 
 mod aside;
+mod attack;
 mod attempt;
 mod code;
 mod compare;
 mod crash_maps;
 mod divergence_notice;
 mod paper;
+mod pause_slider;
 mod phone;
+mod preview;
 mod prose;
 mod repaired;
 mod two_runs;
@@ -23,6 +26,7 @@ use frontend_core::session::machine::{self, Intent, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::Record;
+use frontend_core::stage::Scene;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::former_names;
@@ -144,7 +148,11 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let (mut lesson, mut focus) = (lesson, published.clone());
     // A room watches a goal's steps one by one, and votes on their questions.
     let plan = match room {
-        Some(_) => Plan::of_lesson(script, &lesson),
+        Some(_) => {
+            // A ballot lists a review's answers beside its code.
+            focus.steps.iter_mut().for_each(|step| step.pull_request = None);
+            Plan::of_lesson(script, &lesson).with_attacks(&focus)
+        }
         None => Plan::with_goals(script, &mut lesson, &mut focus),
     };
     provide_context(focus.clone());
@@ -180,7 +188,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             next::press_button(session);
         }
     });
-    let lesson_for_keys = Arc::clone(&lesson);
+    let (lesson_for_keys, focus_for_keys) = (Arc::clone(&lesson), focus.clone());
     keys::listen(move |action| match action {
         // The presenter controls playback for attendees.
         action
@@ -193,7 +201,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             if presenter_room.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
         KeyAction::Next if !may_advance() => {}
         KeyAction::Next => next::press_key(session, narrow),
-        KeyAction::Chapter(nth) if next::select_option(session, &lesson_for_keys, nth) => {}
+        KeyAction::Chapter(nth)
+            if next::select_option(session, &lesson_for_keys, &focus_for_keys, nth) => {}
         KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
         KeyAction::InjectFaults => tray.set(untrack(|| !tray.get() && !session.is_at_goal())),
         KeyAction::ShowShortcuts => keys_open.set(true),
@@ -218,14 +227,16 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         None => lesson.entry.label(),
     };
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
-    let aside = Aside::track(session, focus.clone(), tray);
+    let aside = Aside::track(session, &lesson, focus.clone(), tray);
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
     let is_injecting =
         Signal::derive(move || tray.get() || room.is_none() && session.is_off_script());
     let stage = SessionStage::new(session, newest, is_injecting);
-    let is_goal = move || session.goal(session.step.get()).is_some();
+    let is_goal = move || session.goal(session.step.get()).is_some() || session.attack().is_some();
     let is_projected = Memo::new(move |_| is_presenting.get() && !narrow.get() && !is_goal());
-    let code = Code::new(stage.stage, Signal::derive(move || aside.read().is_some()), is_projected);
+    let has_aside = Signal::derive(move || aside.read().is_some());
+    let is_attack = Memo::new(move |_| matches!(*aside.read(), Some(Aside::Attack(..))));
+    let code = Code::new(session, stage.stage, has_aside, is_attack, is_projected);
     provide_context(code);
     // A remote injects faults without opening the tray.
     let is_interrupted = move || is_what_if.get() || (room.is_some() && session.is_off_script());
@@ -251,7 +262,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let (aside, focus) = (aside.get(), focus.clone());
         // A repair's run replaces this context, which outlives its view.
         provide_context(focus.clone());
-        code.repair.set(Vec::new());
+        code.repair.set(Scene::of_controls(Vec::new()));
         untrack(|| match aside {
             Some(aside) => lazy_view!(panels, |aside: Aside, session: Session, focus: Focus| aside
                 .view(session, focus)),

@@ -7,7 +7,6 @@ use frontend_core::session::outline::Part;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::{Position, Record};
 use leptos::prelude::*;
-use lessons::former_names;
 use lessons::script::TimedScript;
 
 use super::Session;
@@ -32,11 +31,8 @@ impl Session {
 
     /// Opens the step that a link names, or the variant's introduction if there is no such step.
     pub(crate) fn follow_link(self, variant: &str, step: &str) {
-        let plan = self.machine.read_untracked().plan.clone();
-        let step = former_names::current_step(plan.lesson.as_deref().unwrap_or_default(), step);
-        let found = plan.script.find_step(variant, plan.merged_id(variant, step));
-        let (variant, step) = found.map_or((variant, 0), |(variant, index)| (variant, index + 1));
-        self.dispatch(Input::Jump(Position::new(variant, step)));
+        let target = self.machine.read_untracked().plan.linked(variant, step);
+        self.dispatch(Input::Jump(target));
     }
 
     /// Opens a variant's introduction.

@@ -1,5 +1,6 @@
-//! Plays the open goal's game in the session's lab.
+//! Plays the open goal's game in the session's lab, and passes on the moves of an attack.
 
+use frontend_core::goal::attack::{self, Attack};
 use frontend_core::goal::{Board, Choice, Game, LessonLab, Standing};
 use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
@@ -58,8 +59,28 @@ impl Session {
     }
 
     pub(super) fn save_moves(self) {
-        let open = self.goal(self.step.get()).map(|goal| goal.id).unwrap_or_default();
-        storage::set_goal_moves(&open, self.machine.read().moves().0);
+        let (id, moves) = self.machine.read().unfinished_play().unwrap_or_default();
+        storage::set_goal_moves(&id, &moves);
+    }
+
+    pub(super) fn restore_attack(self) {
+        if let Some((id, moves)) = storage::goal_moves() {
+            self.dispatch(Input::RestoreAttack(id, moves));
+        }
+    }
+
+    /// The attack on the chosen repair, with its ID.
+    pub(crate) fn attack(self) -> Option<(String, Attack)> {
+        self.machine.read().attack().map(|(id, attack)| (id, attack.clone()))
+    }
+
+    /// The number of moves in the open attack, if the learner makes them.
+    pub(crate) fn n_attack_moves(self) -> Option<usize> {
+        Some(self.attack()?.1.own_moves()?.len())
+    }
+
+    pub(crate) fn change_attack(self, input: attack::Input) {
+        self.dispatch(Input::Attack(input));
     }
 
     /// The goal that a step is, if any.
@@ -73,17 +94,20 @@ impl Session {
         self.machine.read().awaits_goal(step)
     }
 
-    /// Whether the lab is at an open goal, whose moves are then the only faults.
+    /// Whether a goal or an attack is open, whose moves are then the only faults.
     pub(crate) fn is_at_goal(self) -> bool {
-        self.machine.read().is_at_goal()
+        self.machine.read().is_at_goal() || self.attack().is_some_and(|(_, it)| !it.is_decided)
     }
 
     pub(crate) fn can_undo_move(self) -> bool {
-        !matches!(self.machine.read().moves(), ([], []))
+        !matches!(self.machine.read().moves(), ([], [])) || self.n_attack_moves() > Some(0)
     }
 
     pub(crate) fn undo_move(self) {
-        self.dispatch(Input::UndoMove);
+        match untrack(|| self.attack()) {
+            Some(_) => self.change_attack(attack::Input::Undo),
+            None => self.dispatch(Input::UndoMove),
+        }
     }
 
     /// Whether the diagram has yet to show this move, which the learner has pressed.

@@ -108,6 +108,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
             return Some("Your turn: select Deliver on the message.".to_owned());
         }
         let Finished { events, scripted, .. } = at_rest.get()?;
+        // The previous step's caption would read as the result of a wrong repair.
+        if scripted.is_some() && !session.failed_repairs().is_empty() {
+            return focus.read_value().step(&session.variant.read(), step.get())?.caption.clone();
+        }
         // The snapshot changes with the log, and new events beyond it do not change the caption.
         let emphasis = snapshot.read().emphasis.clone();
         scripted

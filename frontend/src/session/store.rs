@@ -78,14 +78,16 @@ impl Session {
     /// Opens the record that is saved under `slug`, and keeps it saved. `script` is the lesson's
     /// script as published.
     pub(crate) fn open_saved(self, slug: &str, script: &str) {
-        // Goals change the steps, but not the published script.
-        let goals = self.machine.read_untracked().plan.goals.clone();
-        let merged = goals.iter().flat_map(|goal| &goal.steps).flat_map(|id| id.bytes());
-        let digest = fnv1a_32(script.bytes().chain(merged));
+        // Goals and skips change the steps, but not the published script.
+        let Plan { goals, skipped, .. } = self.machine.read_untracked().plan.clone();
+        let changed =
+            goals.iter().flat_map(|goal| &goal.steps).chain(skipped.iter().map(|it| &it.0.step));
+        let digest = fnv1a_32(script.bytes().chain(changed.flat_map(|id| id.bytes())));
         let mut store = Store { slug: slug.to_owned(), digest, seen: None };
         let record = store.take_change(&self.machine.read_untracked().plan);
         self.shell.write_value().store = Some(store);
         self.open(record.unwrap_or_default(), Runtime::Live, Intent::Look);
+        self.restore_attack();
         let listener = window_event_listener(leptos::ev::storage, move |_| {
             let plan = self.machine.read_untracked().plan.clone();
             let changed =

@@ -2,9 +2,9 @@
 
 use super::page::Page;
 use super::talk_text::Kind;
-use super::{focus, maps, simulate};
+use super::{attacks, focus, maps, simulate};
 use crate::catalogue::parse_script;
-use crate::focus::Attempts;
+use crate::focus::{Attempts, Focus};
 use crate::lesson::Lesson;
 use crate::script::parse;
 
@@ -34,15 +34,15 @@ scripts! {
     "the-decision-you-make-twice",
 }
 
-pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Option<Attempts>, String> {
+pub(super) fn read(lesson: &Lesson, page: &Page, full: &Focus) -> Result<Option<Attempts>, String> {
     match SCRIPTS.iter().find(|(slug, _)| *slug == lesson.entry.slug) {
-        Some((_, script)) => build(lesson, page, script).map(Some),
+        Some((_, script)) => build(lesson, page, full, script).map(Some),
         None if page.attempts.is_empty() => Ok(None),
         None => Err("add the script to attempts.rs".to_owned()),
     }
 }
 
-fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
+fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attempts, String> {
     let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
     let what_ifs = page.talk.sections().iter().filter_map(|section| match &section.kind {
         Kind::WhatIf(id) => Some(id.clone()),
@@ -55,7 +55,11 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
         })
         .chain(what_ifs)
         .collect();
-    let script = parse_script(&lesson.entry.slug, text).map_err(|error| error.to_string())?;
+    let (own, directives): (Vec<_>, Vec<_>) =
+        page.attempts.iter().cloned().partition(attacks::takes);
+    let attacks = attacks::read(&own, full)?;
+    let text = text.to_owned() + &attacks::script(&attacks);
+    let script = parse_script(&lesson.entry.slug, &text).map_err(|error| error.to_string())?;
     if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
         return Err(format!("variant {} is not one of {}", variant.id, ids.join(", ")));
     }
@@ -67,10 +71,11 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     let lesson_script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
     let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
-    let mut steps = focus::steps(&script, &page.attempts, &maps)?;
+    let mut steps = focus::steps(&script, &directives, &maps)?;
+    attacks::add_nodes(&attacks, full, &mut steps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
-    Ok(Attempts { script: text.to_owned(), holds_time: script.holds_time, steps })
+    Ok(Attempts { script: text, holds_time: script.holds_time, steps, attacks })
 }
 
 #[cfg(test)]
@@ -83,14 +88,20 @@ mod tests {
         let (lesson, page) =
             (lesson(&SOURCES[2]).unwrap(), Page::parse(SOURCES[2].markdown).unwrap());
         for (from, to, problem) in [
-            ("stale-write-3", "stale-write-5", "stale-write-5 is not one of"),
+            ("a-retries", "stale-write-5", "stale-write-5 is not one of"),
             (
-                "  resume A",
-                "  resume A\n  [stale-write-3] A read ledger balance token=none",
+                "[swap] step",
+                "[stale-write-1] step extra \"Extra\"\n[swap] step",
+                "remove the step of stale-write-1",
+            ),
+            (
+                "  [a-first] B write",
+                "  [a-first] B read ledger balance token=none\n  [a-first] B write",
                 "no_lost_update",
             ),
         ] {
-            let found = build(&lesson, &page, &SCRIPTS[0].1.replace(from, to)).unwrap_err();
+            let full = focus::read(&lesson, &page).unwrap();
+            let found = build(&lesson, &page, &full, &SCRIPTS[0].1.replace(from, to)).unwrap_err();
             assert!(found.contains(problem), "{found}");
         }
     }

@@ -6,6 +6,7 @@ use super::page::Page;
 use super::question::Question;
 use super::simulate::START_MS;
 use crate::driver::Driver as _;
+use crate::goal::Skipped;
 use crate::lesson::{Lesson, SecondHalf};
 use crate::runner::{Runner, StepReport};
 use crate::script::{Predict, Script, Step, TimedScript};
@@ -52,6 +53,10 @@ pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
         errors.require(exists && is_other, || {
             format!("{field}: {variant} must be a non-default variant with a step {from}")
         });
+    }
+    for Skipped { variant, step } in &page.front_matter.skipped {
+        let exists = is_variant(variant) && script.steps_of(variant).any(|it| it.id == *step);
+        errors.require(exists, || format!("skip: the script has no step {step} in {variant}"));
     }
     for id in page.steps.keys() {
         let is_step = script.steps.iter().any(|step| step.id == *id);

@@ -3,7 +3,7 @@
 use crate::article::Article;
 use crate::estimate::Estimate;
 use crate::focus::Focus;
-use crate::goal::{Goal, merge_steps};
+use crate::goal::adapt_for_learner;
 use crate::html::plain_text;
 use crate::lesson::Lesson;
 use crate::script::{Script, Step};
@@ -14,7 +14,7 @@ const WORDS_PER_MINUTE: usize = 160;
 const STEP_SECONDS: usize = 15;
 /// To think about a question, once it has been read.
 const QUESTION_SECONDS: usize = 20;
-/// To make a goal's moves.
+/// To make the moves of a goal, or of an attack on a repair.
 const GOAL_SECONDS: usize = 40;
 
 /// The steps that Next goes through, with their variants: the default variant, and then Part 2.
@@ -34,14 +34,16 @@ fn shown_steps<'a>(lesson: &'a Lesson, script: &'a Script) -> Vec<(&'a str, &'a 
 pub(super) fn reader_minutes(
     lesson: &Lesson,
     script: &Script,
-    goals: &[Goal],
+    mut focus: Focus,
+    has_attack: bool,
     takeaways_html: &str,
 ) -> u32 {
     let (lesson, script) = &mut (lesson.clone(), script.clone());
-    merge_steps(goals, script, lesson);
+    adapt_for_learner(script, lesson, &mut focus);
+    let goals = &focus.goals;
     let mut texts = vec![lesson.intro_html.as_str(), takeaways_html];
     texts.extend(goals.iter().flat_map(|goal| [goal.task.as_str(), &goal.won_html]));
-    let mut seconds = goals.len() * GOAL_SECONDS;
+    let mut seconds = (goals.len() + usize::from(has_attack)) * GOAL_SECONDS;
     for (variant, step) in shown_steps(lesson, script) {
         let Some(prose) = lesson.step(&step.id) else { continue };
         texts.extend([&prose.html, prose.in_variant(variant).unwrap_or_default()]);

@@ -6,7 +6,7 @@ use protocol::invariant::Checkers;
 use super::directive::Directive;
 use super::page::Page;
 use super::simulate::run_timed_at_reading_pace;
-use super::{goals, listing, maps};
+use super::{goals, listing, maps, review};
 use crate::catalogue::FIRST_LESSON;
 use crate::focus::{Focus, INVARIANTS_MAX, RowLabel, StepFocus};
 use crate::lesson::Lesson;
@@ -38,6 +38,11 @@ pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
     }
     check_listings(&focus.steps, page)?;
     focus.steps.iter_mut().for_each(|step| step.hides_epochs = !front_matter.shows_epochs);
+    for step in focus.steps.iter_mut().filter(|step| step.is_review) {
+        let read = page.steps.get(&step.step).map(review::read).transpose();
+        step.pull_request = read.map_err(|problem| format!("{}: @review: {problem}", step.step))?;
+    }
+    focus.skipped.clone_from(&front_matter.skipped);
     focus.shows_anatomy = lesson.entry.slug == FIRST_LESSON;
     let mut endings = front_matter.endings.iter().cloned();
     (focus.ending, focus.more_endings) = (endings.next(), endings.collect());
@@ -100,7 +105,7 @@ fn apply_to(
 ) -> Result<(), String> {
     match (directive.name.as_str(), directive.value.as_str()) {
         ("scenario", "") => step.starts_scenario = true,
-        ("review", "") => (step.starts_scenario, step.is_review) = (true, true),
+        ("review", _) => (step.starts_scenario, step.is_review) = (true, true),
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,
         ("action", text) => set_once(&mut step.action, text, ACTION_CHARS_MAX)?,
         ("code", _) => step.listings = directive.words(),
@@ -109,8 +114,10 @@ fn apply_to(
         ("no-verdict", "") => step.hides_verdict = true,
         ("scripted-clients", "") => step.has_scripted_clients = true,
         ("slide", "") => step.is_slide = true,
+        ("no-frames", "") => step.hides_frames = true,
         ("clocks", "") => step.shows_clocks = true,
         ("two-runs", "") => step.shows_two_runs = true,
+        ("pause-slider", "") => step.shows_pause_slider = true,
         ("crash-maps", "") => step.shows_crash_maps = true,
         ("map", "") => {
             step.picture = Some(Picture::Map(map.ok_or("add `## map SUBJECT`")?.clone()))

@@ -50,7 +50,7 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
     if renderer.problems.is_empty() { Ok(goal) } else { Err(renderer.problems.join("\n")) }
 }
 
-fn add_miss(goal: &mut Goal, (id, text): (&str, &str)) -> Result<(), String> {
+pub(super) fn add_miss(goal: &mut Goal, (id, text): (&str, &str)) -> Result<(), String> {
     if goal.misses.iter().any(|(other, _)| other == id) {
         return Err(format!("@miss {id} appears twice"));
     }

@@ -278,7 +278,7 @@ impl Renderer {
 
 /// In a code review, a line can end with `// @bug` or `// @safeguard`. It becomes a `<span>`, because
 /// a screen reader would announce a `<mark>` before the review is answered.
-fn javascript_line_html(line: &str) -> String {
+pub(super) fn javascript_line_html(line: &str) -> String {
     match line.trim_end().rsplit_once(" // @") {
         Some((code, mark @ ("bug" | "safeguard"))) => {
             format!("<span data-mark=\"{mark}\">{}</span>\n", line_html(code, JAVASCRIPT))

@@ -8,6 +8,7 @@ use super::question;
 use super::talk_text::TalkText;
 use crate::catalogue::Part;
 use crate::checklist;
+use crate::goal::Skipped;
 use crate::lesson::SecondHalf;
 
 /// The front matter.
@@ -21,6 +22,7 @@ pub(super) struct FrontMatter {
     pub(super) claims: Vec<String>,
     pub(super) then: Option<SecondHalf>,
     pub(super) endings: Vec<SecondHalf>,
+    pub(super) skipped: Vec<Skipped>,
     pub(super) invariants: Vec<String>,
     pub(super) shows_epochs: bool,
     pub(super) comparison: Option<String>,
@@ -265,6 +267,11 @@ impl FrontMatter {
         let then = fields.optional("then").map(|text| start("then", text)).transpose()?;
         let endings = fields.optional("ending").into_iter().flat_map(list);
         let endings = endings.map(|text| start("ending", text)).collect::<Result<_, _>>()?;
+        let skipped = fields.optional("skip").into_iter().flat_map(list).map(|text| {
+            let (step, variant) = text.split_once(" in ").ok_or("skip: write STEP in VARIANT")?;
+            Ok::<_, String>(Skipped { variant: variant.to_owned(), step: step.to_owned() })
+        });
+        let skipped = skipped.collect::<Result<_, _>>()?;
         let front_matter = Self {
             title: fields.required("title")?,
             part: fields.required("part")?.parse().map_err(
@@ -276,6 +283,7 @@ impl FrontMatter {
             claims: list(fields.required("claims")?),
             then,
             endings,
+            skipped,
             invariants: fields.optional("invariants").map(list).unwrap_or_default(),
             shows_epochs: fields.flag("epochs")?,
             comparison: fields.optional("comparison"),

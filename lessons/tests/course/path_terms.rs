@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use lessons::focus::Focus;
-use lessons::goal::{merge_focus, merge_steps};
+use lessons::goal::adapt_for_learner;
 use lessons::lesson::Lesson;
 use lessons::publish::Course;
 use lessons::script::parse;
@@ -17,8 +17,7 @@ fn blocks(lesson: &Lesson, focus: &Focus, is_played: bool) -> Vec<Block> {
     let (lesson, focus) = &mut (lesson.clone(), focus.clone());
     let mut script = parse(&lesson.script).unwrap();
     if is_played {
-        merge_steps(&focus.goals, &mut script, lesson);
-        merge_focus(focus);
+        adapt_for_learner(&mut script, lesson, focus);
     }
     let mut blocks = vec![(lesson.intro_html.clone(), true)];
     let second = lesson.then.iter().map(|then| (then.variant.as_str(), Some(then.from.as_str())));

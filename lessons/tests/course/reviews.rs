@@ -28,3 +28,15 @@ fn a_review_ends_with_its_code_and_marks_the_lines_that_decide_it() {
 fn the_takeaways_list_the_checklist() {
     assert_eq!(reviews().debrief_html.matches("<li><strong>").count(), checklist::ITEMS.len());
 }
+
+#[test]
+fn the_right_comment_is_not_usually_in_one_position() {
+    let course = publish::Course::load().unwrap();
+    let mut counts = [0; 4];
+    for step in course.focus.iter().flat_map(|it| &it.steps).filter(|it| it.is_review) {
+        let options = reviews().step(&step.step).unwrap().predictions[0].options.clone();
+        let order = step.pull_request.as_ref().unwrap().shown_order();
+        counts[order.iter().position(|it| options[*it].right).unwrap()] += 1;
+    }
+    assert!(counts.iter().all(|n| (1..=2).contains(n)), "{counts:?}");
+}

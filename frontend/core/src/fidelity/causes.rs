@@ -9,7 +9,7 @@ use protocol::control::{FaultAction, OutboxAction};
 use protocol::trace::TraceEvent;
 
 use super::exemptions::{self, assert_exempt};
-use super::plays::{GOALS, Play, PlayedGoal};
+use super::plays::{ATTACKS, GOALS, Play, PlayedGoal};
 use super::recorder::Recorder;
 use super::run::{Story, attempts, is_rule};
 use crate::goal::{Lab, LessonLab, Standing};
@@ -100,7 +100,7 @@ fn wins(goal: &PlayedGoal, play: &Play, faults: &mut Faults) -> bool {
 #[test]
 fn no_goal_is_won_without_its_faults() {
     let mut found = Vec::new();
-    for goal in GOALS.iter() {
+    for goal in GOALS.iter().chain(&*ATTACKS) {
         for play in goal.plays.iter().filter(|play| play.board.standing == Standing::Won) {
             let mut faults = Faults::default();
             assert!(wins(goal, play, &mut faults));
@@ -191,5 +191,5 @@ fn no_two_attempts_share_their_code_and_their_run() {
         assert!(!runs.contains(&run), "{}", story.name());
         runs.push(run);
     }
-    assert!(runs.len() > 40);
+    assert!(runs.len() > 30);
 }

@@ -37,7 +37,7 @@ pub(super) const ATTEMPTS: &[Exemption] = &[
         "It blames a balance, an order of requests or a new ID.",
     ),
     (
-        &["double-refund-3:", "elapsed-3:", "swap:"],
+        &["blocking-3:", "elapsed-3:", "swap:"],
         "The repair works, so its point is that the fault changes nothing.",
     ),
 ];

@@ -10,7 +10,7 @@ use protocol::trace::TraceKind;
 use serde_json::{Value, json};
 
 use super::exemptions::{self, assert_exempt};
-use super::plays::GOALS;
+use super::plays::{ATTACKS, GOALS};
 use super::run::{Run, attempts, lessons};
 
 /// What the clients did, and the code on screen at the time. `open` is the step at which the learner
@@ -54,7 +54,7 @@ fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
     let stories = lessons().chain(attempts());
     let mut all: Vec<_> =
         stories.map(|it| transcript(&it.name(), &it.run_to_end(), None)).collect();
-    for goal in GOALS.iter().filter(|goal| !goal.step().listings.is_empty()) {
+    for goal in GOALS.iter().chain(&*ATTACKS).filter(|goal| !goal.step().listings.is_empty()) {
         let runs = goal.plays.iter().map(|play| goal.replay(play));
         all.extend(runs.map(|run| transcript(&goal.story.name(), &run, Some(goal.step()))));
     }
@@ -64,9 +64,9 @@ fn every_lesson_attempt_and_play_runs_the_code_that_it_shows() {
 #[test]
 fn a_planted_deviation_is_found() {
     for (variant, old, new, expected) in [
-        ("gap-3", "ttl=30s", "ttl=20s", "ttl_ms 20000"),
-        ("gap-3", "A.balance-60", "A.balance-61", "value 39"),
-        ("gap-2", "[gap-2] B read ledger balance token=none", "", "write instead of read"),
+        ("a-first-claimed", "ttl=30s", "ttl=20s", "ttl_ms 20000"),
+        ("a-first-claimed", "A.balance-5", "A.balance-6", "value 94"),
+        ("a-first-claimed", "[a-first-claimed] B claim ledger", "", "read instead of claim"),
         ("swap", " if=read", "", "if_version"),
         ("half-transfer-3", "App release job-lock", "wait 1ms", "stops before its release"),
         ("elapsed-3", " by=stopwatch", "", "renews at"),

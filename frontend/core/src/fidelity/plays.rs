@@ -6,7 +6,7 @@ use lessons::focus::StepFocus;
 use lessons::goal::Goal;
 use lessons::sim_driver::block_on;
 
-use super::run::{Run, Story};
+use super::run::{Run, Story, repairs};
 use crate::goal::{Board, Choice, Game, Standing};
 use crate::session::plan::Plan;
 use crate::test_logs::{COURSE, random};
@@ -25,12 +25,22 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
             let mut played = PlayedGoal { goal, story, plays: Vec::new() };
             played.plays = match ENDLESS.contains(&&*played.goal.id) {
                 true => played.walk(),
-                false => played.enumerate(),
+                false => played.enumerate(|_, _| false),
             };
             all.push(played);
         }
     }
     all
+});
+
+/// Every order of every attack's moves, apart from requests for a held lock, which change nothing.
+pub(crate) static ATTACKS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
+    let search = |story: Story| {
+        let goal = story.focus.attack(&story.variant)?.clone();
+        let played = PlayedGoal { goal, story, plays: Vec::new() };
+        Some(PlayedGoal { plays: played.enumerate(Game::is_blocked), ..played })
+    };
+    repairs().filter_map(search).collect()
 });
 
 pub(crate) struct PlayedGoal {
@@ -77,8 +87,18 @@ impl PlayedGoal {
         run
     }
 
-    /// Plays to the end. `choose` gets the earlier moves and the possible ones.
-    fn play(&self, mut choose: impl FnMut(&[Choice], Vec<Choice>) -> Choice) -> Play {
+    /// Repeats a play, and then lets every call finish, with its retries.
+    pub(crate) fn finish(&self, play: &Play) -> Run<'_> {
+        let (mut run, mut game) = self.begin();
+        for choice in &play.moves {
+            block_on(game.play(choice, &mut run.lab())).unwrap();
+        }
+        game.finish_calls(&mut run.lab());
+        run
+    }
+
+    /// Plays to the end. `choose` gets the game, the earlier moves and the possible ones.
+    fn play(&self, mut choose: impl FnMut(&Game, &[Choice], Vec<Choice>) -> Choice) -> Play {
         let ((mut run, mut game), mut moves, mut futile) = (self.begin(), Vec::new(), None);
         while game.board().standing == Standing::Open {
             let (before, place) = (game.board(), format!("{}: {moves:?}", self.goal.id));
@@ -87,7 +107,7 @@ impl PlayedGoal {
             // A client could ask for a held lock forever.
             choices.retain(|choice| Some(choice) != futile.as_ref());
             assert!(!choices.is_empty() && moves.len() < 200, "stuck: {place}");
-            let choice = choose(&moves, choices);
+            let choice = choose(&game, &moves, choices);
             block_on(game.play(&choice, &mut run.lab())).expect(&place);
             let after = game.board();
             futile = (after.controls == before.controls && after.held == before.held)
@@ -99,14 +119,16 @@ impl PlayedGoal {
 
     fn walk(&self) -> Vec<Play> {
         let next = random(1);
-        let walk = |_| self.play(|_, mut choices| choices.remove(next() as usize % choices.len()));
+        let walk =
+            |_| self.play(|_, _, mut choices| choices.remove(next() as usize % choices.len()));
         (0..N_WALKS).map(walk).collect()
     }
 
-    fn enumerate(&self) -> Vec<Play> {
+    fn enumerate(&self, is_pruned: fn(&Game, &Choice) -> bool) -> Vec<Play> {
         let (mut plays, mut openings) = (Vec::new(), vec![Vec::new()]);
         while let Some(opening) = openings.pop() {
-            plays.push(self.play(|moves, mut choices| {
+            plays.push(self.play(|game, moves, mut choices| {
+                choices.retain(|choice| !is_pruned(game, choice));
                 opening.get(moves.len()).cloned().unwrap_or_else(|| {
                     openings.extend(choices.drain(1..).map(|other| [moves, &[other]].concat()));
                     choices.remove(0)

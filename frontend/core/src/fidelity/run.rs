@@ -65,10 +65,15 @@ pub(super) fn lessons() -> impl Iterator<Item = Story> {
     all.flat_map(|(it, focus)| variants(&it.entry.slug, &it.timed_script().unwrap(), focus))
 }
 
-/// The repairs and the what-ifs.
+/// The scripted repairs and what-ifs.
 pub(super) fn attempts() -> impl Iterator<Item = Story> {
+    repairs().filter(|story| story.focus.attack(&story.variant).is_none())
+}
+
+/// Those, and the repairs that a learner attacks.
+pub(super) fn repairs() -> impl Iterator<Item = Story> {
     COURSE.lessons.iter().zip(COURSE.focus.clone()).flat_map(|(lesson, mut focus)| {
-        let Some(attempts) = focus.attempts.take() else { return Vec::new() };
+        let Some(attempts) = focus.attempts.clone() else { return Vec::new() };
         focus.steps.clone_from(&attempts.steps);
         variants(&lesson.entry.slug, &attempts.timed_script().unwrap(), &focus)
     })

@@ -5,7 +5,7 @@ use lessons::runner::Runner;
 use lessons::script::parse_command;
 use protocol::ids::{Label, NodeId};
 use protocol::rules::Preset;
-use protocol::trace::{TraceEvent, TraceKind};
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::Playback;
 use crate::program::{Call, Program, Response, TTL_MS, Target};
@@ -54,10 +54,24 @@ pub trait Lab {
     }
 
     async fn run_line(&mut self, call: &mut Call) -> Result<Response, String> {
-        let response = self.run(&call.request().unwrap_or_default()).await?;
+        self.run(&call.sleep().unwrap_or_default()).await?;
+        let mut response = self.run(&call.request().unwrap_or_default()).await?;
+        if call.is_rereading() && has_value_changed(&self.own_events().await?) {
+            response = Response::Rejected;
+        }
         call.receive(response);
         Ok(response)
     }
+}
+
+/// Whether the latest read returned another value than the same client's previous one.
+fn has_value_changed(events: &[TraceEvent]) -> bool {
+    let mut reads = events.iter().rev().filter_map(|event| match event.kind {
+        TraceKind::ValueRead { value, .. } => Some((sender_of(event.request.as_ref()?)?, value)),
+        _ => None,
+    });
+    let Some((client, latest)) = reads.next() else { return false };
+    reads.find(|it| it.0 == client).is_some_and(|it| it.1 != latest)
 }
 
 /// A runner that has begun the goal's step, and its driver.

@@ -3,16 +3,21 @@
 use protocol::ids::Label;
 
 use super::lab::{Lab, call};
-use super::{Board, Choice, Control};
-use crate::program::{Call, Line, PAUSE_MS, Program, Response};
+use super::{Board, Choice, Control, Standing};
+use crate::program::{Call, Line, PAUSE_MS, Program, Response, TTL_MS};
 use crate::stage::Act;
+use crate::wording::span;
 
 pub(super) const A: usize = 0;
 pub(super) const B: usize = 1;
 const NAMES: [&str; 2] = ["A", "B"];
+/// The miss in which the ledger rejects A's token.
+pub(super) const FENCED: &str = "fenced";
+/// The miss in which the other client's update is lost.
+pub(super) const OTHER_VICTIM: &str = "other-victim";
 
 pub(super) struct Race {
-    calls: [Call; 2],
+    pub(super) calls: [Call; 2],
     /// The client whose update has to be lost.
     victim: usize,
     /// Each line that has run, with its client and its response.
@@ -20,6 +25,9 @@ pub(super) struct Race {
     /// The length of the history when A's lease expired.
     expired_at: Option<usize>,
     is_paused: bool,
+    pause_ms: u64,
+    /// The length of the history when A's watchdog had time to run.
+    renewed_at: Option<usize>,
     /// The client whose update has been lost.
     erased: Option<Label>,
 }
@@ -33,8 +41,16 @@ impl Race {
             history: Vec::new(),
             expired_at: None,
             is_paused: false,
+            pause_ms: PAUSE_MS,
+            renewed_at: None,
             erased: None,
         }
+    }
+
+    /// A pause still outlasts it.
+    pub(super) fn with_ttl(mut self, ttl_ms: u64) -> Self {
+        self.calls.iter_mut().for_each(|call| call.set_ttl(ttl_ms));
+        Self { pause_ms: ttl_ms + 60_000, ..self }
     }
 
     /// When the client's line succeeded.
@@ -43,13 +59,22 @@ impl Race {
     }
 
     fn result(&self) -> Option<Board> {
-        if self.history.contains(&(A, Line::Write, Response::Rejected)) {
-            return Some(Board::missed("fenced"));
+        match self.history.last()? {
+            (_, Line::Claim | Line::Write, Response::Rejected) => {
+                return Some(Board::missed(FENCED));
+            }
+            (_, Line::Read | Line::Renew, Response::Rejected) => {
+                return Some(Board::missed("checked"));
+            }
+            _ => {}
         }
         let writes = [self.when(A, Line::Write)?, self.when(B, Line::Write)?];
         Some(match &self.erased {
-            Some(client) if client.as_str() == NAMES[self.victim] => Board::won(),
-            Some(_) => Board::missed("other-victim"),
+            Some(client) if client.as_str() == NAMES[self.victim] => Board {
+                caption: format!("The ledger accepts both writes, and {client}'s is overwritten."),
+                ..Board::won()
+            },
+            Some(_) => Board::missed(OTHER_VICTIM),
             None if self.expired_at.is_none() => Board::missed("locked"),
             None if writes[A] < writes[B] => Board::missed("a-first"),
             None => Board::missed("b-first"),
@@ -65,6 +90,11 @@ impl Race {
             _ if self.expired_at == Some(self.history.len()) => {
                 "A's lease has expired, and A doesn't know. The lock is free.".to_owned()
             }
+            _ if self.renewed_at == Some(self.history.len()) => {
+                "A is slow but running, so its timer renews the lease.".to_owned()
+            }
+            (Line::Claim, _) => format!("The ledger now knows {name}'s token."),
+            (Line::Renew, _) => format!("{name} still holds the lease, so its check passes."),
             (Line::Acquire, Response::Accepted) => format!("{name} holds the lease."),
             (Line::Acquire, _) => format!("The lease is taken, so {name} has to wait."),
             (Line::Read, _) => format!("{name} will compute its write from what it has just read."),
@@ -74,28 +104,45 @@ impl Race {
         }
     }
 
+    pub(super) fn is_held_by_a(&self) -> bool {
+        !self.history.is_empty()
+            && self.calls[A].line().is_some()
+            && self.expired_at.or(self.when(B, Line::Acquire)).is_none()
+    }
+
     pub(super) fn board(&self) -> Board {
         let has_begun = !self.history.is_empty();
         let run = |client: usize| {
             let line = self.calls[client].line();
+            let next = match line {
+                _ if self.calls[client].is_rereading() => "reread",
+                Some(Line::Renew) => "check",
+                _ => line.map_or("done", Line::name),
+            };
             let is_enabled = line.is_some() && (client == A || has_begun);
             Control::running_line(NAMES[client], client == A && self.is_paused, Choice::Run(client))
-                .with_detail(line.map_or("done", Line::name))
+                .with_detail(next)
                 .enabled_if(is_enabled)
         };
-        let holds = has_begun
-            && self.calls[A].line().is_some()
-            && self.expired_at.or(self.when(B, Line::Acquire)).is_none();
+        let holds = self.is_held_by_a();
         let pause = Control::on_card(Act::Pause, NAMES[A], NAMES[A], Choice::Expire);
-        let controls = vec![run(A), pause.with_detail("past TTL").enabled_if(holds), run(B)];
+        let mut controls = vec![run(A), pause.with_detail("past TTL").enabled_if(holds), run(B)];
+        if self.calls[A].program().has_watchdog {
+            let work = Control::new(format!("Let A work for {}", span(TTL_MS / 3)), Choice::Alarm);
+            controls.push(work.enabled_if(holds && self.renewed_at.is_none()));
+        }
         self.result().unwrap_or_else(|| Board::open(self.caption(), controls))
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
+        if *choice == Choice::Alarm {
+            self.renewed_at = Some(self.history.len());
+            return lab.run(&format!("wait {}ms", TTL_MS / 3)).await.map(drop);
+        }
         let Choice::Run(client) = *choice else {
             (self.expired_at, self.is_paused) = (Some(self.history.len()), true);
             lab.run("pause A").await?;
-            return lab.run(&format!("wait {PAUSE_MS}ms")).await.map(drop);
+            return lab.run(&format!("wait {}ms", self.pause_ms)).await.map(drop);
         };
         if client == A && std::mem::take(&mut self.is_paused) {
             lab.run("resume A").await?;
@@ -106,7 +153,7 @@ impl Race {
             self.erased = lab.erased_writer().await?;
         }
         // The script ends with a free lock.
-        if self.result() == Some(Board::won()) {
+        if self.result().is_some_and(|it| it.standing == Standing::Won) {
             lab.run_line(&mut self.calls[B]).await?;
         }
         Ok(())

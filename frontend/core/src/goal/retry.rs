@@ -1,5 +1,4 @@
-//! The learner loses one message of a job, so that the ledger receives its refund twice. Without an
-//! idempotency key, it also pays twice.
+//! The learner loses one message of a job, so that its refund is paid twice, or never.
 
 use protocol::trace::TraceKind;
 
@@ -9,6 +8,8 @@ use crate::program::{Call, Line, Program};
 
 /// More than the rest of a failed attempt and a whole retry.
 const LINES_MAX: usize = 10;
+/// The miss in which the ledger recognizes the retry.
+pub(super) const RECOGNIZED: &str = "recognized";
 
 pub(super) struct Retry {
     call: Call,
@@ -19,22 +20,36 @@ pub(super) struct Retry {
 }
 
 impl Retry {
-    pub(super) fn new(sends_key: bool) -> Self {
-        let program =
-            Program { sends_key, fails_with_release: true, ..Program::locking().fenced() };
+    pub(super) fn new(program: Program) -> Self {
+        let program = Program { fails_with_release: true, ..program };
         Self { call: call(program, "A", 20), lost: None, writes: None }
+    }
+
+    /// A retry with a key ends at its write, so that the diagram has room for both keys.
+    fn is_over(&self) -> bool {
+        let compares_keys = self.lost.is_some() && self.call.program().sends_key;
+        self.call.line().is_none() || compares_keys && self.call.has_reached(Line::Release)
     }
 
     pub(super) fn board(&self) -> Board {
         let next = self.call.line().map_or("", Line::name);
-        let wanted = if self.call.program().sends_key { (1, 1) } else { (2, 0) };
+        let gives_up = self.call.program().gives_up;
+        let won = |damage| Board {
+            caption: format!("One message is lost, and the customer is {damage}."),
+            damage: Some(damage),
+            ..Board::won()
+        };
         let (caption, run, fault) = match (self.writes, self.lost) {
-            (Some(writes), _) if writes == wanted => return Board::won(),
+            (Some((0, _)), _) => return won("never refunded"),
+            (Some((2.., _)), _) => return won("refunded twice"),
+            (Some((_, 1..)), _) => return Board::missed(RECOGNIZED),
             (Some(_), None) => return Board::missed("no-loss"),
+            (Some(_), _) if gives_up => return Board::missed("already-paid"),
             (Some(_), Some(Line::Write)) => return Board::missed("lost-write"),
             (Some(_), Some(_)) => return Board::missed("before-write"),
             (None, Some(line)) => {
-                (format!("A's {} times out, so the job fails.", line.name()), "retry the job", "")
+                let run = if gives_up { "give up" } else { "retry the job" };
+                (format!("A's {} times out, so the job fails.", line.name()), run, "")
             }
             (None, None) => {
                 (format!("A's next line is its {next}. Step A, or drop a message."), next, next)
@@ -59,9 +74,11 @@ impl Retry {
             return lab.run_line(&mut self.call).await.map(drop);
         }
         for _ in 0..if self.lost.is_some() { LINES_MAX } else { 1 } {
-            lab.run_line(&mut self.call).await?;
+            if !self.is_over() {
+                lab.run_line(&mut self.call).await?;
+            }
         }
-        if self.call.line().is_none() {
+        if self.is_over() {
             let events = lab.own_events().await?;
             let paid = events.iter().filter(|it| matches!(it.kind, TraceKind::WriteApplied { .. }));
             let repeated =

@@ -17,11 +17,10 @@ use crate::stage::Place;
 use crate::test_logs::COURSE;
 
 /// Each goal, the state that reaches it, and the rest of the script's state.
-const GOALS: [(&str, &str, &str); 22] = [
+const GOALS: [(&str, &str, &str); 21] = [
     ("lose-deposit", "ledger.balance=95", "job-lock.token=3 job-lock.holder=nothing"),
     ("beat-fence", "ledger.balance=70", "job-lock.token=2 job-lock.holder=nothing ledger.mark=2"),
     ("pay-twice", "ledger.balance=140", "job-lock.token=2 job-lock.holder=nothing"),
-    ("pay-once", "ledger.balance=120", "job-lock.token=2 job-lock.holder=nothing"),
     ("lose-transfer", "payer.alice_balance=70 payee.bob_balance=100", ""),
     ("phase-one", "tx-1.phase=commit", "alice.available=70 bob.balance=100"),
     ("phase-two", "tx-1.phase=done_commit", "alice.balance=70 bob.balance=130"),
@@ -79,14 +78,13 @@ fn a_run_wins_exactly_if_it_reaches_the_goal_and_the_lesson_continues_from_it() 
                 && last_client.is_some_and(|it| it.node.name() != "Ops")
                 && !has_event("write_refused")
                 && (goal != "match-etag"
-                    || log.events().filter(|it| it.kind.tag() == "write_applied").count() > 2)
-                && has_event("write_repeated") == (goal == "pay-once");
+                    || log.events().filter(|it| it.kind.tag() == "write_applied").count() > 2);
             assert_eq!(board.standing == Standing::Won, is_reached, "{goal}: {moves:?}");
             if board.caption.starts_with("No harm") {
                 let balances = match goal {
                     "lose-deposit" => "ledger.balance=115",
                     "beat-fence" => "ledger.balance=10",
-                    "pay-twice" | "pay-once" => "ledger.balance=120",
+                    "pay-twice" => "ledger.balance=120",
                     _ if run.has("payer.alice_balance=70") => "payee.bob_balance=130",
                     _ => "payer.alice_balance=100 payee.bob_balance=100",
                 };

@@ -68,7 +68,7 @@ impl TwoPhase {
                 "The coordinator still lacks a vote, and none is on its way.",
                 vec![
                     step(0, "App", "transfer $30").enabled_if(!has_begun),
-                    wait("Wait for the timeout"),
+                    wait("Wait for the timeout").with_detail("once no message is left"),
                 ],
             ),
             Phase::Two => (

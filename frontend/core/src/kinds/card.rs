@@ -14,6 +14,13 @@ pub struct Moment<'a> {
     pub is_running: bool,
 }
 
+impl Moment<'_> {
+    /// The time since the cards' clocks showed noon, if the lesson shows them.
+    pub(super) fn elapsed_ms(self) -> Option<u64> {
+        Some(self.snapshot.clocks.run_ms()?.saturating_sub(self.snapshot.emphasis.noon_ms?))
+    }
+}
+
 /// A node's state: one value, and details in order of importance.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Card {
@@ -85,8 +92,21 @@ impl Card {
         self.details.push(Detail { text, short: String::new(), tone, chip: Some(chip) });
     }
 
+    /// Adds the node's time of day, `elapsed_ms` after noon. Without that, it adds only an error.
+    pub(super) fn add_clock(&mut self, offset_ms: i64, elapsed_ms: Option<u64>) {
+        let tone = if offset_ms == 0 { Tone::Plain } else { Tone::Fault };
+        if let Some(elapsed_ms) = elapsed_ms {
+            let s = (12 * 3_600 + offset_ms.saturating_add_unsigned(elapsed_ms).div_euclid(1_000))
+                .rem_euclid(24 * 3_600);
+            let time = format!("{}:{:02}:{:02}", s / 3_600, s / 60 % 60, s % 60);
+            self.add_either(format!("clock: {time}"), time, tone);
+        } else if offset_ms != 0 {
+            self.add(clock_offset_label(offset_ms), tone);
+        }
+    }
+
     /// Adds the faults that any object can have. A crash comes before everything else.
-    pub(super) fn with_faults(mut self, host: &HostState) -> Self {
+    pub(super) fn with_faults(mut self, host: &HostState, elapsed_ms: Option<u64>) -> Self {
         let own = std::mem::take(&mut self.details);
         self.is_down = host.crashed.is_some();
         if host.is_down() {
@@ -102,9 +122,7 @@ impl Card {
             // The object restarts on its next call or alarm.
             self.add("crashed", Tone::Fault);
         }
-        if host.clock_offset_ms != 0 {
-            self.add(clock_offset_label(host.clock_offset_ms), Tone::Fault);
-        }
+        self.add_clock(host.clock_offset_ms, elapsed_ms);
         if host.is_partitioned() {
             let partitions = host.faults.iter().filter(|fault| is_partition(fault));
             let senders: Option<Vec<_>> =

@@ -5,7 +5,7 @@ use protocol::trace::TraceKind;
 
 use super::card::{Card, Moment};
 use crate::playback::{Activity, Client, Code, Object, Snapshot, Tone};
-use crate::wording::{clock_offset_label, countdown, token_label};
+use crate::wording::{countdown, token_label};
 
 /// The note for a client's own event.
 pub fn note(event: &TraceKind) -> Option<String> {
@@ -43,9 +43,7 @@ pub fn card(client: &Client, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
         Activity::Paused { since_ms } => paused(client, belief, since_ms, moment),
         _ => belief.unwrap_or_else(|| without_belief(client, moment, transfers)),
     };
-    if client.clock_offset_ms != 0 {
-        card.add(clock_offset_label(client.clock_offset_ms), Tone::Fault);
-    }
+    card.add_clock(client.clock_offset_ms, moment.elapsed_ms());
     card
 }
 

@@ -16,6 +16,8 @@ struct History {
     gateway: Gateway,
     /// Whether the tool's latest request failed.
     is_tool_stuck: bool,
+    /// Whether the tool has found no route to its lock. Until then, the map leaves the cycle open.
+    has_lacked_route: bool,
     skips_lock: bool,
     bypasses_gateway: bool,
     has_operator: bool,
@@ -52,6 +54,7 @@ impl History {
                 }
                 kind if kind.missing_route().is_some() => {
                     (has_route, history.is_tool_stuck) = (false, true);
+                    history.has_lacked_route = true;
                 }
                 _ => {}
             }
@@ -129,8 +132,10 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
     let mut links = vec![
         link(tool, "needs", lock, history.skips_lock),
         link(lock, "is reached via", gateway, history.bypasses_gateway),
-        link(gateway, "is repaired by", tool, history.has_operator),
     ];
+    if history.has_lacked_route || is_deadlocked {
+        links.push(link(gateway, "is repaired by", tool, history.has_operator));
+    }
     if history.has_operator {
         states.push((operator, (Tone::Warning, "paged")));
         links.push(link(gateway, "is repaired by", operator, false));

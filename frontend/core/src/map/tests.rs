@@ -1,6 +1,7 @@
 use lessons::picture::Picture;
 
 use super::*;
+use crate::layout::grid::tests::end_of;
 use crate::sweep;
 use crate::test_logs::{COURSE, lesson};
 
@@ -43,4 +44,21 @@ fn no_request_reaches_the_lock_through_a_broken_gateway() {
         _ => None,
     });
     assert_eq!(recipients.collect::<Vec<_>>(), ["gateway"]);
+}
+
+#[test]
+fn a_map_shows_a_cause_only_after_its_failure() {
+    let scene = |lesson, step| {
+        let (log, snapshot) = end_of(lesson, step);
+        let Some(Picture::Map(map)) = &snapshot.emphasis.picture else { panic!("no map") };
+        Scene::new(map, &log, &snapshot)
+    };
+    assert_eq!(
+        ["decided", "dies"].map(|it| scene("blast-radius shared", it).regions.len()),
+        [0, 1]
+    );
+    assert_eq!(
+        ["collision", "rollback"].map(|it| scene("the-bootstrap-cycle cycle", it).links.len()),
+        [2, 3]
+    );
 }

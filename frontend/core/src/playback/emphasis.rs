@@ -23,8 +23,10 @@ pub struct Emphasis {
     pub row_labels: Vec<(Range<usize>, RowLabel)>,
     /// Whether the learner's moves replace timers. Alarms and durations are then hidden.
     pub hides_timers: bool,
-    /// Whether a clock jump only stands for time passing.
-    pub(crate) hides_clocks: bool,
+    /// The held time that the cards' clocks show as noon, if the lesson is about clocks.
+    pub(crate) noon_ms: Option<u64>,
+    /// Whether a map draws a frame only once something in it has crashed.
+    pub(crate) hides_frames: bool,
     /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
     /// and the time between two rows means nothing.
     pub is_paced: bool,

@@ -140,7 +140,7 @@ impl Snapshot {
 
     /// Hides the timers, and the clock jumps by which a challenge skips to a lease's expiry.
     pub fn hide_timers(&mut self) {
-        (self.emphasis.hides_timers, self.emphasis.hides_clocks) = (true, true);
+        self.emphasis.hides_timers = true;
         for object in self.objects.iter_mut().filter(|object| object.host.clock_offset_ms != 0) {
             Arc::make_mut(object).host.clock_offset_ms = 0;
         }

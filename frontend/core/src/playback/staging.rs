@@ -39,11 +39,11 @@ impl Playback {
         }
         // A held clock does not show how fast the learner reads, so there is nothing to hide.
         let may_hide = experiment.is_none() && !snapshot.holds_time();
-        match position.map(|it| &scripted[it]).filter(|it| it.hides_timers && may_hide) {
-            Some(open) if open.shows_clocks => snapshot.emphasis.hides_timers = true,
-            Some(_) => snapshot.hide_timers(),
-            None => {}
+        if may_hide && position.is_some_and(|it| scripted[it].hides_timers) {
+            snapshot.hide_timers();
         }
+        let start_ms =
+            self.steps().first().map(|it| self.time_ms(it.start)).or(snapshot.clocks.run_ms());
         let emphasis = &mut snapshot.emphasis;
         let mut begun = scenario
             .iter()
@@ -55,6 +55,8 @@ impl Playback {
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             emphasis.hides_tokens = open.hides_tokens;
+            emphasis.hides_frames = open.hides_frames;
+            emphasis.noon_ms = start_ms.filter(|_| open.shows_clocks);
             emphasis.picture.clone_from(&open.picture);
             emphasis.names.set_story(&open.names);
         }

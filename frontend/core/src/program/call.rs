@@ -2,6 +2,7 @@
 
 use lessons::client::Outcome;
 use lessons::script::duration_text;
+use protocol::hash::fnv1a_32;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::{Line, Program};
@@ -83,7 +84,8 @@ pub struct Call {
 
 impl Call {
     pub fn new(program: Program, target: Target, client: &str, amount: i64, id: &str) -> Self {
-        let (client, id) = (client.to_owned(), id.to_owned());
+        let id = if program.draws_key { drawn_key(id) } else { id.to_owned() };
+        let client = client.to_owned();
         Self { program, target, client, amount, id, position: 0, has_failed: false }
     }
 
@@ -115,6 +117,17 @@ impl Call {
         self.program.lines.get(self.position).copied()
     }
 
+    /// Whether the next line checks the value that the previous one has read.
+    pub(crate) fn is_rereading(&self) -> bool {
+        self.line() == Some(Line::Read) && self.program.position(Line::Read) < Some(self.position)
+    }
+
+    /// The sleep before the next line, as a script command.
+    pub(crate) fn sleep(&self) -> Option<String> {
+        let ms = self.program.sleep_ms;
+        (ms > 0 && self.line() == Some(Line::Read)).then(|| format!("wait {ms}ms"))
+    }
+
     /// The next line's request, as a script command.
     pub fn request(&self) -> Option<String> {
         self.line().map(|line| self.command(line))
@@ -144,6 +157,11 @@ impl Call {
                 release.unwrap_or(0)
             }
         };
+        if self.position == 0 && self.program.gives_up {
+            self.position = self.program.lines.len();
+        } else if self.position == 0 && self.program.draws_key {
+            self.id = drawn_key(&self.id);
+        }
     }
 
     /// The request of `line`, as a script command.
@@ -184,4 +202,9 @@ impl Call {
         };
         format!("{client} {request}")
     }
+}
+
+/// Stands for a random ID. It is a hash, so that a run can be repeated.
+fn drawn_key(previous: &str) -> String {
+    format!("r{:04x}", fnv1a_32(previous.bytes()) >> 16)
 }

@@ -134,7 +134,7 @@ mod tests {
     fn clients_move_through_the_function_as_the_log_advances() {
         let turn = "acquire read write release -";
         assert_eq!(trail("the-paused-holder", "unguarded", "B"), format!("- {turn} {turn}"));
-        assert_eq!(trail("the-paused-holder", "strict", "A"), "- acquire read write release");
+        assert_eq!(trail("the-paused-holder", "strict", "A"), format!("- {turn} {turn}"));
     }
 
     #[test]

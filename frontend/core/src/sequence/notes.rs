@@ -98,7 +98,7 @@ impl<'a> Context<'a, '_> {
         let noted = |tone| note(index, &event.node, Note::Event(event), tone);
         let routine = || Row { is_news: false, ..noted(Tone::Plain) };
         let tone = match &event.kind {
-            ClockSet { .. } if self.snapshot.emphasis.hides_clocks => return None,
+            ClockSet { .. } if self.snapshot.emphasis.hides_timers => return None,
             ClientPaused
             | ClientResumed { .. }
             | ClockSet { .. }

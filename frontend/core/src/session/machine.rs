@@ -9,6 +9,7 @@
 //! - A live lab is created only after the user acts, and at most twice for one action.
 //! - No scripted step runs in a lab that an experiment has changed.
 
+mod attack;
 mod lab;
 mod messages;
 mod navigation;
@@ -20,6 +21,7 @@ pub mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::goal::attack::Attack;
 use crate::recovery::{Failure, Recovery};
 pub use messages::{Action, Effect, Input, Intent, Load, Move, Problem};
 use play::Play;
@@ -161,6 +163,8 @@ pub struct Machine {
     pub failed_repairs: Vec<usize>,
     /// The wrong repair whose run is on screen.
     pub shown_repair: Option<usize>,
+    /// The attack on the repair that is on screen, if that repair has one.
+    attack: Attack,
     play: Play,
 }
 
@@ -190,6 +194,7 @@ impl Machine {
             is_asked_again: false,
             failed_repairs: Vec::new(),
             shown_repair: None,
+            attack: Attack::FINISHED,
             play: Play::default(),
         }
     }
@@ -232,7 +237,9 @@ impl Machine {
             Input::ShowQuestion => self.is_question_shown = true,
             Input::AskAgain => self.ask_again(turn),
             Input::Answer(option) => self.answer(option, turn),
-            Input::ShowRepair(option) => self.shown_repair = option,
+            Input::ShowRepair(option) => self.show_repair(option),
+            Input::Attack(input) => self.attack.handle(input),
+            Input::RestoreAttack(id, moves) => self.restore_attack(&id, moves),
             Input::Play(choice) => self.queue_move(choice, turn),
             Input::Played(standing) => self.judge_play(standing),
             Input::UndoMove => self.undo_move(turn),

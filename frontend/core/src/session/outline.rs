@@ -101,11 +101,12 @@ impl Outline {
         [Part::One, Part::Two].into_iter().find(|part| self.variant(*part) == variant)
     }
 
-    /// The number that the learner sees for a part's step. A shared step keeps its number.
+    /// The number that the learner sees for a part's step. A shared step counts toward Part 1.
     pub fn number(&self, part: Part, step: usize) -> usize {
         match part {
             Part::Two if step > self.n_shared => self.n_first + step - self.n_shared,
-            _ => step,
+            Part::Two => step.min(self.n_first),
+            Part::One => step,
         }
     }
 

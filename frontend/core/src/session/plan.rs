@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lessons::focus::Focus;
-use lessons::goal::{self, Goal};
+use lessons::former_names;
+use lessons::goal::{self, Goal, Skipped};
 use lessons::lesson::Lesson;
 use lessons::script::{Command, ObjectCommand, Predict, Step, TimedScript};
 use lessons::short::is_short;
@@ -25,6 +26,10 @@ pub struct Plan {
     pub goals: Arc<[Goal]>,
     /// The option that works, for each question that asks for a repair.
     pub(super) repairs: BTreeMap<String, usize>,
+    /// The IDs of the repairs that the learner attacks.
+    pub(super) attacks: Vec<String>,
+    /// The steps that the learner skips, each with the closest one that the script still has.
+    pub skipped: Vec<(Skipped, String)>,
 }
 
 impl Plan {
@@ -35,6 +40,8 @@ impl Plan {
             lesson: None,
             goals: Arc::default(),
             repairs: BTreeMap::new(),
+            attacks: Vec::new(),
+            skipped: Vec::new(),
         }
     }
 
@@ -51,11 +58,36 @@ impl Plan {
         }
     }
 
+    /// Lets a learner attack the repair that they choose.
+    pub fn with_attacks(self, focus: &Focus) -> Self {
+        let attacks = focus.attempts.iter().flat_map(|it| &it.attacks);
+        Self { attacks: attacks.map(|it| it.id.clone()).collect(), ..self }
+    }
+
     /// The plan of a lesson in which each goal is one step. Changes `lesson` and `focus` to match.
     pub fn with_goals(mut script: TimedScript, lesson: &mut Lesson, focus: &mut Focus) -> Self {
-        goal::merge_steps(&focus.goals, &mut script, lesson);
-        goal::merge_focus(focus);
-        Self { goals: focus.goals.as_slice().into(), ..Self::of_lesson(script, lesson) }
+        let watched = Self::of_scenario(script.clone());
+        goal::adapt_for_learner(&mut script, lesson, focus);
+        let plan = Self::of_lesson(script, lesson).with_attacks(focus);
+        let closest = |skipped: &Skipped| {
+            let [before, mut after] = [&watched, &plan].map(|it| it.step_ids(&skipped.variant));
+            let mut later = before.into_iter().skip_while(|id| *id != skipped.step);
+            Some((skipped.clone(), later.find(|id| after.contains(id)).or_else(|| after.pop())?))
+        };
+        Self {
+            goals: focus.goals.as_slice().into(),
+            skipped: focus.skipped.iter().filter_map(closest).collect(),
+            ..plan
+        }
+    }
+
+    /// The page that a link to a step opens: the variant's introduction if there is no such step.
+    pub fn linked(&self, variant: &str, step: &str) -> Position {
+        let step = former_names::current_step(self.lesson.as_deref().unwrap_or_default(), step);
+        let step = self.skipped.iter().find(|it| it.0.is(variant, step)).map_or(step, |it| &it.1);
+        let found = self.script.find_step(variant, self.merged_id(variant, step));
+        found
+            .map_or(Position::new(variant, 0), |(variant, index)| Position::new(variant, index + 1))
     }
 
     pub fn goal(&self, variant: &str, step: usize) -> Option<&Goal> {
@@ -64,7 +96,7 @@ impl Plan {
     }
 
     /// The ID of the goal that replaces a step, or else the step's own.
-    pub fn merged_id<'a>(&'a self, variant: &str, step: &'a str) -> &'a str {
+    pub(super) fn merged_id<'a>(&'a self, variant: &str, step: &'a str) -> &'a str {
         self.goals.iter().find(|goal| goal.replaces(variant, step)).map_or(step, |goal| &goal.id)
     }
 

@@ -8,7 +8,7 @@
 
 import { readFileSync } from "node:fs";
 
-import { TTL, shard, store, versioned } from "./services.mjs";
+import { shard, store, versioned } from "./services.mjs";
 
 const ADJUST = { call: "adjust(argument)", arguments: [100, 20, -5] };
 const KEYED = { call: "adjust(id, argument)" };
@@ -25,21 +25,6 @@ const legs = (payer, payee, amount) => [
   { account: payer, delta: -amount },
   { account: payee, delta: amount },
 ];
-
-/** A lock whose grant knows its deadline. The check runs as soon as the read returns. */
-function checkedLock({ lock, ledger }, send) {
-  let now;
-  const acquire = async (ttl) => {
-    const { token, time } = await send("acquire", null, { ttl_ms: ttl });
-    return { valueOf: () => token, hasExpired: () => now >= time + TTL };
-  };
-  const read = async () => {
-    const reply = await ledger.get();
-    now = reply.time;
-    return reply.value;
-  };
-  return { lock: { ...lock, acquire }, ledger: { ...ledger, read } };
-}
 
 function bucket({ token }, send) {
   const prices = store(send, "prices", "ticket");
@@ -65,7 +50,6 @@ const LESSONS = {
   "the-paused-holder": {
     ...ADJUST,
     listings: {
-      checking: { scope: checkedLock },
       renewing: { startTimer: "adjust()" },
       swapping: { scope: ({ ledger }) => ({ ledger: versioned(ledger) }) },
     },
@@ -84,9 +68,11 @@ const LESSONS = {
     arguments: [20, -5, 10, 30, 1],
     scope(_, send) {
       const { read, write } = store(send, "redis", "mark");
-      return { job: {}, account: shard(send, "wallet"), redis: { get: read, set: () => write(1) } };
+      const account = shard(send, "wallet");
+      const ACCOUNTS = { idFromName: String, get: () => account };
+      return { job: {}, account, ACCOUNTS, redis: { get: read, set: () => write(1) } };
     },
-    listings: { keyed: KEYED, finished: KEYED, marking: KEYED, naming: KEYED, account: OBJECT, "account-keys": OBJECT },
+    listings: { keyed: KEYED, finished: KEYED, marking: KEYED, account: OBJECT, "account-keys": OBJECT },
   },
   "two-accounts-one-decision": TRANSFER,
   "the-coordinator-dies": {

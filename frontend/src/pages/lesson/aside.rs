@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 use lessons::focus::Focus;
+use lessons::lesson::{Lesson, Prediction};
 use lessons::talk::WhatIf;
 
-use super::{attempt, crash_maps, repaired, two_runs, what_if};
+use super::{attack, attempt, crash_maps, pause_slider, repaired, two_runs, what_if};
 use crate::room::context::InRoom;
 use crate::session::Session;
 
@@ -12,6 +13,9 @@ use crate::session::Session;
 pub(super) enum Aside {
     /// The repair with this variant of the attempts' script.
     Repair(String),
+    /// An attack on the repair that is this option of a question.
+    Attack(Prediction, usize),
+    PauseSlider,
     /// The right repair, which the step after this one runs.
     Repaired(usize),
     WhatIf(WhatIf),
@@ -23,25 +27,37 @@ impl Aside {
     /// A fault applies to the lab, so the open `tray` and an experiment bring its diagram back.
     pub(super) fn track(
         session: Session,
+        lesson: &Lesson,
         focus: Focus,
         tray: RwSignal<bool>,
     ) -> Memo<Option<Self>> {
         let room = use_context::<InRoom>();
+        let questions: Vec<_> = lesson.steps.iter().flat_map(|it| it.predictions.clone()).collect();
         Memo::new(move |_| {
             if let Some(shown) = room.and_then(|room| what_if::shown(room, &focus)) {
                 return Some(Self::WhatIf(shown));
             }
             let step = session.step.get();
-            if tray.get() {
+            if tray.get() && !session.is_at_goal() {
                 return None;
             }
             let is_on_script = !session.is_off_script();
             let working = session.working_repair().filter(|_| is_on_script);
             if let Some(option) = session.shown_repair().or(working) {
-                let run = attempt::variant(&focus, &session.question(step)?, option);
+                let id = session.question(step)?;
+                if session.attack().is_some() {
+                    return Some(Self::Attack(
+                        questions.iter().find(|it| it.id == id)?.clone(),
+                        option,
+                    ));
+                }
+                let run = attempt::variant(&focus, &id, option);
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
             let open = focus.step(&session.variant.read(), step).filter(|_| is_on_script)?;
+            if open.shows_pause_slider && room.is_none() {
+                return Some(Self::PauseSlider);
+            }
             let maps = open.shows_crash_maps.then_some(Self::CrashMaps);
             maps.or(open.shows_two_runs.then_some(Self::TwoRuns))
         })
@@ -54,6 +70,8 @@ impl Aside {
     pub(super) fn view(self, session: Session, focus: Focus) -> AnyView {
         match self {
             Self::Repair(variant) => attempt::repair(focus, &variant).into_any(),
+            Self::Attack(question, option) => attack::figure(session, focus, question, option),
+            Self::PauseSlider => pause_slider::figure(),
             Self::Repaired(step) => repaired::figure(session, &focus, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), focus),
             Self::WhatIf(shown) => what_if::screen(focus, shown).into_any(),

@@ -1,4 +1,4 @@
-//! A simulated repair or what-if, which takes the place of the lesson's diagram and code.
+//! A scripted repair or what-if, which takes the place of the lesson's diagram and code.
 
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
@@ -26,7 +26,7 @@ pub(super) fn variant(focus: &Focus, question: &str, option: usize) -> Option<St
 pub(super) fn repair(focus: Focus, variant: &str) -> Option<AnyView> {
     let (code, run) = (use_context::<Code>()?, Run::start(focus, variant, REPAIR_PACE)?);
     let listings = run.listings;
-    Effect::new(move |_| code.repair.set(listings.get()));
+    Effect::new(move |_| code.repair.write().listings = listings.get());
     Some(run.view(None))
 }
 
@@ -59,20 +59,29 @@ impl Run {
         Some(Self { session, is_playing, listings: listings(session, focus), staged })
     }
 
-    /// A what-if has a `question`, which Present mode shows above the diagram.
     pub(super) fn view(self, question: Option<String>) -> AnyView {
         let Self { session, is_playing, staged: Staged { snapshot, caption, .. }, .. } = self;
-        let subject = if question.is_some() { "what-if" } else { "repair" };
         let caption = Signal::derive(move || match session.lab_error.get() {
             Some(_) => Some(SIMULATOR_FAILED.to_owned()),
-            None => caption.get().or(Some(format!("Running this {subject}…"))),
+            None => caption.get().or(Some("Running…".to_owned())),
         });
-        view! {
-            <section class="figure attempt" id="stage" aria-label=format!("Simulated run of the {subject}") aria-busy=move || is_playing.get().to_string()>
-                <Diagram playback=session.playback snapshot caption picture=picture::plain() />
-                {question.map(|question| view! { <h2 class="presented serif">{question}</h2> })}
-            </section>
-        }
-        .into_any()
+        let diagram = view! { <Diagram playback=session.playback snapshot caption picture=picture::plain() /> };
+        frame(diagram.into_any(), is_playing.into(), question)
     }
+}
+
+/// A what-if has a `question`, which Present mode shows above the diagram.
+pub(super) fn frame(
+    diagram: AnyView,
+    is_playing: Signal<bool>,
+    question: Option<String>,
+) -> AnyView {
+    let subject = if question.is_some() { "what-if" } else { "repair" };
+    view! {
+        <section class="figure attempt" id="stage" aria-label=format!("Simulated run of the {subject}") aria-busy=move || is_playing.get().to_string()>
+            {diagram}
+            {question.map(|question| view! { <h2 class="presented serif">{question}</h2> })}
+        </section>
+    }
+    .into_any()
 }

@@ -6,6 +6,7 @@
 use frontend_core::session::machine::Press;
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
+use lessons::focus::Focus;
 use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
@@ -25,7 +26,7 @@ pub(super) const CONTINUE_BUTTON: &str = "way-on";
 /// moves focus.
 pub(in crate::pages) fn press_button(session: Session) {
     match untrack(|| session.next_press()) {
-        // On a phone, a wrong repair's run hides the other options.
+        // A wrong repair's run can hide the other options.
         Press::Ask | Press::Answer if untrack(|| session.shown_repair()).is_some() => {
             session.show_repair(None);
             scroll::after_paint(|| by_id(QUESTION).iter().for_each(reveal));
@@ -46,6 +47,10 @@ pub(super) fn submit_picked(session: Session, narrow: RwSignal<bool>) -> bool {
 /// submits the selected option, or no guess if none is selected.
 pub(super) fn press_key(session: Session, narrow: RwSignal<bool>) {
     match untrack(|| session.next_press()) {
+        Press::Ask | Press::Answer if untrack(|| session.attack()).is_some() => {
+            press_button(session);
+            session.mark_question_shown();
+        }
         Press::Ask => {
             if let Some(question) = by_id(QUESTION) {
                 reveal(&question);
@@ -87,10 +92,16 @@ pub(super) fn answer(session: Session, narrow: RwSignal<bool>, option: usize) {
 
 /// Selects the open question's `nth` option in display order, counting from 1. Returns false if no
 /// question is open.
-pub(super) fn select_option(session: Session, lesson: &Lesson, nth: usize) -> bool {
+pub(super) fn select_option(session: Session, lesson: &Lesson, steps: &Focus, nth: usize) -> bool {
     let Some(question) = untrack(|| session.open_question()) else { return false };
     let prediction = lesson.steps.iter().find_map(|step| step.prediction(&question));
-    let order = prediction.map(Prediction::shown_order).unwrap_or_default();
+    let open = untrack(|| steps.step(&session.variant.read(), session.step.get()));
+    let order = match open.and_then(|it| it.pull_request.as_ref()) {
+        // An attack hides the options.
+        _ if untrack(|| session.attack()).is_some() => Vec::new(),
+        Some(code) => code.shown_order(),
+        None => prediction.map(Prediction::shown_order).unwrap_or_default(),
+    };
     if let Some(option) = nth.checked_sub(1).and_then(|index| order.get(index))
         && !untrack(|| session.failed_repairs()).contains(option)
     {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::lesson::{Lesson, Prediction, VariantProse};
+use lessons::lesson::{Lesson, Prediction, StepProse, VariantProse};
 use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
@@ -121,7 +121,15 @@ fn step_page(
     // diverges, the question is skipped, and its card must go away.
     let question_id = Memo::new(move |_| session.question(step));
     let predictions = prose.predictions.clone();
+    let code = expect_context::<Code>();
     let question = move || {
+        if code.is_attack.get() {
+            return Some(untrack(|| {
+                lazy_view!(panels, |session: Session, code: Code, narrow: RwSignal<bool>| {
+                    goal::attack_card(session, code.repair_stage, narrow)
+                })
+            }));
+        }
         let id = question_id.get()?;
         let prediction = predictions.iter().find(|prediction| prediction.id == id)?;
         Some(untrack(|| match use_context::<InRoom>().filter(|room| room.role != Role::Solo) {
@@ -144,19 +152,17 @@ fn step_page(
         let name = if part == Part::One { " · Part 1: " } else { " · Part 2: " };
         view! { {name} {paper::variant_title(lesson, variant)} }
     });
-    let code = expect_context::<Code>();
     let goal = untrack(|| session.goal(step)).map(|_| {
         lazy_view!(panels, |session: Session, code: Code, narrow: RwSignal<bool>| {
             goal::card(session, code.stage, narrow)
         })
     });
-    let own = prose.in_variant(variant).unwrap_or_default();
-    let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), &prose.html, own].concat();
+    let html = step_html(session, lesson, prose, variant, step);
     view! {
         <div class="step-text">
             <p class="eyebrow"><span>{format!("Step {number} of {n_total}")}</span> {part}</p>
             <h1 class="serif">{prose.title.clone()}</h1>
-            <div class="text" inner_html=html></div>
+            <div class="text" inner_html=move || html.get()></div>
             // The path's text quotes no TTL.
             {(!lesson.entry.in_an_hour).then(|| view! { <TtlNotice session step /> })}
         </div>
@@ -165,6 +171,28 @@ fn step_page(
         {goal}
     }
     .into_any()
+}
+
+/// A step's text. During an attack, the repair takes its place.
+fn step_html(
+    session: Session,
+    lesson: &Lesson,
+    prose: &StepProse,
+    variant: &str,
+    step: usize,
+) -> Memo<String> {
+    let pull_request =
+        with_context(|it: &Focus| it.step(variant, step)?.pull_request.clone()).flatten();
+    let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
+    let own = prose.in_variant(variant).unwrap_or_default();
+    let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), text, own].concat();
+    let (prose, is_attack) = (prose.clone(), expect_context::<Code>().is_attack);
+    let repair = move || {
+        let option =
+            session.shown_repair().or(session.working_repair()).filter(|_| is_attack.get())?;
+        Some(prose.prediction(&session.question(step)?)?.options.get(option)?.text_html.clone())
+    };
+    Memo::new(move |_| repair().unwrap_or_else(|| html.clone()))
 }
 
 /// The learner's own question. It scrolls into view when the answer is graded.
@@ -177,7 +205,8 @@ fn question_card(
 ) -> AnyView {
     let chosen = Memo::new(move |_| session.answer_at(step));
     let focus = use_context::<Focus>().unwrap_or_default();
-    let action = focus.step(&session.variant.read(), step).and_then(|step| step.action.clone());
+    let open = focus.step(&session.variant.read(), step).cloned();
+    let (action, pull_request) = open.map(|it| (it.action, it.pull_request)).unwrap_or_default();
     let has_run = |option: &usize| {
         !prediction.options[*option].right
             && attempt::variant(&focus, &prediction.id, *option).is_some()
@@ -200,7 +229,7 @@ fn question_card(
     Effect::watch(move || (is_graded.get(), repairs.shown.get()), on_verdict, false);
     view! {
         <div id=next::QUESTION class="question-place" tabindex="-1" node_ref=node>
-            <PredictionCard prediction action repairs picked=session.picked chosen grading on_answer />
+            <PredictionCard prediction action repairs pull_request picked=session.picked chosen grading on_answer />
         </div>
     }
     .into_any()
@@ -214,10 +243,8 @@ fn show_verdict(card: &web_sys::Element, is_narrow: bool) {
         // As much as fits of a wrong repair's code stays in view.
         _ => scroll::align_bottom(find(".option.shown").as_ref().unwrap_or(card)),
     }
-    // A review's marked code is just above its verdict, and matters more than the verdict's end.
-    if let Ok(Some(code)) = document().query_selector("[data-review] .text > pre")
-        && (is_narrow || !scroll::is_visible(&code))
-    {
-        code.scroll_into_view();
+    // A review's code can be taller than the screen, and the right comment matters most.
+    if let Some(comment) = find(".diff > [data-state=right]").filter(|it| !scroll::is_visible(it)) {
+        scroll::align_bottom(&comment);
     }
 }

@@ -2,7 +2,7 @@
 
 use frontend_core::session::record::Answers;
 use leptos::prelude::*;
-use lessons::goal::Goal;
+use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 
 use crate::client::lesson;
@@ -19,11 +19,14 @@ pub(super) struct Question {
 }
 
 /// A lesson's questions, each linked to the first variant that asks it. A goal asks none.
-pub(super) fn questions(lesson: &Lesson, goals: &[Goal], answers: &Answers) -> Vec<Question> {
+pub(super) fn questions(lesson: &Lesson, focus: &Focus, answers: &Answers) -> Vec<Question> {
     let Ok(script) = lesson.timed_script() else { return Vec::new() };
     let mut found: Vec<Question> = Vec::new();
     for variant in &lesson.variants {
-        let is_played = |step: &str| goals.iter().any(|goal| goal.replaces(&variant.id, step));
+        let is_played = |step: &str| {
+            focus.goals.iter().any(|goal| goal.replaces(&variant.id, step))
+                || focus.skipped.iter().any(|it| it.is(&variant.id, step))
+        };
         for step in script.steps_of(&variant.id).filter(|step| !is_played(&step.id)) {
             let Some(prose) = lesson.step(&step.id) else { continue };
             let asked = step.prediction(&variant.id).and_then(|asked| prose.prediction(&asked.id));
@@ -83,14 +86,18 @@ mod tests {
             let mut asked: Vec<_> =
                 lesson.steps.iter().flat_map(|step| &step.predictions).collect();
             asked.retain(|question| ids.contains(&&question.id));
-            let unanswered = questions(lesson, &[], &Answers::new());
+            let unanswered = questions(lesson, &Focus::default(), &Answers::new());
             let names: BTreeSet<_> = unanswered.iter().map(|it| (&it.topic, &it.html)).collect();
             assert!(names.iter().all(|(topic, _)| !topic.contains("the repair")), "{names:?}");
             assert_eq!([unanswered.len(), names.len()], [asked.len(); 2], "{unanswered:?}");
             for question in asked {
                 let options = question.options.iter().map(|option| option.right).enumerate();
                 for (option, expected) in options.chain([(NO_GUESS, false)]) {
-                    let graded = questions(lesson, &[], &[(question.id.clone(), option)].into());
+                    let graded = questions(
+                        lesson,
+                        &Focus::default(),
+                        &[(question.id.clone(), option)].into(),
+                    );
                     let graded = graded.iter().filter_map(|one| Some((&one.id, one.is_correct?)));
                     assert_eq!(graded.collect::<Vec<_>>(), [(&question.id, expected)]);
                 }

@@ -1,10 +1,10 @@
-//! The end of the one-hour path: what the learner built and learned, and what to take next.
+//! The end of the one-hour path: what the learner built and missed, and what to take next.
 
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
-use lessons::{checklist, path};
+use lessons::path;
 
 use super::function::before_and_after;
 use super::next_track::next_track;
@@ -33,7 +33,7 @@ fn summary(course: &[Entry], lessons: &[(Lesson, Focus)], saved: &Saved) -> AnyV
     let Some((last, earlier)) = lessons.split_last() else { return ().into_any() };
     let graded = |(lesson, focus): &(Lesson, Focus)| {
         let answers = saved.get(&lesson.entry.slug).map(|saved| saved.answers.clone());
-        questions(lesson, &focus.goals, &answers.unwrap_or_default())
+        questions(lesson, focus, &answers.unwrap_or_default())
     };
     let title = match path::lessons().all(|slug| is_done(saved, slug)) {
         true => "You finished the one-hour path",
@@ -56,25 +56,9 @@ fn summary(course: &[Entry], lessons: &[(Lesson, Focus)], saved: &Saved) -> AnyV
                 <p>{score}</p>
             </div>
             {before_and_after(lessons)}
-            {four_questions()}
             {next_track(course, saved)}
             {revisit(missed.collect())}
         </section>
-    }
-    .into_any()
-}
-
-fn four_questions() -> AnyView {
-    let row = |item: &checklist::Item| view! { <li><b>{item.question}</b> " " {item.advice}</li> };
-    view! {
-        <div class="results-checklist">
-            <h3 class="serif">"Four questions to ask about any lock"</h3>
-            <ol>{checklist::ITEMS.iter().map(row).collect_view()}</ol>
-            <p>
-                <a href="/in-our-system">"Production recipes"</a>
-                " has your function as tested code for PostgreSQL, Redis and Durable Objects."
-            </p>
-        </div>
     }
     .into_any()
 }

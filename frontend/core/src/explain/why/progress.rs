@@ -132,7 +132,7 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
         Crashed { .. } => {
             format!("{node} crashed. It loses its memory, and keeps only what it has persisted.")
         }
-        ClockSet { .. } if !history.snapshot.emphasis.hides_clocks => {
+        ClockSet { .. } if !history.snapshot.emphasis.hides_timers => {
             format!(
                 "the clock of {node} was changed. Every node has its own clock, so no other \
              node's time moved."

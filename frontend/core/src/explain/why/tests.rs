@@ -2,6 +2,7 @@ use lessons::script::parse_timed;
 use protocol::trace::TraceKind;
 
 use super::*;
+use crate::goal::attack::{Attack, Run};
 use crate::playback::Tone;
 use crate::sweep;
 use crate::test_logs::{COURSE, node, play, scripted_lessons, shortest_win, shortest_wins};
@@ -124,8 +125,6 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
 #[test]
 fn damage_that_only_a_label_names_is_explained_from_the_log() {
     for (variant, cause) in [
-        ("double-refund-1", "never reached"),
-        ("double-refund-2", "a new idempotency key"),
         ("half-transfer-1", "applied its half"),
         ("half-transfer-2", "as if the request had failed"),
     ] {
@@ -138,6 +137,13 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
         let mut snapshot = log.snapshot_at(log.len());
         snapshot.emphasis.show_scripted_damage(step);
         assert!(answer(&log, &snapshot).sentence.contains(cause), "{variant}");
+    }
+    for (id, cause) in
+        [("double-refund-1", "never reached"), ("double-refund-2", "a new idempotency key")]
+    {
+        let run =
+            COURSE.focus.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
+        assert!(answer(&run.preview.log, &run.preview.snapshot).sentence.contains(cause), "{id}");
     }
     let (view, log) = shortest_win("charge-twice");
     let mut snapshot = log.snapshot_at(log.len());

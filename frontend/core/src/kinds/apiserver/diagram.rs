@@ -33,6 +33,8 @@ pub(in crate::kinds) fn card(object: &Object, _: Moment<'_>) -> Card {
         Some(leader) => Card::new(format!("{leader} leads"), Tone::Held),
         None => Card::new("no leader", Tone::Plain),
     };
+    let count = lease.spec.lease_transitions.unwrap_or(0);
+    card.add_either(format!("leaseTransitions: {count}"), format!("count: {count}"), Tone::Plain);
     let version = format!("version {}", lease.version);
     card.add_either(format!("{} · {version}", lease.full_name()), version, Tone::Plain);
     if leases.len() > 1 {

@@ -72,7 +72,7 @@ pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
     let drawn: BTreeSet<_> = rows.iter().flat_map(|row| &row.events).collect();
     for index in start..snapshot.cursor {
         let kind = &log.at(index).kind;
-        let is_hidden = snapshot.emphasis.hides_clocks && kind.tag() == "clock_set";
+        let is_hidden = snapshot.emphasis.hides_timers && kind.tag() == "clock_set";
         let matters =
             DRAWN.split(' ').any(|tag| tag == kind.tag()) || rejection_outcome(kind).is_some();
         assert!(!matters || is_hidden || drawn.contains(&index), "{place}: no row has {kind:?}");
@@ -280,7 +280,7 @@ fn grid_of(lesson: &str, step: &str, frame: (f64, f64)) -> Grid {
     Grid::new(&log, &snapshot, view(frame))
 }
 
-fn end_of(lesson: &str, step: &str) -> (Playback, Snapshot) {
+pub(crate) fn end_of(lesson: &str, step: &str) -> (Playback, Snapshot) {
     let lesson = scripted_lessons().into_iter().find(|it| it.name == lesson).unwrap();
     let position = lesson.steps.iter().position(|it| it.step == step).unwrap();
     let snapshot = lesson.snapshots().remove(position);

@@ -3,7 +3,7 @@
 use lessons::script::TimedScript;
 
 use super::Runtime;
-use crate::goal::{Choice, Standing};
+use crate::goal::{Choice, Standing, attack};
 use crate::recovery::Failure;
 use crate::session::plan::Plan;
 use crate::session::record::{Position, Record};
@@ -36,6 +36,9 @@ pub enum Input {
     Answer(usize),
     /// Shows the run of this wrong repair, or the lab again.
     ShowRepair(Option<usize>),
+    Attack(attack::Input),
+    /// Continues the attack with this ID, after the moves that this tab made before a reload.
+    RestoreAttack(String, Vec<Choice>),
     /// Makes a move toward the open goal.
     Play(Choice),
     /// The running move has led to this standing. `None` if it was no longer possible.

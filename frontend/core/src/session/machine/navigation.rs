@@ -136,7 +136,7 @@ impl Machine {
 
     pub(super) fn show_latest(&mut self, turn: &mut Turn) {
         self.go_to(self.at(self.latest_page()), Intent::Look, turn);
-        self.shown_repair = None;
+        self.show_repair(None);
         self.end_play(turn);
         self.demand = self.demand.max(Demand::Log);
         turn.effects.push(Effect::Cursor(Move::Follow));
@@ -154,7 +154,8 @@ impl Machine {
     }
 
     pub(super) fn act(&mut self, action: Action, turn: &mut Turn) {
-        (self.autoplay, self.shown_repair) = (Autoplay::Off, None);
+        self.autoplay = Autoplay::Off;
+        self.show_repair(None);
         self.end_play(turn);
         self.go_to(self.at(self.latest_page()), Intent::Look, turn);
         self.resume(if action.needs_lab { Demand::Lab } else { Demand::Log });

@@ -3,6 +3,7 @@
 //! Invariant: a wrong repair leaves its question open, but only the first choice is recorded.
 
 use super::{Effect, Intent, LogState, Machine, Move, Role, Turn};
+use crate::goal::attack::{Attack, Moves};
 use crate::session::record::NO_GUESS;
 
 impl Machine {
@@ -51,7 +52,8 @@ impl Machine {
 
     /// Takes the open question's state from the record alone.
     pub(super) fn reset_question(&mut self) {
-        (self.is_question_shown, self.is_asked_again, self.shown_repair) = (false, false, None);
+        (self.is_question_shown, self.is_asked_again) = (false, false);
+        self.show_repair(None);
         let (run, step) = (self.record.run(), self.step());
         let unsolved = self.plan.prediction(self.variant(), step).filter(|_| step > run.n_reached);
         let answer = unsolved.and_then(|question| run.answers.get_key_value(&question.id));
@@ -61,6 +63,7 @@ impl Machine {
 
     pub(super) fn ask_again(&mut self, turn: &mut Turn) {
         self.failed_repairs.clear();
+        self.show_repair(None);
         self.is_asked_again = self.answer_at(self.step()).is_some();
         turn.effects.push(Effect::Cursor(Move::JumpToStepEnd));
     }
@@ -74,6 +77,11 @@ impl Machine {
             self.record_answer(question, option, turn);
         }
         self.shown_repair = has_failed.then_some(option);
+        self.attack = Attack::new(if option == NO_GUESS {
+            Moves::Scripted(1)
+        } else {
+            Moves::Own(Vec::new())
+        });
         if has_failed {
             return self.failed_repairs.push(option);
         }

@@ -35,7 +35,9 @@ fn every_releases_record_opens_with_its_position_and_both_parts_answers() {
 
 #[test]
 fn the_current_format_is_written_as_it_is_read() {
-    let json = &stored()["current"];
+    let json = &mut stored()["current"].clone();
+    // The lesson has one more step than the fixture.
+    json["step_ids"].as_array_mut().unwrap().push("retries".into());
     let place = to_place(&read(json), &lesson_plan("the-paused-holder"), DIGEST);
     assert_eq!(serde_json::to_value(place).unwrap(), *json);
 }

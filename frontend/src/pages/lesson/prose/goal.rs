@@ -1,9 +1,10 @@
-//! A goal's report, and the scrolling that keeps each move's effect in view.
+//! The report of a goal or an attack, and the scrolling that keeps each move's effect in view.
 
 use frontend_core::playback::Tone;
 use frontend_core::stage::{Line, Place};
 use leptos::prelude::*;
 
+use crate::browser::focus::focus_in_place;
 use crate::browser::scroll;
 use crate::components::stage::Stage;
 use crate::components::stage::report::{REPORT_ID, report};
@@ -12,14 +13,42 @@ use crate::session::Session;
 pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> AnyView {
     session.enable_games();
     let was_open = untrack(|| session.awaits_goal(session.step.get()));
+    let board = session.board();
+    let said = move || {
+        board.get().filter(|_| stage.report.read().tone == Tone::Plain).map(|it| it.caption)
+    };
+    let is_shown = Signal::derive(move || !session.awaits_goal(session.step.get()));
+    let live = view! { <p class="sr-only" aria-live="polite">{said}</p> };
+    followed_report(session, stage, narrow, was_open.then_some(is_shown), live.into_any())
+}
+
+/// The report of an attack on a repair, which takes the place and the focus of the question.
+pub(super) fn attack_card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> AnyView {
+    if session.is_at_goal() {
+        scroll::after_paint(|| {
+            scroll::scroll_up();
+            focus_in_place(REPORT_ID);
+        });
+    }
+    let is_shown = Signal::derive(move || session.n_attack_moves().is_none());
+    followed_report(session, stage, narrow, Some(is_shown), ().into_any())
+}
+
+/// `is_shown` is whether a script has taken over. It is `None` for a goal that was already finished.
+fn followed_report(
+    session: Session,
+    stage: Stage,
+    narrow: RwSignal<bool>,
+    is_shown: Option<Signal<bool>>,
+    live: AnyView,
+) -> AnyView {
+    let was_open = is_shown.is_some();
     let is_over = Memo::new(move |_| stage.report.read().tone != Tone::Plain);
     let is_moving = Memo::new(move |_| {
         session.is_playing() || stage.controls.read().iter().any(|it| it.is_pending)
     });
     let has_moved = Memo::new(move |had| {
-        had == Some(&true)
-            || was_open && !session.awaits_goal(session.step.get())
-            || session.can_undo_move()
+        had == Some(&true) || is_shown.is_some_and(|it| it.get()) || session.can_undo_move()
     });
     let awaits_choice = Memo::new(move |_| {
         stage.controls_at(|it| *it == Place::Text).iter().any(|it| it.is_primary && it.is_enabled)
@@ -52,8 +81,6 @@ pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> An
         move |_, _, _| untrack(follow),
         false,
     );
-    let board = session.board();
-    let said = move || board.get().filter(|_| !is_over.get()).map(|it| it.caption);
     view! {
         <div
             class="goal-place"
@@ -62,7 +89,7 @@ pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> An
             data-stepped=move || is_stepped.get().then_some("")
         >
             {report(stage, ().into_any())}
-            <p class="sr-only" aria-live="polite">{said}</p>
+            {live}
         </div>
     }
     .into_any()

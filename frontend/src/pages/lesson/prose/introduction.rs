@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use lessons::catalogue::PATH_START;
 use lessons::lesson::Lesson;
 
 use super::{is_attendee, selectable_variants};
 use crate::browser::storage;
 use crate::chunks::lazy_view;
+use crate::client::lesson::step_url;
 use crate::pages::lesson::code::Code;
 use crate::pages::lesson::paper;
 use crate::room::catalog::without_subtitle;
@@ -32,12 +34,17 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
         Some(_) => (None, without_subtitle(&entry.title)),
         None => (Some(entry.place()), entry.title.as_str()),
     };
+    let shortcut = (place.is_some() && entry.slug == PATH_START).then(|| {
+        let url = step_url(PATH_START, session.script().default_variant(), "repair");
+        view! { <p class="small">"Already lost it on the home page? " <a href=url>"Go straight to the repair"</a> "."</p> }
+    });
     view! {
         <div class="introduction">
             {place.map(|place| view! { <p class="eyebrow">{place}</p> })}
             <h1 class="serif">{title.to_owned()}</h1>
             <div class="text" inner_html=lesson.intro_html.clone()></div>
             {variants}
+            {shortcut}
             {expect_context::<Code>().in_text()}
             <p class="small soft">
                 // A story's reader has not met the papers. "Why?" and the takeaways cite them.

@@ -4,6 +4,8 @@ use lessons::script::parse_timed;
 
 use super::*;
 use crate::explain::why;
+use crate::kinds::{self, card::Moment};
+use crate::test_logs::node;
 use crate::test_logs::{play, scripted_talks, shortest_win};
 
 fn read(log: &Playback, snapshot: &Snapshot, frame: (f64, f64), reading: Reading) -> Grid {
@@ -256,5 +258,23 @@ fn a_transfer_is_blocked_and_its_messages_stop_only_after_a_crash() {
         assert!(standings.iter().any(|it| it.list_line().1 == status), "{standings:?}");
         let rows = all_rows(&log, snapshot);
         assert!(rows.iter().any(|row| row.text.ends_with(label)), "{rows:?}");
+    }
+}
+
+#[test]
+fn cards_show_the_clocks_and_the_count_that_their_lessons_are_about() {
+    for (lesson, step, id, expected) in [
+        ("the-clock-jumps fenced", "takes-over", "client/A", "clock: 11:00:30"),
+        ("the-clock-jumps fenced", "takes-over", "client/B", "clock: 12:00:30"),
+        ("the-clock-jumps fenced", "own", "lease/job-lock", "clock: 12:00:00"),
+        ("two-leaders transitions", "over", "apiserver/jobs", "leaseTransitions: 0"),
+    ] {
+        let snapshot = &end_of(lesson, step).1;
+        let card = kinds::card(
+            &node(id),
+            Moment { snapshot, now_ms: snapshot.at_ms, is_running: false },
+            &[],
+        );
+        assert!(card.details.iter().any(|it| it.text == expected), "{id}: {card:?}");
     }
 }

@@ -2,7 +2,7 @@
 
 use super::world::{MISSING, WINNING};
 use super::*;
-use crate::goal::Choice;
+use crate::goal::{Choice, attack};
 use crate::session::saved;
 use crate::test_logs::played_lessons;
 
@@ -57,14 +57,23 @@ fn a_wrong_repair_is_scored_and_leaves_its_question_open() {
     let mut world = at_goal();
     (0..2).for_each(|_| world.advance(0));
     send(&mut world, Input::Answer(1));
+    assert_eq!(world.press(), Press::ShowAttack);
+    send(&mut world, Input::Attack(attack::Input::Decide));
     assert_eq!((world.press(), world.machine().shown_repair), (Press::Ask, Some(1)));
     world.reload();
     world.settle();
     assert_eq!(world.send(Input::Answer(0)), []);
     assert_eq!(world.machine().failed_repairs, [1, 0]);
     send(&mut world, Input::Answer(3));
+    // Next starts the scripted attack, and then skips to its end.
+    for _ in 0..2 {
+        assert_eq!(world.press(), Press::ShowAttack);
+        assert_eq!(world.send(Input::Next), []);
+    }
     assert_eq!((world.press(), world.machine().shown_repair), (Press::Show(4), None));
     assert_eq!(world.machine().answer_at(3), Some(1));
+    // The lab's own playback is out of sight, so there is nothing to skip.
+    assert_eq!(world.machine().next_press(world.tab().log, CursorState::Playing), Press::Show(4));
 }
 
 #[test]
@@ -112,4 +121,21 @@ fn saved_moves_keep_their_meaning() {
         serde_json::from_str::<Vec<Choice>>(saved).unwrap(),
         [Choice::Run(1), Choice::Expire, Choice::LoseReply, Choice::Puzzle(2), dropped]
     );
+}
+
+#[test]
+fn a_link_to_a_skipped_or_removed_step_opens_the_closest_one() {
+    let plans = played_lessons();
+    for (slug, variant, step, expected) in [
+        ("the-paused-holder", "strict", "wakes", "strict wakes"),
+        ("lost-replies", "repaired", "pay-once", "published repair"),
+        ("lost-replies", "repaired", "unkeyed", "repaired keyed"),
+        ("two-accounts-one-decision", "repaired", "dropped", "repaired no"),
+        ("the-coordinator-dies", "decided", "alone", "decided guess"),
+        ("the-coordinator-dies", "vote", "alone", "vote alone"),
+    ] {
+        let (plan, _) = plans.iter().find(|it| it.0.lesson.as_deref() == Some(slug)).unwrap();
+        let Position { variant, step } = plan.linked(variant, step);
+        assert_eq!(format!("{variant} {}", plan.step_ids(&variant)[step - 1]), expected);
+    }
 }

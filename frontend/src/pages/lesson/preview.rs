@@ -1,0 +1,19 @@
+//! The diagram of a run that is simulated again at each input.
+
+use frontend_core::simulation::Preview;
+use leptos::prelude::*;
+
+use crate::components::diagram::Diagram;
+use crate::components::stage::Stage;
+
+pub(super) fn diagram(preview: Signal<Preview>, stage: Option<Stage>) -> AnyView {
+    let preview = Memo::new_with_compare(move |_| preview.get(), |_, _| true);
+    let playback = Signal::derive(move || preview.read().log.clone());
+    let snapshot = Signal::derive(move || preview.read().snapshot.clone());
+    let caption = Signal::derive(move || Some(preview.read().caption.clone()));
+    view! {
+        <Diagram playback snapshot caption nostrip:stage=stage />
+        <p class="sr-only" aria-live="polite">{caption}</p>
+    }
+    .into_any()
+}

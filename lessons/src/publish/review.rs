@@ -1,0 +1,47 @@
+//! Builds a code review's pull request from its step.
+
+use super::SOURCES;
+use super::markdown::{Renderer, javascript_line_html};
+use super::page::StepText;
+use crate::listing::PullRequest;
+
+/// `@review` lists the line of each answer, counting from 1.
+pub(super) fn read(step: &StepText) -> Result<PullRequest, String> {
+    let block = step.text.trim_end().strip_suffix("```").and_then(|it| it.split_once("```js\n"));
+    let (description, code) = block.ok_or("end the text with one `js` block")?;
+    let lines_html: Vec<_> = code.lines().map(javascript_line_html).collect();
+    let index = |word: String| {
+        let number = word.parse().ok().filter(|it| (1..=lines_html.len()).contains(it));
+        number.map(|it| it - 1).ok_or_else(|| format!("the code has no line {word}"))
+    };
+    let words = step.directives.iter().filter(|it| it.name == "review").flat_map(|it| it.words());
+    let answer_lines: Vec<usize> = words.map(index).collect::<Result<_, _>>()?;
+    if step.questions.iter().any(|it| !it.is_retired && it.options.len() != answer_lines.len()) {
+        return Err("list one line number for each answer".to_owned());
+    }
+    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    Ok(PullRequest { description_html: renderer.text_html(description), lines_html, answer_lines })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::publish::directive::Directive;
+    use crate::publish::page::Page;
+
+    #[test]
+    fn each_answer_needs_a_line_of_the_code() {
+        let source = SOURCES.iter().find(|it| it.slug == "do-you-need-a-lock").unwrap();
+        let mut step = Page::parse(source.markdown).unwrap().steps["report"].clone();
+        let mut order = |lines: &str| {
+            step.directives = Vec::from_iter(Directive::parse(&format!("@review {lines}")));
+            read(&step).map(|it| it.shown_order())
+        };
+        assert_eq!(order("9 1 4 4"), Ok(vec![1, 2, 3, 0]));
+        for (lines, problem) in
+            [("1 2 3", "each answer"), ("0 1 2 3", "line 0"), ("1 2 3 10", "line 10")]
+        {
+            assert!(order(lines).unwrap_err().contains(problem), "{lines}");
+        }
+    }
+}
