@@ -1,6 +1,6 @@
 //! A learner's attack on a repair. Each change of its moves is simulated again from the start.
 //!
-//! Invariant: nothing says whether the repair is right until a run has decided that.
+//! Invariant: its report says whether the repair is right only once a run has decided that.
 
 mod run;
 mod scene;

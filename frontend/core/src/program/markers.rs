@@ -37,7 +37,19 @@ pub fn current_lines<'a>(
     events: impl Iterator<Item = &'a TraceEvent>,
 ) -> Vec<(NodeId, usize)> {
     let mut current = Vec::<(NodeId, usize)>::new();
+    let has_renew_line = lines.iter().any(|it| it.operation.as_deref() == Some(Line::Renew.name()));
+    let mut renewal = None;
     for event in events {
+        // A watchdog's renewal leaves its client on the same line.
+        if let TraceKind::RequestSent { operation, .. } = &event.kind
+            && operation == Line::Renew.name()
+            && !has_renew_line
+        {
+            renewal = event.request.as_ref();
+        }
+        if renewal.is_some() && renewal == event.request.as_ref() {
+            continue;
+        }
         let at = |node: &NodeId| current.iter().find(|(own, _)| own == node).map(|(_, at)| *at);
         let (node, line) = if event.node.is_client() {
             (&event.node, client_line(lines, at(&event.node), &event.kind))

@@ -125,3 +125,13 @@ fn sweep_a_report_agrees_with_the_diagram_and_explains_only_a_decided_attack() {
         }
     }
 }
+
+#[test]
+fn a_watchdogs_renewal_does_not_move_its_client_in_the_code() {
+    let listings = |moves: &[Choice]| {
+        let run = |focus| Run::new(focus, "stale-write-3", &Moves::Own(moves.to_vec()));
+        COURSE.focus.iter().find_map(run).unwrap().listings
+    };
+    let moves = [Choice::Run(race::A), Choice::Alarm, Choice::Expire];
+    assert_eq!(listings(&moves), listings(&moves[..1]));
+}
