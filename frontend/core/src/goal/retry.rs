@@ -49,7 +49,7 @@ impl Retry {
             (Some(_), Some(_)) => return Board::missed("before-write"),
             (None, Some(line)) => {
                 let run = if gives_up { "give up" } else { "retry the job" };
-                (format!("A's {} times out, so the job fails.", line.name()), run, "")
+                (format!("A's {} times out and throws. Step A to {run}.", line.name()), run, "")
             }
             (None, None) => {
                 (format!("A's next line is its {next}. Step A, or drop a message."), next, next)
