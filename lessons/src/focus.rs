@@ -121,8 +121,15 @@ impl Focus {
 
     /// The code that a step shows, counting from 1. The introduction, 0, shows the first step's.
     pub fn listings_at(&self, variant: &str, step: usize) -> Vec<&Listing> {
-        let ids = self.step(variant, step.max(1)).into_iter().flat_map(|step| &step.listings);
-        ids.filter_map(|id| self.listings.iter().find(|listing| listing.id == *id)).collect()
+        self.step(variant, step.max(1)).map(|step| self.listings_of(step)).unwrap_or_default()
+    }
+
+    /// The code that a step of the lesson, or of its attempts, shows.
+    pub fn listings_of(&self, step: &StepFocus) -> Vec<&Listing> {
+        step.listings
+            .iter()
+            .filter_map(|id| self.listings.iter().find(|listing| listing.id == *id))
+            .collect()
     }
 }
 

@@ -30,8 +30,11 @@ pub struct Goal {
     /// Each way to miss: the ID that the game gives it, and its caption.
     #[serde(default)]
     pub misses: Vec<(String, String)>,
-    /// The caption of every win. For an attack that cannot be won, what the search has covered.
+    /// The caption of every win.
     pub caption: String,
+    /// For an attack that cannot be won, what the search has covered.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub search_result: String,
     /// What every win teaches.
     pub won_html: String,
     /// The author's wording for rows, which must fit every run.

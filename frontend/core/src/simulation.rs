@@ -14,6 +14,8 @@ use crate::playback::{Playback, Snapshot};
 
 /// A script may wait for a response that never comes, while alarms keep the simulator busy.
 const TICKS_MAX: u64 = 20_000;
+/// The start of a run whose time of day is never shown.
+pub(crate) const START_MS: u64 = 1_000_000;
 
 /// One variant of a script, in a lab of its own.
 pub struct Simulation {

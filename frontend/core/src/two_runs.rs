@@ -9,7 +9,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
 use crate::playback::{Playback, Snapshot, Tone};
-use crate::simulation::Simulation;
+use crate::simulation::{START_MS, Simulation};
 use crate::wording::dollars;
 
 const SCRIPT: &str = include_str!("two_runs.txt");
@@ -50,7 +50,7 @@ pub fn runs(guess: Option<Decision>) -> Vec<Run> {
 
 /// The run without its client, whose requests then appear as each object's own acts.
 fn events_of_objects(script: &TimedScript, variant: &str) -> Vec<TraceEvent> {
-    let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), 1_000_000);
+    let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), START_MS);
     simulation.run_to_end().expect("the script runs");
     let (sent, mut events): (Vec<_>, Vec<_>) =
         simulation.events().into_iter().partition(|event| event.node.is_client());

@@ -74,6 +74,11 @@ impl Session {
         self.machine.read().attack().map(|(id, attack)| (id, attack.clone()))
     }
 
+    /// The option whose repair is on screen.
+    pub(crate) fn open_repair(self) -> Option<usize> {
+        self.machine.read().open_repair()
+    }
+
     /// The number of moves in the open attack, if the learner makes them.
     pub(crate) fn n_attack_moves(self) -> Option<usize> {
         Some(self.attack()?.1.own_moves()?.len())
@@ -96,7 +101,7 @@ impl Session {
 
     /// Whether a goal or an attack is open, whose moves are then the only faults.
     pub(crate) fn is_at_goal(self) -> bool {
-        self.machine.read().is_at_goal() || self.attack().is_some_and(|(_, it)| !it.is_decided)
+        self.machine.read().is_in_game()
     }
 
     pub(crate) fn can_undo_move(self) -> bool {
@@ -104,10 +109,7 @@ impl Session {
     }
 
     pub(crate) fn undo_move(self) {
-        match untrack(|| self.attack()) {
-            Some(_) => self.change_attack(attack::Input::Undo),
-            None => self.dispatch(Input::UndoMove),
-        }
+        self.dispatch(Input::UndoMove);
     }
 
     /// Whether the diagram has yet to show this move, which the learner has pressed.

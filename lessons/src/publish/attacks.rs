@@ -41,7 +41,7 @@ fn apply(attacks: &mut Vec<Goal>, directive: &Directive, lesson: &Focus) -> Resu
     match name {
         "miss" => return selected.try_for_each(|it| add_miss(it, directive.pair()?)),
         "hint" => selected.for_each(|it| it.hint = Some(text.clone())),
-        "holds" => selected.for_each(|it| it.caption.clone_from(text)),
+        "holds" => selected.for_each(|it| it.search_result.clone_from(text)),
         _ => {}
     }
     check_length(text, CAPTION_CHARS_MAX)

@@ -242,6 +242,9 @@ impl Machine {
             Input::RestoreAttack(id, moves) => self.restore_attack(&id, moves),
             Input::Play(choice) => self.queue_move(choice, turn),
             Input::Played(standing) => self.judge_play(standing),
+            Input::UndoMove if self.attack().is_some() => {
+                self.attack.handle(crate::goal::attack::Input::Undo)
+            }
             Input::UndoMove => self.undo_move(turn),
             Input::RestoreMoves(moves) => self.restore_moves(moves, turn),
             Input::PlayAgain => self.play_again(turn),

@@ -8,8 +8,8 @@ use crate::components::stage::Stage;
 
 pub(super) fn diagram(preview: Signal<Preview>, stage: Option<Stage>) -> AnyView {
     let preview = Memo::new_with_compare(move |_| preview.get(), |_, _| true);
-    let playback = Signal::derive(move || preview.read().log.clone());
-    let snapshot = Signal::derive(move || preview.read().snapshot.clone());
+    let playback = Memo::new_with_compare(move |_| preview.read().log.clone(), |_, _| true);
+    let snapshot = Memo::new(move |_| preview.read().snapshot.clone());
     let caption = Signal::derive(move || Some(preview.read().caption.clone()));
     view! {
         <Diagram playback snapshot caption nostrip:stage=stage />

@@ -188,8 +188,7 @@ fn step_html(
     let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), text, own].concat();
     let (prose, is_attack) = (prose.clone(), expect_context::<Code>().is_attack);
     let repair = move || {
-        let option =
-            session.shown_repair().or(session.working_repair()).filter(|_| is_attack.get())?;
+        let option = session.open_repair().filter(|_| is_attack.get())?;
         Some(prose.prediction(&session.question(step)?)?.options.get(option)?.text_html.clone())
     };
     Memo::new(move |_| repair().unwrap_or_else(|| html.clone()))

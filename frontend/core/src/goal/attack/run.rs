@@ -11,10 +11,8 @@ use crate::goal::{Board, Game, Kind, LessonLab, Standing, repairs};
 use crate::playback::{Playback, Snapshot};
 use crate::program::Line;
 use crate::program::markers::marked;
-use crate::simulation::{Preview, Simulation};
+use crate::simulation::{Preview, START_MS, Simulation};
 use crate::stage::Listing;
-
-const START_MS: u64 = 1_000_000;
 
 pub struct Run {
     pub preview: Preview,
@@ -75,9 +73,8 @@ fn staged(log: &Playback, step: &StepFocus, game: &Game) -> Snapshot {
 }
 
 fn listings(log: &Playback, step: &StepFocus, focus: &Focus) -> Vec<Listing> {
-    let shown = step.listings.iter().filter_map(|id| focus.listings.iter().find(|it| it.id == *id));
     let events = || log.events().skip_while(|event| event.kind.step().is_none());
     let listing =
         |(index, code)| Listing { is_open: index == 0, ..marked(code, log.names(), events()) };
-    shown.enumerate().map(listing).collect()
+    focus.listings_of(step).into_iter().enumerate().map(listing).collect()
 }

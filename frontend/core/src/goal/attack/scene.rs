@@ -124,7 +124,7 @@ impl Repair {
             Verdict::Broken => explained(Tone::Harm, "It breaks, so this isn't the repair", ""),
             // The tests run the search that the goal's caption describes.
             Verdict::Held => Report {
-                note: goal.caption.clone(),
+                note: goal.search_result.clone(),
                 ..explained(Tone::Protection, "✓ This repair holds", "")
             },
             Verdict::Gap => explained(

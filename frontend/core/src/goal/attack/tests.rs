@@ -76,7 +76,7 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
         assert_eq!(verdicts.contains(&Verdict::Broken), !is_right, "{id}");
         assert_eq!(verdicts.contains(&Verdict::Gap), id == "stale-write-4", "{id}");
         assert_eq!(
-            played.goal.caption.is_empty(),
+            played.goal.search_result.is_empty(),
             !is_right,
             "{id}: only a right repair has @holds"
         );

@@ -16,9 +16,19 @@ impl Machine {
         Some(Attempts::variant(&question.id, option)).filter(|id| self.plan.attacks.contains(id))
     }
 
+    /// The option whose repair is on screen.
+    pub fn open_repair(&self) -> Option<usize> {
+        self.shown_repair.or(self.working_repair())
+    }
+
+    /// Whether a goal or an attack is open, whose moves are then the only faults.
+    pub fn is_in_game(&self) -> bool {
+        self.is_at_goal() || self.attack().is_some_and(|(_, it)| !it.is_decided)
+    }
+
     /// The attack on screen, with its ID.
     pub fn attack(&self) -> Option<(String, &Attack)> {
-        Some((self.attack_id(self.shown_repair.or(self.working_repair())?)?, &self.attack))
+        Some((self.attack_id(self.open_repair()?)?, &self.attack))
     }
 
     /// The ID of the goal or the attack that is being played, and the moves to repeat after a reload.
