@@ -28,7 +28,7 @@ use crate::runtime::bindings;
 use crate::runtime::call_error::{CallError, is_retryable};
 use crate::runtime::{random, settings};
 
-/// There are 148 million room codes, so collisions are rare.
+/// There are 47 million room codes, so collisions are rare.
 const ROOM_CODE_ATTEMPTS: usize = 5;
 
 /// The longest delay for a rejected lab creation. A page waits for it before it starts simulating.
