@@ -57,6 +57,22 @@ function keepAwake() {
   previous?.then((lock) => lock?.release());
 }
 
+/** WebKit denies a page's first lock without a user gesture, and a remote opens from a QR code. */
+async function retryWakeLock() {
+  const lock = await wakeLock;
+  if (!lock || lock.released) keepAwake();
+}
+
+/**
+ * A button that kept the focus after a mouse click would take Space, which a clicker sends for Next.
+ * @param {MouseEvent} event
+ */
+function releaseFocus({ detail, target }) {
+  if (root.dataset.window && detail > 0 && target instanceof Element && !target.closest("dialog, [popover]")) {
+    target.closest("button")?.blur();
+  }
+}
+
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let parkTimer;
 const parkPointer = () => root.toggleAttribute("data-parked", root.dataset.window === "audience");
@@ -78,5 +94,7 @@ export function followPresenting() {
   addEventListener("pointermove", wakePointer);
   addEventListener("pointerdown", wakePointer);
   addEventListener("keydown", parkPointer);
+  addEventListener("click", releaseFocus, { capture: true });
+  for (const press of ["click", "keydown"]) addEventListener(press, retryWakeLock);
   document.addEventListener("visibilitychange", keepAwake);
 }

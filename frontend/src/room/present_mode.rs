@@ -1,4 +1,4 @@
-//! Present mode, which stays on in a tab across pages and reloads.
+//! Present mode, which a tab remembers for each room, and for the course.
 
 use leptos::prelude::*;
 
@@ -7,21 +7,26 @@ use super::storage::Scope;
 use crate::browser::screen::{Viewer, set_viewer};
 use crate::components::icon::Icon;
 
-const SETTING: &str = "present";
+/// Where a tab stores the setting for the room with this code, or else for the course.
+fn slot(code: Option<&str>) -> String {
+    code.map_or("present".to_owned(), |code| format!("present.{code}"))
+}
 
 /// Whether Present mode is on. Changes are saved.
 pub(crate) fn present_mode() -> RwSignal<bool> {
-    let is_on = RwSignal::new(Scope::Tab.load(SETTING).unwrap_or(false));
+    let slot =
+        slot(use_context::<InRoom>().map(|room| room.connection.code.get_value()).as_deref());
+    let is_on = RwSignal::new(Scope::Tab.load(&slot).unwrap_or(false));
     Effect::new(move |_| {
-        Scope::Tab.save(SETTING, &is_on.get());
+        Scope::Tab.save(&slot, &is_on.get());
         set_viewer(is_on.get().then_some(Viewer::Audience));
     });
     is_on
 }
 
-/// Turns Present mode on for the screens that follow.
-pub(crate) fn keep_presenting() {
-    Scope::Tab.save(SETTING, &true);
+/// Turns Present mode on for the screens of this room.
+pub(crate) fn keep_presenting(code: &str) {
+    Scope::Tab.save(&slot(Some(code)), &true);
 }
 
 /// Works only in response to a click or a key, and lasts until the next page load.
@@ -47,11 +52,10 @@ pub(crate) fn PresentButton(is_on: RwSignal<bool>) -> impl IntoView {
         <button
             class="pill present"
             type="button"
-            aria-pressed=move || is_on.get().to_string()
             on:click=move |_| is_on.update(|is_on| *is_on = !*is_on)
         >
             <Icon name="present" />
-            <span>"Present"</span>
+            <span>{move || if is_on.get() { "Exit Present mode" } else { "Present" }}</span>
             <kbd class="key">"P"</kbd>
         </button>
     }

@@ -33,7 +33,7 @@ pub(super) fn demo_page() -> AnyView {
         let plan = course.built_in(DEMO_MINUTES).map(|plan| course.expand(&plan));
         let connection = talk::open(DEMO, plan.unwrap_or_default());
         if connection.workshop.read().visit == 0 {
-            keep_presenting();
+            keep_presenting(DEMO);
         }
         present(connection)
     })
