@@ -57,7 +57,13 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
       await page.getByRole("group", { name: "fencing" }).getByRole("button", { name }).click();
     };
     await page.getByRole("button", { name: "All controls" }).click();
+    // The command takes its turn before its code has loaded, so the next press cannot overtake it.
+    const download = Promise.withResolvers();
+    await page.route("**/*.wasm*", (route) => download.promise.then(() => route.continue()));
+    await page.route("**/api/labs/**", (route) => download.promise.then(() => route.continue()));
     await setFencing("No check");
+    await page.locator("[data-testid=faults][aria-busy=true]").waitFor();
+    download.resolve();
     await choose(page, STALE, "B's $20 is lost");
     await setFencing("Token ≥ high-water mark");
     await choose(page, STALE, /is rejected.*\$20 was lost earlier/);

@@ -30,7 +30,7 @@ use crate::client::socket::ConnectionState;
 /// A real lease lasts an hour at most, so after a longer break a counterexample needs a new lab.
 const LAB_AGE_MAX_MS: u64 = 50 * 60_000;
 
-type LabRunner = Runner<LabDriver>;
+pub(super) type LabRunner = Runner<LabDriver>;
 
 /// What a manual action does. It runs again if its lab is replaced before it has finished.
 pub(super) type Work = Rc<dyn Fn(&mut LabRunner) -> LocalBoxFuture<'_, Result<(), RunError>>>;

@@ -1,29 +1,36 @@
 //! The learner's own actions: single commands, and experiments from the list of faults.
+//!
+//! Invariant: an action joins the queue when it is pressed, and loads its code when its turn comes. A
+//! slow download therefore cannot reorder two presses.
 
 use std::rc::Rc;
 
 use frontend_core::faults::{self, Experiment, Lab};
 use frontend_core::session::machine::{Action, Input, Phase, Press, Runtime};
 use frontend_core::wording::literal;
+use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
+use lessons::runner::RunError;
 use lessons::runner::delivery::{held_messages, target_of};
-use lessons::runner::{RunError, Runner};
 use lessons::script::{Command, ObjectCommand, parse_command};
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
 use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
-use super::jobs::Work;
+use super::jobs::{LabRunner, Work};
 use super::{LabError, Session};
-use crate::chunks::{LoadError, load};
-use crate::client::live::LabDriver;
+use crate::chunks::load;
 
 /// An experiment plays this fast, so that its result appears within a few seconds.
 const EXPERIMENT_PACE: f64 = 0.1;
 const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
+
+/// The node whose card has the pressed button, and the lesson's focus.
+type Card = (NodeId, Focus);
+type Running<'a> = LocalBoxFuture<'a, Result<(), RunError>>;
 
 impl Session {
     /// Whether an action still waits for the job during which it was pressed.
@@ -48,41 +55,28 @@ impl Session {
     /// Runs the experiment that `plan` returns when its turn comes, which may be in a new lab.
     pub(crate) fn run_experiment(self, plan: impl Fn() -> Result<Experiment, String> + 'static) {
         self.act(true, async move |runner| {
-            self.skip();
-            self.pace.set(EXPERIMENT_PACE);
-            untrack(&plan).map_err(rejection)?.run(runner).await
+            self.play_experiment(runner, untrack(&plan).map_err(rejection)?).await
         });
+    }
+
+    async fn play_experiment(
+        self,
+        runner: &mut LabRunner,
+        experiment: Experiment,
+    ) -> Result<(), RunError> {
+        self.skip();
+        self.pace.set(EXPERIMENT_PACE);
+        experiment.run(runner).await
     }
 
     /// Runs the button on a node's card. Where the lab has more to do than that `command`, such as a
     /// resumed client's write, it runs as an experiment.
     pub(crate) fn run_card(self, node: NodeId, command: String, focus: Focus) {
-        let loading = load!(panels, Session::run_loaded_card => fn(Session, NodeId, &str, Focus));
-        self.when_loaded(loading, move |run| run(self, node, &command, focus));
-    }
-
-    fn when_loaded<F>(
-        self,
-        loading: impl Future<Output = Result<F, LoadError>> + 'static,
-        call: impl FnOnce(F) + 'static,
-    ) {
-        spawn_local(async move {
-            match loading.await {
-                _ if self.picked.is_disposed() => {}
-                Ok(function) => call(function),
-                Err(_) => self.lab_error.set(Some(LabError::Rejected(LOAD_FAILED.to_owned()))),
+        match parse_command(&self.declarations(), &command) {
+            Ok(command) if !untrack(|| self.is_acting()) => {
+                self.queue_command(command, Some((node, focus)))
             }
-        });
-    }
-
-    fn run_loaded_card(self, node: NodeId, command: &str, focus: Focus) {
-        let find = move || self.plan(&focus, |lab| faults::on_card(lab, &node));
-        match untrack(|| find().filter(|_| !self.is_acting())) {
-            // The lab that runs it may be newer than the recording that it was chosen from.
-            Some(chosen) => self.run_experiment(move || {
-                Ok(find().filter(|it| it.title == chosen.title).unwrap_or_else(|| chosen.clone()))
-            }),
-            None => self.run_command(command),
+            _ => self.run_command(&command),
         }
     }
 
@@ -108,8 +102,7 @@ impl Session {
         if self.run_step_if_matching(&command) {
             return;
         }
-        let loading = load!(panels, Session::perform_unscripted => fn(Session, Command));
-        self.when_loaded(loading, move |perform| perform(self, command));
+        self.perform_unscripted(command);
     }
 
     /// Runs the next step if `command` matches its initial delivery. Returns whether it does.
@@ -141,20 +134,36 @@ impl Session {
         {
             return self.send_control(object.clone(), control);
         }
+        self.queue_command(command, None);
+    }
+
+    fn queue_command(self, command: Command, card: Option<Card>) {
+        self.act(true, async move |runner| {
+            let execute = load!(panels, Session::execute => fn(Session, &mut LabRunner, Command, Option<Card>) -> Running<'_>);
+            let execute = execute.await.map_err(|_| rejection(LOAD_FAILED.to_owned()))?;
+            execute(self, runner, command.clone(), card.clone()).await
+        });
+    }
+
+    fn execute(self, runner: &mut LabRunner, command: Command, card: Option<Card>) -> Running<'_> {
+        let plan = |(node, focus)| untrack(|| self.plan(&focus, |lab| faults::on_card(lab, &node)));
+        if let Some(experiment) = card.and_then(plan) {
+            return Box::pin(self.play_experiment(runner, experiment));
+        }
         let waits = matches!(
             command,
             Command::Wait(_) | Command::WaitExpiry(_) | Command::WaitField { .. }
         );
-        self.act(true, async move |runner| {
-            self.pace.set(1.0);
-            if let Some(driver) = self.driver() {
-                driver.set_fast_forward(waits && self.runtime() == Runtime::Simulator);
-            }
+        self.pace.set(1.0);
+        if let Some(driver) = self.driver() {
+            driver.set_fast_forward(waits && self.runtime() == Runtime::Simulator);
+        }
+        Box::pin(async move {
             match self.is_recording() {
-                true => runner.perform(command.clone()).await?.accepted(),
-                false => runner.run_experiment("", vec![command.clone()]).await,
+                true => runner.perform(command).await?.accepted(),
+                false => runner.run_experiment("", vec![command]).await,
             }
-        });
+        })
     }
 
     fn send_control(self, object: NodeId, control: Control) {
@@ -173,7 +182,7 @@ impl Session {
     fn act(
         self,
         needs_lab: bool,
-        work: impl AsyncFn(&mut Runner<LabDriver>) -> Result<(), RunError> + 'static,
+        work: impl AsyncFn(&mut LabRunner) -> Result<(), RunError> + 'static,
     ) {
         let work = Rc::new(work);
         let boxed: Work = Rc::new(move |runner| {
