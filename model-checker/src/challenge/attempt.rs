@@ -61,6 +61,12 @@ impl Attempt {
         self.game.view(&self.moves)
     }
 
+    /// Like [`Self::view`], but in a lease challenge the replay has one more step. In it, the clients
+    /// finish one at a time, and a rejected client's job is run again.
+    pub fn completed_view(&self) -> View {
+        View { replay: self.game.completed_replay(&self.moves), ..self.view() }
+    }
+
     /// Searches for a shortest win, from the start and from the current state.
     pub fn advice(&self) -> Advice {
         self.game.advice(&self.moves)

@@ -58,6 +58,11 @@ pub(super) trait Game {
     /// The script for `moves`. After a win, it continues until the damage is visible.
     fn replay(&self, moves: &[Self::Move]) -> Replay;
 
+    /// The script for `moves`, after which any clients finish their work.
+    fn completed_replay(&self, moves: &[Self::Move]) -> Replay {
+        self.replay(moves)
+    }
+
     /// Describes the damage in a winning state.
     fn damage(&self, state: &Self::State) -> String;
 

@@ -266,6 +266,10 @@ impl Game for LeaseGame {
         script::build(self, moves)
     }
 
+    fn completed_replay(&self, moves: &[Move]) -> Replay {
+        script::build_completed(self, moves)
+    }
+
     fn damage(&self, state: &State) -> String {
         let Some(victim) = self.victim(state) else { return String::new() };
         let written = self.programs.iter().zip(state.has_written).filter(|(_, has)| *has);

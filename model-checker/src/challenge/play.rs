@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use super::game::Game;
 use super::solver::solve;
 use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View};
+use crate::replay::Replay;
 
 /// A game, addressed by move IDs. The other methods expect moves that passed `check`.
 pub(super) trait Playable: Send + Sync {
     fn check(&self, ids: &[String]) -> Result<(), Error>;
     fn adapt(&self, attack: &[String]) -> Vec<String>;
     fn view(&self, ids: &[String]) -> View;
+    fn completed_replay(&self, ids: &[String]) -> Replay;
     fn advice(&self, ids: &[String]) -> Advice;
     fn miss(&self, ids: &[String]) -> Option<Miss>;
     /// Each move's index and [`Game::responses`].
@@ -66,6 +68,10 @@ impl<G: Game + Send + Sync> Playable for G {
             has_epochs: self.has_epochs(),
             replay: self.replay(&history.moves),
         }
+    }
+
+    fn completed_replay(&self, ids: &[String]) -> Replay {
+        Game::completed_replay(self, &History::of(self, ids).moves)
     }
 
     fn advice(&self, ids: &[String]) -> Advice {

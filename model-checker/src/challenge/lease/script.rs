@@ -11,7 +11,7 @@ use super::{CLIENTS, Goal, LEASE, LeaseGame, Line, Move, OPENING_BALANCE, WriteO
 use crate::challenge::game::{Game as _, begin_damage_step, dollars};
 use crate::replay::{Replay, rule_overrides};
 
-pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
+fn write_moves<'a>(game: &'a LeaseGame, moves: &[Move]) -> ScriptWriter<'a> {
     let mut writer = ScriptWriter {
         game,
         replay: Replay::default(),
@@ -28,7 +28,11 @@ pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
         writer.replay.begin_step(number.to_string(), &label, &caption(&writer.state, &transition));
         writer.write(transition);
     }
-    let ScriptWriter { mut replay, state, .. } = writer;
+    writer
+}
+
+pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
+    let ScriptWriter { mut replay, state, .. } = write_moves(game, moves);
     if game.is_won(&state) {
         begin_damage_step(&mut replay, &game.damage(&state));
         replay.line(format_args!("  expect ledger.balance={}", state.balance()));
@@ -38,6 +42,31 @@ pub(super) fn build(game: &LeaseGame, moves: &[Move]) -> Replay {
         }
     }
     replay
+}
+
+/// Adds a step in which the holder finishes, and then each other client.
+pub(super) fn build_completed(game: &LeaseGame, moves: &[Move]) -> Replay {
+    let mut writer = write_moves(game, moves);
+    let (mut state, mut transitions, mut caption) =
+        (writer.state.clone(), Vec::new(), String::new());
+    for client in state.holder().into_iter().chain(0..game.programs.len()) {
+        // Enough to be rejected at the last line, and to run once more.
+        for _ in 0..2 * game.programs[client].lines.len() {
+            if state.clients[client].position.is_none() {
+                state.clients[client].position = Some(0);
+                caption += &format!("{} was rejected, so its job runs again. ", CLIENTS[client]);
+            }
+            if game.is_enabled(&state, Move::Run(client)) {
+                let transition = game.transition(&state, Move::Run(client));
+                state = transition.after.clone();
+                transitions.push(transition);
+            }
+        }
+    }
+    caption += &format!("The final balance is {}.", dollars(state.balance()));
+    writer.replay.begin_step("end".to_owned(), "The clients finish", &caption);
+    transitions.into_iter().for_each(|transition| writer.write(transition));
+    writer.replay
 }
 
 struct ScriptWriter<'a> {

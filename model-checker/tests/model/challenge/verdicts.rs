@@ -88,3 +88,15 @@ fn the_right_fix_completes_its_work_without_faults() {
         }
     }
 }
+
+#[test]
+fn every_update_lands_once_the_clients_of_a_stopped_attack_have_finished() {
+    for ((slug, _, right_fix), balance) in EXPECTED.into_iter().zip([115, 115, 115, 115, 90]) {
+        let adapted = Attempt::adapted(slug, right_fix, &shortest_win(slug)).unwrap();
+        let stopped = &adapted.view().moves[..=adapted.stopped_at().unwrap()];
+        let view = attempt(slug, Some(right_fix), stopped).completed_view();
+        let caption = &view.replay.steps.last().unwrap().meaning;
+        assert!(caption.ends_with(&format!("balance is ${balance}.")), "{slug}: {caption}");
+        simulate(&view);
+    }
+}
