@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use super::plan::Stop;
 use super::workshop::is_default;
 use super::{AttendeeId, Round};
 use crate::ids::Name;
@@ -240,4 +241,10 @@ pub struct Notes {
     pub started_at_ms: Option<u64>,
     /// The rounds that were revealed or in which the attendee voted, oldest first.
     pub rounds: Vec<Round>,
+    /// The stops that the room has been through, without questions, scripts or the presenter's notes.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub stops: Vec<Stop>,
+    /// The attendee's own wins.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub wins: Vec<Win>,
 }

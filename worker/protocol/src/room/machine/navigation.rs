@@ -67,6 +67,26 @@ impl Room {
         self.record.navigation.bookmarks.iter().find(|saved| saved.shown.lesson == name).cloned()
     }
 
+    /// The planned stops that have been shown, for an attendee's notes.
+    pub(super) fn past_stops(&self) -> Vec<Stop> {
+        let at = &self.record.navigation;
+        let n_passed = at.position.map_or(0, |index| index + usize::from(at.has_ended));
+        let past = |(index, stop): (usize, &Stop)| {
+            let was_shown = match stop.content.script_name() {
+                Some(name) => at.bookmarks.iter().any(|it| it.shown.lesson == name),
+                None => !self.record.presentation.skipped.contains(&index),
+            };
+            let content = match &stop.content {
+                // Its round has it, and withholds the answer until the reveal.
+                Content::Question(_) => return None,
+                Content::Scenario(_) => Content::Scenario(String::new()),
+                other => other.clone(),
+            };
+            was_shown.then(|| Stop::new(&stop.title, content))
+        };
+        self.plan.stops.iter().enumerate().take(n_passed).filter_map(past).collect()
+    }
+
     pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
         let n_stops = self.plan.stops.len();
         let (at, presentation) = (&mut self.record.navigation, &self.record.presentation);

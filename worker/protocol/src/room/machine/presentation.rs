@@ -60,6 +60,13 @@ impl Room {
                     title: self.plan.title.clone(),
                     started_at_ms: self.record.navigation.started_at_ms,
                     rounds: self.rounds_for(attendee, true),
+                    stops: self.past_stops(),
+                    wins: self
+                        .wins
+                        .iter()
+                        .filter(|win| win.attendee == attendee)
+                        .cloned()
+                        .collect(),
                 };
                 (Some(PresentationReply::Notes(notes)), None)
             }
