@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
-import { PROJECTOR, button, inView, present, sees } from "./presenting.mjs";
+import { PROJECTOR, button, followCues, inView, openRemote, present, sees } from "./presenting.mjs";
 import { ROOM_HOLDER, roomLesson } from "./published.mjs";
 
 const browser = browserForTests();
@@ -112,7 +112,7 @@ async function checkVote(page, checkBeforeAnswer) {
     await checkBeforeAnswer();
     await button(page, label).click();
   }
-  await page.getByText("Why:").waitFor();
+  await page.getByRole("img", { name: "Correct answer:" }).waitFor();
   await new LessonPage(page).settled();
   await assertReadable(page);
 }
@@ -146,25 +146,28 @@ test("a review shows its code beside the ballot, and keeps it beside the answer 
         }
       });
       for (const screen of [page, laptop]) await screen.locator("#stage .stage-drawing").waitFor();
-      for (const part of [".text pre", ".explanation"]) await inView(page.locator(part));
+      for (const part of [".text pre", ".option[data-state=right]"]) await inView(page.locator(part));
     });
   }));
 
-for (const slug of ["get-past-the-fence", "charge-twice", "freeze-the-money"]) {
-  test(`challenge ${slug} is readable on a projector, from the first move to the fix that holds`, () =>
-    browser.visit(PROJECTOR, async (page) => {
-      await present(page, `challenge: ${slug}`);
-      const panel = page.locator(".challenge-panel");
-      // The button doesn't advance during a search or an animation, or just after a vote.
-      const next = page.getByTestId("next").filter({ hasNotText: /^(Next|Skip to the result|Voting \w+)$/ });
-      for (;;) {
-        const label = await next.innerText();
-        // A win's result takes the place of the code.
-        await panel.locator(".code-card-lines, .report h2").filter({ visible: true }).first().waitFor();
-        await assertReadable(page);
-        if (label === "Next stop") break;
-        await next.click();
-      }
-      await panel.getByText("This fix holds").waitFor();
-    }));
-}
+// talk.spec.mjs and hour.spec.mjs check the screens of the demo and the hour.
+test("every screen of the other built-in plans fits a projector, with a vote for each answer", (t) =>
+  browser.visit(PROJECTOR, async (page) => {
+    const plans = await json("/plans.json");
+    const slugs = (some) => new Set(some.flatMap((plan) => plan.stop.flatMap((stop) => stop.lesson ?? [])));
+    const unchecked = slugs(plans).difference(slugs(plans.filter((plan) => [10, 60].includes(plan.minutes))));
+    const challenges = (await json("/challenges/index.json")).map((challenge) => challenge.slug);
+    const line = (slug) => `${challenges.includes(slug) ? "challenge" : "lesson"}: ${slug}`;
+    await present(page, [...unchecked].map(line).join("\n"));
+    const code = page.url().split("/").at(-1);
+    const voters = await Promise.all([0, 1, 2, 3].map(() => joinRoom(baseURL, code)));
+    for (const voter of voters) t.after(voter.close);
+    for await (const cue of followCues(page, await openRemote(page))) {
+      assert.doesNotMatch(cue, /turns to page/);
+      await assertReadable(page);
+      if (!cue.includes("closes voting")) continue;
+      const { id, n_answers: nAnswers } = (await json(`/api/rooms/${code}`)).poll.question;
+      voters.forEach((voter, index) => voter.send({ vote: { question: id, answer: index % nAnswers } }));
+      await sees(page, "4 of 4 have voted");
+    }
+  }));

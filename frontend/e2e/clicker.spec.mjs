@@ -139,7 +139,6 @@ test("Back reopens a closed vote with its votes, and Next pages through the take
       };
       const vote = async (name) => {
         await phone.getByRole("radio", { name }).first().check();
-        await phone.getByTestId("predict").click();
         await sees(phone, "You have voted");
       };
       await phone.goto(page.url());

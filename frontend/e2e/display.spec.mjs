@@ -86,7 +86,6 @@ test("with forced colors, a vote, its result, a chosen answer and the selected s
     await page.goto(`/room/${room.code}`);
     const answer = page.locator(".option").first();
     await assertChanges(answer, () => answer.click(), "the vote");
-    await page.getByRole("button", { name: "Vote", exact: true }).click();
     await page.getByText("You have voted").waitFor();
     await room.closeVoting();
     const bar = page.locator(".vote-bar i").first();

@@ -169,7 +169,6 @@ test("attendees are told when the presenter's run diverges, and their votes are 
       const voteAndRun = async () => {
         await attendee.locator("[data-testid=badge][data-state=live]").waitFor({ state: "attached" });
         await attendee.locator("[data-testid=prediction][data-state=open]").getByRole("radio").first().check();
-        await attendee.getByTestId("predict").click();
         await page.getByText("1 of 1 have voted").waitFor();
         await page.getByRole("button", { name: "Close voting" }).click();
         await page.getByRole("button", { name: "Show the answer" }).click();

@@ -74,7 +74,6 @@ async function playLesson(page) {
 
 async function vote(page, room) {
   await click(page, ".option", STALE_WRITE.question.right);
-  await click(page, "[data-testid=predict]", "Vote");
   await until(async () => (await room.inspect()).poll.n_voted === 1);
   assert.deepEqual(await room.closeVoting(), ONE_RIGHT_VOTE);
   await waitFor(page, "[data-testid=split]");

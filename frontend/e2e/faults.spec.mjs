@@ -110,7 +110,6 @@ test("a presenter's experiment reaches the phones, and costs no vote", () =>
     await browser.visit(PHONE, async (attendee) => {
       await attendee.goto(page.url());
       await attendee.getByRole("radio").first().check();
-      await attendee.getByTestId("predict").click();
       await page.getByText("1 of 1 have voted").waitFor();
       await button(page, "Inject faults").click();
       await entries(page, "Crash the ledger").click();

@@ -22,7 +22,7 @@ const browser = browserForTests();
 const HOST = "192.168.1.5:8787";
 
 async function presentHour(projector, remote, voter) {
-  let [nPresses, nVotes] = [0, 0];
+  let [nPresses, nVotes, isRevealed] = [0, 0, false];
   for await (const cue of followCues(projector, remote)) {
     nPresses += 1;
     assert.doesNotMatch(cue, /turns to page/);
@@ -31,15 +31,17 @@ async function presentHour(projector, remote, voter) {
     if (cue.includes("shows the answer")) await inView(remote.locator(".correct-answer"));
     await inView(projector.getByText(`Join at ${HOST}/room`));
     const selfStudy = projector
-      .locator("main :is(a:not(.invitation a), input[type=range], .sources)")
+      .locator("main :is(a:not(.invitation a), input[type=range], .sources, .held-controls)")
       .filter({ visible: true });
     assert.deepEqual(await selfStudy.allInnerTexts(), [], cue);
-    // The join screen has a small count of attendees.
-    if (nPresses > 1) assert.deepEqual(await projector.evaluate(unreadableText), [], cue);
+    assert.deepEqual(await projector.evaluate(unreadableText), [], cue);
+    if (isRevealed) await inView(voter.getByTestId("vote").filter({ hasText: /Correct|Not quite/ }));
+    isRevealed = cue.includes("shows the answer");
     if (!cue.includes("closes voting")) continue;
+    await inView(projector.locator(".code-card-lines").first());
     nVotes += 1;
     await sees(voter, "Voting is open");
-    await vote(voter, /^A /);
+    await vote(voter, /^1 /);
     await sees(remote, "1 of 2 have voted");
     const reasons = remote.locator(".answer-reason").filter({ hasText: /\w/ });
     assert.equal(await reasons.count(), await voter.getByRole("radio").count());
@@ -48,11 +50,14 @@ async function presentHour(projector, remote, voter) {
 }
 
 async function checkNotes(phone, hasVoted) {
-  await sees(phone, "The coordinator crashes");
+  await sees(phone, "Blast radius");
   const html = await download(phone, "Download notes");
   assert.match(html, /<h1>Locks, retries and two-phase commit<\/h1><p[^>]*>\d+ \w+ \d{4}/);
   assert.equal(html.includes("You chose"), hasVoted);
-  assert.equal(html.match(/correct answer: /gi).length, 7);
+  assert.equal(html.match(/correct answer: /gi).length, 6);
+  const headings = [...html.matchAll(/<h2.*?<\/h2>/g)].map(([heading]) => heading.replaceAll(/<.*?>/g, ""));
+  assert.deepEqual(headings.slice(0, 2), ["What to do at work", "Questions that you missed"]);
+  assert.match(headings.join(), /A job.*paused.*the fence.*Lost replies.*Two accounts.*Freeze.*Blast.*Back to/);
   assert.match(html, /@font-face/, "labels fit their outlines only in the diagram's font");
   assert.doesNotMatch(html, /<button|Copy/);
   const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));

@@ -75,7 +75,6 @@ test("an attendee without WebSockets follows the lab and votes, across an evicti
     await page.getByTestId("polling").getByRole("button", { name: "Dismiss" }).click();
     await evict(server, "Room", room.code);
     await page.getByRole("radio", { name: STALE_WRITE.question.right }).check();
-    await page.getByRole("button", { name: "Vote", exact: true }).click();
     await (await firstPoll.promise).continue();
     await until(async () => (await room.inspect()).poll.n_voted === 1);
     assert.deepEqual(await room.closeVoting(), ONE_RIGHT_VOTE);

@@ -61,7 +61,6 @@ export async function download(page, name) {
 
 export async function vote(page, name) {
   await page.getByRole("radio", { name }).first().check();
-  await page.getByTestId("predict").click();
 }
 
 export async function openRemote(projector) {

@@ -152,19 +152,21 @@ test("a press or a vote that has no effect is reported within ten seconds, until
     const lesson = await presentPausedHolder(projector);
     await devices([[`${baseURL}/room/${code}/lead#${key}`, PHONE]], [], async (remote) => {
       await lesson.runTo(STALE_WRITE);
-      await voter.getByRole("radio", { name: STALE_WRITE.question.right }).check();
+      await voter.getByRole("radio", { name: STALE_WRITE.question.right }).waitFor();
       await button(remote, "Close voting").waitFor();
 
       for (const page of [projector, voter]) await page.route(/\/api\//, (route) => route.abort());
       wifi.mode = "mute";
       const reports = async (page, label, notice) => {
-        await button(page, label).click();
+        await button(page, label)
+          .or(page.getByRole("radio", { name: label }))
+          .click();
         await page.getByText(notice).waitFor({ timeout: 10_000 });
       };
       await Promise.all([
         reports(remote, "Close voting", "The projector is not responding"),
         reports(projector, "Close voting", "Attendees can't follow this screen"),
-        reports(voter, "Vote", "will be sent when you reconnect"),
+        reports(voter, STALE_WRITE.question.right, "will be sent when you reconnect"),
       ]);
       await sees(bystander, "The presenter is disconnected");
       await watchProjector(bystander).waitFor();

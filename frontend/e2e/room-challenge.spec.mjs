@@ -10,15 +10,16 @@ import { PHONE, PROJECTOR, button, choose, download, inView, openRemote, present
 
 const browser = browserForTests({ optimizeWasm: true });
 const [A, B, EXPIRE] = [/^(Step|Resume) A/, "Step B", "Pause A"];
-const ATTACK = [A, EXPIRE, B, B, B, A];
+/** One move longer than the model checker's solution, because B also releases its lease. */
+const ATTACK = [A, EXPIRE, B, B, B, B, A];
 
 test("the projector counts real wins, and checks the most popular wrong fix before the right one", (t) =>
   browser.visit(PROJECTOR, async (page) => {
     assert.match(await present(page, "challenge: lose-an-update"), /8 min · needs about 12 min/);
     const remote = await openRemote(page);
-    await sees(remote, "The right fix is C");
+    await sees(remote, "The right fix is 3");
     await remote.getByTestId("solution").waitFor();
-    assert.equal(await remote.getByTestId("solution").getByRole("listitem").count(), ATTACK.length);
+    assert.equal(await remote.getByTestId("solution").getByRole("listitem").count(), ATTACK.length - 1);
     await assertAccessible(remote, "the remote at a challenge");
     const press = async (cue, key = "PageDown") => {
       await sees(remote, cue);
@@ -34,41 +35,46 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
       await sees(phone, "fewest possible");
       await network.setOffline(true);
       for (const name of ATTACK) await phone.getByRole("button", { name }).press("Enter");
-      await sees(phone, "You broke it in 6 moves");
+      await sees(phone, "You broke it in 7 moves");
+      assert.equal(await phone.locator(".report .text").count(), 0, "the explanation gives the fix away");
       // The win outlives the tab.
       const url = phone.url();
       await phone.evaluate(() => sessionStorage.clear());
       await phone.goto("about:blank");
       await network.setOffline(false);
       await phone.goto(url);
-      await sees(remote, "1 of 2 have solved it · best: 6 moves");
-      await press("starts to give away the solution");
+      await sees(remote, "1 of 2 have solved it · best: 7 moves");
+      await inView(page.getByRole("region", { name: "Scoreboard" }).getByText("7 moves"));
+      await press(/starts to replay .*'s attack/);
+      await sees(page, /How \w+ \w+ did it/);
       for (let n = 2; n <= ATTACK.length; n += 1) await press(`plays move ${n}`);
-      await sees(page, "This attack broke it in 6 moves");
+      await sees(page, "This attack broke it in 7 moves");
       await page.reload();
-      await sees(page, "1 of 2 have solved it · best: 6 moves");
+      await sees(page, "1 of 2 have solved it · best: 7 moves");
       assert.equal(await page.getByTestId("room-notice").count(), 0);
 
       await press("opens a vote on the fix");
-      await vote(phone, /^B /);
+      await vote(phone, /^2 /);
       await sees(page, "1 of 2 have voted");
       await assertAccessible(phone, "the vote on the fix");
       await press("closes voting");
-      await press("attacks a wrong fix, B");
-      await Promise.all([sees(page, "Fix B got 1 of 1 vote"), sees(phone, "This fix fails")]);
-      await press("checks the right fix, C", "PageUp");
+      await press("attacks a wrong fix, 2");
+      await Promise.all([sees(page, "Fix 2 got 1 of 1 vote"), sees(phone, "Fix 2 fails")]);
+      await press("checks the right fix, 3", "PageUp");
       await sees(page, "0 of 2 have voted");
-      await vote(phone, /^B /);
+      await vote(phone, /^2 /);
       await sees(page, "1 of 2 have voted");
-      for (const cue of ["closes voting", "attacks a wrong fix, B", "checks the right fix, C"]) await press(cue);
-      await inView(phone.getByText("You voted for B. The right fix is C."));
+      for (const cue of ["closes voting", "attacks a wrong fix, 2", "checks the right fix, 3"]) await press(cue);
+      await inView(phone.getByText("You voted for fix 2. The right fix is 3."));
+      await sees(page, "The final balance is $115");
+      await press("shows the closing slide");
+      await sees(phone, "You broke it in 7 moves. Replay your attack");
     });
     cheater.close();
-    await press("shows the closing slide");
     const rows = (await download(remote, "Export results as CSV")).trim().split("\r\n");
     assert.equal(rows.length, 8);
     assert.match(rows[2], /^1,"lose-an-update","fix",.*,1,closed,.*,no,1$/);
-    assert.match(rows[7], /^2,"lose-an-update","attack",.*,"Solved in 6 moves",yes,1$/);
+    assert.match(rows[7], /^2,"lose-an-update","attack",.*,"Solved in 7 moves",yes,1$/);
 
     page.on("dialog", (dialog) => dialog.accept());
     await choose(page, "Reset room");

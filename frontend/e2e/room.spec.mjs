@@ -59,7 +59,6 @@ test("all see the driver's step and vote, nobody sees how until the vote is clos
       await phone.getByRole("heading", { name: STALE_WRITE.title }).waitFor();
       await page.getByText("0 of 1 have voted").waitFor();
       await phone.getByRole("radio", { name: STALE_WRITE.question.right }).check();
-      await phone.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       assert.equal(await page.getByTestId("split").count(), 0);
       await assertAccessible(phone, "a seat that has voted");
@@ -190,7 +189,6 @@ test("the plan of whoever leads follows the room, and a seat takes home what it 
     await sit(address, async (seat) => {
       await lesson.runTo((await roomLesson("the-paused-holder-short")).step("wakes"));
       await seat.getByRole("radio", { name: STALE_WRITE.question.right }).check();
-      await seat.getByRole("button", { name: "Vote", exact: true }).click();
       await page.getByText("1 of 1 have voted").waitFor();
       await seat.reload();
       await seat.getByText("You have voted").waitFor();

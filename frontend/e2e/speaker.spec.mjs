@@ -43,22 +43,27 @@ test("either window of a talk takes the clicker and survives a reload, and the n
     await pressUntil(page, "Show of hands");
     await inView(speaker.locator(".correct-answer", { hasText: "It stores $95" }));
     await sees(speaker, "What-ifs wait");
+    await sees(speaker.frameLocator("iframe"), "write $120");
+    assert.equal(await speaker.getByRole("alert").count(), 0);
+    await page.evaluate(() => Object.defineProperty(document, "hidden", { value: true }));
+    await sees(speaker, "window is hidden");
     await assertAccessibleInBothThemes(speaker, "the speaker window");
 
     await speaker.reload();
     await page.reload();
     await sees(page, "Show of hands");
     await button(speaker, "Show the answer").click();
-    await Promise.all([sees(page, "Why not A:"), sees(speaker, "Ask which client made a mistake")]);
+    await Promise.all([sees(page, "$95, should be $115"), sees(speaker, "Ask which client made a mistake")]);
     assert.doesNotMatch(await page.locator("body").innerText(), /made a mistake/);
 
     await context.setOffline(true);
     await button(speaker, "What if a watchdog renews the lease?").click();
     await heading(page, "What if a watchdog renews the lease?");
     await Promise.all([sees(page, "lock.renew"), sees(page, "the lease expires anyway")]);
+    await sees(speaker.frameLocator("iframe"), "the lease expires anyway");
     await sees(speaker, "returns to the talk");
-    await speaker.keyboard.press("PageDown");
-    await sees(page, "Why not A:");
+    await speaker.keyboard.press("Space");
+    await sees(page, "$95, should be $115");
     await speaker.getByRole("button", { name: /^The coordinator crashes/ }).click();
     await sees(speaker, "A fence protects one store");
     await page.goto("about:blank");
@@ -90,13 +95,17 @@ test("B and the period blank the screen, which stays awake and ignores a parked 
   browser.visit(PROJECTOR, async (page) => {
     await page.addInitScript(() => {
       window.nLocks = 0;
+      // As in WebKit, a request needs a user gesture.
+      let hasGesture = false;
+      addEventListener("keydown", () => (hasGesture = true), { capture: true });
       navigator.wakeLock.request = async () => {
+        if (!hasGesture) throw new DOMException("No gesture", "NotAllowedError");
         window.nLocks += 1;
         return { release: () => (window.nLocks -= 1) };
       };
     });
     await page.goto("/room/demo");
-    await pressUntil(page, "B writes $100");
+    await pressUntil(page, "A has read $100");
     const row = page.locator("button.stage-event").first();
     await row.hover();
     const speaker = await openSpeakerWindow(page);
@@ -110,7 +119,7 @@ test("B and the period blank the screen, which stays awake and ignores a parked 
       await focused.keyboard.press(hide);
       await Promise.all([cover(page).waitFor(), sees(speaker, "which is black now")]);
       await focused.keyboard.press(show);
-      await Promise.all([cover(page).waitFor({ state: "detached" }), sees(speaker, "plays “A starts to charge")]);
+      await Promise.all([cover(page).waitFor({ state: "detached" }), sees(speaker, "plays “B deposits")]);
     }
     await page.waitForFunction(() => window.nLocks === 1);
     await page.keyboard.press("Escape");
@@ -123,7 +132,7 @@ test("B and the period blank the screen, which stays awake and ignores a parked 
     await cover(page).waitFor();
   }));
 
-test("a room explains its favorite mistake, shows a what-if on phones, and lowers a hand", () =>
+test("a room keeps a chosen mistake on screen, shows a what-if on phones, and lowers a hand", () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: the-coordinator-dies-short");
     const speaker = await openSpeakerWindow(page);
@@ -132,8 +141,8 @@ test("a room explains its favorite mistake, shows a what-if on phones, and lower
       await pressUntilCue(page, speaker, "closes voting");
       await vote(phone, /She pays/);
       await sees(speaker, "1 of 1 have voted");
-      await pressUntilCue(page, speaker, "Bob tries to pay Carol");
-      await sees(page, "her $30 would vanish");
+      await pressUntilCue(page, speaker, "Why she can't guess");
+      await Promise.all([sees(page, "She pays"), sees(phone, "her $30 would vanish")]);
 
       await button(speaker, "What if Alice gives up after a timeout?").waitFor();
       assert.doesNotMatch(await speaker.locator(".what-ifs").innerText(), /standby/, "it answers the next vote");
@@ -150,12 +159,20 @@ test("a room explains its favorite mistake, shows a what-if on phones, and lower
       await speaker.getByRole("button", { name: /^Lower / }).click();
       await button(phone, "Raise hand").waitFor();
     });
+    await choose(page, "End workshop");
+    await sees(page, CLOSING);
+    await page.route("**/lessons/*-short.json*", (route) => route.fulfill({ json: {} }), { times: 1 });
+    await page.reload();
+    await sees(page, "The what-ifs did not load");
+    await button(page, "Try again").click();
+    await choose(page, "What if Alice votes no?");
+    await sees(page, "No money moves");
   }));
 
 test("a press during a challenge's last animation finishes it", () =>
   browser.visit({ ...PROJECTOR, reducedMotion: "no-preference" }, async (page) => {
     await present(page, "challenge: lose-an-update");
-    await sees(page, /\d:\d\d left/);
+    await sees(page.getByRole("timer"), /\d:\d\d/);
     await pressUntilCue(page, await openRemote(page), "attacks a wrong fix");
     for (const after of ["Check a fix", "Next stop"]) {
       await page.keyboard.press("PageDown");

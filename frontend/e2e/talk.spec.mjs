@@ -50,10 +50,14 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     const screens = [...before, ...(await pressUntil(page, CLOSING, readable))];
 
     assert.equal(screens.length, 19);
-    for (const result of ["B's $20 is lost", "rejected: token 2 < 3"]) {
+    for (const result of ["B's $20 is lost", "rejected: token 1 < 2"]) {
       const story = stories.find((rows) => rows.endsWith(result));
       assert.match(story, /read: \$100\npauses\n.*expires.*\nacquire.*\nread: \$100\nwrite \$120/);
     }
+    assert.match(screens.join(), /\$95, should be \$115[^]*\$120, should be \$115[^]*\$115, as it should be/);
+    assert.doesNotMatch(before.at(-1), /logs COMMIT|on disk/, "Alice cannot see the log");
+    assert.match(screens.at(-2), /If she aborts[^]*If she commits/);
+    assert.equal(stories.at(-2).match(/PREPARE −/g).length, 2, "both runs show all of Alice's column");
     for (const caption of CAPTIONS)
       assert.match(
         screens.find((text) => text.includes(caption)),
@@ -68,6 +72,14 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     await page.goBack();
     await button(page, "Start the 10-minute demo").click();
     await sees(page, "Two failures in ten minutes");
+
+    await page.goto("/room/talk/script#minutes=10");
+    const printed = page.getByRole("img", { name: "sends the logged COMMIT" });
+    await printed.waitFor();
+    assert.equal((await printed.locator(".event .label").allTextContents()).join("\n"), stories.at(-3));
+    await page.goto("/lessons/the-paused-holder");
+    await new LessonPage(page).ready();
+    assert.equal(await page.locator("[data-presents]").count(), 0, "Present mode ends with the talk");
   }));
 
 const FAILURES = {
@@ -102,13 +114,13 @@ test("any plan runs without devices, and every clicker key works behind a menu o
     await page.getByRole("img", { name: "Correct answer:" }).waitFor();
     assert.equal(await page.locator("dialog[open], .vote-bar").count(), 0);
 
-    await pressUntil(page, "A has read $100");
+    await pressUntil(page, "B deposits $20");
     await page.keyboard.press("i");
     await page.getByTestId("faults").getByRole("button").first().click();
     await sees(page, "You are off the script");
     await new LessonPage(page).settled();
     await page.keyboard.press("PageUp");
-    await page.getByRole("heading", { name: "A normal call" }).waitFor();
+    await page.getByRole("heading", { name: "A starts to charge" }).waitFor();
     await choose(page, "End talk");
     await sees(page, CLOSING);
 
@@ -124,16 +136,16 @@ test("the hour's script has every stop's time, every answer and the key diagrams
   browser.visit(PHONE, async (page) => {
     await page.goto("/room");
     await page.getByRole("link", { name: "Read the hour's script" }).click();
-    await page.getByTestId("solution").waitFor();
+    await page.getByTestId("solution").last().waitFor();
     await page.waitForFunction(() => !document.querySelector("[aria-busy=true]"));
     const text = await page.getByRole("main").innerText();
     assert.match(
       text,
-      /minute 0 to 6[^]*Likely questions[^]*TTL is much longer[^]*With a fence: B deposits[^]*minute 55 to 60/i,
+      /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*With a fence: B deposits[^]*minute 57 to 60/i,
     );
-    assert.equal(text.match(/Correct:/g).length, 7);
+    assert.equal(text.match(/Correct:/g).length, 6);
     assert.match(text, /Goal: Make the ledger lose[^]*if token < highest: reject[^]*Solution, one move per press/);
-    for (const caption of [...CAPTIONS, "Both participants vote yes, and the coordinator logs COMMIT"]) {
+    for (const caption of [...CAPTIONS.slice(0, 2), "A lease alone", "Both participants vote yes, and the coordinator logs COMMIT"]) {
       await page.getByRole("img", { name: caption }).waitFor();
     }
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));

@@ -1,7 +1,7 @@
 // Measures what the 60-minute plan costs with 40 attendees. See docs/performance.md.
 //
 // The presenter and the remote are real pages. The attendees are scripts that do what a page does:
-// they watch each lab, vote, fetch their notes after each answer, and win the challenge.
+// they watch each lab, vote, fetch their notes after each answer, and win the challenges.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -23,7 +23,10 @@ const PAUSE_MS = 500;
 const STEP_MS = 1_500;
 /** Longer than a lab takes to report the rest of its usage. */
 const REPORT_MS = 100_000;
-const WIN = { challenge: "get-past-the-fence", moves: "a.a.expire.b.b.a.b" };
+const WINS = [
+  { challenge: "get-past-the-fence", moves: "a.a.expire.b.b.a.b" },
+  { challenge: "freeze-the-money", moves: "prepare-alice.prepare-bob.vote-alice.vote-bob.crash" },
+];
 
 const browser = browserForTests();
 const server = serverAt(baseURL);
@@ -65,7 +68,8 @@ async function attend(transport, code) {
     if (isNew(shown?.view)) watching.push(watch(shown.view));
     if (isNew(workshop.round)) await attendee.send({ cast: { round: workshop.round, answer: 1 } });
     if (workshop.is_revealed && isNew(`notes ${workshop.round}`)) await attendee.send("get_notes");
-    if (shown?.lesson === WIN.challenge && isNew(WIN)) await attendee.send({ submit_win: WIN });
+    const win = WINS.find(({ challenge }) => challenge === shown?.lesson);
+    if (isNew(win)) await attendee.send({ submit_win: win });
   }
   await Promise.all([...watching, transport.leave(attendee)]);
 }
@@ -78,7 +82,7 @@ async function presentHour(projector, transport) {
   await projector.keyboard.press("p");
   for await (const cue of followCues(projector, await openRemote(projector))) {
     await sleep(STEP_MS);
-    if (cue.includes("give away")) await sees(projector, `${ATTENDEES} of ${ATTENDEES} have solved it`);
+    if (/give away|to replay/.test(cue)) await sees(projector, `${ATTENDEES} of ${ATTENDEES} have solved it`);
     if (cue.includes("closes voting")) {
       await until(async () => (await get(`/api/rooms/${code}`)).poll.n_voted === ATTENDEES);
     }

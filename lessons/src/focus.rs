@@ -12,7 +12,7 @@ use crate::lesson::SecondHalf;
 use crate::listing::{Listing, PullRequest};
 use crate::picture::Picture;
 use crate::script::{Script, ScriptError, TimedScript, parse};
-use crate::talk::{Notes, WhatIf};
+use crate::talk::{Notes, Takeaway, WhatIf};
 
 /// The most invariants that the diagram shows while they hold.
 pub const INVARIANTS_MAX: usize = 3;
@@ -51,6 +51,9 @@ pub struct Focus {
     /// The questions that a presenter can answer with one of the attempts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub what_ifs: Vec<WhatIf>,
+    /// What a short version projects in place of its takeaways' text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub takeaway: Option<Takeaway>,
 }
 
 /// A script with one step, and a variant for each repair or what-if that can be watched.
@@ -155,6 +158,15 @@ pub struct StepFocus {
     /// The step's outcome, with names in backticks. It is shown only if a run matches the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caption: Option<String>,
+    /// The outcome in a few words, for an audience. It too is shown only if a run matches the script.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<String>,
+    /// The only node whose view the diagram shows while the step's question is open, and the caption.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seen_by: Option<(NodeId, String)>,
+    /// Whether the script holds messages only to fix their order, so that none is drawn as delayed.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub is_paced: bool,
     /// The author's wording for rows whose point is not in the log.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub row_labels: Vec<RowLabel>,
@@ -293,6 +305,9 @@ impl StepFocus {
                 more_damage: Vec::new(),
                 pending: None,
                 caption: None,
+                result: None,
+                seen_by: None,
+                is_paced: false,
                 row_labels: Vec::new(),
                 arrows: Vec::new(),
                 labels: Vec::new(),

@@ -17,6 +17,9 @@ const MOVED_STEPS: [(&str, &str, &str); 7] = [
 /// Removed steps: the lesson, the step ID and the closest remaining step. A moved step is listed
 /// under the lesson that it moved to.
 const REMOVED_STEPS: &[(&str, &str, &str)] = &[
+    ("the-paused-holder-demo", "works", "pause"),
+    ("the-coordinator-dies-short", "second", "guess"),
+    ("the-coordinator-dies-short", "back", "restarts"),
     ("before-the-first-write", "begins", "lands"),
     ("before-the-first-write", "unclaimed", "again"),
     ("before-the-first-write", "works", "pause"),

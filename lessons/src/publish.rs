@@ -208,6 +208,8 @@ impl Course {
         for (challenge, notes) in challenges::load(&catalogue(&lessons))? {
             guide.notes.insert(challenge.summary.slug.clone(), notes);
             guide.estimates.insert(challenge.summary.slug.clone(), Estimate::CHALLENGE);
+            let closing = guide.closings.get(&challenge.summary.lesson).cloned();
+            guide.closings.extend(closing.map(|it| (challenge.summary.slug.clone(), it)));
             challenges.push(challenge);
         }
         let articles = articles()?;
@@ -274,7 +276,9 @@ fn present(
         short.entry.minutes = add_to_guide(guide, &short, &focus, text.part("notes"))?.minutes();
         versions.push((short, focus));
     }
-    talk::check_screens(page, &versions.iter().map(|(_, focus)| focus).collect::<Vec<_>>())?;
+    let short: Vec<_> = versions.iter().map(|(_, focus)| focus).collect();
+    talk::check_screens(page, &short)?;
+    talk::check_what_ifs(&full, &short)?;
     Ok((full, versions))
 }
 

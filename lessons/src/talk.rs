@@ -31,6 +31,39 @@ pub struct WhatIf {
     pub spoils: Vec<String>,
 }
 
+/// The projector's last screen of a short version: one sentence above two runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Takeaway {
+    /// What the runs show.
+    pub heading: String,
+    /// The runs.
+    pub runs: Comparison,
+}
+
+/// Two runs, side by side.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Comparison {
+    /// The broken run and the repaired run.
+    Steps([RunEnd; 2]),
+    /// The two runs that a participant in doubt cannot tell apart.
+    InDoubt,
+}
+
+/// The step after which a run is drawn.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RunEnd {
+    /// What sets this run apart from the other.
+    pub title: String,
+    /// The variant's ID.
+    pub variant: String,
+    /// The step's number, from 1.
+    pub step: usize,
+}
+
 /// What a lesson adds to a plan's closing slide.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

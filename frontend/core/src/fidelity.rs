@@ -10,3 +10,4 @@ pub(crate) mod plays;
 mod recorder;
 mod repairs;
 pub(crate) mod run;
+mod talks;

@@ -88,6 +88,9 @@ pub fn label(place: Place, event: &TraceEvent) -> Option<String> {
 /// drawn, latest first.
 pub fn card(node: &NodeId, moment: Moment<'_>, transfers: &[NodeId]) -> Card {
     let snapshot = moment.snapshot;
+    if snapshot.emphasis.masks(node) {
+        return Card::new("?", Default::default());
+    }
     let card = match (snapshot.object(node), snapshot.client(node)) {
         (Some(object), _) => {
             // A ledger never reads its clock.

@@ -36,6 +36,7 @@ mod sweep;
 mod golden;
 #[cfg(any(test, feature = "test-logs"))]
 pub mod test_logs;
+pub mod takeaway;
 pub mod two_runs;
 pub mod what_if;
 pub mod wording;

@@ -238,6 +238,9 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
     for row in rows.iter_mut().filter(|row| row.is_accepted_prepare()) {
         row.begins_doubt = row.events.iter().any(|index| log.intervals().doubt_begins_at(*index));
     }
+    if let Some(viewer) = &snapshot.emphasis.seen_by {
+        rows.retain(|row| row.nodes().contains(&viewer));
+    }
     rows
 }
 

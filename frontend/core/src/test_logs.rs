@@ -369,17 +369,9 @@ pub struct ScriptedLesson {
 impl ScriptedLesson {
     /// What the diagram shows at the end of each step.
     pub fn snapshots(&self) -> Vec<Snapshot> {
-        let at_rest = |(position, step): (usize, &StepFocus)| {
-            let (log, spans) = (&self.log, self.log.steps());
-            let events =
-                spans[position].start..spans.get(position + 1).map_or(log.len(), |it| it.start);
-            let mut snapshot = log.snapshot_at(log.pause_position(log.scripted_end(events, step)));
-            log.stage(&mut snapshot, Some(&step.step), &self.steps);
-            log.reword(&mut snapshot, &self.steps[..=position]);
-            snapshot.emphasis.show_scripted_damage(step);
-            snapshot
-        };
-        self.steps.iter().enumerate().map(at_rest).collect()
+        (0..self.steps.len())
+            .map(|it| self.log.at_rest(&self.steps, it).expect("it has run"))
+            .collect()
     }
 }
 

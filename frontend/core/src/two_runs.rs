@@ -8,7 +8,7 @@ use lessons::script::{TimedScript, parse_timed};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
-use crate::playback::{Playback, Snapshot, Tone};
+use crate::playback::{Money, Playback, Snapshot, Tone};
 use crate::simulation::{START_MS, Simulation};
 use crate::wording::dollars;
 
@@ -36,16 +36,37 @@ pub fn runs(guess: Option<Decision>) -> Vec<Run> {
         events.iter().for_each(|event| log.push(event.clone()));
         let snapshot = stage(&log, StepFocus::from_log(variant, &events).remove(0));
         let money = snapshot.money().expect("two accounts");
-        let (total, gap) = (dollars(money.total()), dollars(money.surplus().abs()));
-        let result = match money.surplus() {
+        let total = dollars(money.total());
+        let result = match damage(&money) {
             _ if guess.is_none() => (Tone::Warning, "Alice is in doubt".to_owned()),
-            0 => (Tone::Protection, format!("Total {total}: a lucky guess")),
-            1.. => (Tone::Harm, format!("Total {total}: {gap} from nowhere")),
-            _ => (Tone::Harm, format!("Total {total}: {gap} has vanished")),
+            None => (Tone::Protection, format!("Total {total}: a lucky guess")),
+            Some(damage) => (Tone::Harm, format!("Total {total}: {damage}")),
         };
         Run { title: title.to_owned(), log, snapshot, result }
     };
     script.variants.iter().map(|variant| run(&variant.id, &variant.title)).collect()
+}
+
+/// Both runs before any guess, each with the guess that would break it.
+pub fn dilemma() -> Vec<Run> {
+    let mut both = runs(None);
+    for guess in [Decision::Abort, Decision::Commit] {
+        for (run, guessed) in both.iter_mut().zip(runs(Some(guess))) {
+            if let Some(damage) = guessed.snapshot.money().as_ref().and_then(damage) {
+                run.result = (Tone::Harm, format!("If she {guess}s: {damage}"));
+            }
+        }
+    }
+    both
+}
+
+fn damage(money: &Money) -> Option<String> {
+    let gap = dollars(money.surplus().abs());
+    match money.surplus() {
+        0 => None,
+        1.. => Some(format!("{gap} from nowhere")),
+        _ => Some(format!("{gap} vanishes")),
+    }
 }
 
 /// The run without its client, whose requests then appear as each object's own acts.
@@ -99,6 +120,8 @@ mod tests {
             |guess| runs(Some(guess)).into_iter().map(|it| it.result.1).collect::<Vec<_>>();
         let lucky = "Total $200: a lucky guess";
         assert_eq!(results(Decision::Abort), ["Total $230: $30 from nowhere", lucky]);
-        assert_eq!(results(Decision::Commit), [lucky, "Total $170: $30 has vanished"]);
+        assert_eq!(results(Decision::Commit), [lucky, "Total $170: $30 vanishes"]);
+        let stated: Vec<_> = dilemma().into_iter().map(|it| it.result.1).collect();
+        assert_eq!(stated, ["If she aborts: $30 from nowhere", "If she commits: $30 vanishes"]);
     }
 }

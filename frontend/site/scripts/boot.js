@@ -3,6 +3,7 @@
 import init, { loadAhead } from "./app.js";
 import { prefetch } from "./fetch_chunk.js";
 import { fetchGzippedWasm } from "./gzipped_wasm.js";
+import "./mirror.js";
 import { followPresenting } from "./presenting.js";
 import { replaceBy } from "./shell.js";
 import { followTranslations } from "./translation.js";

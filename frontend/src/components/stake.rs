@@ -2,7 +2,7 @@
 //! everything else.
 
 use frontend_core::explain::stake::{Standing, featured, stake, standings};
-use frontend_core::playback::{Playback, Snapshot};
+use frontend_core::playback::{Playback, Snapshot, Tone};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 
@@ -28,6 +28,11 @@ impl Why {
     pub(crate) fn new(on_seek: Callback<usize>, pane: RwSignal<&'static str>) -> Self {
         Self { on_seek, on_source: Callback::new(move |()| pane.set("source")), sources: None }
     }
+}
+
+/// A run's result in large type, for an audience.
+pub(crate) fn punchline(tone: Tone, text: String) -> AnyView {
+    view! { <p class="punchline serif" data-tone=tone.class()>{text}</p> }.into_any()
 }
 
 /// Shows the stake, inside a diagram. The invariants of the context's [`Focus`] come first.

@@ -18,7 +18,7 @@ pub(crate) fn listings(session: Session, focus: Focus) -> Memo<Vec<Listing>> {
         let start = session.end_of_step((1..=step).rfind(is_start).unwrap_or(1) - 1);
         // A question needs the room more than code that the learner has just seen.
         let is_known = step > 0 && code == focus.listings_at(&variant, step - 1);
-        let is_open = !is_known || session.question(step).is_none();
+        let is_open = !is_known || session.is_viewer() || session.question(step).is_none();
         let (log, cursor) = (session.playback.read(), session.cursor.get());
         let listing = |(index, code)| Listing {
             is_open: is_open && index == 0,

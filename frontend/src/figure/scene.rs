@@ -34,17 +34,21 @@ pub(crate) struct SessionStage {
 }
 
 impl SessionStage {
-    /// The cards have controls while the user `is_injecting` faults, or has a card's menu open.
+    /// The cards have controls while the user `is_injecting` faults, or has a card's menu open. If the
+    /// user `has_clicker`, Next delivers the held messages, which then have controls only for faults.
     pub(crate) fn new(
         session: Session,
         newest: Memo<Snapshot>,
         is_injecting: Signal<bool>,
+        has_clicker: Signal<bool>,
     ) -> Self {
         let (selected, last_press) = (RwSignal::new(Vec::new()), RwSignal::new(None));
         let focus = use_context::<Focus>().unwrap_or_default();
         let (listings, board) = (listings(session, focus.clone()), session.board());
         let goal = goal(session, board);
         let followed = use_context::<InRoom>().filter(|_| untrack(|| session.is_viewer()));
+        let has_manual_delivery =
+            move || !session.is_viewer() && (is_injecting.get() || !has_clicker.get());
         let commands = Memo::new(move |_| match followed {
             Some(room) => Vec::from_iter(attendee_command(room, &newest.read())),
             None => {
@@ -69,7 +73,7 @@ impl SessionStage {
             Scene {
                 listings: listings.get(),
                 controls,
-                has_manual_delivery: !session.is_viewer(),
+                has_manual_delivery: has_manual_delivery(),
                 report,
             }
         };

@@ -1,5 +1,6 @@
 //! A session's diagram, with its controls and its stake.
 
+use frontend_core::explain::stake::result_tone;
 use leptos::prelude::*;
 
 use super::{SessionStage, actions, anatomy, is_outside_steps};
@@ -9,7 +10,7 @@ use crate::components::diagram::{Diagram, PictureInputs};
 use crate::components::icon::Icon;
 use crate::components::picture;
 use crate::components::stage::Stage;
-use crate::components::stake::{Stake, Why};
+use crate::components::stake::{Stake, Why, punchline};
 use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 use crate::session::staging::Staged;
@@ -28,7 +29,7 @@ pub(super) fn stage(
         return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
             .into_any();
     }
-    let Staged { snapshot, caption, is_frozen } = staged;
+    let Staged { snapshot, caption, result, is_frozen } = staged;
     Effect::new(move |_| {
         if snapshot.read().emphasis.picture.is_some() && session.pace.get() > PICTURE_PACE {
             session.pace.set(PICTURE_PACE);
@@ -53,6 +54,7 @@ pub(super) fn stage(
             has_remote_clients=!can_act
             caption
         >
+            {move || result.get().map(|text| punchline(result_tone(&snapshot.read()), text))}
             <Stake playback=session.playback snapshot why>{replay_button(session)}</Stake>
         </Diagram>
     }

@@ -76,6 +76,7 @@ fn page(game: Game) -> AnyView {
         notices: ().into_any(),
         controls: None,
         ballot: None,
+        scoreboard: None,
         status: Signal::stored(None),
         is_presenting: Signal::stored(false),
     };

@@ -43,7 +43,7 @@ fn Embedded(opening: InitialScenario) -> impl IntoView {
     let steps: Vec<String> = script.steps_of(&variant).map(|step| step.title.clone()).collect();
     let session = Session::new(Role::Learner, script);
     session.open(Record::after(&variant, step), Runtime::Simulator, Intent::Look);
-    let Staged { snapshot, caption, is_frozen } =
+    let Staged { snapshot, caption, is_frozen, .. } =
         staged(session, session.step.into(), session.cursor.into());
     let n_steps = steps.len();
     let is_last = move || session.step.get() >= n_steps;

@@ -14,6 +14,7 @@ mod phone;
 mod preview;
 mod prose;
 mod repaired;
+pub(super) mod takeaway;
 mod two_runs;
 pub(super) mod what_if;
 pub(super) mod next;
@@ -31,6 +32,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::lesson::Lesson;
+use lessons::short::is_short;
 
 use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
@@ -231,7 +233,9 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
     let is_injecting =
         Signal::derive(move || tray.get() || room.is_none() && session.is_off_script());
-    let stage = SessionStage::new(session, newest, is_injecting);
+    let is_short = is_short(&lesson.entry.slug);
+    let has_clicker = Signal::derive(move || is_short && is_presenting.get());
+    let stage = SessionStage::new(session, newest, is_injecting, has_clicker);
     let is_goal = move || session.goal(session.step.get()).is_some() || session.attack().is_some();
     let is_projected = Memo::new(move |_| is_presenting.get() && !narrow.get() && !is_goal());
     let has_aside = Signal::derive(move || aside.read().is_some());
@@ -310,6 +314,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                 id="main"
                 class="lesson"
                 data-story=lesson.entry.is_story().then_some("")
+                data-short=is_short.then_some("")
                 data-review=move || is_review.get().then_some("")
                 data-pane=move || pane.get()
                 data-page=move || match session.page() {
@@ -317,7 +322,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                     Page::Step if is_reviewing() => Some("review"),
                     _ => None,
                 }
-                data-words=move || (is_slide() || (is_outside_steps(session) && shows_text())).then_some("")
+                data-words=move || (is_slide() || (is_outside_steps(session) && shows_text() && !has_aside.get())).then_some("")
                 data-slide=move || is_slide().then_some("")
                 data-what-if=move || is_what_if.get().then_some("")
                 tabindex="-1"

@@ -3,6 +3,7 @@
 //! The room decides what every page shows. For a lesson or a scenario, the presenter's page runs
 //! the script, and attendees are attached read-only to its lab.
 
+mod advice;
 mod answer_key;
 mod challenge;
 mod course;
@@ -134,7 +135,6 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
             script_name,
             projection: RwSignal::new(connection.presentation.get_untracked().projection),
             is_replaying: RwSignal::new(false),
-            verdict: RwSignal::new(None),
             missing_diagram: RwSignal::new(None),
             clients,
         };

@@ -189,7 +189,7 @@ fn Sandbox(
                         <Builder sandbox newest />
                     </div>
                 </section>
-                <Figure session stage=SessionStage::new(session, newest, true.into()) pane />
+                <Figure session stage=SessionStage::new(session, newest, true.into(), false.into()) pane />
                 <Details session snapshot newest pane />
             </main>
             <div class="lesson-notices">

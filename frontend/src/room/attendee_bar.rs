@@ -6,7 +6,6 @@ use protocol::room::{ClientMessage, name_of};
 use super::client_controls::ClientControls;
 use super::connection::RoomConnection;
 use super::context::InRoom;
-use crate::browser::scroll;
 use crate::client::reconnect::ConnectionState;
 use crate::session::Session;
 
@@ -14,19 +13,13 @@ use crate::session::Session;
 #[component]
 pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
     let connection = room.connection;
-    let status = move || match (room.verdict.get(), connection.presenter()) {
-        (Some(verdict), _) => view! {
-            <button class="link-button" type="button" on:click=|_| scroll::page_to("question")>
-                {format!("{verdict}: see results")}
-            </button>
+    let status = move || match connection.presenter() {
+        _ if connection.link.get() == ConnectionState::Paused => "Paused".to_owned(),
+        _ if !connection.is_connected() => "Reconnecting…".to_owned(),
+        Some(presenter) if !connection.is_presenter_away() => {
+            format!("{} is presenting", name_of(presenter))
         }
-        .into_any(),
-        _ if connection.link.get() == ConnectionState::Paused => "Paused".into_any(),
-        _ if !connection.is_connected() => "Reconnecting…".into_any(),
-        (_, Some(presenter)) if !connection.is_presenter_away() => {
-            format!("{} is presenting", name_of(presenter)).into_any()
-        }
-        _ => "No presenter".into_any(),
+        _ => "No presenter".to_owned(),
     };
     let assigned_client = Memo::new(move |_| {
         let is_in_script = |client: &_| session.declarations().clients.contains(client);

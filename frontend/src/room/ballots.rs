@@ -58,9 +58,9 @@ impl RoomConnection {
         let first_seen_ms = saved.started_at_ms.unwrap_or_else(|| Clock::local().now_ms());
         notes.started_at_ms.get_or_insert(first_seen_ms);
         // Neither a reset room nor a presenter's tab in this browser erases the saved notes.
-        if self.identity == Identity::Attendee
-            && (!notes.rounds.is_empty() || saved.rounds.is_empty())
-        {
+        let loses_work = notes.rounds.is_empty()
+            && (!saved.rounds.is_empty() || notes.stops.len() < saved.stops.len());
+        if self.identity == Identity::Attendee && !loses_work {
             Scope::Browser.save(&format!("notes.{code}"), &notes);
         }
         let own = |round: &Round| Some((round.id, *round.votes.values().next()?));

@@ -60,8 +60,6 @@ pub(crate) struct InRoom {
     pub(crate) projection: RwSignal<Projection>,
     /// Whether the what-if that is shown is still playing.
     pub(crate) is_replaying: RwSignal<bool>,
-    /// How this attendee's vote was graded.
-    pub(crate) verdict: RwSignal<Option<&'static str>>,
     /// Why this attendee's page cannot show the presenter's diagram.
     pub(crate) missing_diagram: RwSignal<Option<&'static str>>,
     /// The script's clients, which attendees can be assigned to control.

@@ -26,21 +26,24 @@ pub(crate) fn slug_of(round: &Round) -> Option<&str> {
     }
 }
 
+/// The lesson or challenge at a stop.
+pub(crate) fn slug_at(stop: &Stop) -> Option<&str> {
+    if let Content::Lesson(slug) = &stop.content { Some(slug.as_str()) } else { None }
+}
+
 impl Material {
     pub(crate) async fn for_rounds(rounds: &[Round]) -> Result<Self, ApiError> {
-        let mut material = Self::default();
-        for slug in rounds.iter().filter_map(slug_of) {
-            material.load(slug).await?;
-        }
-        Ok(material)
+        Self::for_slugs(rounds.iter().filter_map(slug_of).collect()).await
     }
 
     pub(crate) async fn for_stops(stops: &[Stop]) -> Result<Self, ApiError> {
+        Self::for_slugs(stops.iter().filter_map(slug_at).collect()).await
+    }
+
+    async fn for_slugs(slugs: Vec<&str>) -> Result<Self, ApiError> {
         let mut material = Self::default();
-        for stop in stops {
-            if let Content::Lesson(slug) = &stop.content {
-                material.load(slug.as_str()).await?;
-            }
+        for slug in slugs {
+            material.load(slug).await?;
         }
         Ok(material)
     }

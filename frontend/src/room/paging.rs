@@ -22,7 +22,7 @@ use breaks::Layout;
 
 /// The texts that have pages: articles, slides, takeaways, and a projected introduction.
 const TEXT: &str = ".room-screen:is([data-kind=article], [data-kind=slide]) > div, \
-    main:not([data-page]) .debrief, [data-presents] [data-words]:not([data-page=part-two]) .prose > div";
+    main[data-words]:not([data-page]) .debrief, [data-presents] [data-words]:not([data-page=part-two]) .prose > div";
 /// The texts that Up and Down scroll.
 const SCROLLED_TEXT: &str = ".room-screen > div, .prose > div";
 /// How far Up and Down scroll, in pixels.

@@ -26,8 +26,15 @@ pub(super) fn record_of(script: &TimedScript, variant: &Name, step: u32) -> Reco
 /// The record that a presenter continues with. A lab that was left mid-step is not reused.
 pub(super) fn record_at(script: &TimedScript, bookmark: &Bookmark) -> Record {
     let Bookmark { shown, lab, is_running } = bookmark;
-    let (variant, step) = (variant_id(script, &shown.variant), shown.step as usize);
-    let lab = lab.as_ref().filter(|_| !is_running).map(Name::to_string);
+    let (variant, stored) = (variant_id(script, &shown.variant), shown.step as usize);
+    // An earlier release may have asked the open question at another step.
+    let asking = shown.question.as_ref().and_then(|open| {
+        script
+            .steps_of(&variant)
+            .position(|step| step.prediction(&variant).is_some_and(|it| it.id == open.id.as_str()))
+    });
+    let step = asking.map_or(stored, |index| index + 1);
+    let lab = lab.as_ref().filter(|_| !is_running && step == stored).map(Name::to_string);
     let mut run = Run { lab, ..Run::default() };
     let open_step = step.checked_sub(1).and_then(|index| script.steps_of(&variant).nth(index));
     // Don't ask a question whose answer the room has seen.
@@ -36,4 +43,24 @@ pub(super) fn record_at(script: &TimedScript, bookmark: &Bookmark) -> Record {
         run.answers.insert(asked.id.clone(), NO_GUESS);
     }
     Record::new(&variant, step, run)
+}
+
+#[cfg(test)]
+mod tests {
+    use frontend_core::test_logs::COURSE;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_released_demo_reopens_at_its_question_in_a_new_lab() {
+        let (slug, question) = ("the-paused-holder-demo", json!({ "id": "wakes", "n_answers": 4 }));
+        let (demo, _) = COURSE.short_versions.iter().find(|it| it.0.entry.slug == slug).unwrap();
+        let shown =
+            json!({ "lesson": slug, "variant": "unguarded", "step": 4, "question": question });
+        let stored = json!({ "shown": shown, "lab": "old", "is_running": false });
+        let record =
+            record_at(&demo.timed_script().unwrap(), &serde_json::from_value(stored).unwrap());
+        assert_eq!(record, Record::new("unguarded", 3, Run::default()));
+    }
 }

@@ -71,11 +71,7 @@ impl Question {
     }
 }
 
-/// The letter by which the room calls the answer at this zero-based position on the screen.
-pub(crate) fn letter(position: usize) -> char {
-    ('A'..='Z').nth(position).unwrap_or('?')
-}
-
-pub(crate) fn lettered(answers: Vec<Answer>) -> impl Iterator<Item = (char, Answer)> {
-    (0..).map(letter).zip(answers)
+/// Pairs each answer with the number by which the room calls it. Letters would read as clients.
+pub(crate) fn numbered(answers: Vec<Answer>) -> impl Iterator<Item = (usize, Answer)> {
+    (1..).zip(answers)
 }

@@ -6,7 +6,7 @@ use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
 
 use super::connection::RoomConnection;
 use super::context::InRoom;
-use super::question::{Answer, Question, lettered};
+use super::question::{Answer, Question, numbered};
 use super::widgets::button;
 use crate::browser::scroll;
 use crate::components::prediction::Grading;
@@ -29,28 +29,30 @@ pub(crate) fn lesson_vote(
 ) -> AnyView {
     let (connection, question) = (room.connection, Question::from_prediction(prediction));
     let graded = question.correct.map_or(Solution::Hidden, Solution::Revealed);
-    let is_revealed = Memo::new(move |_| connection.workshop.read().is_revealed);
-    // Without the presenter's lab, an attendee has no run to grade by.
-    let has_no_lab = move || room.missing_diagram.get().is_some();
+    let id = prediction.id.clone();
+    // Until the room hears of this question, its round is the previous one.
+    let is_revealed = Memo::new(move |_| {
+        connection.workshop.read().is_revealed
+            && connection.poll().is_some_and(|poll| poll.question.id.as_str() == id)
+    });
+    // A repair has no run to grade by, and neither has an attendee without the presenter's lab.
+    let is_repair = prediction.is_repair();
+    let has_no_run = move || is_repair || room.missing_diagram.get().is_some();
     let solution = Memo::new(move |_| match grading.get() {
         _ if connection.is_voting_open() => Solution::Hidden,
         Some(Grading::Graded) => graded,
         Some(Grading::Ungraded) => Solution::Ungraded,
-        None if is_revealed.get() && has_no_lab() => graded,
+        None if is_revealed.get() && has_no_run() => graded,
         None => Solution::Hidden,
     });
-    // A phone fits either the question or the diagram. The bottom bar repeats the verdict.
+    // The ballot and its verdict are at the top of a phone's page.
     Effect::new(move |_| {
-        let target = if is_revealed.get() && !untrack(has_no_lab) { "stage" } else { "question" };
+        is_revealed.track();
         if narrow.get_untracked() {
-            scroll::page_to(target);
+            scroll::scroll_up();
         }
     });
     let card = Card::new(connection, Some(prediction.id.clone()), solution);
-    Effect::new(move |_| {
-        room.verdict.set(matches!(solution.get(), Solution::Revealed(_)).then(|| card.heading()));
-    });
-    on_cleanup(move || _ = room.verdict.try_set(None));
     view! {
         <div id="question" class="question-place room-question" tabindex="-1">{card.view(question)}</div>
     }
@@ -70,11 +72,8 @@ pub(crate) fn custom_vote(
 struct Card {
     connection: RoomConnection,
     poll: Memo<Option<Poll>>,
-    is_in_lesson: bool,
     is_open: Memo<bool>,
     solution: Memo<Solution>,
-    /// The answer that is selected but not submitted.
-    picked: RwSignal<Option<usize>>,
     pending: Memo<Option<usize>>,
     counted: Memo<Option<usize>>,
 }
@@ -82,7 +81,6 @@ struct Card {
 impl Card {
     /// With an `id`, the card ignores a poll on another question.
     fn new(connection: RoomConnection, id: Option<String>, solution: Memo<Solution>) -> Self {
-        let is_in_lesson = id.is_some();
         let poll = Memo::new(move |_| {
             connection
                 .poll()
@@ -90,8 +88,6 @@ impl Card {
         });
         let is_open = Memo::new(move |_| poll.get().is_some_and(|poll| poll.is_open));
         let round = Memo::new(move |_| connection.workshop.read().round);
-        let picked = RwSignal::new(None);
-        Effect::watch(move || round.get(), move |_, _, _| picked.set(None), false);
         // A late vote's rejection no longer applies once voting reopens.
         let dismiss_rejection = move |is_open: &bool, _: Option<&bool>, _| {
             if *is_open {
@@ -104,34 +100,29 @@ impl Card {
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
         });
         let counted = Memo::new(move |_| connection.own_vote());
-        Self { connection, poll, is_in_lesson, is_open, solution, picked, pending, counted }
+        Self { connection, poll, is_open, solution, pending, counted }
     }
 
     fn can_vote(self) -> bool {
         self.is_open.get() && !self.connection.is_presenter()
     }
 
-    /// The selected answer, if it differs from the submitted one.
-    fn unsent(self) -> Option<usize> {
-        let submitted = self.pending.get().or(self.counted.get());
-        self.picked.get().filter(|picked| submitted != Some(*picked))
-    }
-
     fn selected(self) -> Option<usize> {
-        let tentative = self.picked.get().or(self.pending.get());
-        tentative.filter(|_| self.is_open.get()).or(self.counted.get())
+        self.pending.get().filter(|_| self.is_open.get()).or(self.counted.get())
     }
 
-    /// The wrong answer to explain: an attendee's own, or the room's favorite on the projector.
-    fn explained_mistake(self) -> Option<usize> {
-        let Solution::Revealed(correct) = self.solution.get() else { return None };
-        if !self.connection.is_presenter() {
-            return self.counted.get().filter(|own| *own != correct);
+    fn cast(self, answer: usize) {
+        if let Some(round) = self.connection.workshop.with_untracked(|now| now.round) {
+            self.connection.cast(Ballot { round, answer: answer as u8 });
         }
-        let split = self.poll.get()?.split?;
-        // A show of hands has no totals, and a lesson lists its most tempting mistake first.
-        let is_assumed = !self.connection.has_devices && self.is_in_lesson;
-        most_popular_wrong(&split, correct).filter(|it| split[*it] > 0 || is_assumed)
+    }
+
+    /// Whether this attendee chose an answer or, on the projector, whether anyone did.
+    fn is_chosen(self, index: usize) -> bool {
+        match self.connection.is_presenter() {
+            true => self.poll.get().and_then(|poll| poll.split?.get(index).copied()) > Some(0),
+            false => self.counted.get() == Some(index),
+        }
     }
 
     fn heading(self) -> &'static str {
@@ -146,66 +137,41 @@ impl Card {
     }
 
     fn status(self) -> String {
-        let status = match (self.unsent(), self.pending.get(), self.counted.get()) {
+        let status = match (self.pending.get(), self.counted.get()) {
             _ if !self.is_open.get() => self.heading(),
-            _ if !self.connection.has_devices => "Show of hands, or a letter in the chat",
+            _ if !self.connection.has_devices => "Show of hands, or a number in the chat",
             _ if self.connection.is_presenter() => return turnout(self.connection),
-            (Some(_), ..) => "Your choice is not submitted yet.",
-            (_, Some(_), _) if self.connection.is_connected() => "Sending your vote…",
-            (_, Some(_), _) => "Your vote will be sent when you reconnect.",
-            (_, _, Some(_)) => "You have voted. You can still change your vote.",
-            _ => "Voting is open.",
+            (Some(_), _) if self.connection.is_connected() => "Sending your vote…",
+            (Some(_), _) => "Your vote will be sent when you reconnect.",
+            (_, Some(_)) => "You have voted. You can still change your vote.",
+            _ => "Voting is open. Select an answer.",
         };
         status.to_owned()
     }
 
     fn view(self, Question { html, answers, correct }: Question) -> AnyView {
         let connection = self.connection;
-        let submit = move |event: web_sys::SubmitEvent| {
-            event.prevent_default();
-            if let Some((round, answer)) =
-                untrack(|| connection.workshop.get().round.zip(self.unsent()))
-            {
-                connection.cast(Ballot { round, answer: answer as u8 });
-            }
-        };
         let state = move || match self.solution.get() {
             _ if self.is_open.get() => "open",
             Solution::Hidden => "running",
             _ => "answered",
         };
         let can_revote = Memo::new(move |_| connection.is_presenter() && connection.can_revote());
-        let mut explanations: Vec<_> = lettered(answers.clone()).collect();
+        let mut explanations: Vec<_> = numbered(answers.clone()).collect();
         explanations.sort_by_key(|(_, answer)| Some(answer.index) != correct);
         let explanations: Vec<_> = explanations
             .into_iter()
-            .map(|(letter, answer)| self.explanation(letter, answer))
+            .map(|(number, answer)| self.explanation(number, answer))
             .collect();
-        // Collapsed, because on a projector the tip would give the answer away.
-        let tip = move || {
-            let correct = correct.or(connection.backstage().correct.map(usize::from))?;
-            let tip = tip(connection, correct, false)?;
-            Some(view! { <details><summary>"Presenter tip"</summary><p>{tip}</p></details> })
-        };
         view! {
-            <form class="card prediction ballot" data-testid="prediction" data-state=state on:submit=submit>
+            <form class="card prediction ballot" data-testid="prediction" data-state=state on:submit=|event| event.prevent_default()>
                 <p class="ballot-status" role="status" data-testid="vote">{move || self.status()}</p>
                 <fieldset data-testid=move || self.poll.get()?.split.map(|_| "split")>
                     <legend><span class="question" dir="auto" inner_html=html></span></legend>
-                    {lettered(answers).map(|(letter, answer)| self.row(letter, answer)).collect_view()}
+                    {numbered(answers).map(|(number, answer)| self.row(number, answer)).collect_view()}
                 </fieldset>
-                <Show when=move || self.can_vote()>
-                    <button
-                        class="button primary wide"
-                        type="submit"
-                        data-testid="predict"
-                        aria-disabled=move || self.unsent().is_none().to_string()
-                    >
-                        {move || if self.counted.get().is_some() { "Change vote" } else { "Vote" }}
-                    </button>
-                </Show>
                 <Show when=move || can_revote.get()>
-                    <div class="room-actions">{vote_again(connection)} {tip}</div>
+                    <div class="room-actions">{vote_again(connection)}</div>
                 </Show>
                 {explanations}
             </form>
@@ -213,10 +179,10 @@ impl Card {
         .into_any()
     }
 
-    fn row(self, letter: char, Answer { index, html, .. }: Answer) -> AnyView {
+    fn row(self, number: usize, Answer { index, html, .. }: Answer) -> AnyView {
         let state = move || match self.solution.get() {
             Solution::Revealed(correct) if correct == index => "right",
-            _ if self.explained_mistake() == Some(index) => "wrong",
+            Solution::Revealed(_) if self.is_chosen(index) => "wrong",
             Solution::Revealed(_) => "other",
             _ => "open",
         };
@@ -224,7 +190,7 @@ impl Card {
             let n = split.get(index).copied().unwrap_or(0);
             let width = format!("{}%", 70 * n / split.iter().sum::<u32>().max(1));
             let unit = if is_first_round { " in round 1" } else { "" };
-            view! { <span class="vote-bar" class:before=is_first_round><i style:width=width></i>{n} {unit}</span> }
+            view! { <span class="vote-bar" class:before=is_first_round><i style:width=width></i><span>{n} {unit}</span></span> }
         };
         let bars = move || {
             let Poll { split, before, .. } =
@@ -238,9 +204,9 @@ impl Card {
                     name="answer"
                     prop:checked=move || self.selected() == Some(index)
                     disabled=move || !self.can_vote()
-                    on:change=move |_| self.picked.set(Some(index))
+                    on:change=move |_| self.cast(index)
                 />
-                <b class="answer-letter">{letter.to_string()}</b>
+                <b class="answer-number">{number.to_string()}</b>
                 <span>
                     {move || (state() == "right").then(|| view! { <b role="img" aria-label="Correct answer:">"✓ "</b> })}
                     {move || (state() == "wrong").then(|| view! { <b role="img" aria-label="Wrong answer:">"✕ "</b> })}
@@ -252,15 +218,16 @@ impl Card {
         .into_any()
     }
 
-    /// Explains the correct answer and one wrong answer, below the results.
-    fn explanation(self, letter: char, answer: Answer) -> AnyView {
+    /// Explains the correct answer and each chosen one. Present mode leaves that to the presenter.
+    fn explanation(self, number: usize, answer: Answer) -> AnyView {
         let (index, html) = (answer.index, answer.explanation_html);
         (move || {
             let subject = match self.solution.get() {
                 _ if html.is_empty() => return None,
                 Solution::Revealed(correct) if correct == index => "Why:".to_owned(),
-                _ if self.explained_mistake() != Some(index) => return None,
-                _ if self.connection.is_presenter() => format!("Why not {letter}:"),
+                Solution::Hidden | Solution::Ungraded => return None,
+                _ if !self.is_chosen(index) => return None,
+                _ if self.connection.is_presenter() => format!("Why not {number}:"),
                 _ => "About your choice:".to_owned(),
             };
             Some(view! { <div class="explanation"><b>{subject}</b><div inner_html=html.clone()></div></div> })

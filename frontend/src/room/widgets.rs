@@ -16,6 +16,10 @@ pub(crate) fn alert(problem: RwSignal<Option<String>>) -> AnyView {
         .into_any()
 }
 
+pub(crate) fn failed_load(problem: String, retry: impl Fn() + 'static) -> AnyView {
+    view! { <div class="room-actions"><p role="alert">{problem}</p> {button("Try again", retry)}</div> }.into_any()
+}
+
 /// The course's own HTML.
 pub(crate) fn prose(html: &str) -> AnyView {
     view! { <div class="text" inner_html=html.to_owned()></div> }.into_any()

@@ -19,6 +19,8 @@ pub(crate) struct Staged {
     pub(crate) snapshot: Memo<Snapshot>,
     /// What came of the step, once it is at rest.
     pub(crate) caption: Signal<Option<String>>,
+    /// The same in a few words, if the step has them and has run as scripted.
+    pub(crate) result: Memo<Option<String>>,
     /// Whether a real clock stops, so that its lock does not expire in a step that has ended as
     /// scripted.
     pub(crate) is_frozen: Memo<bool>,
@@ -64,6 +66,13 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         };
         finished.filter(|step| cursor >= step.rests_at)
     });
+    let seen_by = Memo::new(move |_| {
+        let own = focus.read_value().step(&session.variant.read(), step.get())?.seen_by.clone();
+        own.filter(|_| step_at_cursor.get() < step.get() && !session.is_off_script())
+    });
+    let result = Memo::new(move |_| {
+        at_rest.get().filter(|_| step_at_cursor.get() == step.get())?.scripted?.result
+    });
     let snapshot = Memo::new(move |_| {
         let at_rest = at_rest.read();
         let as_scripted =
@@ -86,6 +95,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         if is_asked && !session.is_off_script() {
             snapshot.emphasis.consequences.retain(|consequence| !consequence.is_stuck());
         }
+        snapshot.emphasis.seen_by = seen_by.get().map(|(node, _)| node);
         snapshot
     });
     let board = session.board();
@@ -107,6 +117,9 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         {
             return Some("Your turn: select Deliver on the message.".to_owned());
         }
+        if let Some((_, caption)) = seen_by.get() {
+            return Some(caption);
+        }
         let Finished { events, scripted, .. } = at_rest.get()?;
         // The previous step's caption would read as the result of a wrong repair.
         if scripted.is_some() && !session.failed_repairs().is_empty() {
@@ -125,7 +138,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
             .is_some_and(|at_ms| at_ms < snapshot.at_ms + READING_MS);
         expires_soon && at_rest.read().as_ref().is_some_and(|step| step.scripted.is_some())
     });
-    Staged { snapshot, caption: caption.into(), is_frozen }
+    Staged { snapshot, caption: caption.into(), result, is_frozen }
 }
 
 /// What timers cause later joins the caption as the cursor reaches it.

@@ -17,6 +17,8 @@ use crate::script::{Command, TimedScript};
 pub(super) const CAPTION_CHARS_MAX: usize = 110;
 /// A longer label does not fit the playback bar on a phone.
 const ACTION_CHARS_MAX: usize = 22;
+/// A longer result does not fit half of a projector in large type.
+const RESULT_CHARS_MAX: usize = 28;
 
 pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
     let front_matter = &page.front_matter;
@@ -105,8 +107,12 @@ fn apply_to(
 ) -> Result<(), String> {
     match (directive.name.as_str(), directive.value.as_str()) {
         ("scenario", "") => step.starts_scenario = true,
+        ("scenario", "continues") => step.starts_scenario = false,
         ("review", _) => (step.starts_scenario, step.is_review) = (true, true),
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,
+        ("result", text) => set_once(&mut step.result, text, RESULT_CHARS_MAX)?,
+        ("seen-by", _) => step.seen_by = Some(object_and_text(directive, nodes)?),
+        ("paced", "") => (step.is_paced, step.hides_timers) = (true, true),
         ("action", text) => set_once(&mut step.action, text, ACTION_CHARS_MAX)?,
         ("code", _) => step.listings = directive.words(),
         ("no-tokens", "") => step.hides_tokens = true,

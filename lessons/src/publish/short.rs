@@ -1,17 +1,19 @@
 //! Derives a lesson's short version from its `## short` or `## demo` section.
 
 mod screens;
+mod takeaway;
 
 use protocol::ids::NodeId;
 
 use super::markdown::Renderer;
 use super::page::Page;
-use super::talk_text::Section;
+use super::talk_text::{Kind, Section};
 use super::{SOURCES, check, estimates, step_prose, variant_prose};
 use crate::catalogue::parse_script;
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
 use crate::script::{Command, Script, TimedScript, VariantFilter};
+use crate::short::Version;
 
 const VOTES_MAX: usize = 2;
 
@@ -21,6 +23,8 @@ struct Selection {
     steps: Vec<(String, Vec<String>)>,
     /// The questions to keep.
     votes: Vec<String>,
+    /// Whether the steps are from the demo version's script.
+    shares_script: bool,
 }
 
 pub(super) fn read(
@@ -62,6 +66,7 @@ pub(super) fn read(
     }
     let mut focus = screens::focus(page, &script, &lesson)?;
     (focus.attempts, focus.what_ifs) = (full_focus.attempts.clone(), full_focus.what_ifs.clone());
+    focus.takeaway = takeaway::read(text, &focus)?;
     remove_unused_nodes(&mut script, &focus);
     lesson.script = script.script.to_string();
     Ok((lesson, focus))
@@ -74,7 +79,11 @@ impl Selection {
             match (directive.name.as_str(), directive.only.0.as_slice()) {
                 ("steps", [variant]) => selection.steps.push((variant.clone(), directive.words())),
                 ("votes", []) => selection.votes.extend(directive.words()),
-                (name, _) => return Err(format!("@{name}: use @steps [VARIANT] or @votes")),
+                ("demo-script", []) => selection.shares_script = true,
+                (name, _) if takeaway::DIRECTIVES.contains(&name) => {}
+                (name, _) => {
+                    return Err(format!("@{name}: use @steps [VARIANT], @votes or @takeaway"));
+                }
             }
         }
         Ok(selection)
@@ -102,7 +111,13 @@ impl Selection {
             });
             full.script.clone() + &added.collect::<String>()
         };
-        let source = text.script().map_or_else(extended, str::to_owned);
+        let source = match self.shares_script {
+            true => {
+                let demo = page.talk.section(&Kind::Short(Version::Demo)).and_then(Section::script);
+                demo.ok_or("@demo-script: add ### script to ## demo")?.to_owned()
+            }
+            false => text.script().map_or_else(extended, str::to_owned),
+        };
         let mut script =
             parse_script(&full.entry.slug, &source).map_err(|error| error.to_string())?;
         self.cut(&mut script);
@@ -208,6 +223,9 @@ mod tests {
             ("@votes wakes", "@votes typo", "no kept step asks typo"),
             ("@votes wakes", "@votes wakes wakes wakes", "at most 2 votes"),
             ("works ", "", "B.balance is not known yet"),
+            ("@votes", "@takeaway", "or @run twice"),
+            ("@votes", "@takeaway A\n@run [strict] typo: B\n@run", "has no step typo"),
+            ("@votes wakes", "@demo-script", "add ### script"),
             ("Ask.", "", "add ### introduction"),
             ("Bye.", &"Bye. ".repeat(200), "one page each"),
         ] {

@@ -6,6 +6,8 @@ use super::talk_text::{Kind, Section};
 use crate::focus::Focus;
 use crate::talk::{Closing, WhatIf};
 
+const FROM_USAGE: &str = "@from takes a variant and one of its steps";
+
 /// A link would lead the presenter out of the talk, so this knows no lessons to link to.
 pub(super) fn html(text: &str) -> Result<String, String> {
     let mut renderer = Renderer::new(Vec::new());
@@ -31,10 +33,8 @@ fn what_if(id: &str, section: &Section, focus: &Focus) -> Result<WhatIf, String>
     let (mut from, mut spoils) = (Vec::new(), Vec::new());
     for directive in &section.directives {
         match (directive.name.as_str(), directive.words().as_slice()) {
-            ("from", [variant, step]) if focus.has_step(variant, step) => {
-                from.push((variant.clone(), step.clone()))
-            }
-            ("from", _) => return Err("@from takes a variant and one of its steps".to_owned()),
+            ("from", [variant, step]) => from.push((variant.clone(), step.clone())),
+            ("from", _) => return Err(FROM_USAGE.to_owned()),
             ("spoils", slugs) => spoils.extend_from_slice(slugs),
             _ => return Err("this section takes only @from and @spoils".to_owned()),
         }
@@ -57,6 +57,15 @@ pub(super) fn closing(page: &Page, focus: &Focus) -> Result<Option<Closing>, Str
         _ => return Err("closing: this section takes only @code".to_owned()),
     };
     Ok(Some(Closing { advice_html: html(section.text())?, listings }))
+}
+
+/// A what-if can follow a step of the `full` lesson, or of one of its short `versions`.
+pub(super) fn check_what_ifs(full: &Focus, versions: &[&Focus]) -> Result<(), String> {
+    let exists = |(variant, step): &(String, String)| {
+        versions.iter().chain([&full]).any(|it| it.has_step(variant, step))
+    };
+    let stray = full.what_ifs.iter().find(|what_if| !what_if.from.iter().all(exists));
+    stray.map_or(Ok(()), |it| Err(format!("what-if {}: {FROM_USAGE}", it.id)))
 }
 
 /// `versions` has the focus of each of the lesson's short versions.

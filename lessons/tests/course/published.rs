@@ -111,9 +111,9 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
         let seconds = estimate.seconds(plan.is_timed_for_devices());
         assert!(seconds <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
     }
-    // Eight steps, the introduction and the takeaways.
+    // Nine steps, the introduction and the takeaways.
     let estimate = guide.estimates["the-paused-holder-short"];
-    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (10, 2, 10));
+    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (11, 2, 11));
 }
 
 #[test]

@@ -49,10 +49,11 @@ const ENTRIES: [(&str, &str, [&str; 2]); 3] = [
     ("boot_player.js", "player.js", NODE),
 ];
 /// The scripts that the boot scripts import.
-const IMPORTS: [&str; 6] = [
+const IMPORTS: [&str; 7] = [
     "shell.js",
     "gzipped_wasm.js",
     "translation.js",
+    "mirror.js",
     "presenting.js",
     "fetch_chunk.js",
     "read_chunk.js",

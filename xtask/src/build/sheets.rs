@@ -76,8 +76,10 @@ pub(super) const ROOMS_AND_CHALLENGES: &[&str] = &[
     "46-challenge-list.css",
     "47-challenge-small.css",
     "48-projector.css",
+    "49-projector-ballot.css",
     "49-projector-slides.css",
     "49-projector-tall.css",
+    "49-punchline.css",
 ];
 
 #[cfg(test)]

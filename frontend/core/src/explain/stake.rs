@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 
 use protocol::ids::ObjectKind;
 use protocol::invariant::Invariant;
+use protocol::transaction::account::{Account, HoldState};
 
 use crate::playback::coverage::Coverage;
 use crate::playback::{Consequence, Money, Playback, Snapshot, Status, Tone};
@@ -209,6 +210,18 @@ pub fn stake(
         .find_map(worst)
         .or_else(total)
         .or_else(holding)
+}
+
+/// The color of a step's result: its worst news.
+pub fn result_tone(snapshot: &Snapshot) -> Tone {
+    let accounts = snapshot.objects.iter().filter_map(|it| it.record_of::<Account>());
+    let is_in_doubt =
+        accounts.flat_map(|it| it.holds.values()).any(|it| it.state == HoldState::Prepared);
+    match snapshot.emphasis.has_harm() {
+        true => Tone::Harm,
+        false if is_in_doubt => Tone::Warning,
+        false => Tone::Protection,
+    }
 }
 
 /// An unchanged total gets no praise, because a double payment conserves money too.

@@ -30,6 +30,8 @@ pub struct Emphasis {
     /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
     /// and the time between two rows means nothing.
     pub is_paced: bool,
+    /// The only node whose messages and state are drawn.
+    pub seen_by: Option<NodeId>,
     /// Whether a heuristic decision stands for a participant's own code, as in a challenge's fix.
     pub has_no_operator: bool,
     /// Whether coordinator epochs are hidden.
@@ -54,6 +56,11 @@ pub struct Emphasis {
 }
 
 impl Emphasis {
+    /// Whether the diagram hides this node's state, because it shows another node's view.
+    pub(crate) fn masks(&self, node: &NodeId) -> bool {
+        self.seen_by.as_ref().is_some_and(|viewer| viewer != node)
+    }
+
     /// The consequences to show. A safeguard that worked must not seem to deny the damage beside it.
     pub fn shown(&self) -> impl Iterator<Item = &Consequence> {
         let has_harm = self.has_harm();

@@ -55,6 +55,7 @@ impl Playback {
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             emphasis.hides_tokens = open.hides_tokens;
+            emphasis.is_paced |= open.is_paced && experiment.is_none();
             emphasis.hides_frames = open.hides_frames;
             emphasis.noon_ms = start_ms.filter(|_| open.shows_clocks);
             emphasis.picture.clone_from(&open.picture);
@@ -62,6 +63,18 @@ impl Playback {
         }
         emphasis.step_start = span.map(|span| span.start).filter(|start| *start < snapshot.cursor);
         emphasis.involved = involved;
+    }
+
+    /// The end of the `scripted` step at `position`, in a log that has followed its script.
+    pub(crate) fn at_rest(&self, scripted: &[StepFocus], position: usize) -> Option<Snapshot> {
+        let (step, spans) = (scripted.get(position)?, self.steps());
+        let events =
+            spans.get(position)?.start..spans.get(position + 1).map_or(self.len(), |it| it.start);
+        let mut snapshot = self.snapshot_at(self.pause_position(self.scripted_end(events, step)));
+        self.stage(&mut snapshot, Some(&step.step), scripted);
+        self.reword(&mut snapshot, &scripted[..=position]);
+        snapshot.emphasis.show_scripted_damage(step);
+        Some(snapshot)
     }
 
     /// Where the step with these `events` ends if it runs as `scripted`. What timers cause after that

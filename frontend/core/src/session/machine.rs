@@ -21,7 +21,7 @@ pub mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::goal::attack::Attack;
+use crate::goal::attack::{Attack, Input as AttackInput};
 use crate::recovery::{Failure, Recovery};
 pub use messages::{Action, Effect, Input, Intent, Load, Move, Problem};
 use play::Play;
@@ -242,9 +242,7 @@ impl Machine {
             Input::RestoreAttack(id, moves) => self.restore_attack(&id, moves),
             Input::Play(choice) => self.queue_move(choice, turn),
             Input::Played(standing) => self.judge_play(standing),
-            Input::UndoMove if self.attack().is_some() => {
-                self.attack.handle(crate::goal::attack::Input::Undo)
-            }
+            Input::UndoMove if self.attack().is_some() => self.attack.handle(AttackInput::Undo),
             Input::UndoMove => self.undo_move(turn),
             Input::RestoreMoves(moves) => self.restore_moves(moves, turn),
             Input::PlayAgain => self.play_again(turn),

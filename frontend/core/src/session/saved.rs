@@ -1,7 +1,8 @@
 //! Converts between a [`Record`] and its stored form, which every release can have written.
 
 use lessons::former_names;
-use protocol::trace::TraceEvent;
+use lessons::script::{Command, TimedScript};
+use protocol::trace::{TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
 
 use super::outline::Part;
@@ -112,8 +113,18 @@ pub fn migrated_step(log: &[TraceEvent], plan: &Plan, variant: &str, step: usize
     if is_from_earlier_script(log, plan, variant) {
         return Some(renumber_by_log(log, plan, variant, step));
     }
-    let lacks_held_time = plan.script.holds_time && !log.iter().any(|it| it.kind.is_time_marker());
-    lacks_held_time.then_some(step)
+    (!has_setup_of(&plan.script, variant, log)).then_some(step)
+}
+
+/// Whether a lab holds its clocks and its messages, if the script's steps rely on that.
+fn has_setup_of(script: &TimedScript, variant: &str, log: &[TraceEvent]) -> bool {
+    let has = |is_kind: fn(&TraceKind) -> bool| log.iter().any(|it| is_kind(&it.kind));
+    let sets_delivery = script
+        .setup
+        .iter()
+        .any(|it| it.only.includes(variant) && matches!(it.command, Command::Delivery(_)));
+    (!script.holds_time || has(TraceKind::is_time_marker))
+        && (!sets_delivery || has(|it| matches!(it, TraceKind::DeliverySet { .. })))
 }
 
 /// Like [`renumber`], for a room, which saves no step IDs. Its `log` has those that have run.

@@ -7,7 +7,8 @@ import { RequestError, TTL, services } from "./services.mjs";
 /** How a logged request differs from the one that the code sends, if it does. */
 function difference(logged, operation, to, fields) {
   if (logged.operation !== operation) return `sends ${logged.operation} instead of ${operation}`;
-  if (to && !logged.to.endsWith(`/${to}`)) return `sends ${operation} to ${logged.to} instead of ${to}`;
+  // A script that starts its story again has `ledger-2` play the ledger.
+  if (to && !new RegExp(`/${to}(-\\d)?$`).test(logged.to)) return `sends ${operation} to ${logged.to} instead of ${to}`;
   // A dropped request has no recorded body.
   if (!logged.body) return undefined;
   const sent = { ...logged.body, ...logged.body.op };

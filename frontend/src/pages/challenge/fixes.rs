@@ -26,13 +26,20 @@ pub(super) fn introduction(game: Game, screen: &Screen) -> AnyView {
             }
         },
         // On a phone, the full verdict is below the diagram.
-        _ => match screen.fix().and_then(|fix| game.holds(fix)) {
-            Some(true) => "✓ The model checker found no attack on this fix.".to_owned(),
-            Some(false) => "✕ This fix fails. The diagram shows how.".to_owned(),
-            None => game.challenge.with_value(|challenge| challenge.fix_prompt.clone()),
+        _ => match (screen.fix().and_then(|fix| game.holds(fix)), ballot_number(game, screen)) {
+            (Some(true), Some(number)) => format!("✓ Fix {number} holds."),
+            (Some(false), Some(number)) => format!("✕ Fix {number} fails. The diagram shows how."),
+            (Some(true), None) => "✓ The model checker found no attack on this fix.".to_owned(),
+            (Some(false), None) => "✕ This fix fails. The diagram shows how.".to_owned(),
+            (None, _) => game.challenge.with_value(|challenge| challenge.fix_prompt.clone()),
         },
     };
     view! { <p class="text challenge-goal">{with_code(&text)}</p> }.into_any()
+}
+
+/// The shown fix's number in a room's vote, in which an attendee may have chosen another.
+fn ballot_number(game: Game, screen: &Screen) -> Option<usize> {
+    game.role.and(game.challenge.read_value().fix_index(screen.fix()?)).map(|index| index + 1)
 }
 
 pub(super) fn list(game: Game) -> AnyView {

@@ -103,7 +103,10 @@ impl Game {
         let view = Memo::new(move |_| {
             let (fix, moves) = shown.get();
             let attempt = Attempt::new(&slug(), fix.as_deref(), &moves);
-            attempt.map_or_else(|_| start.clone(), |attempt| attempt.view())
+            // A learner can play on from where the fix stops the attack. A room watches the rest.
+            let plays_on = role.is_some() && replayed.read().is_some();
+            let describe = if plays_on { Attempt::completed_view } else { Attempt::view };
+            attempt.as_ref().map_or_else(|_| start.clone(), describe)
         });
         let game = Self {
             challenge: StoredValue::new(challenge),

@@ -36,11 +36,13 @@ pub(crate) struct Slots {
     pub(crate) ballot: Option<Callback<(), AnyView>>,
     /// Replaces the score.
     pub(crate) status: Signal<Option<String>>,
+    /// What a projector shows of the attendees' attacks.
+    pub(crate) scoreboard: Option<AnyView>,
     pub(crate) is_presenting: Signal<bool>,
 }
 
 pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
-    let Slots { toolbar, notices, controls, ballot, status, is_presenting } = slots;
+    let Slots { toolbar, notices, controls, ballot, status, scoreboard, is_presenting } = slots;
     let challenge = game.challenge.get_value();
     let (number, title) = (challenge.number, challenge.summary.title);
     set_title(&title);
@@ -106,6 +108,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
                     <div class="challenge-body">{code} {body}</div>
                 </div>
                 {figure(game, stage)}
+                {scoreboard}
             </main>
             <div class="lesson-notices">{notices} {problems(game)}</div>
             <footer class="challenge-bar" aria-label="Challenge controls">
@@ -141,8 +144,9 @@ fn figure(game: Game, stage: Stage) -> AnyView {
         Some(step) => {
             let view = game.view.read();
             let meaning = &view.replay.steps.get(step)?.meaning;
-            // A win against a fix has another cause, and beside the fixes it would be the answer.
+            // A win against a fix has another cause, and before a vote it would be the answer.
             let is_win = view.is_won
+                && game.role.is_none()
                 && step + 1 == view.replay.steps.len()
                 && *game.screen.read() == Screen::Attack;
             Some(match is_win {

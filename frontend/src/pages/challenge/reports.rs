@@ -88,7 +88,12 @@ fn win(game: Game) -> (Report, Offers) {
     };
     let is_attendee = game.role.is_some_and(|role| role != Role::Presenter);
     let report = Report {
-        html: game.challenge.read_value().explanation_html.clone(),
+        // The explanation would give away a room's vote.
+        html: if game.role.is_none() {
+            game.challenge.read_value().explanation_html.clone()
+        } else {
+            String::new()
+        },
         note,
         prompt: if is_attendee { "Next, the room votes on the fix." } else { "" },
         ..Report::new(

@@ -1,12 +1,13 @@
 //! Chooses when another figure takes the place of the lab's diagram.
 
+use frontend_core::session::outline::Page;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::lesson::{Lesson, Prediction};
-use lessons::talk::WhatIf;
+use lessons::talk::{Comparison, Takeaway, WhatIf};
 
-use super::{attack, attempt, crash_maps, pause_slider, repaired, two_runs, what_if};
-use crate::room::context::InRoom;
+use super::{attack, attempt, crash_maps, pause_slider, repaired, takeaway, two_runs, what_if};
+use crate::room::context::{InRoom, Role};
 use crate::session::Session;
 
 #[derive(Clone, PartialEq, Eq)]
@@ -20,6 +21,8 @@ pub(super) enum Aside {
     Repaired(usize),
     WhatIf(WhatIf),
     TwoRuns,
+    /// Two runs for an audience, which has no buttons, and their heading.
+    Comparison(Comparison, String),
     CrashMaps,
 }
 
@@ -54,9 +57,17 @@ impl Aside {
                 let run = attempt::variant(&focus, &id, option);
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
+            if session.page() == Page::Takeaways && is_on_script {
+                let Takeaway { runs, heading, .. } = focus.takeaway.clone()?;
+                return Some(Self::Comparison(runs, heading));
+            }
             let open = focus.step(&session.variant.read(), step).filter(|_| is_on_script)?;
             if open.shows_pause_slider && room.is_none() {
                 return Some(Self::PauseSlider);
+            }
+            if open.shows_two_runs && room.is_some_and(|it| it.role != Role::Solo) {
+                let title = session.script().steps_of(&open.variant).nth(step - 1)?.title.clone();
+                return Some(Self::Comparison(Comparison::InDoubt, title));
             }
             let maps = open.shows_crash_maps.then_some(Self::CrashMaps);
             maps.or(open.shows_two_runs.then_some(Self::TwoRuns))
@@ -75,6 +86,9 @@ impl Aside {
             Self::Repaired(step) => repaired::figure(session, &focus, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), focus),
             Self::WhatIf(shown) => what_if::screen(focus, shown).into_any(),
+            Self::Comparison(runs, heading) => {
+                takeaway::figure(runs, heading, (*session.script()).clone(), focus)
+            }
             Self::TwoRuns => two_runs::figure(),
         }
     }

@@ -83,7 +83,7 @@ fn side((index, run): (usize, &Run)) -> AnyView {
 }
 
 /// Covers the columns of the other nodes.
-fn shade() -> impl IntoView {
+pub(super) fn shade() -> impl IntoView {
     let rows = expect_context::<Rows>();
     let left = move || {
         let mut columns = rows.columns().into_iter();

@@ -1,9 +1,10 @@
 //! A challenge in a room. Attendees play on their own devices while the projector counts the wins.
-//! The presenter then plays a solution, the room votes on the fix, and the model checker attacks
+//! The presenter then replays an attack, the room votes on the fix, and the model checker attacks
 //! the most popular wrong fix before it confirms the right one.
 
 mod attendee;
 mod presenter;
+mod scoreboard;
 pub(super) mod script;
 pub(super) mod solution;
 pub(super) mod standings;
@@ -64,8 +65,9 @@ fn page(room: InRoom, game: Game) -> AnyView {
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
     // Where this tab keeps its attempt, across reloads and visits to other stops.
     let slot = format!("challenge.{}.{}", connection.code.get_value(), game.slug());
+    let standings = standings::Standings::track(connection, game.slug());
     let status = match is_presenter {
-        true => presenter::start(room, game, slot),
+        true => presenter::start(room, game, slot, standings),
         false => attendee::start(room, game, slot),
     };
     let presents = present_mode();
@@ -76,9 +78,10 @@ fn page(room: InRoom, game: Game) -> AnyView {
         }
         .into_any(),
         notices: view! { <RoomNotices connection /><PollingNotice /> }.into_any(),
-        controls: is_presenter.then(|| presenter::controls(room, game, presents)),
+        controls: is_presenter.then(|| presenter::controls(room, game, presents, standings)),
         ballot: Some(Callback::new(move |()| ballot(room, game))),
         status,
+        scoreboard: (is_presenter && connection.has_devices).then(|| scoreboard::scoreboard(connection, game, standings)),
         is_presenting: Signal::derive(move || is_presenter && presents.get()),
     };
     player(game, slots)

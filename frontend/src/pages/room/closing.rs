@@ -3,60 +3,73 @@
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::plan::PresenterGuide;
-use lessons::short::full_slug;
 use lessons::talk::{Closing, WhatIf};
-use protocol::room::plan::{Content, Plan};
+use protocol::room::plan::Plan;
 
+use super::advice::{AT_WORK, advice, code, of_lessons};
 use super::course::with_course;
 use super::frame::{frame, on_press};
 use super::notes::current_notes;
 use super::results;
-use super::screens::listing;
+use crate::client::api::ApiError;
 use crate::components::toolbar::Toolbar;
 use crate::loading::{Loading, load_latest};
 use crate::pages::lesson::what_if;
 use crate::room::addresses::for_typing;
 use crate::room::connection::RoomConnection;
 use crate::room::context::{InRoom, Role};
-use crate::room::material::Material;
+use crate::room::material::{Material, slug_at};
 use crate::room::menu::{RoomMenu, replay_bar};
 use crate::room::present_mode::{PresentButton, present_mode};
-use crate::room::widgets::{plain_text, prose};
+use crate::room::widgets::{failed_load, plain_text};
 
 const ENDED: &str = "The workshop has ended";
 
 /// The plan's lessons, while the room is at its closing slide. Their what-ifs answer the last questions.
-pub(super) fn material(connection: RoomConnection) -> Loading<Material> {
-    let material = Loading::new(None);
-    let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
-    Effect::new(move |_| {
-        // Retry after every reconnect.
-        connection.session.track();
-        material.set(None);
-        let stops = connection.plan.get().stops;
-        if has_ended.get() {
-            load_latest(
-                material,
-                async move { Material::for_stops(&stops).await.unwrap_or_default() },
-            );
-        }
-    });
-    material
+#[derive(Clone, Copy)]
+pub(super) struct Presented {
+    loaded: Loading<Result<Material, ApiError>>,
+    retry: Trigger,
+}
+
+impl Presented {
+    pub(super) fn load(connection: RoomConnection) -> Self {
+        let (loaded, retry) = (Loading::new(None), Trigger::new());
+        let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
+        Effect::new(move |_| {
+            // Also retry after every reconnect.
+            retry.track();
+            connection.session.track();
+            loaded.set(None);
+            let stops = connection.plan.get().stops;
+            if has_ended.get() {
+                load_latest(loaded, async move { Material::for_stops(&stops).await });
+            }
+        });
+        Self { loaded, retry }
+    }
+
+    pub(super) fn with<T>(self, read: impl FnOnce(&Material) -> Option<T>) -> Option<T> {
+        read(self.loaded.read().as_ref()?.as_ref().ok()?)
+    }
+
+    pub(super) fn failure(self) -> Option<AnyView> {
+        let problem =
+            format!("The what-ifs did not load. {}", self.loaded.read().as_ref()?.as_ref().err()?);
+        Some(failed_load(problem, move || self.retry.notify()))
+    }
 }
 
 pub(super) fn screen(room: InRoom) -> AnyView {
-    let material = material(room.connection);
+    let presented = Presented::load(room.connection);
     let shown = Memo::new(move |_| {
         let id = room.connection.replay().filter(|_| room.role == Role::Presenter)?;
-        material
-            .read()
-            .as_ref()?
-            .what_if(id.as_str())
-            .map(|(focus, it)| (focus.clone(), it.clone()))
+        presented
+            .with(|all| all.what_if(id.as_str()).map(|(focus, it)| (focus.clone(), it.clone())))
     });
     (move || match shown.get() {
         Some((focus, shown)) => untrack(|| replay(room, focus, shown)),
-        None => untrack(|| last_page(room)),
+        None => untrack(|| last_page(room, presented)),
     })
     .into_any()
 }
@@ -78,10 +91,11 @@ fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
     .into_any()
 }
 
-fn last_page(room: InRoom) -> AnyView {
+fn last_page(room: InRoom, presented: Presented) -> AnyView {
     let connection = room.connection;
     let body = match room.role {
         Role::Presenter => view! {
+            {move || presented.failure()}
             {with_course(move |course| (move || slide(connection, &course.guide.read_value())).into_any())}
             {(connection.is_host() && connection.has_devices).then(|| results::summary(connection))}
         }
@@ -97,17 +111,8 @@ fn closings<'a>(
     guide: &'a PresenterGuide,
     is_skipped: impl Fn(usize) -> bool,
 ) -> Vec<&'a Closing> {
-    let mut all = Vec::new();
-    for (index, stop) in plan.stops.iter().enumerate() {
-        if let Content::Lesson(slug) = &stop.content
-            && let Some(closing) = guide.closings.get(full_slug(slug.as_str()))
-            && !is_skipped(index)
-            && !all.contains(&closing)
-        {
-            all.push(closing);
-        }
-    }
-    all
+    let kept = plan.stops.iter().enumerate().filter(|(index, _)| !is_skipped(*index));
+    of_lessons(kept.filter_map(|(_, stop)| slug_at(stop)), guide)
 }
 
 fn presented(connection: RoomConnection, guide: &PresenterGuide) -> Vec<&Closing> {
@@ -116,19 +121,9 @@ fn presented(connection: RoomConnection, guide: &PresenterGuide) -> Vec<&Closing
     })
 }
 
-fn advice(closings: &[&Closing]) -> AnyView {
-    prose(&closings.iter().map(|it| it.advice_html.as_str()).collect::<String>())
-}
-
-/// The function as the last lesson has left it.
-fn code(closings: &[&Closing]) -> Option<AnyView> {
-    let last = closings.iter().rfind(|it| !it.listings.is_empty())?;
-    Some(last.listings.iter().map(listing).collect_view().into_any())
-}
-
 fn slide(connection: RoomConnection, guide: &PresenterGuide) -> AnyView {
     let closings = presented(connection, guide);
-    let title = if closings.is_empty() { "Thank you" } else { "What to do at work" };
+    let title = if closings.is_empty() { "Thank you" } else { AT_WORK };
     let url = connection.addresses.public_url("/".to_owned());
     let link = move || {
         url.get().map(|url| view! { <p>"Take the full course at " <a href=url.clone() target="_blank">{for_typing(&url)}</a></p> })

@@ -8,8 +8,9 @@ use lessons::plan::{self, PresenterGuide};
 use protocol::room::plan::Plan;
 
 use crate::client::api::{self, ApiError};
-use crate::loading::start_loading;
+use crate::loading::{load_into, start_loading};
 use crate::room::catalog::{self, challenge_entry, with_short_versions};
+use crate::room::widgets::failed_load;
 
 const GUIDE: &str = "/presenter-guide.json";
 const LESSONS: &str = "/lessons/index.json";
@@ -61,7 +62,7 @@ pub(super) fn with_course(content: impl Fn(Course) -> AnyView + Send + 'static) 
     let course = start_loading(load());
     (move || match course.get() {
         None => view! { <p class="soft" aria-busy="true">"Loading the lessons…"</p> }.into_any(),
-        Some(Err(error)) => view! { <p role="alert">{error.to_string()}</p> }.into_any(),
+        Some(Err(error)) => failed_load(error.to_string(), move || load_into(course, load())),
         Some(Ok((entries, guide, plans))) => untrack(|| {
             content(Course {
                 entries: StoredValue::new(entries),

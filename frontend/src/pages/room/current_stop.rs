@@ -10,20 +10,18 @@ use lessons::script::{self, Step, TimedScript};
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
-use super::key_diagram::diagram_after;
 use super::screens::{self, Screen, opening_script};
 use super::{challenge, closing, lobby, what_ifs};
 use crate::chunks::lazy_view;
 use crate::client::lesson;
-use crate::loading::{Loading, load_latest};
+use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
 use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
 use crate::room::forecast;
-use crate::room::material::Material;
 use crate::room::position::variant_id;
 use crate::room::question::Question;
-use crate::room::widgets::{button, plain_text, prose};
+use crate::room::widgets::{failed_load, plain_text, prose};
 
 #[derive(Clone, PartialEq, Eq)]
 enum Source {
@@ -57,7 +55,7 @@ pub(super) struct CurrentStop {
     pub(super) what_if: Memo<Option<WhatIf>>,
     has_ended: Memo<bool>,
     /// The plan's lessons, once it has ended.
-    presented: Loading<Material>,
+    pub(super) presented: closing::Presented,
 }
 
 impl CurrentStop {
@@ -99,12 +97,12 @@ impl CurrentStop {
             _ => script.read().as_ref().map(screens::of_scenario),
         });
         let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
-        let presented = closing::material(connection);
+        let presented = closing::Presented::load(connection);
         let what_if = Memo::new(move |_| match &*source.read() {
             Some(Ok(Source::Lesson(_, focus))) => {
                 focus.what_if(connection.replay()?.as_str()).cloned()
             }
-            _ => Some(presented.read().as_ref()?.what_if(connection.replay()?.as_str())?.1.clone()),
+            _ => presented.with(|all| Some(all.what_if(connection.replay()?.as_str())?.1.clone())),
         });
         Self {
             connection,
@@ -175,8 +173,11 @@ impl CurrentStop {
     /// The what-ifs that the audience's screens have raised so far, latest first, and in groups with
     /// a heading. `None` if the stop has none at all.
     pub(super) fn what_ifs(self) -> Option<Vec<(String, Vec<WhatIf>)>> {
-        if let Some(material) = &*self.presented.read() {
-            return Some(what_ifs::of_lessons(material)).filter(|groups| !groups.is_empty());
+        if self.has_ended.get() {
+            return self
+                .presented
+                .with(|all| Some(what_ifs::of_lessons(all)))
+                .filter(|groups| !groups.is_empty());
         }
         let (plan, skipped) =
             (self.connection.plan.read(), self.connection.presentation.read().skipped.clone());
@@ -196,18 +197,6 @@ impl CurrentStop {
             let groups = [("Likely questions", true), ("About the first run", false)].map(group);
             all.iter().any(|it| !it.what_ifs.is_empty()).then(|| groups.into())
         })?
-    }
-
-    /// A simulation of the diagram that the projector's step ends with.
-    pub(super) fn preview(self) -> Option<AnyView> {
-        let Source::Lesson(lesson, focus) = self.source.get()?.ok()? else { return None };
-        let screen = self.with_screens(|all, index| all[index].clone())?;
-        let is_shown = screen.is_drawn
-            && screen.question.is_none()
-            && !focus.shows_anatomy
-            && self.what_if.read().is_none();
-        let script = lesson.timed_script().ok()?;
-        is_shown.then(|| untrack(|| diagram_after(&script, &focus, &screen)))
     }
 
     /// The share of this stop that is still to come, without and with the open screen.
@@ -243,10 +232,7 @@ impl CurrentStop {
                     challenge::script::on_remote(connection, *text)
                 })
             }
-            (_, Some(Err(problem))) => {
-                let retry = button("Try again", move || self.retry.notify());
-                view! { <p role="alert">{problem}</p> {retry} }.into_any()
-            }
+            (_, Some(Err(problem))) => failed_load(problem, move || self.retry.notify()),
             _ => self.with_screens(|all, index| match all[index].revealed_html() {
                 Some(html) if connection.workshop.read().is_revealed => all[index].with_text(html),
                 _ => all[index].script(),

@@ -1,25 +1,42 @@
-//! A still of a script after one of its steps, for printed notes and the speaker window.
+//! A still of a script after one of its steps, for the printed script and attendees' notes.
 
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::session::machine::{Intent, Role, Runtime};
+use frontend_core::session::outline::Page;
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::script::TimedScript;
+use lessons::talk::Comparison;
 
 use super::screens::Screen;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 use crate::components::picture;
+use crate::pages::lesson::takeaway;
 use crate::session::Session;
 use crate::session::staging::{Staged, staged};
 
+const PRINTED: StillSize = StillSize(680.0, None);
+
 /// The diagram after `screen` of `script`, if it is a key diagram.
 pub(super) fn key_diagram(script: &TimedScript, focus: &Focus, screen: &Screen) -> Option<AnyView> {
-    screen.has_key_diagram.then(|| diagram_after(script, focus, screen))
+    let runs = match screen.page {
+        Page::Takeaways => focus.takeaway.as_ref().map(|it| it.runs.clone()),
+        _ => {
+            focus.step(&screen.variant, screen.step)?.shows_two_runs.then_some(Comparison::InDoubt)
+        }
+    };
+    match runs {
+        Some(runs) => {
+            provide_context(PRINTED);
+            Some(view! { <div class="key-diagram">{takeaway::sides(runs, script.clone(), focus.clone())}</div> }.into_any())
+        }
+        None => screen.has_key_diagram.then(|| diagram_after(script, focus, screen)),
+    }
 }
 
-pub(super) fn diagram_after(script: &TimedScript, focus: &Focus, screen: &Screen) -> AnyView {
+fn diagram_after(script: &TimedScript, focus: &Focus, screen: &Screen) -> AnyView {
     let (script, focus, variant, step) =
         (script.clone(), focus.clone(), screen.variant.clone(), screen.step);
     view! { <Simulated script focus variant step /> }.into_any()
@@ -49,7 +66,7 @@ pub(super) fn drawing_placeholder() -> AnyView {
 }
 
 pub(super) fn still(log: Playback, snapshot: Snapshot, caption: Option<String>) -> AnyView {
-    provide_context(StillSize(680.0, None));
+    provide_context(PRINTED);
     let (playback, snapshot) = (Signal::stored(log), Signal::stored(snapshot));
     view! { <div class="key-diagram"><Diagram playback snapshot picture=picture::plain() caption=Signal::stored(caption) /></div> }
         .into_any()

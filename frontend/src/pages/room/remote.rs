@@ -19,8 +19,8 @@ use super::lobby::plan_choice;
 use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
 use super::schedule::stop_list;
-use super::{DEMO, TALK, results, talk, what_ifs};
-use crate::browser::screen::{Viewer, matches_media, set_viewer};
+use super::{DEMO, TALK, results, speaker_window, talk, what_ifs};
+use crate::browser::screen::{Viewer, set_viewer};
 use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
 use crate::components::polling_notice::PollingNotice;
@@ -85,12 +85,13 @@ fn remote(connection: RoomConnection) -> AnyView {
             (connection.workshop.with(|now| (now.visit, now.is_revealed)), stop.position.get());
         (place, attempt, connection.replay(), faults.get().map(|it| it.is_running))
     });
+    let notes = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |_| {
         screen.track();
+        // In a speaker window, only the notes scroll.
+        notes.get().inspect(|notes| notes.set_scroll_top(0));
         window().scroll_to_with_x_and_y(0.0, 0.0);
     });
-    // A phone has no room for a preview, and need not download the simulator.
-    let is_wide = matches_media("(width >= 48rem)");
     let has_what_ifs = Memo::new(move |_| stop.what_ifs().is_some());
     let can_inject = move || {
         stop.position.read().is_some()
@@ -124,7 +125,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                 <Show when=can_inject>{faults::open_button(connection)}</Show>
                 {clock::skip_button(connection, forecast)}
             </div>
-            <div class="lead-notes">
+            <div class="lead-notes" role="region" aria-label="Notes" tabindex="0" node_ref=notes>
                 <header><h1 class="serif">{move || stop.title()}</h1> <span class="soft">{move || stop.screen_number()}</span></header>
                 <Show when=move || shows_faults.get()>
                     {faults::panel(connection, Signal::derive(move || faults.get().unwrap_or_default()))}
@@ -134,7 +135,6 @@ fn remote(connection: RoomConnection) -> AnyView {
                     {move || correct_answer(question.get()?)}
                     <div class="lead-script" data-testid="script">{move || stop.text()}</div>
                     {presenter_notes(connection, stop)}
-                    {is_wide.then_some(move || stop.preview())}
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
                 <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
@@ -142,6 +142,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                     {with_course(move |course| plan_choice(Editor::new(connection, course)))}
                 </Show>
             </div>
+            {speaker_window::mirror(connection)}
             <div class="lead-side">
                 {what_ifs::list(connection, stop)}
                 {connection.has_devices.then(|| attendees(connection, stop, clients))}

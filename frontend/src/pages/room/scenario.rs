@@ -102,7 +102,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
                         <TtlNotice session step=session.step />
                     </div>
                 </section>
-                <Figure session stage=SessionStage::new(session, newest, tray.into()) pane />
+                <Figure session stage=SessionStage::new(session, newest, tray.into(), false.into()) pane />
                 <Details session snapshot newest pane tray />
             </main>
             <div class="lesson-notices">

@@ -1,5 +1,5 @@
 //! The text of each screen of a stop. The remote shows one screen at a time, the printed script has
-//! all of them, and an attendee's notes have those that lead to a question.
+//! all of them, and an attendee's notes have the questions and the takeaways.
 
 use frontend_core::session::outline::{Outline, Page, Part, step_heading};
 use leptos::prelude::*;
@@ -26,7 +26,7 @@ pub(super) fn opening_script(has_devices: bool) -> &'static str {
         false => {
             "Share or project the talk's window, and keep the speaker window to yourself. Your \
              clicker works in both, and B blanks the screen. On a call, have the audience vote by \
-             typing a letter in the chat. Start also starts the clock."
+             typing a number in the chat. Start also starts the clock."
         }
     }
 }
@@ -70,12 +70,7 @@ impl Screen {
         }
     }
 
-    /// The heading, the text and the code.
-    pub(super) fn text(&self) -> AnyView {
-        self.with_text(&self.html)
-    }
-
-    /// The same, but with the presenter's notes if the screen has any.
+    /// The heading, the presenter's notes or else the text, and the code.
     pub(super) fn script(&self) -> AnyView {
         self.with_text(self.notes.as_ref().map_or(&self.html, |notes| &notes.html))
     }
@@ -174,6 +169,7 @@ fn step_screen(
     };
     Some(Screen {
         notes,
+        has_key_diagram: own.is_some_and(|step| step.result.is_some()) && question.is_none(),
         what_ifs: focus.what_ifs.iter().filter(is_raised).cloned().collect(),
         question: question.map(Question::from_prediction),
         estimate: Estimate::step(question.is_some(), is_review),
@@ -201,7 +197,7 @@ pub(super) fn number(index: usize, screens: &[Screen]) -> String {
     format!("Screen {} of {}", index + 1, screens.len())
 }
 
-/// The key diagrams are the latest one at each question, and the last one.
+/// Besides those with a result, the key diagrams are the latest one at each question, and the last one.
 fn with_key_diagrams(mut screens: Vec<Screen>) -> Vec<Screen> {
     for end in 0..screens.len() {
         if (screens[end].question.is_some() || end + 1 == screens.len())
@@ -247,7 +243,7 @@ mod tests {
         let (_, screens) = all().find(|(slug, _)| *slug == "the-paused-holder-short").unwrap();
         let drawn = screens.iter().filter(|screen| screen.has_key_diagram);
         let drawn: Vec<_> = drawn.map(|screen| (screen.variant.as_str(), screen.step)).collect();
-        assert_eq!(drawn, [("unguarded", 4), ("strict", 4)]);
+        assert_eq!(drawn, [("unguarded", 4), ("strict", 4), ("strict", 5)]);
         assert_eq!(screens[7].heading, "With a fence: B deposits $20");
     }
 

@@ -8,6 +8,19 @@ use crate::room::storage::Identity;
 const BLOCKED: &str =
     "The browser blocked the speaker window. Allow pop-ups for this site, and try again.";
 
+const HIDDEN: &str = "The talk's window is hidden, so its picture may have stopped for your audience. Uncover it, or share its tab instead.";
+
+/// In a speaker window, a live copy of the window that opened it. See `site/scripts/mirror.js`.
+pub(super) fn mirror(connection: RoomConnection) -> AnyView {
+    let path = format!("/room/{}", connection.code.get_value());
+    view! {
+        <talk-mirror data-path=path>
+            <p class="notice inline" data-kind="amber" role="alert" hidden>{HIDDEN}</p>
+        </talk-mirror>
+    }
+    .into_any()
+}
+
 /// Whether this page can open one.
 pub(super) fn is_available(connection: RoomConnection) -> bool {
     connection.identity == Identity::Presenter && untrack(|| connection.is_host())
@@ -19,7 +32,7 @@ pub(super) fn open(connection: RoomConnection) {
     let key = connection.key.get_value().map(|key| format!("#{key}")).unwrap_or_default();
     let (url, name) = (format!("/room/{code}/lead{key}"), format!("speaker-{code}"));
     connection.panel.set(None);
-    match window().open_with_url_and_target_and_features(&url, &name, "width=940,height=760") {
+    match window().open_with_url_and_target_and_features(&url, &name, "width=1100,height=760") {
         Ok(Some(opened)) => {
             connection.has_speaker_window.set(true);
             _ = opened.focus();

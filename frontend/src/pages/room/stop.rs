@@ -17,7 +17,7 @@ use crate::room::catalog::{is_challenge, kind};
 use crate::room::context::InRoom;
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};
-use crate::room::widgets::button;
+use crate::room::widgets::{button, failed_load};
 
 pub(super) fn screen(room: InRoom, Stop { title, content, .. }: Stop) -> AnyView {
     let kind = kind(&content);
@@ -94,10 +94,7 @@ fn article(slug: Name) -> AnyView {
     };
     (move || match article.get() {
         None => view! { <p class="soft" aria-busy="true">"Loading the article…"</p> }.into_any(),
-        Some(Err(error)) => {
-            let retry = button("Try again", move || load_into(article, fetch()));
-            view! { <p role="alert">{error.to_string()}</p> {retry} }.into_any()
-        }
+        Some(Err(error)) => failed_load(error.to_string(), move || load_into(article, fetch())),
         Some(Ok(Article { lead_html, sections, .. })) => {
             let links = sections.iter().map(link).collect_view();
             view! {

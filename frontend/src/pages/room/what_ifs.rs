@@ -60,7 +60,8 @@ pub(super) fn list(connection: RoomConnection, stop: CurrentStop) -> AnyView {
             false => groups.into_iter().map(group).collect_view().into_any(),
         })
     };
-    view! { <div id=LIST class="what-ifs">{content}</div> }.into_any()
+    view! { <div id=LIST class="what-ifs">{move || stop.presented.failure()} {content}</div> }
+        .into_any()
 }
 
 pub(super) fn in_print(what_ifs: &[WhatIf]) -> Option<AnyView> {

@@ -17,7 +17,11 @@ pub(super) fn draw(
     placed: &[Placed<'_, '_>],
 ) -> Vec<Bar> {
     let first = placed.first().map_or(snapshot.cursor, |first| first.row.index);
-    let intervals = log.intervals().before(snapshot.cursor).iter();
+    let intervals = log
+        .intervals()
+        .before(snapshot.cursor)
+        .iter()
+        .filter(|it| !snapshot.emphasis.masks(&it.node));
     let mut bars: Vec<(&Interval, Bar)> = Vec::new();
     for interval in intervals.filter(|interval| interval.end.is_none_or(|end| end >= first)) {
         let Some(column) = grid.column_of(&interval.node) else { continue };

@@ -113,3 +113,15 @@ fn a_room_whose_lab_runs_on_real_time_gets_a_new_lab_at_the_same_step() {
         assert_eq!(migrated_step(&log, &plan, "strict", 3), expected);
     }
 }
+
+#[test]
+fn a_talk_whose_lab_delivers_its_own_messages_gets_a_new_lab_at_the_same_step() {
+    let mut versions = crate::test_logs::COURSE.short_versions.iter();
+    let (demo, _) = versions.find(|it| it.0.entry.slug == "the-coordinator-dies-demo").unwrap();
+    let plan = Plan::of_lesson(demo.timed_script().unwrap(), demo);
+    let mut log: Vec<_> =
+        crate::test_logs::play((*plan.script).clone(), "decided").events().cloned().collect();
+    assert_eq!(migrated_step(&log, &plan, "decided", 2), None);
+    log.retain(|event| event.kind.tag() != "delivery_set");
+    assert_eq!(migrated_step(&log, &plan, "decided", 2), Some(2));
+}

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::place::{Place, Screen};
 use crate::room::context::InRoom;
-use crate::room::question::{Question, letter};
+use crate::room::question::Question;
 use crate::room::storage::Scope;
 
 /// Returns the text that replaces the score.
@@ -35,10 +35,10 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
     Signal::derive(move || {
         game.screen.read().fix()?;
         let own = connection.own_vote()?;
-        let lead = format!("You voted for {}.", letter(own));
+        let lead = format!("You voted for fix {}.", own + 1);
         Some(match correct.filter(|_| connection.workshop.read().is_revealed) {
             Some(correct) if correct == own => format!("{lead} Correct."),
-            Some(correct) => format!("{lead} The right fix is {}.", letter(correct)),
+            Some(correct) => format!("{lead} The right fix is {}.", correct + 1),
             None => lead,
         })
     })

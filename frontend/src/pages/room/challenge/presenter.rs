@@ -1,25 +1,28 @@
 //! The presenter's side of a challenge: what Next and Back do, and what the room is told.
 
 use leptos::prelude::*;
-use lessons::estimate::Estimate;
 use protocol::room::{self, Bookmark, PresenterPosition, Press, Request, Target};
 
-use super::standings::standings;
+use super::scoreboard::time_left;
+use super::standings::Standings;
 use crate::pages::challenge::game::Game;
 use crate::pages::challenge::place::{Place, Screen};
 use crate::pages::room::frame::on_press;
 use crate::room::advance::Advance;
 use crate::room::connection::RoomConnection;
 use crate::room::context::InRoom;
-use crate::room::forecast::MINUTE_MS;
 use crate::room::projection::{FINISH_EFFECT, FINISH_LABEL, cue};
-use crate::room::question::letter;
 use crate::room::storage::Scope;
 use crate::room::vote;
-use crate::room::widgets::{count, minutes_and_seconds, ticking_clock};
+use crate::room::widgets::{count, ticking_clock};
 
 /// Resumes the attempt and keeps the room informed. Returns the text that replaces the score.
-pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<String>> {
+pub(super) fn start(
+    room: InRoom,
+    game: Game,
+    slot: String,
+    standings: Memo<Standings>,
+) -> Signal<Option<String>> {
     let connection = room.connection;
     // Without a bookmark, the room has been reset, and the saved attempt is from a rehearsal.
     let saved = || connection.backstage().bookmark.and(Scope::Tab.get(&slot));
@@ -48,23 +51,14 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
             connection.request_if_connected(&Request::Reveal(round));
         }
     });
-    let standings = standings(connection, game.slug());
     let now_ms = ticking_clock();
     let time_left = move || {
-        let is_planned = connection.workshop.read().stop.as_ref()?.minutes > 0;
-        let started_at_ms =
-            connection.presentation.read().stop_started_at_ms.filter(|_| is_planned)?;
-        let allowed_ms = u64::from(Estimate::CHALLENGE.activity_minutes) * MINUTE_MS;
-        let left_ms = allowed_ms.saturating_sub(now_ms.get().saturating_sub(started_at_ms));
-        game.place
-            .read()
-            .attack
-            .is_empty()
-            .then(|| format!(" · {} left", minutes_and_seconds(left_ms)))
+        let left = time_left(connection, now_ms.get())?;
+        game.place.read().attack.is_empty().then(|| format!(" · {left} left"))
     };
     Signal::derive(move || match connection.has_devices {
         true => votes_for_fix(connection, game)
-            .or_else(|| Some(standings.get() + &time_left().unwrap_or_default())),
+            .or_else(|| Some(standings.read().summary() + &time_left().unwrap_or_default())),
         false => Some(String::new()),
     })
 }
@@ -88,7 +82,7 @@ fn votes_for_fix(connection: RoomConnection, game: Game) -> Option<String> {
     let (screen, poll) = (game.screen.get(), connection.poll()?);
     let index = game.challenge.read_value().fix_index(screen.fix()?)?;
     let total = count(poll.n_voted as usize, "vote");
-    Some(format!("Fix {} got {} of {total}", letter(index), poll.split?.get(index)?))
+    Some(format!("Fix {} got {} of {total}", index + 1, poll.split?.get(index)?))
 }
 
 fn most_popular_wrong(connection: RoomConnection, game: Game) -> usize {
@@ -123,12 +117,15 @@ enum Action {
 }
 
 impl Action {
-    fn new(connection: RoomConnection, game: Game) -> Self {
+    fn new(connection: RoomConnection, game: Game, standings: &Standings) -> Self {
+        let played = game.place.get().attack;
+        let winners_move = standings.replayed(&played).and_then(|it| it.moves.get(played.len()));
         match game.screen.get() {
             // A failed model checker must not strand a presenter who only has a clicker.
             _ if game.has_checker_failed() => Self::Room(Advance::NextStop),
             Screen::Attack if game.view.read().is_won && game.is_playing() => Self::Finish,
             Screen::Attack if game.view.read().is_won => Self::OpenVote,
+            Screen::Attack if let Some(id) = winners_move => Self::Play(id.clone()),
             Screen::Attack => game.advice().map_or(Self::Wait, |advice| {
                 let next = advice.win.and_then(|win| win.into_iter().next());
                 next.map_or(Self::Rewind(advice.last_winnable.unwrap_or(0)), Self::Play)
@@ -162,31 +159,43 @@ impl Action {
         }
     }
 
-    fn effect(&self, connection: RoomConnection, game: Game) -> String {
+    fn effect(&self, connection: RoomConnection, game: Game, standings: &Standings) -> String {
         match self {
             Self::Wait => "takes effect when the model checker has finished".to_owned(),
             Self::Finish => FINISH_EFFECT.to_owned(),
             Self::Play(_) => match game.place.read().attack.len() {
+                0 if let Some(best) = standings.winners.first() => {
+                    format!("starts to replay {}'s attack", best.name)
+                }
                 0 => "starts to give away the solution".to_owned(),
                 n_moves => format!("plays move {}", n_moves + 1),
             },
             Self::Rewind(_) => "takes back the moves that led to a dead end".to_owned(),
             Self::OpenVote => "ends the game on phones, and opens a vote on the fix".to_owned(),
             Self::Check(index) if *index == right_fix(game) => {
-                format!("checks the right fix, {}", letter(*index))
+                format!("checks the right fix, {}", index + 1)
             }
-            Self::Check(index) => format!("attacks a wrong fix, {}", letter(*index)),
+            Self::Check(index) => format!("attacks a wrong fix, {}", index + 1),
             Self::Room(advance) => advance.effect(connection),
         }
     }
 }
 
-pub(super) fn controls(room: InRoom, game: Game, presents: RwSignal<bool>) -> AnyView {
+pub(super) fn controls(
+    room: InRoom,
+    game: Game,
+    presents: RwSignal<bool>,
+    standings: Memo<Standings>,
+) -> AnyView {
     let connection = room.connection;
-    let action = Memo::new(move |_| Action::new(connection, game));
+    let action = Memo::new(move |_| Action::new(connection, game, &standings.read()));
     let next = move || {
         let action = action.get();
-        cue(action.label(), &action.effect(connection, game), back_reopens(connection, game))
+        cue(
+            action.label(),
+            &action.effect(connection, game, &standings.read()),
+            back_reopens(connection, game),
+        )
     };
     room.project(None, Signal::derive(next));
     // A press during a search takes effect when the search ends.

@@ -6,12 +6,12 @@ use lessons::estimate::Estimate;
 
 use super::projected_place;
 use super::solution::{Solution, code};
-use super::standings::standings;
+use super::standings::Standings;
 use crate::components::inline_code::with_code;
 use crate::pages::challenge::place::Screen;
 use crate::pages::room::answer_key::answer_key;
 use crate::room::connection::RoomConnection;
-use crate::room::question::{Question, letter};
+use crate::room::question::Question;
 use crate::room::widgets::prose;
 
 const VOTE_SCRIPT: &str = "Only one of these fixes holds. Read them out, and allow a minute to \
@@ -27,12 +27,19 @@ pub(in crate::pages::room) fn on_remote(
     let screen = Memo::new(move |_| place.get().screen);
     let attack = move |challenge: &Challenge| {
         let played = Signal::derive(move || place.get().attack);
+        let standings = Standings::track(connection, challenge.summary.slug.clone());
+        let planned = Signal::derive(move || {
+            standings
+                .read()
+                .replayed(&played.get())
+                .map_or_else(|| played.get(), |it| it.moves.clone())
+        });
         let right_fix = find_fix(challenge, &challenge.right_fix)
-            .map(|(letter, fix)| with_code(&format!("The right fix is {letter}: {}.", fix.title)));
+            .map(|(number, fix)| with_code(&format!("The right fix is {number}: {}.", fix.title)));
         view! {
-            <p role="status" hidden=!connection.has_devices><b>{standings(connection, challenge.summary.slug.clone())}</b></p>
+            <p role="status" hidden=!connection.has_devices><b>{move || standings.read().summary()}</b></p>
             <div hidden=move || !played.read().is_empty()>{task(challenge, connection.has_devices)}</div>
-            {solution(challenge, Solution::new(&challenge.summary.slug, played))}
+            {solution(Solution::new(&challenge.summary.slug, planned), played)}
             <p class="soft"><b>"Don't say this before the vote. "</b> {right_fix}</p>
         }
         .into_any()
@@ -50,10 +57,11 @@ pub(in crate::pages::room) fn in_print(challenge: &Challenge, has_devices: bool)
     view! {
         {task(challenge, has_devices)}
         {code(&challenge.summary.slug)}
-        {solution(challenge, shortest)}
+        {solution(shortest, Signal::default())}
         {shortest.diagram(challenge)}
         {vote()}
         {answer_key(Question::from_fixes(challenge), Signal::default())}
+        {explanation(challenge)}
     }
     .into_any()
 }
@@ -63,7 +71,8 @@ fn task(challenge: &Challenge, has_devices: bool) -> AnyView {
     let task = match has_devices {
         true => format!(
             "Attendees play on their devices: they choose what runs next, and what fails. Allow \
-             {minutes} minutes. Then ask a winner to explain, or play the solution."
+             {minutes} minutes. Next then replays the best attack, so ask its author to explain. \
+             Without a winner, it plays a shortest solution."
         ),
         false => {
             "Ask the audience how they would reach the goal. Then play the solution.".to_owned()
@@ -77,26 +86,30 @@ fn task(challenge: &Challenge, has_devices: bool) -> AnyView {
     .into_any()
 }
 
-fn solution(challenge: &Challenge, solution: Solution) -> AnyView {
-    view! { <h3>"Solution, one move per press"</h3> {solution.moves()} <p class="soft">"Explain this after the vote:"</p> {prose(&challenge.explanation_html)} }
-        .into_any()
+fn solution(solution: Solution, played: Signal<Vec<String>>) -> AnyView {
+    view! { <h3>"Solution, one move per press"</h3> {solution.moves(played)} }.into_any()
+}
+
+fn explanation(challenge: &Challenge) -> AnyView {
+    view! { <h3>"Why the first attack worked"</h3> {prose(&challenge.explanation_html)} }.into_any()
 }
 
 fn vote() -> AnyView {
     view! { <h3>"Vote on the fix"</h3> <p class="text">{VOTE_SCRIPT}</p> }.into_any()
 }
 
-fn find_fix<'a>(challenge: &'a Challenge, id: &str) -> Option<(char, &'a Fix)> {
-    challenge.fix_index(id).map(|index| (letter(index), &challenge.fixes[index]))
+fn find_fix<'a>(challenge: &'a Challenge, id: &str) -> Option<(usize, &'a Fix)> {
+    challenge.fix_index(id).map(|index| (index + 1, &challenge.fixes[index]))
 }
 
 fn verdict(challenge: &Challenge, id: &str) -> Option<AnyView> {
-    let (letter, fix) = find_fix(challenge, id)?;
+    let (number, fix) = find_fix(challenge, id)?;
     let result = if id == challenge.right_fix { "holds" } else { "fails" };
     let text = view! {
-        <h3>{with_code(&format!("Fix {letter} {result}: {}", fix.title))}</h3>
+        <h3>{with_code(&format!("Fix {number} {result}: {}", fix.title))}</h3>
         <p class="soft">"The projector plays an attack on the changed code."</p>
         {prose(&fix.explanation_html)}
+        {(id == challenge.right_fix).then(|| explanation(challenge))}
     };
     Some(text.into_any())
 }

@@ -24,7 +24,6 @@ pub(in crate::pages::room) fn code(slug: &str) -> AnyView {
 
 #[derive(Clone, Copy)]
 pub(in crate::pages::room) struct Solution {
-    played: Signal<Vec<String>>,
     /// The won attempt, and its number of moves. It stays in place during the next search.
     found: Memo<Option<(View, usize)>>,
     checker: Checker,
@@ -45,12 +44,13 @@ impl Solution {
             let moves = [played.get(), advice.win.unwrap_or_default()].concat();
             Some((Attempt::new(&slug.read_value(), None, &moves).ok()?.view(), moves.len()))
         });
-        Self { played, found, checker }
+        Self { found, checker }
     }
 
-    pub(super) fn moves(self) -> AnyView {
+    /// Marks the last of the moves that are `shown` on the projector.
+    pub(super) fn moves(self, shown: Signal<Vec<String>>) -> AnyView {
         let item = move |(number, meaning): (usize, String)| {
-            let current = move || (self.played.read().len() == number).then_some("step");
+            let current = move || (shown.read().len() == number).then_some("step");
             view! { <li aria-current=current>{with_code(&meaning)}</li> }
         };
         let list = move || match (self.found.get(), self.checker.failure.get()) {

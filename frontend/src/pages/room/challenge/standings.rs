@@ -10,32 +10,64 @@ use search::challenge::Attempt;
 use crate::room::connection::RoomConnection;
 use crate::room::widgets::count;
 
+fn moves(win: &Win) -> Vec<String> {
+    win.move_ids().map(str::to_owned).collect()
+}
+
 /// The number of moves, or `None` if they are illegal or do not reach the goal.
 pub(in crate::pages::room) fn score(win: &Win) -> Option<usize> {
-    let moves: Vec<_> = win.move_ids().map(str::to_owned).collect();
+    let moves = moves(win);
     let attempt = Attempt::new(win.challenge.as_str(), None, &moves).ok()?;
     attempt.view().is_won.then_some(moves.len())
 }
 
-/// `12 of 40 have solved it · best: 7 moves, by Otter`. The first to reach a score keeps it.
-pub(super) fn standings(connection: RoomConnection, slug: String) -> Memo<String> {
-    let replayed = StoredValue::new(BTreeMap::new());
-    Memo::new(move |_| {
-        let (wins, mut replayed) = (connection.wins.read(), replayed.write_value());
-        let scores = wins.iter().filter(|win| win.challenge.as_str() == slug).filter_map(|win| {
-            Some(((*replayed.entry(win.seq).or_insert_with(|| score(win)))?, win.attendee))
-        });
-        let scores: Vec<_> = scores.collect();
-        // A winner may have disconnected.
-        let n_players = connection.n_attendees().max(scores.len());
-        let solved = format!("{} of {n_players} have solved it", scores.len());
-        match scores.into_iter().min_by_key(|(n_moves, _)| *n_moves) {
-            Some((n_moves, attendee)) => {
-                format!("{solved} · best: {}, by {}", count(n_moves, "move"), name_of(attendee))
-            }
-            None => solved,
-        }
-    })
+/// A win that has been checked.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Winner {
+    pub(super) name: String,
+    pub(super) moves: Vec<String>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct Standings {
+    /// The shortest attack first. Among equals, the first to arrive.
+    pub(super) winners: Vec<Winner>,
+    pub(super) n_players: usize,
+}
+
+impl Standings {
+    pub(super) fn track(connection: RoomConnection, slug: String) -> Memo<Self> {
+        let is_real = StoredValue::new(BTreeMap::new());
+        Memo::new(move |_| {
+            let (wins, mut is_real) = (connection.wins.read(), is_real.write_value());
+            let own = wins.iter().filter(|win| win.challenge.as_str() == slug);
+            let checked =
+                own.filter(|win| *is_real.entry(win.seq).or_insert_with(|| score(win).is_some()));
+            let mut winners: Vec<_> = checked
+                .map(|win| Winner { name: name_of(win.attendee), moves: moves(win) })
+                .collect();
+            winners.sort_by_key(|winner| winner.moves.len());
+            // A winner may have disconnected.
+            Self { n_players: connection.n_attendees().max(winners.len()), winners }
+        })
+    }
+
+    /// The best winner whose attack starts with the moves that the projector has `played`.
+    pub(super) fn replayed(&self, played: &[String]) -> Option<&Winner> {
+        self.winners.iter().find(|winner| winner.moves.starts_with(played))
+    }
+
+    pub(super) fn tally(&self) -> String {
+        format!("{} of {} have solved it", self.winners.len(), self.n_players)
+    }
+
+    /// `12 of 40 have solved it · best: 7 moves, by Otter`.
+    pub(super) fn summary(&self) -> String {
+        let best = |Winner { name, moves }: &Winner| {
+            format!(" · best: {}, by {name}", count(moves.len(), "move"))
+        };
+        self.tally() + &self.winners.first().map(best).unwrap_or_default()
+    }
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use web_sys::Element;
 use crate::sharing::{file, image};
 
 /// The parts of a lesson's text that need this page's code.
-const CONTROLS: &str = ".copying, .experiment, button";
+const CONTROLS: &str = ".copying, .experiment, .two-runs-shade, .sr-only, button";
 const DRAWING: &str = ".stage-drawing";
 
 pub(super) async fn download(notes: Element, title: String) -> Option<()> {
@@ -39,7 +39,7 @@ pub(super) async fn download(notes: Element, title: String) -> Option<()> {
          <style>{font}body{{max-width:42rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui}}\
          pre,.code-card-lines{{white-space:pre-wrap;font:.875rem/1.5 monospace;list-style:none}}\
          figure{{margin:1rem 0}}svg{{max-width:100%;height:auto}}p,h1{{unicode-bidi:plaintext}}\
-         dfn{{font-style:inherit}}.soft{{color:#555}}\
+         dfn{{font-style:inherit}}.soft{{color:#555}}.slide-text{{white-space:pre-line}}.punchline{{font-weight:700}}\
          .taken{{margin:1.5rem 0;padding-left:1rem;border-left:3px solid #ccc}}</style>\
          <h1>{title}</h1>{}</html>",
         copy.inner_html()
