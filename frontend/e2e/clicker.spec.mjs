@@ -181,14 +181,14 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       const tasks = [
         ...["A job that must not run twice", "Break"].map((title) => [title, slides[title].split("\n").at(-1)]),
         ["Lost replies (short version)", "But networks lose messages"],
-        ["Freeze the money", "leave both Alice and Bob unable to find out"],
+        ["Strand a reservation", "Leave both Alice and Bob in doubt"],
       ];
       for (const [title, task] of tasks) {
         await page.getByTestId("room").click();
         await button(page, title).click();
         await Promise.all([sees(page, task), sees(phone, task)]);
       }
-      await sees(page, "Your turn: on your device");
+      await sees(page, "Your turn: play on your device");
     });
   }));
 

@@ -100,11 +100,11 @@ test("an attendee's notes have each question's setup and diagram, and their phon
       assert.doesNotMatch(await phone.getByRole("dialog").innerText(), /fencing token/, "a vote is still to come");
       await button(phone, "Close").click();
       await choose(page, "End workshop");
-      await sees(phone, "With a fence: B deposits");
+      await sees(phone, "$115, as it should be");
       const notes = await download(phone, "Download notes");
       assert.match(
         notes,
-        /just before it writes \$95[^]*What does the ledger do[^]*<svg[^]*With a fence[^]*<svg[^]*takeaways/,
+        /ledger.*claim[^]*A has read \$100[^]*What does the ledger do[^]*Only the store[^]*<svg[^]*<svg[^]*With a fence/,
       );
     });
   }));

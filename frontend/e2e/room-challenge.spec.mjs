@@ -49,6 +49,7 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
       await sees(page, /How \w+ \w+ did it/);
       for (let n = 2; n <= ATTACK.length; n += 1) await press(`plays move ${n}`);
       await sees(page, "This attack broke it in 7 moves");
+      await sees(remote, "opens a vote on the fix");
       await page.reload();
       await sees(page, "1 of 2 have solved it · best: 7 moves");
       assert.equal(await page.getByTestId("room-notice").count(), 0);

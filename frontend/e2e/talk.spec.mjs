@@ -57,7 +57,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     assert.match(screens.join(), /\$95, should be \$115[^]*\$120, should be \$115[^]*\$115, as it should be/);
     assert.doesNotMatch(before.at(-1), /logs COMMIT|on disk/, "Alice cannot see the log");
     assert.match(screens.at(-2), /If she aborts[^]*If she commits/);
-    assert.equal(stories.at(-2).match(/PREPARE −/g).length, 2, "both runs show all of Alice's column");
+    assert.equal(stories.at(-2).match(/PREPARE [-−]/g).length, 2, "both runs show all of Alice's column");
     for (const caption of CAPTIONS)
       assert.match(
         screens.find((text) => text.includes(caption)),

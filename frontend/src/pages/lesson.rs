@@ -138,7 +138,6 @@ pub(crate) fn error_view(message: &str) -> AnyView {
 /// Plays a loaded lesson. Progress is not saved if `slug` is empty.
 #[component]
 pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
-    set_title(&lesson.entry.label());
     let script = match lesson.timed_script() {
         Ok(script) => script,
         Err(error) => return error_view(&format!("This lesson's script is invalid: {error}")),
@@ -228,6 +227,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         Some(_) => without_subtitle(&lesson.entry.title).to_owned(),
         None => lesson.entry.label(),
     };
+    set_title(&label);
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
     let aside = Aside::track(session, &lesson, focus.clone(), tray);
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));

@@ -1,5 +1,6 @@
 //! The lessons and challenges that a room's plan or votes refer to.
 
+use futures_util::future::join_all;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
@@ -41,11 +42,19 @@ impl Material {
     }
 
     async fn for_slugs(slugs: Vec<&str>) -> Result<Self, ApiError> {
-        let mut material = Self::default();
-        for slug in slugs {
-            material.load(slug).await?;
+        let distinct =
+            slugs.iter().enumerate().filter(|(index, slug)| !slugs[..*index].contains(slug));
+        let loads = distinct.map(async |(_, slug)| {
+            let mut one = Self::default();
+            one.load(slug).await.map(|()| one)
+        });
+        let mut all = Self::default();
+        for loaded in join_all(loads).await {
+            let Self { lessons, challenges } = loaded?;
+            all.lessons.extend(lessons);
+            all.challenges.extend(challenges);
         }
-        Ok(material)
+        Ok(all)
     }
 
     /// Skips a lesson that no longer exists.

@@ -48,8 +48,9 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         let scripted = scripted();
         let starts_scenario = step.get() == at_cursor + 1
             && scripted.get(at_cursor).is_some_and(|open| open.starts_scenario);
-        let is_running =
-            at_cursor == session.n_run.get() && step.get() <= at_cursor && session.stepping.get();
+        let is_running = at_cursor == session.n_run.get()
+            && step.get() <= at_cursor
+            && (session.stepping.get() || awaits_commands(session, at_cursor, &scripted));
         let is_setup = at_cursor == 0 && session.n_steps() > 0;
         (!starts_scenario && !is_running && !is_setup && !session.awaits_goal(at_cursor))
             .then(|| finish(session, at_cursor, &scripted))
@@ -139,6 +140,17 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         expires_soon && at_rest.read().as_ref().is_some_and(|step| step.scripted.is_some())
     });
     Staged { snapshot, caption: caption.into(), result, is_frozen }
+}
+
+/// Whether a presenter is still running this step, which a viewer can tell only from the log.
+fn awaits_commands(session: Session, step: usize, scripted: &[StepFocus]) -> bool {
+    let Some(previous) =
+        step.checked_sub(1).filter(|_| session.is_viewer() && !session.has_diverged_by(step))
+    else {
+        return false;
+    };
+    let n_logged = count_commands(session.playback.read().events(), session.end_of_step(previous));
+    scripted.get(previous).is_some_and(|own| n_logged < own.n_commands)
 }
 
 /// What timers cause later joins the caption as the cursor reaches it.

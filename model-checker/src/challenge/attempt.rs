@@ -61,8 +61,8 @@ impl Attempt {
         self.game.view(&self.moves)
     }
 
-    /// Like [`Self::view`], but in a lease challenge the replay has one more step. In it, the clients
-    /// finish one at a time, and a rejected client's job is run again.
+    /// Like [`Self::view`], but the replay goes on without the attacker. A lease's clients finish one at
+    /// a time, and a rejected client's job is run again. A participant in doubt times out.
     pub fn completed_view(&self) -> View {
         View { replay: self.game.completed_replay(&self.moves), ..self.view() }
     }

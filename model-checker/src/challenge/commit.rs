@@ -161,6 +161,10 @@ impl Game for CommitGame {
         script::build(self, moves)
     }
 
+    fn completed_replay(&self, moves: &[Move]) -> Replay {
+        script::build_completed(self, moves)
+    }
+
     fn damage(&self, state: &State) -> String {
         self.reached_goal(state).map(|goal| goal.damage(self, state)).unwrap_or_default()
     }

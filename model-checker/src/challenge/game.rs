@@ -58,10 +58,8 @@ pub(super) trait Game {
     /// The script for `moves`. After a win, it continues until the damage is visible.
     fn replay(&self, moves: &[Self::Move]) -> Replay;
 
-    /// The script for `moves`, after which any clients finish their work.
-    fn completed_replay(&self, moves: &[Self::Move]) -> Replay {
-        self.replay(moves)
-    }
+    /// The script for `moves`, and then for what the code does next by itself.
+    fn completed_replay(&self, moves: &[Self::Move]) -> Replay;
 
     /// Describes the damage in a winning state.
     fn damage(&self, state: &Self::State) -> String;

@@ -119,7 +119,7 @@ fn request(arrow: &Arrow<'_>, snapshot: &Snapshot) -> String {
         End::Arrived => name + &result,
         End::InTransit => name,
         End::Held(_) if snapshot.object(&leg.from).is_some_and(|it| it.host.is_down()) => {
-            name + ": sender is down"
+            name + ": not delivered"
         }
         End::Held(_) => name + " in flight",
         End::Late => name + " sent",

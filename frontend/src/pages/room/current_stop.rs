@@ -92,7 +92,7 @@ impl CurrentStop {
         let variant = Memo::new(move |_| position.get().map(|(variant, _)| variant));
         let screens = Memo::new(move |_| match &*source.read() {
             Some(Ok(Source::Lesson(lesson, focus))) => {
-                Some(screens::of_lesson(lesson, focus, Some(&variant.get()?)))
+                Some(screens::of_lesson(lesson, focus, variant.get().as_deref()))
             }
             _ => script.read().as_ref().map(screens::of_scenario),
         });
@@ -155,19 +155,24 @@ impl CurrentStop {
 
     /// Calls `read` with the screens, and the index of the one on the projector.
     fn with_screens<T>(self, read: impl FnOnce(&[Screen], usize) -> T) -> Option<T> {
-        let ((variant, step), screens) = (self.position.get()?, self.screens.read());
-        let all = screens.as_ref()?;
-        Some(read(all, screens::index_at(all, &variant, step)?))
+        let screens = self.screens.read();
+        let all = screens.as_ref().filter(|all| !all.is_empty())?;
+        // The projector shows the introduction while it waits for a lab, and reports no position yet.
+        let index = self
+            .position
+            .get()
+            .map_or(Some(0), |(variant, step)| screens::index_at(all, &variant, step))?;
+        Some(read(all, index))
     }
 
     pub(super) fn screen_number(self) -> Option<String> {
         self.with_screens(|all, index| screens::number(index, all))
     }
 
-    /// Whether the stop is past its introduction, and its screens have notes of their own.
+    /// Whether the stop is past its introduction or its game, and its screens have notes of their own.
     pub(super) fn has_screen_notes(self) -> bool {
         self.with_screens(|all, index| index > 0 && all.iter().any(|it| it.notes.is_some()))
-            .unwrap_or(false)
+            .unwrap_or_else(|| !challenge::projected_place(self.connection).attack.is_empty())
     }
 
     /// The what-ifs that the audience's screens have raised so far, latest first, and in groups with

@@ -139,7 +139,7 @@ fn contents(
     let title = if notes.title.is_empty() { "Fencepost workshop" } else { &notes.title }.to_owned();
     let closings = advice::of_lessons(notes.stops.iter().filter_map(slug_at), guide);
     let at_work = (!progress.is_ongoing && !closings.is_empty()).then(|| {
-        view! { <h2 class="serif">{advice::AT_WORK}</h2> {advice::advice(&closings)} {advice::code(&closings)} }
+        view! { <h2 class="serif">{advice::AT_WORK}</h2> {closings.chunks(1).map(|one| (advice::advice(one), advice::code(one))).collect_view()} }
     });
     let (missed, others): (Vec<_>, Vec<_>) =
         notes.rounds.iter().partition(|round| question::is_missed(round, material));
@@ -175,7 +175,7 @@ fn contents(
             {at_work}
             {question::list("Questions that you missed", &missed, material)}
             {sections}
-            {question::list("Your answers", &others, material)}
+            {question::list("Your other answers", &others, material)}
             <h2 class="serif">"Where to continue"</h2>
             <ul>
                 <li><a href="/">"The full course"</a></li>

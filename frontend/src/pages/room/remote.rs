@@ -85,7 +85,11 @@ fn remote(connection: RoomConnection) -> AnyView {
             (connection.workshop.with(|now| (now.visit, now.is_revealed)), stop.position.get());
         (place, attempt, connection.replay(), faults.get().map(|it| it.is_running))
     });
-    let notes = NodeRef::<leptos::html::Div>::new();
+    let [notes, side] = [NodeRef::<leptos::html::Div>::new(), NodeRef::new()];
+    Effect::new(move |_| {
+        stop.position.track();
+        side.get().inspect(|side| side.set_scroll_top(0));
+    });
     Effect::new(move |_| {
         screen.track();
         // In a speaker window, only the notes scroll.
@@ -133,8 +137,8 @@ fn remote(connection: RoomConnection) -> AnyView {
                 <div hidden=shows_faults>
                     <h2 class="sr-only">"Script"</h2>
                     {move || correct_answer(question.get()?)}
-                    <div class="lead-script" data-testid="script">{move || stop.text()}</div>
                     {presenter_notes(connection, stop)}
+                    <div class="lead-script" data-testid="script">{move || stop.text()}</div>
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
                 <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
@@ -143,7 +147,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                 </Show>
             </div>
             {speaker_window::mirror(connection)}
-            <div class="lead-side">
+            <div class="lead-side" node_ref=side>
                 {what_ifs::list(connection, stop)}
                 {connection.has_devices.then(|| attendees(connection, stop, clients))}
                 <h2 class="eyebrow room-heading" hidden=move || connection.plan.read().stops.is_empty()>"Stops"</h2>

@@ -167,13 +167,14 @@ fn step_screen(
         Some((own_variant, own_step)) => own_variant == variant && *own_step == step.id,
         None => from.is_empty() && number == 1 && variant == script.default_variant(),
     };
+    let is_drawn = step.lines.iter().any(|line| line.only.includes(variant));
     Some(Screen {
+        has_key_diagram: is_drawn && notes.is_some(),
         notes,
-        has_key_diagram: own.is_some_and(|step| step.result.is_some()) && question.is_none(),
         what_ifs: focus.what_ifs.iter().filter(is_raised).cloned().collect(),
         question: question.map(Question::from_prediction),
         estimate: Estimate::step(question.is_some(), is_review),
-        is_drawn: step.lines.iter().any(|line| line.only.includes(variant)),
+        is_drawn,
         ..Screen::new(
             variant,
             number,
@@ -197,7 +198,7 @@ pub(super) fn number(index: usize, screens: &[Screen]) -> String {
     format!("Screen {} of {}", index + 1, screens.len())
 }
 
-/// Besides those with a result, the key diagrams are the latest one at each question, and the last one.
+/// Besides those that notes refer to, the key diagrams are the latest one at each question, and the last one.
 fn with_key_diagrams(mut screens: Vec<Screen>) -> Vec<Screen> {
     for end in 0..screens.len() {
         if (screens[end].question.is_some() || end + 1 == screens.len())
@@ -239,11 +240,11 @@ mod tests {
     }
 
     #[test]
-    fn the_stale_write_is_drawn_once_in_each_part() {
+    fn each_step_that_notes_refer_to_is_drawn_once() {
         let (_, screens) = all().find(|(slug, _)| *slug == "the-paused-holder-short").unwrap();
         let drawn = screens.iter().filter(|screen| screen.has_key_diagram);
-        let drawn: Vec<_> = drawn.map(|screen| (screen.variant.as_str(), screen.step)).collect();
-        assert_eq!(drawn, [("unguarded", 4), ("strict", 4), ("strict", 5)]);
+        let drawn: Vec<_> = drawn.map(|screen| screen.step).collect();
+        assert_eq!(drawn, [1, 2, 3, 4, 3, 4, 5]);
         assert_eq!(screens[7].heading, "With a fence: B deposits $20");
     }
 

@@ -7,14 +7,14 @@ use super::caption::caption;
 use super::moves::Route;
 use super::moves::{APP, Move};
 use super::system::{Event, Transition, UNILATERAL_REASON};
-use super::{ACCOUNTS, ALICE, BOB, CommitGame, Goal, OnTimeout, State, TRANSACTIONS};
+use super::{ACCOUNTS, ALICE, BOB, CommitGame, OnTimeout, State, TRANSACTIONS};
 use crate::challenge::game::{Game as _, begin_damage_step};
 use crate::replay::{Replay, rule_overrides};
 
 /// How long to wait for a request that changes nothing that a script can observe.
 const SETTLE_TIME: &str = "300ms";
 
-pub(super) fn build(game: &CommitGame, moves: &[Move]) -> Replay {
+fn write_moves(game: &CommitGame, moves: &[Move]) -> (Replay, State) {
     let mut replay = Replay::default();
     declare(&mut replay, game);
     let opening = game.opening();
@@ -23,10 +23,23 @@ pub(super) fn build(game: &CommitGame, moves: &[Move]) -> Replay {
     for (number, next) in (1_usize..).zip(moves) {
         state = write_step(&mut replay, game, &state, number.to_string(), *next);
     }
-    let Some(goal) = game.reached_goal(&state) else { return replay };
-    if goal == Goal::BlockedAfterCommit {
-        state = write_step(&mut replay, game, &state, "inquiry".to_owned(), Move::Timeout(ALICE));
+    (replay, state)
+}
+
+/// Adds a step in which Alice times out, if she still can.
+pub(super) fn build_completed(game: &CommitGame, moves: &[Move]) -> Replay {
+    let ((mut replay, state), timeout) = (write_moves(game, moves), Move::Timeout(ALICE));
+    if game.offered(&state).iter().any(|it| matches!(it, Move::Timeout(ALICE)))
+        && game.is_enabled(&state, timeout)
+    {
+        write_step(&mut replay, game, &state, "end".to_owned(), timeout);
     }
+    replay
+}
+
+pub(super) fn build(game: &CommitGame, moves: &[Move]) -> Replay {
+    let (mut replay, state) = write_moves(game, moves);
+    let Some(goal) = game.reached_goal(&state) else { return replay };
     begin_damage_step(&mut replay, &game.damage(&state));
     for (account, name) in ACCOUNTS.iter().enumerate() {
         replay.line(format_args!("  expect {name}.balance={}", state.balance(account)));

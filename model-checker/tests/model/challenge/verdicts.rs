@@ -100,3 +100,11 @@ fn every_update_lands_once_the_clients_of_a_stopped_attack_have_finished() {
         simulate(&view);
     }
 }
+
+#[test]
+fn only_the_fixed_participant_asks_its_crashed_coordinator() {
+    let (slug, win) = ("freeze-the-money", shortest_win("freeze-the-money"));
+    let asks = |view| simulate(&view).iter().any(|event| event.kind.tag() == "message_failed");
+    assert!(!asks(attempt(slug, None, &win).view()));
+    assert!(asks(attempt(slug, Some("wait"), &win).completed_view()));
+}

@@ -46,7 +46,10 @@ pub(in crate::pages::room) fn on_remote(
     };
     (move || match screen.get() {
         Screen::Attack => untrack(|| attack(&challenge)),
-        Screen::Fixes => vote(),
+        Screen::Fixes => view! {
+            {vote()}
+            <details><summary>"If you explain before a second vote"</summary>{prose(&challenge.explanation_html)}</details>
+        }.into_any(),
         Screen::Verdict(id) | Screen::Retry(id) => verdict(&challenge, &id).into_any(),
     })
     .into_any()

@@ -1,7 +1,11 @@
 //! The questions in an attendee's notes, each with its premise, their vote and the answer.
 
+use frontend_core::wording::plain;
 use leptos::prelude::*;
-use lessons::short::full_slug;
+use lessons::focus::Focus;
+use lessons::html::escape_text;
+use lessons::lesson::Lesson;
+use lessons::short::{full_slug, is_short};
 use protocol::room::{Round, Topic};
 
 use crate::client::lesson::step_url;
@@ -32,17 +36,32 @@ fn setting(round: &Round, material: &Material) -> Option<(AnyView, String)> {
     let (html, url) = match material.challenge(slug) {
         Some(challenge) => (challenge.setup_html.clone(), format!("/challenges/{slug}")),
         None => {
-            let mut steps = material.lesson(slug)?.steps.iter();
+            let (lesson, focus) = material.lesson_with_focus(slug)?;
+            let mut steps = lesson.steps.iter();
             let step =
                 steps.find(|step| step.prediction(round.poll.question.id.as_str()).is_some())?;
             (
-                step.html.clone() + step.in_variant(variant).unwrap_or_default(),
+                story_before(lesson, focus, variant, &step.id)
+                    + &step.html
+                    + step.in_variant(variant).unwrap_or_default(),
                 step_url(full_slug(slug), variant, &step.id),
             )
         }
     };
     let title = without_subtitle(material.title(slug)?).to_owned();
     Some((view! { <h3>{title}</h3> {prose(&html)} }.into_any(), url))
+}
+
+/// A short version's introduction, and the captions of the scenario's earlier steps, as HTML.
+fn story_before(lesson: &Lesson, focus: &Focus, variant: &str, step: &str) -> String {
+    let steps = focus.steps_of(variant);
+    let Some(end) = steps.iter().position(|it| it.step == step) else { return String::new() };
+    let start = steps[..=end].iter().rposition(|it| it.starts_scenario).unwrap_or(0);
+    let captions: Vec<_> =
+        steps[start..end].iter().filter_map(|it| it.caption.as_deref()).collect();
+    let introduction =
+        if start == 0 && is_short(&lesson.entry.slug) { &lesson.intro_html } else { "" };
+    format!("{introduction}<p>{}</p>", escape_text(&plain(&captions.join(" "))))
 }
 
 fn entry(round: &Round, material: &Material) -> Option<AnyView> {

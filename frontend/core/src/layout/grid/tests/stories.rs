@@ -250,7 +250,7 @@ fn a_transfer_is_blocked_and_its_messages_stop_only_after_a_crash() {
         delivery manual\nstart App run t a-30 b+30\ndeliver t prepare to=a\n";
     for (fault, status, label) in [
         ("", "termination: pending", "PREPARE +$30 in flight"),
-        ("crash t at now and stay down", "termination: blocked", "PREPARE +$30: sender is down"),
+        ("crash t at now and stay down", "termination: blocked", "PREPARE +$30: not delivered"),
     ] {
         let log = play(parse_timed(&format!("{open}{fault}")).unwrap(), "");
         let snapshot = &log.snapshot_at(log.len());
