@@ -93,7 +93,10 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
             create_lab(request, &incoming, env).await
         }
         (Ok(Route::Gateway(GatewayAction::OpenRoom)), Ok(_)) => open_room(request, env).await,
-        (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => openapi(env).await,
+        (Ok(Route::Gateway(GatewayAction::OpenApi)), _) => match openapi(env).await {
+            Ok(document) => return Ok(document.into()),
+            Err(problem) => Err(problem),
+        },
         (Ok(Route::Gateway(GatewayAction::Usage)), _) => Ok(status::usage_today(env).await),
         (Ok(Route::Gateway(GatewayAction::Health)), _) => Ok(status::health(env).await),
         (Ok(Route::Gateway(GatewayAction::CheckAccess)), _) => access::verify(request, env).await,
@@ -203,17 +206,19 @@ async fn open_room(request: &Request, env: &Env) -> Result<ApiResponse, Problem>
 }
 
 /// Serves the OpenAPI document, which is built as a static asset.
-async fn openapi(env: &Env) -> Result<ApiResponse, Problem> {
+async fn openapi(env: &Env) -> Result<worker::Response, Problem> {
     // An API-only deployment has no assets binding.
     let Ok(files) = env.assets("ASSETS") else { return Err(Problem::UnknownRoute) };
-    let mut file = files.fetch("https://assets/openapi.json", None).await?;
+    let file = files.fetch("https://assets/openapi.json", None).await?;
     let is_json = file.headers().get("content-type")?;
     let is_json = is_json.is_some_and(|kind| kind.starts_with("application/json"));
     // The assets binding returns an HTML page for a missing file.
     if file.status_code() != 200 || !is_json {
         return Err(Problem::UnknownRoute);
     }
-    Ok(ApiResponse::ok(file.text().await?))
+    // Copying the document through wasm can exceed the free plan's CPU limit, so its stream is passed on.
+    let (head, _) = respond(Ok(ApiResponse::ok(String::new())))?.into_parts();
+    Ok(head.body(file.into_parts().1))
 }
 
 /// The response to a CORS preflight request.
