@@ -108,6 +108,7 @@ export const COMMANDS = {
       name: { value: "NAME", help: "Name of the Worker (default: yours, or fencepost)" },
       domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },
       "access-code": { ...ACCESS_CODE, canUndo: true },
+      "new-access-code": { help: "Generate a code, and print its invitation link" },
       budget: { ...BUDGET, canUndo: true },
       "guest-budget": { ...GUEST_BUDGET, canUndo: true },
       bucket: { value: "NAME", canUndo: true, help: "Use this R2 bucket, creating it if needed" },

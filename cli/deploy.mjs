@@ -3,13 +3,15 @@
 // Invariant: `plan` only reads, and it rejects a name or domain that belongs to anything else.
 
 import { about } from "./about.mjs";
-import { Account, bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
+import { Account, bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
 import { announce } from "./deploy/announce.mjs";
 import { EMAIL_ADVICE, EMAIL_UNVERIFIED } from "./deploy/api.mjs";
 import { checkTemporaryLimit, prepareAssets } from "./deploy/assets.mjs";
-import { chooseProtection } from "./deploy/audience.mjs";
+import { chooseProtection, generateCode } from "./deploy/audience.mjs";
 import { describeBudgets } from "./deploy/budgets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
+import { withProgress } from "./deploy/progress.mjs";
+import { adoptDatabase, withUrl } from "./deploy/resume.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
 import { NO_SUBDOMAIN, chooseSubdomain } from "./deploy/subdomain.mjs";
 import { TemporaryAccount } from "./deploy/temporary.mjs";
@@ -71,7 +73,7 @@ async function dryRun(name, changes, isTemporary) {
   const planned = await plan(account, name, changes, { isDryRun: true });
   console.log(`Would ${planned.worker ? "upgrade" : "create"} deployment "${planned.name}".\n${planned.summary}`);
   if (planned.needsSubdomain) console.log(`${NO_SUBDOMAIN} In a terminal, deploy would ask you to choose one.`);
-  const { isOk } = upload(await withAssets(account, planned), undefined, ["--dry-run"]);
+  const { isOk } = await upload(await withAssets(account, planned), undefined, ["--dry-run"]);
   if (!isOk) throw new Error("See Wrangler's output above.");
   console.log("Dry run: nothing was changed.");
 }
@@ -85,18 +87,14 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   const name = requestedName ?? (account instanceof Account ? await existingName(account) : DEFAULT_NAME);
   const worker = account && (await findDeployment(account, name));
   const databases = (await account?.databases()) ?? [];
-  const database = databaseOf(worker, databases);
-  if (!database && databases.some((other) => other.name === name)) {
-    throw new Error(
-      `Your account has a database "${name}" but ${worker ? "this deployment does not use it" : "no such deployment"}. ` +
-        `Choose another name with --name.\n${leftoverDatabaseAdvice(name)}`,
-    );
-  }
+  const database = databaseOf(worker, databases) ?? (await adoptDatabase(name, databases, Boolean(worker)));
   const current = settingsOf(worker);
   rejectDowngrade(name, current.vars.FENCEPOST_RELEASE);
   const chosen = worker ? undefined : await chooseProtection(requested, isDryRun);
-  const changes = chosen ?? requested;
-  const settings = applyChanges(current, changes);
+  // A code that the user supplied is never printed.
+  const generatedCode = chosen?.accessCode ?? (requested.wantsNewCode ? generateCode() : undefined);
+  const changes = chosen ?? { ...requested, accessCode: generatedCode ?? requested.accessCode };
+  const settings = await withUrl(applyChanges(current, changes));
   const newDomain = settings.domains.find((domain) => !current.domains.includes(domain));
   const config = wranglerConfig(name, settings, database);
   if (account instanceof Account) {
@@ -105,9 +103,7 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   }
   const summary = describe(worker && current, settings, changes) + (chosen ? `\n${describeBudgets(chosen)}` : "");
   const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
-  // A code that the user supplied is never printed.
-  const generatedCode = chosen?.accessCode;
-  return { name, worker, changes, generatedCode, settings, newDomain, needsSubdomain, config, summary };
+  return { name, worker, database, changes, generatedCode, settings, newDomain, needsSubdomain, config, summary };
 }
 
 /**
@@ -147,14 +143,16 @@ function rejectDowngrade(name, deployed = "") {
  * @param {Plan} plan
  * @param {object} config
  */
-async function publish(account, { name, worker, changes }, config) {
+async function publish(account, { name, worker, database, changes }, config) {
   const isTemporary = account instanceof TemporaryAccount;
   const flags = isTemporary ? ["--temporary"] : [];
-  const { targets, errorCode } = upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere);
+  const { targets, errorCode } = await withProgress(() =>
+    upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere),
+  );
   if (targets) return targets;
-  if (!worker && !(await account.worker(name))) {
+  if (!worker && !database && !(await account.worker(name))) {
     // `plan` found no database with this name, so Wrangler has just created it. It would block the next attempt.
-    const leftover = (await account.databases()).find((database) => database.name === name);
+    const leftover = (await account.databases()).find((other) => other.name === name);
     if (leftover) await account.deleteDatabase(leftover);
   }
   if (errorCode === EMAIL_UNVERIFIED) throw new Error(EMAIL_ADVICE);
@@ -191,7 +189,8 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
       if (traces && !settings.traces) throw new Error("Traces are still on. Run this command again.");
     }
   }
-  if (!url) throw new Error("The Worker has no URL. Use --domain, or enable workers.dev in the Cloudflare dashboard.");
+  if (!url)
+    throw new Error("The Worker has no URL. Deploy again with --domain, or with --no-domain to turn on workers.dev.");
   const isNewUrl = !worker || (url === custom ? Boolean(newDomain) : !worker.hasWorkersDev);
   await verify(url, { isNewUrl, needsCode: settings.hasAccessCode, code: changes.accessCode });
   return custom ?? url;

@@ -13,10 +13,21 @@ import { DAILY_BUDGET } from "./budgets.mjs";
 export function announce(url, { name, settings, newDomain, generatedCode }, isTemporary) {
   const invitation = generatedCode && `${url}/#access=${generatedCode}`;
   const redeploy = `${launcher()} deploy --name ${name}${isTemporary ? " --temporary" : ""}`;
-  console.log(`\n${renderUnicodeCompact(invitation ?? url)}\n\nFencepost is on ${url}`);
+  const replacing = `To replace a lost code, run:\n  ${redeploy} --new-access-code`;
+  const hasGuests = Number(settings.vars.GUEST_BUDGET) > 0;
+  // A public site's QR code is the one that ends up on a slide.
+  const scanned = invitation && !hasGuests ? invitation : url;
+  const label =
+    scanned === url ? "This QR code has the public link." : "This QR code is private: it has the access code.";
+  console.log(`\n${renderUnicodeCompact(scanned)}\n${label}\n\nFencepost is on ${url}`);
+  if (settings.hasAccessCode) {
+    console.log(
+      `That link is safe to post. Visitors get ${hasGuests ? "live labs, within the guest budget" : "simulated labs"}.`,
+    );
+  }
   if (newDomain) console.log("A new domain can take a few minutes to get its certificate.");
   if (settings.hasAccessCode && !invitation) {
-    console.log(`For an invitation link, enter the access code at ${url}/status`);
+    console.log(`For an invitation link, enter the access code at ${url}/status\n${replacing}`);
   }
   if (isTemporary) {
     console.log(
@@ -25,12 +36,11 @@ export function announce(url, { name, settings, newDomain, generatedCode }, isTe
   }
   if (invitation) {
     console.log(`
-Open this invitation link, and save it:
+Open this private invitation link, and save it:
   ${invitation}
-The link and the QR code contain the access code. Share them only with people you invite.
+It contains the access code, so share it only with people you invite.
 
-To replace a lost code, set FENCEPOST_ACCESS_CODE to a new one and run:
-  ${redeploy}`);
+${replacing}`);
   }
   if (!settings.hasAccessCode) {
     console.error(`

@@ -3,13 +3,16 @@
 import { randomBytes } from "node:crypto";
 
 import { chooseBudgets } from "./budgets.mjs";
-import { prompt } from "./prompt.mjs";
+import { isInteractive, prompt } from "./prompt.mjs";
 
 /** @typedef {import("./settings.mjs").Changes} Changes */
 
 const QUESTION = `Who is this site for?
   1  You and the people you invite. Other visitors get simulated labs.
   2  The public as well. Visitors get live labs, within their own budget.`;
+
+/** Hexadecimal needs no escaping in a URL or a shell. */
+export const generateCode = () => randomBytes(12).toString("hex");
 
 /**
  * Completes the settings of a first deployment. Returns undefined in a script, or if the user has decided on the code.
@@ -19,13 +22,10 @@ const QUESTION = `Who is this site for?
  * @returns {Promise<Changes | undefined>}
  */
 export async function chooseProtection(changes, isDryRun) {
-  // Some CI systems attach a pseudo-terminal. There, or with redirected output, the code would end up in a log.
-  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && /^(|0|false)$/.test(process.env.CI ?? "");
-  if (!isInteractive || changes.accessCode !== undefined) return undefined;
+  if (!isInteractive() || changes.accessCode !== undefined) return undefined;
   // --guest-budget and --no-guest-budget answer the question.
   const isPublic = changes.guestBudget === undefined ? await askIfPublic(isDryRun) : changes.guestBudget !== null;
-  // Hexadecimal needs no escaping in a URL or a shell.
-  return { ...changes, ...chooseBudgets(changes, isPublic), accessCode: randomBytes(12).toString("hex") };
+  return { ...changes, ...chooseBudgets(changes, isPublic), accessCode: generateCode() };
 }
 
 /** @param {boolean} isDryRun */

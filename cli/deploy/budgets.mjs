@@ -12,7 +12,7 @@ const GUEST_BUDGET = 30_000;
 // Rows written, which run out first. See "Free-plan quota" in docs/performance.md.
 /** The one-hour path, missing each goal once. */
 const ROWS_PER_LEARNER = 1250;
-/** Two runs of the more expensive system on the home page. */
+/** A two-minute visit to the home page. */
 const ROWS_PER_VISITOR = 180;
 
 /**
@@ -43,7 +43,7 @@ export function describeBudgets({ budget, guestBudget }) {
   const visitors = estimate(Number(guestBudget) / ROWS_PER_VISITOR, "visitor");
   const lines = [
     budget ? `The budget covers ${learners} a day on the one-hour path.` : "Invited learners have no daily budget.",
-    guestBudget && `The guest budget covers ${visitors} a day, at two runs of the home page's demo each.`,
+    guestBudget && `The guest budget covers ${visitors} a day, for two minutes each on the home page.`,
     (budget || guestBudget) && "Beyond a budget, new labs are simulated in the browser until 00:00 UTC.",
     Number(budget ?? guestBudget) > FREE_QUOTA && `The free plan's quota of ${FREE_QUOTA} would run out first.`,
   ];

@@ -2,6 +2,10 @@ import { createInterface } from "node:readline";
 
 import { refuse } from "../refuse.mjs";
 
+/** Whether a person is at the terminal. Some CI systems attach a pseudo-terminal, whose output ends up in a log. */
+export const isInteractive = () =>
+  Boolean(process.stdin.isTTY && process.stdout.isTTY) && /^(|0|false)$/.test(process.env.CI ?? "");
+
 /**
  * Reads one line. Ctrl+C or Ctrl+D ends the command, so ask before changing anything.
  *

@@ -8,12 +8,13 @@ import { release } from "../about.mjs";
 import { checkGuestBudget, parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
 import { refuse } from "../refuse.mjs";
 import { bindingOf } from "./account.mjs";
+import { isInteractive } from "./prompt.mjs";
 import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unmanaged.mjs";
 
 /**
  * @typedef {import("./account.mjs").Worker} Worker
  * @typedef {string | null | undefined} Change a new value, null to remove the setting, or undefined to keep it
- * @typedef {{ domain: Change, accessCode: Change, budget: Change, guestBudget: Change, bucket: Change, logs?: boolean }} Changes
+ * @typedef {{ domain: Change, accessCode: Change, budget: Change, guestBudget: Change, bucket: Change, logs?: boolean, wantsNewCode?: boolean }} Changes
  *
  * @typedef {object} Settings
  * @property {string[]} domains
@@ -26,6 +27,10 @@ import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unman
  * @property {Record<string, any>} unmanaged the Wrangler configuration that keeps all other settings
  * @property {Record<string, any>} vars the Worker's variables, including its budget and release
  */
+
+const BUDGET_UNIT = "requests, row writes or active seconds";
+/** @type {Record<string, string>} */
+const UNITS = { "Daily budget": BUDGET_UNIT, "Guest budget": BUDGET_UNIT, "Hourly limit": "requests per lab" };
 
 const PACKAGE = join(import.meta.dirname, "..");
 
@@ -57,7 +62,15 @@ export function parseChanges(flags) {
     return flags[flag] === undefined ? undefined : parse(flags[flag], flag);
   };
   const accessCode = takeAccessCode(flags["access-code"]);
+  const wantsNewCode = flags["new-access-code"];
+  if (wantsNewCode && (accessCode || flags["no-access-code"])) {
+    refuse("--new-access-code conflicts with --access-code, --no-access-code and FENCEPOST_ACCESS_CODE. Use only one.");
+  }
+  if (wantsNewCode && !isInteractive()) {
+    refuse("--new-access-code prints the code, so it needs a terminal. In a script or CI, set FENCEPOST_ACCESS_CODE.");
+  }
   return {
+    wantsNewCode,
     domain: change("domain", parseDomain),
     accessCode: flags["no-access-code"] ? null : accessCode,
     budget: change("budget", parseBudget),
@@ -155,7 +168,8 @@ export function describe(current, next, changes) {
   if (current?.hasAccessCode && changes.accessCode) after["Access code"] = "replaced";
   const lines = Object.entries(after).map(([label, value]) => {
     const from = before[label] === value ? "" : `${before[label]} -> `;
-    return `  ${label.padEnd(16)}${from}${value}`;
+    const unit = label in UNITS && value !== "none" ? ` (${UNITS[label]})` : "";
+    return `  ${label.padEnd(16)}${from}${value}${unit}`;
   });
   return lines.join("\n");
 }
@@ -165,16 +179,16 @@ export function describe(current, next, changes) {
  * @returns {Record<string, string>}
  */
 function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, traces, unmanaged, vars }) {
-  /** @param {unknown} limit */
-  const requests = (limit) => (Number(limit) > 0 ? String(limit) : "none");
+  /** @param {unknown} value */
+  const limit = (value) => (Number(value) > 0 ? String(value) : "none");
   return {
     Version: vars.FENCEPOST_RELEASE ?? "unknown",
     "Custom domain": domains.join(", ") || "none",
     "workers.dev": hasWorkersDev ? "on" : "off",
     "Access code": hasAccessCode ? "set" : "none",
-    "Daily budget": requests(vars.DAILY_BUDGET),
-    "Guest budget": requests(vars.GUEST_BUDGET),
-    "Hourly limit": requests(vars.LAB_REQUESTS_PER_HOUR),
+    "Daily budget": limit(vars.DAILY_BUDGET),
+    "Guest budget": limit(vars.GUEST_BUDGET),
+    "Hourly limit": limit(vars.LAB_REQUESTS_PER_HOUR),
     "R2 bucket": bucket?.bucket_name ?? "none",
     Logs: logs ? "on" : "off",
     Traces: traces ? "on" : "off",

@@ -1,6 +1,7 @@
 // Runs Wrangler in a private temporary folder, where it cannot pick up another project's `.env` or cached account.
 
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { cleanUp } from "../cleanup.mjs";
 import { createTemporaryFolder, deletePath } from "../files.mjs";
 
-const CLI = fileURLToPath(import.meta.resolve("wrangler"));
+const NODE_ARGS = ["--no-warnings", fileURLToPath(import.meta.resolve("wrangler"))];
 
 const folder = createTemporaryFolder("deploy").path;
 // By default a signal skips exit handlers, which would leave the secrets file behind.
@@ -16,27 +17,49 @@ for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM:
   process.on(signal, () => process.exit(code));
 }
 
+/** @param {NodeJS.ProcessEnv} env */
+const processOptions = (env) => ({
+  cwd: folder,
+  env: {
+    ...process.env,
+    // CI systems expand a missing secret to an empty string.
+    CLOUDFLARE_ACCOUNT_ID: process.env.CLOUDFLARE_ACCOUNT_ID || undefined,
+    WRANGLER_SEND_METRICS: "false",
+    WRANGLER_HIDE_BANNER: "true",
+    ...env,
+  },
+});
+
 /**
  * @param {string[]} args
- * @param {{ capture?: boolean, canPrompt?: boolean, env?: NodeJS.ProcessEnv }} options
+ * @param {{ capture?: boolean }} options
  */
-export function wrangler(args, { capture = false, canPrompt = true, env } = {}) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["--no-warnings", CLI, ...args], {
-    cwd: folder,
-    env: {
-      ...process.env,
-      // CI systems expand a missing secret to an empty string.
-      CLOUDFLARE_ACCOUNT_ID: process.env.CLOUDFLARE_ACCOUNT_ID || undefined,
-      WRANGLER_SEND_METRICS: "false",
-      WRANGLER_HIDE_BANNER: "true",
-      // Wrangler copies its output to a log file, and captured output can contain a token.
-      ...(capture && { WRANGLER_WRITE_LOGS: "false", WRANGLER_LOG: "log" }),
-      ...env,
-    },
-    stdio: capture ? ["ignore", "pipe", "pipe"] : [canPrompt ? "inherit" : "ignore", "inherit", "inherit"],
+export function wrangler(args, { capture = false } = {}) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...NODE_ARGS, ...args], {
+    // Wrangler copies its output to a log file, and captured output can contain a token.
+    ...processOptions(capture ? { WRANGLER_WRITE_LOGS: "false", WRANGLER_LOG: "log" } : {}),
+    stdio: capture ? ["ignore", "pipe", "pipe"] : "inherit",
     encoding: "utf8",
   });
   return { ok: status === 0, stdout, stderr };
+}
+
+/**
+ * Runs a long command without blocking timers and signals, and returns whether it succeeded.
+ *
+ * @param {string[]} args
+ * @param {NodeJS.ProcessEnv} env
+ * @param {boolean} canPrompt
+ */
+async function runLong(args, env, canPrompt) {
+  const child = spawn(process.execPath, [...NODE_ARGS, ...args], {
+    ...processOptions(env),
+    stdio: [canPrompt ? "inherit" : "ignore", "inherit", "inherit"],
+  });
+  // Wrangler must stop before its folder is deleted.
+  process.prependListener("exit", () => child.kill("SIGKILL"));
+  const [status] = await once(child, "exit");
+  return status === 0;
 }
 
 /**
@@ -57,9 +80,9 @@ export function query(args) {
  * @param {string | null | undefined} accessCode
  * @param {string[]} flags
  * @param {boolean} wasEditedElsewhere Wrangler would then warn that it overrides settings, which `config` keeps
- * @returns {{ isOk: boolean, targets?: string[], errorCode?: unknown }} no targets after a dry run or a declined prompt
+ * @returns {Promise<{ isOk: boolean, targets?: string[], errorCode?: unknown }>} no targets after a dry run or a declined prompt
  */
-export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
+export async function upload(config, accessCode, flags, wasEditedElsewhere = false) {
   writeFileSync(join(folder, "wrangler.json"), JSON.stringify(config));
   const args = ["deploy", "--config", "wrangler.json", ...flags];
   const secrets = join(folder, "secrets.json");
@@ -75,7 +98,7 @@ export function upload(config, accessCode, flags, wasEditedElsewhere = false) {
     WRANGLER_LOG_SANITIZE: "true",
     WRANGLER_DISABLE_EXPERIMENTAL_WARNING: "true",
   };
-  const { ok } = wrangler(args, { env, canPrompt: !wasEditedElsewhere });
+  const ok = await runLong(args, env, !wasEditedElsewhere);
   cleanUp(() => deletePath(secrets));
   const lines = existsSync(report) ? readFileSync(report, "utf8").trim().split("\n") : [];
   /** @param {string} wanted */

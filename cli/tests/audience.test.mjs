@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { chooseBudgets, describeBudgets } from "../deploy/budgets.mjs";
@@ -74,4 +75,13 @@ test("budgets are stated in learners and visitors", () => {
   ]) {
     assert.match(describeBudgets(budgets), expected);
   }
+});
+
+test("the manual's command exports a code exactly as it was typed", { skip: process.platform === "win32" }, () => {
+  const [command] = /^read .*/m.exec(readFileSync(new URL("../../docs/access.md", import.meta.url), "utf8"));
+  const input = "a\\b$HOME'*!\n";
+  assert.equal(
+    spawnSync("bash", ["-c", `${command}; printenv FENCEPOST_ACCESS_CODE`], { input }).stdout.toString(),
+    input,
+  );
 });

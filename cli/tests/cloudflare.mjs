@@ -59,6 +59,7 @@ export class Cloudflare {
   #server = createServer((request, response) => this.#respond(request, response));
   #versions = new Map();
   #runtimes = new Map();
+  #stalling;
 
   /** Serves until the test ends. */
   static async start(t) {
@@ -85,6 +86,11 @@ export class Cloudflare {
   /** The requests that could have changed something. */
   get writes() {
     return this.requests.filter((request) => !request.startsWith("GET "));
+  }
+
+  /** The next API request that matches gets no response and has no effect. Resolves when it arrives. */
+  stall(pattern) {
+    return new Promise((resolve) => (this.#stalling = { pattern, resolve }));
   }
 
   addDatabase(name) {
@@ -145,6 +151,11 @@ export class Cloudflare {
       reject(401, 10000, "Authentication error");
     if (!this.isEmailVerified && route.startsWith("PUT /workers/")) reject(403, 10034, "Email not verified");
     if (this.failing?.test(route)) reject(400, 10001, "Injected failure");
+    if (this.#stalling?.pattern.test(route)) {
+      this.#stalling.resolve();
+      this.#stalling = undefined;
+      return once(request.socket, "close");
+    }
 
     const [, name, rest] = /^\w+ \/workers\/(?:scripts|services|workers)\/([^/]+)(.*)/.exec(route) ?? [];
     const handler = name

@@ -1,4 +1,4 @@
-// Measures what the running system costs after one press on Run. See docs/performance.md.
+// Measures what the running system costs. See docs/performance.md.
 
 import { test } from "node:test";
 
@@ -21,3 +21,21 @@ for (const name of ["Lease", "Two-phase commit"]) {
       console.log(name, (await (await page.request.get(labs[0])).json()).usage);
     }));
 }
+
+test("the cost of a two-minute visit, which sees the three results and then runs each tab", () =>
+  browser.visit(
+    { baseURL: holder.server.url, reducedMotion: "no-preference" },
+    async (/** @type {import("playwright-core").Page} */ page) => {
+      const [system, labs] = [new RunningPage(page), watchLabs(page)];
+      await system.open();
+      await system.press("Show me", "B's $20 is lost");
+      await system.press("Fix it with a fencing token", "rejects A's stale write");
+      await system.press("Next: break two-phase commit", "$30 is stuck in doubt");
+      for (const name of ["Lease", "Fencing token", "Two-phase commit"]) {
+        await system.button(name).click();
+        await system.press("Run", "stopped by itself");
+      }
+      const usages = await Promise.all(labs.map(async (lab) => (await (await page.request.get(lab)).json()).usage));
+      console.table(usages);
+    },
+  ));

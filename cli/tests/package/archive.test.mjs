@@ -77,7 +77,10 @@ test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgr
 
   const owner = new Computer(t, cloudflare.env);
   const { stdout } = await owner.run("deploy");
-  assert.match(stdout, /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000\n/);
+  assert.match(
+    stdout,
+    /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000 \(requests per lab\)\n/,
+  );
   assert.doesNotMatch(stdout, / -> /, "no setting changes");
   assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
   await owner.run(`remove --name ${name}`);

@@ -9,7 +9,7 @@ import { Cloudflare } from "../cloudflare.mjs";
 import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
 // The Worker that the `deploy` command of that release left in the mock account.
 import released from "./deployed-e3e6d91.json" with { type: "json" };
-import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request } from "./support.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request, stop } from "./support.mjs";
 
 const LOGGED_OUT = { CLOUDFLARE_API_TOKEN: undefined };
 
@@ -111,7 +111,7 @@ test(
     assert.deepEqual(stdout.match(/\w.* -> .*/g), [
       "Custom domain   lab.example.test -> new.example.test",
       "Access code     set -> replaced",
-      "Daily budget    50000 -> 1",
+      "Daily budget    50000 -> 1 (requests, row writes or active seconds)",
       "Guest budget    20000 -> none",
     ]);
     assert.deepEqual(cloudflare.writes, writes);
@@ -296,6 +296,8 @@ test("invalid settings and credentials are rejected before any upload", LIMIT, a
   assert.doesNotMatch(computer.output, /sesame/);
   await computer.failsInOneLine(["deploy", "--name", "No Name"], /Use up to 63 lowercase letters/);
   await computer.failsInOneLine("deploy --budget 5 --no-budget", /--budget and --no-budget conflict/);
+  await computer.failsInOneLine("deploy --new-access-code", /needs a terminal/);
+  await computer.failsInOneLine("deploy --new-access-code", /conflicts with/, { FENCEPOST_ACCESS_CODE: CODE });
   await computer.failsInOneLine("deploy --temporary", /you already have an account\. Omit --temporary/);
   await computer.failsInOneLine("deploy", /set CLOUDFLARE_API_TOKEN/, LOGGED_OUT);
   for (const token of ["open\nsesame", "sesame\u200b"])
@@ -317,7 +319,7 @@ test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) =
   const { cloudflare, computer } = await setUp(t);
   answer(computer, "yes", "1");
   const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
-  assert.match(stdout, /#access=\w+\n[^]* deploy --name fencepost --temporary\n$/);
+  assert.match(stdout, /#access=\w+\n[^]* deploy --name fencepost --temporary --new-access-code\n$/);
   assert.equal((await createLab(await cloudflare.runtime("fencepost"))).status, 401);
   assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
   assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
@@ -373,6 +375,7 @@ test("a new account's first deployment survives an unverified email address and 
   assert.deepEqual(cloudflare.placeholders, []);
   assert.match(stdout, /"taken" is unavailable[^]*Retrying for a minute[^]*Smoke test passed/);
   assert.match(stdout, /Fencepost is on https:\/\/fencepost\.chosen\.workers\.dev/);
+  assert.match(stdout, /QR code has the public link[^]*safe to post\. Visitors get live labs/);
   const { code, budget, guests } = settings(cloudflare, "fencepost");
   assert.deepEqual([budget, guests], ["80000", "30000"]);
   assert.match(
@@ -383,4 +386,31 @@ test("a new account's first deployment survives an unverified email address and 
   assert.doesNotMatch(computer.output, /this site is open/);
   const home = await (await fetch(await cloudflare.site(t, "fencepost"))).text();
   assert.match(home, /"og:image" content="https:\/\/fencepost\.chosen\.workers\.dev\//);
+});
+
+test("an interrupted first deploy is finished by repeating it, and one flag replaces its code", LIMIT, async (t) => {
+  const { cloudflare, computer } = await setUp(t);
+  const interruptAt = async (route, ...answers) => {
+    answer(computer, ...answers);
+    const [stalled, command] = [cloudflare.stall(route), computer.start("deploy")];
+    await Promise.all([command.until(/^Uploading/), stalled]);
+    await stop(command, "SIGINT");
+    assert.match(await command.stderr, /To finish, run the same command again/);
+    assert.equal(command.child.exitCode, 130);
+  };
+  await interruptAt(/^PUT \/workers\/scripts\/fencepost$/, "1");
+  assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 1]);
+  answer(computer, "no");
+  await computer.fails("deploy", /has a database "fencepost" but no such deployment/);
+
+  await interruptAt(/^POST .*\/subdomain$/, "yes", "1");
+  const lost = settings(cloudflare, "fencepost").code;
+  answer(computer, "yes");
+  const { stdout } = await computer.run("deploy --new-access-code");
+  const { code, budget } = settings(cloudflare, "fencepost");
+  assert.match(stdout, /workers\.dev +off -> on\n +Access code +set -> replaced[^]*Smoke test passed/);
+  assert.match(stdout, new RegExp(`QR code is private[^]*workers.dev/#access=${code}\n`));
+  assert.equal(budget, "80000");
+  assert.equal((await createLab(await cloudflare.runtime("fencepost"), lost)).status, 401);
+  assert.deepEqual(filesContaining(computer, lost), []);
 });

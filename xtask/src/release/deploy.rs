@@ -14,8 +14,16 @@ use crate::release::package;
 use crate::setup;
 
 /// The package's flags that choose or configure a deployment.
-const SETTINGS: &[&str] =
-    &["name", "domain", "access-code", "budget", "guest-budget", "bucket", "logs"];
+const SETTINGS: &[&str] = &[
+    "name",
+    "domain",
+    "access-code",
+    "new-access-code",
+    "budget",
+    "guest-budget",
+    "bucket",
+    "logs",
+];
 /// The settings that Wrangler has too.
 const SHARED_SETTINGS: &[&str] = &["name", "domain"];
 /// Flags without a value that both the package and Wrangler accept.
@@ -129,6 +137,7 @@ mod tests {
             ("--name", false),
             ("--name=x --dry-run --domain a.test", false),
             ("--no-domain", false),
+            ("--name x --new-access-code", false),
             // Wrangler must not see the access code, which it could log.
             ("--minify --access-code=open-sesame", false),
         ] {
