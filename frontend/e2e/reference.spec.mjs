@@ -97,6 +97,8 @@ test("/claims filters by verdict and links an incident to its source", () =>
       .locator("[data-verdict]:visible")
       .evaluateAll((rows) => rows.map((row) => row.dataset.verdict));
     assert.deepEqual(new Set(verdicts), new Set(["refuted"]));
+    const opening = page.getByRole("region", { name: "The claims that we refute" });
+    assert.equal(await opening.getByRole("link", { name: "Try it" }).count(), verdicts.length);
     const link = page.locator("#FC-07").getByRole("link", { name: "OptimalBits/bull#1416" });
     assert.equal(await link.getAttribute("href"), "https://github.com/OptimalBits/bull/issues/1416");
   }));

@@ -16,7 +16,7 @@ test("the main destinations are two taps from a deep link, even without JavaScri
     for (const [name, path] of [
       ["Sandbox", "/lab"],
       ["Workshop room", "/room"],
-      ["Deploy guide", "/docs/deployment"],
+      ["Deployment", "/docs/deployment"],
       ["API reference", "/docs/http-api"],
     ]) {
       await page.getByRole("button", { name: "Menu" }).tap();
@@ -26,7 +26,10 @@ test("the main destinations are two taps from a deep link, even without JavaScri
       await link.tap();
       await page.waitForURL(path);
     }
-    assert.match(await page.locator(".site-footer").innerText(), /^Version \d+\.\d+\.\d+ .*Status$/);
+    assert.match(
+      await page.locator(".site-footer").innerText(),
+      /^Deployment · What the papers claim · License · Version \d+\.\d+\.\d+ .*Status$/,
+    );
     for (const link of await page.locator("#site-menu a").all()) {
       const url = new URL(await link.getAttribute("href"), page.url());
       const response = await page.request.get(url.href);
@@ -66,6 +69,8 @@ test("the header marks a page's section, and the sandbox links to the model chec
     for (const path of ["/build", "/exercises", "/examples/api", "/trial"]) {
       await page.goto(path);
       assert.equal(await current.innerText(), "Build", path);
+      const sidebar = page.getByRole("navigation", { name: "Build" });
+      assert.equal(await sidebar.locator("[aria-current]").getAttribute("href"), path);
     }
     await page.goto("/lab");
     await page.getByRole("banner").getByRole("link", { name: "Model checker" }).click();
@@ -138,4 +143,15 @@ test("the lesson list and a search result leave the running lesson where it was"
 
     await page.keyboard.press("p");
     await page.getByRole("banner").waitFor({ state: "hidden" });
+  }));
+
+test("a URL that is guessed from a label leads to its page", () =>
+  browser.visit({ javaScriptEnabled: false }, async (page) => {
+    const reached = [];
+    for (const guess of ["course", "sandbox", "workshop", "recipes", "deploy"]) {
+      assert.equal((await page.goto(`/${guess}`)).status(), 200, guess);
+      const { pathname, hash } = new URL(page.url());
+      reached.push(pathname + hash);
+    }
+    assert.deepEqual(reached, ["/#course", "/lab", "/room", "/in-our-system", "/docs/deployment"]);
   }));

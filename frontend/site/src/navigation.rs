@@ -15,6 +15,26 @@ pub(crate) struct Section {
     pub(crate) links: &'static [(&'static str, &'static str)],
 }
 
+pub(crate) const BUILD_LINKS: &[(&str, &str)] = &[
+    ("/build", "Overview"),
+    ("/in-our-system", "Production recipes"),
+    ("/examples", "Reference Workers"),
+    ("/exercises", "All exercises"),
+    ("/labs", "Connect your client"),
+    ("/trial", "Test your lock client"),
+    ("/electors", "Kubernetes leader election"),
+];
+
+/// The heading above this link in the Build section's sidebar.
+pub(crate) fn group_starting_at(url: &str) -> Option<&'static str> {
+    match url {
+        "/in-our-system" => Some("Recipes"),
+        "/exercises" => Some("Exercises"),
+        "/labs" => Some("Test your client"),
+        _ => None,
+    }
+}
+
 pub(crate) const SECTIONS: &[Section] = &[
     Section {
         title: "Course",
@@ -23,7 +43,7 @@ pub(crate) const SECTIONS: &[Section] = &[
             ("/#course", "The one-hour path"),
             ("/#lessons", "Tracks"),
             ("/glossary", "Glossary"),
-            ("/claims", "The two papers"),
+            ("/claims", "What the papers claim"),
             ("/progress", "Your progress"),
         ],
     },
@@ -49,15 +69,7 @@ pub(crate) const SECTIONS: &[Section] = &[
             "Take it to work: production recipes, coding exercises, reference Workers and tests \
              for your own client.",
         ),
-        links: &[
-            ("/build", "Overview"),
-            ("/in-our-system", "Production recipes"),
-            ("/exercises", "Exercises"),
-            ("/examples", "Reference Workers"),
-            ("/labs", "Connect your client"),
-            ("/trial", "Test your lock client"),
-            ("/electors", "Kubernetes electors"),
-        ],
+        links: BUILD_LINKS,
     },
     Section {
         title: "Workshop",
@@ -71,7 +83,7 @@ pub(crate) const SECTIONS: &[Section] = &[
         summary: None,
         links: &[
             ("/docs", "All docs"),
-            ("/docs/deployment", "Deploy guide"),
+            ("/docs/deployment", "Deployment"),
             ("/docs/http-api", "API reference"),
             ("/docs/cli#get-the-package", "Get the CLI"),
         ],

@@ -6,6 +6,7 @@ use std::path::Path;
 use anyhow::Result;
 use askama::Template;
 use lessons::article::Article;
+use lessons::challenge::{Challenge, ChallengeSummary};
 use lessons::claim::{Claim, Findings, Verdict};
 use lessons::publish::{Course, GlossaryEntry};
 use serde_json::{Value, json};
@@ -21,6 +22,13 @@ const BUILD_DESCRIPTION: &str = "Apply the course to your own code, with product
      exercises, reference Workers and tests for your own client.";
 const CLAIMS_DESCRIPTION: &str =
     "Every claim in the two papers, with a verdict and the lesson step that tests it.";
+/// What each paper argues, in the order of `PAPERS`.
+const THESES: [&str; 2] = [
+    "A named Durable Object can replace the election and the lock service that you would otherwise \
+     run. It issues rising tokens, but a store outside it must still check them.",
+    "Two-phase commit still blocks when its coordinator fails. If each transaction has a Durable \
+     Object as its own coordinator, one failure blocks far fewer transactions.",
+];
 const GLOSSARY_DESCRIPTION: &str =
     "The terms that the course teaches, each linked to the step where you see it happen.";
 
@@ -73,16 +81,27 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
 #[template(path = "home.html")]
 struct Home<'a> {
     outline: &'a Outline,
+    challenges: &'a [Challenge],
     diagram_html: String,
+}
+
+impl Home<'_> {
+    fn challenge_after(&self, lesson: &str) -> Option<&ChallengeSummary> {
+        let slug = lessons::path::challenge_after(lesson)?;
+        self.challenges.iter().map(|it| &it.summary).find(|it| it.slug == slug)
+    }
 }
 
 #[derive(Template)]
 #[template(path = "build.html")]
-struct Build;
+struct Build {
+    url: &'static str,
+}
 
 #[derive(Template)]
 #[template(path = "article.html")]
 struct ArticleText<'a> {
+    url: String,
     article: &'a Article,
 }
 
@@ -98,6 +117,10 @@ impl Claims<'_> {
         Verdict::ALL.map(|verdict| {
             (verdict, claims.iter().filter(|claim| claim.verdict == verdict).count())
         })
+    }
+
+    fn refuted(&self) -> Vec<&Claim> {
+        self.findings.claims.iter().filter(|claim| claim.verdict == Verdict::Refuted).collect()
     }
 
     fn of_paper(&self, paper: &lessons::citation::Paper) -> Vec<&Claim> {
@@ -136,13 +159,20 @@ pub(crate) fn still(root: &Path, name: &str) -> String {
 
 pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec<Page>> {
     let diagram = |name: &str| still(root, name);
-    let home = Home { outline, diagram_html: diagram("index") }.render()?;
+    let home = Home { outline, challenges: &course.challenges, diagram_html: diagram("index") }
+        .render()?;
     let claims = Claims { findings: &course.findings }.render()?;
     let glossary = Glossary::new(&course.glossary).render()?;
     let mut pages = vec![
         crate::deployment::status_page(),
         Page::new(Kind::Home, "index", HOME_TITLE, HOME_DESCRIPTION, home),
-        Page::new(Kind::Static, "build", "Build", BUILD_DESCRIPTION, Build.render()?),
+        Page::new(
+            Kind::Static,
+            "build",
+            "Build",
+            BUILD_DESCRIPTION,
+            Build { url: "/build" }.render()?,
+        ),
         Page::new(Kind::Static, "claims", "What the papers claim", CLAIMS_DESCRIPTION, claims),
         Page::new(Kind::Static, "glossary", "Glossary", GLOSSARY_DESCRIPTION, glossary),
         Page::new(
@@ -158,8 +188,8 @@ pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec
     }
     for article in &course.articles {
         let Article { slug, title, summary, .. } = article;
-        let page = Page::new(Kind::Static, slug, title, summary, ArticleText { article }.render()?);
-        pages.push(page);
+        let html = ArticleText { url: format!("/{slug}"), article }.render()?;
+        pages.push(Page::new(Kind::Static, slug, title, summary, html));
     }
     for (lesson, focus) in course.lessons.iter().zip(&course.focus) {
         let slug = &lesson.entry.slug;

@@ -1,4 +1,4 @@
-//! Redirects from former lesson URLs and source files, and rewrites for lab, room and CLI URLs.
+//! Redirects from aliases, former lesson URLs and source files, and rewrites for lab, room and CLI URLs.
 
 use lessons::former_names;
 
@@ -6,6 +6,15 @@ use crate::cli_download::ARCHIVE;
 
 /// Each suffix that a former lesson URL may have, with its current equivalent.
 const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
+
+/// URLs that a visitor may guess from the site's labels, and their pages.
+const ALIASES: [(&str, &str); 5] = [
+    ("/course", "/#course"),
+    ("/sandbox", "/lab"),
+    ("/workshop", "/room"),
+    ("/recipes", "/in-our-system"),
+    ("/deploy", "/docs/deployment"),
+];
 
 /// Pairs of former and current lesson URLs.
 pub(crate) fn lessons() -> Vec<(String, String)> {
@@ -22,8 +31,13 @@ pub(crate) fn lessons() -> Vec<(String, String)> {
 /// Query strings are preserved. The status is 302 because browsers cache a 301, which would break
 /// after a rollback to a release that only has the old URL.
 pub(crate) fn file(sources: Vec<(String, String)>) -> String {
+    let aliases = ALIASES.map(|(from, to)| (from.to_owned(), to.to_owned()));
     // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.
-    let exact = lessons().into_iter().chain(sources).map(|(from, to)| format!("{from} {to} 302\n"));
+    let exact = lessons()
+        .into_iter()
+        .chain(aliases)
+        .chain(sources)
+        .map(|(from, to)| format!("{from} {to} 302\n"));
     // Each build has its own URL for the CLI, and a saved command must survive an upgrade.
     let cli = format!("/cli/* /{ARCHIVE} 200\n");
     // All labs share one page, and so do all rooms.

@@ -31,12 +31,14 @@ pub(super) struct Exercise<'a> {
 #[derive(Template)]
 #[template(path = "take_home/exercises.html")]
 struct Index<'a> {
+    url: &'a str,
     exercises: &'a [Exercise<'a>],
 }
 
 #[derive(Template)]
 #[template(path = "take_home/exercise.html")]
 struct ExercisePage<'a> {
+    url: String,
     exercise: &'a Exercise<'a>,
     exercises: &'a [Exercise<'a>],
     task_html: String,
@@ -71,7 +73,7 @@ pub(super) fn load<'a>(root: &Path, catalog: &'a [Entry]) -> Result<Vec<Exercise
 }
 
 pub(super) fn pages(root: &Path, exercises: &[Exercise<'_>]) -> Result<Vec<Page>> {
-    let index = Index { exercises }.render()?;
+    let index = Index { url: "/exercises", exercises }.render()?;
     let mut pages = vec![Page::new(Kind::Static, "exercises", "Exercises", DESCRIPTION, index)];
     for exercise in exercises {
         let page = page(root, exercise, exercises);
@@ -88,6 +90,7 @@ fn page(root: &Path, exercise: &Exercise<'_>, exercises: &[Exercise<'_>]) -> Res
     let render = |markdown: &str| prose::render(markdown, &|_| None);
     let commands = format!("{CLI} exercise {name} {name}\n{CLI} check {name} --watch");
     let page = ExercisePage {
+        url: format!("/exercises/{name}"),
         exercise,
         exercises,
         task_html: render(&file("task.md")?)?,
