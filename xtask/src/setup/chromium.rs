@@ -35,6 +35,10 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
              to the path of Chromium or Chrome"
         );
     }
+    if cfg!(target_os = "macos") {
+        // Homebrew has disabled its Chromium cask.
+        bail!("no browser for the tests: install Google Chrome, or set CHROMIUM to its path");
+    }
     apt::install(project, "chromium", "CHROMIUM")
         .context("the browser tests need Chromium or Chrome")?;
     find().context("apt-get installed chromium, but it is in none of the usual places")
