@@ -66,6 +66,10 @@ test("either window of a talk takes the clicker and survives a reload, and the n
     await sees(page, "$95, should be $115");
     await speaker.getByRole("button", { name: /^The coordinator crashes/ }).click();
     await sees(speaker, "A fence protects one store");
+    await speaker.keyboard.press("PageUp");
+    await sees(speaker, "Screen 4 of");
+    await speaker.keyboard.press("PageUp");
+    await sees(speaker, "Screen 3 of");
     await page.goto("about:blank");
     await sees(speaker, "window is not responding");
   }));

@@ -55,6 +55,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
       assert.match(story, /read: \$100\npauses\n.*expires.*\nacquire.*\nread: \$100\nwrite \$120/);
     }
     assert.match(screens.join(), /\$95, should be \$115[^]*\$120, should be \$115[^]*\$115, as it should be/);
+    assert.match(stories[10], /B's \$20 is lost[^]*claim · token 2/, "the takeaway shows the claim");
     assert.doesNotMatch(before.at(-1), /logs COMMIT|on disk/, "Alice cannot see the log");
     assert.match(screens.at(-2), /If she aborts[^]*If she commits/);
     assert.equal(stories.at(-2).match(/PREPARE [-−]/g).length, 2, "both runs show all of Alice's column");
@@ -145,7 +146,11 @@ test("the hour's script has every stop's time, every answer and the key diagrams
     );
     assert.equal(text.match(/Correct:/g).length, 6);
     assert.match(text, /Goal: Make the ledger lose[^]*if token < highest: reject[^]*Solution, one move per press/);
-    for (const caption of [...CAPTIONS.slice(0, 2), "A lease alone", "Both participants vote yes, and the coordinator logs COMMIT"]) {
+    for (const caption of [
+      ...CAPTIONS.slice(0, 2),
+      "A lease alone",
+      "Both participants vote yes, and the coordinator logs COMMIT",
+    ]) {
       await page.getByRole("img", { name: caption }).waitFor();
     }
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));

@@ -25,9 +25,11 @@ fn run(
     let mut simulation = Simulation::of_variant(script.clone(), variant.clone(), START_MS);
     simulation.run_to_end().ok()?;
     let log = simulation.playback();
-    let mut snapshot = log.at_rest(&focus.steps_of(variant), step - 1)?;
-    // The whole run is the subject, and not its last step.
-    snapshot.emphasis.step_start = None;
+    let steps = focus.steps_of(variant);
+    let mut snapshot = log.at_rest(&steps, step - 1)?;
+    // The whole scenario is the subject, and not its last step.
+    let first = steps[..*step].iter().rposition(|it| it.starts_scenario).unwrap_or(0);
+    snapshot.emphasis.step_start = Some(log.steps().get(first)?.start);
     let result =
         (result_tone(&snapshot), focus.step(variant, *step)?.result.clone().unwrap_or_default());
     Some(Run { title: title.clone(), log, snapshot, result })

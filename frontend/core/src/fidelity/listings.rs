@@ -66,7 +66,7 @@ fn a_planted_deviation_is_found() {
     for (variant, old, new, expected) in [
         ("a-first-fenced", "ttl=30s", "ttl=20s", "ttl_ms 20000"),
         ("a-first-fenced", "A.balance-5", "A.balance-6", "value 94"),
-        ("a-first-claimed", "B claim ledger", "", "read instead of claim"),
+        ("a-first-claimed", "  A claim ledger", "", "read instead of claim"),
         ("swap", " if=read", "", "if_version"),
         ("half-transfer-3", "App release job-lock", "wait 1ms", "stops before its release"),
         ("elapsed-3", " by=stopwatch", "", "renews at"),

@@ -155,13 +155,12 @@ impl CurrentStop {
 
     /// Calls `read` with the screens, and the index of the one on the projector.
     fn with_screens<T>(self, read: impl FnOnce(&[Screen], usize) -> T) -> Option<T> {
-        let screens = self.screens.read();
+        // `screens` derives from the position. An effect that reads it first can miss a change of step.
+        let (position, screens) = (self.position.get(), self.screens.read());
         let all = screens.as_ref().filter(|all| !all.is_empty())?;
         // The projector shows the introduction while it waits for a lab, and reports no position yet.
-        let index = self
-            .position
-            .get()
-            .map_or(Some(0), |(variant, step)| screens::index_at(all, &variant, step))?;
+        let index =
+            position.map_or(Some(0), |(variant, step)| screens::index_at(all, &variant, step))?;
         Some(read(all, index))
     }
 

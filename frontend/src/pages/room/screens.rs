@@ -19,7 +19,7 @@ use crate::room::widgets::prose;
 pub(super) fn opening_script(has_devices: bool) -> &'static str {
     match has_devices {
         true => {
-            "Ask attendees to scan the QR code on the projector. They need no account, and vote \
+            "Ask attendees to join with the code on the projector. They need no account, and vote \
              under an assigned name. Press Start on time, because that starts the clock. Latecomers \
              can still join."
         }

@@ -281,7 +281,7 @@ fn arc((x, y): (f64, f64), r: f64, fraction: f64) -> String {
     let angle = fraction.clamp(0.0, 0.999) * std::f64::consts::TAU;
     let is_large = u8::from(fraction > 0.5);
     format!(
-        "M{x:.1} {:.1}A{r} {r} 0 {is_large} 1 {:.2} {:.2}",
+        "M{x:.2} {:.2}A{r} {r} 0 {is_large} 1 {:.2} {:.2}",
         y - r,
         x + r * angle.sin(),
         y - r * angle.cos()
@@ -352,4 +352,13 @@ fn lines(details: &[Detail], size: f64, width: f64, n_max: usize) -> Vec<Detail>
     }
     lines.truncate(n_max);
     lines
+}
+
+#[cfg(test)]
+mod tests {
+    /// SVG draws nothing for an arc that ends where it starts.
+    #[test]
+    fn a_full_ring_ends_before_its_start_after_rounding() {
+        assert_eq!(super::arc((10.049, 20.0), 8.0, 1.0), "M10.05 12.00A8 8 0 1 1 10.00 12.00");
+    }
 }

@@ -21,7 +21,7 @@ fn notes(room: &mut Room, attendee: AttendeeId) -> Vec<Round> {
     all_notes(room, attendee).rounds
 }
 
-fn all_notes(room: &mut Room, attendee: AttendeeId) -> crate::room::presentation::Notes {
+fn all_notes(room: &mut Room, attendee: AttendeeId) -> Notes {
     match room.presentation_request(attendee, false, PresentationRequest::GetNotes) {
         Ok((Some(PresentationReply::Notes(notes)), None)) => notes,
         other => panic!("{other:?}"),
@@ -202,7 +202,7 @@ fn notes_list_only_the_stops_that_were_shown_and_no_presenter_notes() {
         first,
         slide("Skipped"),
         lesson("passed-over"),
-        super::plans::question("Safe?"),
+        question("Safe?"),
         lesson("the-fence"),
         slide("Later"),
     ];
