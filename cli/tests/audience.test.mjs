@@ -68,8 +68,8 @@ test("a given budget is kept, and the other is chosen to fit", () => {
 test("budgets are stated in learners and visitors", () => {
   for (const [budgets, expected] of [
     [{ budget: "80000" }, /about 64 invited learners.*\nBeyond.*$/],
-    [{ budget: "80000", guestBudget: "30000" }, /about 40 invited learners.*\n.*about 170 visitors/],
-    [{ budget: "500", guestBudget: "200" }, /less than one invited learner .*\n.*about 1 visitor /],
+    [{ budget: "80000", guestBudget: "30000" }, /about 40 invited learners.*\n.*about 69 visitors/],
+    [{ budget: "900", guestBudget: "500" }, /less than one invited learner .*\n.*about 1 visitor /],
     [{ budget: null }, /^Invited learners have no daily budget\.$/],
     [{ budget: "500000" }, /quota of 100000 would run out first/],
   ]) {
