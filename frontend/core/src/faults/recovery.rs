@@ -47,8 +47,11 @@ pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
 
 /// The ledger that `client` was about to update under a lock, and its next line.
 fn interrupted_call<'a>(lab: &'a Lab<'a>, client: &'a Client) -> Option<(Ledger<'a>, Line)> {
-    let leases = client.beliefs.iter().map(|belief| &belief.lease);
-    let mut locks = leases.chain(lab.placed(ObjectKind::Server).map(|server| &server.node));
+    let mut leases: Vec<_> = client.beliefs.iter().map(|belief| &belief.lease).collect();
+    // A client can still believe in a lease from an earlier scenario.
+    leases.sort_by_key(|lease| lab.placed(ObjectKind::Lease).all(|it| it.node != **lease));
+    let mut locks =
+        leases.into_iter().chain(lab.placed(ObjectKind::Server).map(|server| &server.node));
     locks.find_map(|lock| {
         let ledger = Ledger::existing(lab, lab.placed(ObjectKind::Resource).next()?, lock)?;
         let line = ledger.unfinished_line(&client.node)?;
