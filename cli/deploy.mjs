@@ -87,14 +87,14 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   const name = requestedName ?? (account instanceof Account ? await existingName(account) : DEFAULT_NAME);
   const worker = account && (await findDeployment(account, name));
   const databases = (await account?.databases()) ?? [];
-  const database = databaseOf(worker, databases) ?? (await adoptDatabase(name, databases, Boolean(worker)));
+  const database = databaseOf(worker, databases) ?? (await adoptDatabase(name, databases, Boolean(worker), isDryRun));
   const current = settingsOf(worker);
   rejectDowngrade(name, current.vars.FENCEPOST_RELEASE);
   const chosen = worker ? undefined : await chooseProtection(requested, isDryRun);
   // A code that the user supplied is never printed.
-  const generatedCode = chosen?.accessCode ?? (requested.wantsNewCode ? generateCode() : undefined);
-  const changes = chosen ?? { ...requested, accessCode: generatedCode ?? requested.accessCode };
-  const settings = await withUrl(applyChanges(current, changes));
+  const generatedCode = (chosen ?? requested).wantsNewCode ? generateCode() : undefined;
+  const changes = { ...requested, ...chosen, accessCode: generatedCode ?? requested.accessCode };
+  const settings = await withUrl(applyChanges(current, changes), isDryRun);
   const newDomain = settings.domains.find((domain) => !current.domains.includes(domain));
   const config = wranglerConfig(name, settings, database);
   if (account instanceof Account) {

@@ -25,7 +25,7 @@ export async function chooseProtection(changes, isDryRun) {
   if (!isInteractive() || changes.accessCode !== undefined) return undefined;
   // --guest-budget and --no-guest-budget answer the question.
   const isPublic = changes.guestBudget === undefined ? await askIfPublic(isDryRun) : changes.guestBudget !== null;
-  return { ...changes, ...chooseBudgets(changes, isPublic), accessCode: generateCode() };
+  return { ...changes, ...chooseBudgets(changes, isPublic), wantsNewCode: true };
 }
 
 /** @param {boolean} isDryRun */

@@ -12,15 +12,16 @@ import { confirm, isInteractive } from "./prompt.mjs";
  * @param {string} name
  * @param {import("./account.mjs").Database[]} databases
  * @param {boolean} hasWorker
+ * @param {boolean} isDryRun
  */
-export async function adoptDatabase(name, databases, hasWorker) {
+export async function adoptDatabase(name, databases, hasWorker, isDryRun) {
   const found = databases.find((database) => database.name === name);
   if (!found) return undefined;
   const problem = `Your account has a database "${name}" but ${hasWorker ? "this deployment does not use it" : "no such deployment"}.`;
   if (!hasWorker && isInteractive()) {
     console.log(`${problem} An interrupted deploy can leave one behind.`);
     console.log("If it has your own data, answer no, because removing a deployment deletes its database.");
-    if (await confirm("Use this database?")) return found;
+    if (await ask("Use this database?", isDryRun)) return found;
   }
   throw new Error(`${problem} Choose another name with --name.\n${leftoverDatabaseAdvice(name)}`);
 }
@@ -29,11 +30,22 @@ export async function adoptDatabase(name, databases, hasWorker) {
  * Offers workers.dev to a deployment that would otherwise have no URL.
  *
  * @param {import("./settings.mjs").Settings} settings
+ * @param {boolean} isDryRun
  */
-export async function withUrl(settings) {
+export async function withUrl(settings, isDryRun) {
   if (settings.hasWorkersDev || settings.domains.length > 0 || !isInteractive()) return settings;
   console.log(
     "This deployment has no custom domain, and workers.dev is off. An interrupted deploy can leave it that way.",
   );
-  return { ...settings, hasWorkersDev: await confirm("Turn on workers.dev?") };
+  return { ...settings, hasWorkersDev: await ask("Turn on workers.dev?", isDryRun) };
+}
+
+/**
+ * @param {string} question
+ * @param {boolean} isDryRun
+ */
+async function ask(question, isDryRun) {
+  if (!isDryRun) return confirm(question);
+  console.log(`deploy would ask "${question}" This dry run assumes yes.`);
+  return true;
 }

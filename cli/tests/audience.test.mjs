@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { generateCode } from "../deploy/audience.mjs";
 import { chooseBudgets, describeBudgets } from "../deploy/budgets.mjs";
 
 function choose({ changes = {}, keys = [], isDryRun = false, setup = "" }) {
@@ -25,8 +26,9 @@ test("each answer gets a new code, only the public gets a guest budget, and a wr
   assert.deepEqual([invited.result.budget, invited.result.guestBudget], ["80000", undefined]);
   const { result } = choose({ keys: ["2\n"] });
   assert.deepEqual([result.budget, result.guestBudget], ["80000", "30000"]);
-  assert.match(result.accessCode, /^[0-9a-f]{24}$/);
-  assert.notEqual(result.accessCode, invited.result.accessCode);
+  assert.ok(result.wantsNewCode && invited.result.wantsNewCode);
+  assert.match(generateCode(), /^[0-9a-f]{24}$/);
+  assert.notEqual(generateCode(), generateCode());
 });
 
 test("Ctrl+C, Ctrl+D and the end of input cancel", () => {
@@ -48,7 +50,7 @@ test("a script, a given code and --no-access-code get no question and no default
 test("a dry run and the guest budget's flags get a code without a question", () => {
   for (const options of [{ isDryRun: true }, { changes: { guestBudget: "500" } }, { changes: { guestBudget: null } }]) {
     const { result } = choose(options);
-    assert.ok(result.accessCode);
+    assert.ok(result.wantsNewCode);
     assert.deepEqual([result.budget, result.guestBudget], ["80000", options.changes?.guestBudget]);
   }
 });

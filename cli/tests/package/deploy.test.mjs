@@ -402,6 +402,8 @@ test("an interrupted first deploy is finished by repeating it, and one flag repl
   assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 1]);
   answer(computer, "no");
   await computer.fails("deploy", /has a database "fencepost" but no such deployment/);
+  answer(computer);
+  assert.match((await computer.run("deploy --dry-run")).stdout, /would ask "Use this database\?"/);
 
   await interruptAt(/^POST .*\/subdomain$/, "yes", "1");
   const lost = settings(cloudflare, "fencepost").code;
