@@ -271,6 +271,11 @@ pub struct Relabel {
 }
 
 impl StepFocus {
+    /// The index of the first step in the scenario that contains `steps[index]`.
+    pub fn scenario_start(steps: &[Self], index: usize) -> usize {
+        steps.iter().take(index + 1).rposition(|step| step.starts_scenario).unwrap_or(0)
+    }
+
     /// Every damaged object, with its label.
     pub fn damage_labels(&self) -> impl Iterator<Item = &(NodeId, String)> {
         self.damage.iter().chain(&self.more_damage)

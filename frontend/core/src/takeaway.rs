@@ -1,6 +1,6 @@
 //! Simulates the two runs that end a lesson in a talk.
 
-use lessons::focus::Focus;
+use lessons::focus::{Focus, StepFocus};
 use lessons::script::TimedScript;
 use lessons::talk::{Comparison, RunEnd};
 
@@ -28,7 +28,7 @@ fn run(
     let steps = focus.steps_of(variant);
     let mut snapshot = log.at_rest(&steps, step - 1)?;
     // The whole scenario is the subject, and not its last step.
-    let first = steps[..*step].iter().rposition(|it| it.starts_scenario).unwrap_or(0);
+    let first = StepFocus::scenario_start(&steps, step - 1);
     snapshot.emphasis.step_start = Some(log.steps().get(first)?.start);
     let result =
         (result_tone(&snapshot), focus.step(variant, *step)?.result.clone().unwrap_or_default());

@@ -19,11 +19,7 @@ pub(crate) fn listings(session: Session, focus: Focus) -> Memo<Vec<Listing>> {
         // A question needs the room more than code that the learner has just seen.
         let is_known = step > 0 && code == focus.listings_at(&variant, step - 1);
         let is_open = !is_known || session.is_viewer() || session.question(step).is_none();
-        let (log, cursor) = (session.playback.read(), session.cursor.get());
-        // A viewer can still rest on the previous step's decisive event, before its reply.
-        let before = session.end_of_step(step.saturating_sub(1));
-        let is_resting = session.is_viewer() && cursor >= log.pause_position(before);
-        let cursor = if is_resting { cursor.max(before) } else { cursor };
+        let (log, cursor) = (session.playback.read(), session.cursor_in_step());
         let listing = |(index, code)| Listing {
             is_open: is_open && index == 0,
             ..marked(code, log.names(), log.events().take(cursor).skip(start))

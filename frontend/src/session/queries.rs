@@ -114,6 +114,15 @@ impl Session {
         self.machine.read_untracked().plan.numbering(&variant, step)
     }
 
+    /// The cursor, unless a viewer still rests on the previous step's decisive event, before its
+    /// reply. Then it is the start of the open step.
+    pub(crate) fn cursor_in_step(self) -> usize {
+        let (cursor, start) =
+            (self.cursor.get(), self.end_of_step(self.step.get().saturating_sub(1)));
+        let is_resting = self.is_viewer() && cursor >= self.playback.read().pause_position(start);
+        if is_resting { cursor.max(start) } else { cursor }
+    }
+
     /// The cursor at the end of `step`, which is where the next step or an experiment starts.
     pub(crate) fn end_of_step(self, step: usize) -> usize {
         frontend_core::session::end_of_step(

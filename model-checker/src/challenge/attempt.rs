@@ -4,7 +4,7 @@ use core::fmt;
 use std::sync::Arc;
 
 use super::game::{Definition, Game};
-use super::play::Playable;
+use super::play::{Playable, ReplayEnd};
 use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View, commit, lease};
 
 /// A challenge, an optional fix, and the legal moves played so far.
@@ -58,13 +58,13 @@ impl Attempt {
 
     /// Describes the current state. Does not search.
     pub fn view(&self) -> View {
-        self.game.view(&self.moves)
+        self.game.view(&self.moves, ReplayEnd::LastMove)
     }
 
     /// Like [`Self::view`], but the replay goes on without the attacker. A lease's clients finish one at
     /// a time, and a rejected client's job is run again. A participant in doubt times out.
     pub fn completed_view(&self) -> View {
-        View { replay: self.game.completed_replay(&self.moves), ..self.view() }
+        self.game.view(&self.moves, ReplayEnd::Completion)
     }
 
     /// Searches for a shortest win, from the start and from the current state.

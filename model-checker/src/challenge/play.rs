@@ -5,19 +5,24 @@ use std::collections::BTreeMap;
 use super::game::Game;
 use super::solver::solve;
 use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View};
-use crate::replay::Replay;
 
 /// A game, addressed by move IDs. The other methods expect moves that passed `check`.
 pub(super) trait Playable: Send + Sync {
     fn check(&self, ids: &[String]) -> Result<(), Error>;
     fn adapt(&self, attack: &[String]) -> Vec<String>;
-    fn view(&self, ids: &[String]) -> View;
-    fn completed_replay(&self, ids: &[String]) -> Replay;
+    fn view(&self, ids: &[String], end: ReplayEnd) -> View;
     fn advice(&self, ids: &[String]) -> Advice;
     fn miss(&self, ids: &[String]) -> Option<Miss>;
     /// Each move's index and [`Game::responses`].
     fn responses(&self, ids: &[String]) -> Vec<(usize, Vec<&'static str>)>;
     fn verdict(&self) -> FixVerdict;
+}
+
+/// Where a view's replay stops.
+pub(super) enum ReplayEnd {
+    LastMove,
+    /// After what the code does next by itself.
+    Completion,
 }
 
 impl<G: Game + Send + Sync> Playable for G {
@@ -40,7 +45,7 @@ impl<G: Game + Send + Sync> Playable for G {
         move_ids(&history.moves)
     }
 
-    fn view(&self, ids: &[String]) -> View {
+    fn view(&self, ids: &[String], end: ReplayEnd) -> View {
         let history = History::of(self, ids);
         let state = history.state();
         let is_won = self.is_won(state);
@@ -66,12 +71,11 @@ impl<G: Game + Send + Sync> Playable for G {
             guarantee: self.guarantee(state),
             ledger_harm: self.ledger_harm(state),
             has_epochs: self.has_epochs(),
-            replay: self.replay(&history.moves),
+            replay: match end {
+                ReplayEnd::LastMove => self.replay(&history.moves),
+                ReplayEnd::Completion => self.completed_replay(&history.moves),
+            },
         }
-    }
-
-    fn completed_replay(&self, ids: &[String]) -> Replay {
-        Game::completed_replay(self, &History::of(self, ids).moves)
     }
 
     fn advice(&self, ids: &[String]) -> Advice {

@@ -104,7 +104,7 @@ impl Playback {
 /// The steps of the scenario that contains the step at `position`.
 fn scenario_at(scripted: &[StepFocus], position: usize) -> &[StepFocus] {
     let starts = |index: &usize| scripted.get(*index).is_some_and(|step| step.starts_scenario);
-    let start = (0..=position).rfind(starts).unwrap_or(0);
+    let start = StepFocus::scenario_start(scripted, position);
     &scripted[start..(position + 1..scripted.len()).find(starts).unwrap_or(scripted.len())]
 }
 

@@ -2,7 +2,7 @@
 
 use frontend_core::wording::plain;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::focus::{Focus, StepFocus};
 use lessons::html::escape_text;
 use lessons::lesson::Lesson;
 use lessons::short::{full_slug, is_short};
@@ -56,7 +56,7 @@ fn setting(round: &Round, material: &Material) -> Option<(AnyView, String)> {
 fn story_before(lesson: &Lesson, focus: &Focus, variant: &str, step: &str) -> String {
     let steps = focus.steps_of(variant);
     let Some(end) = steps.iter().position(|it| it.step == step) else { return String::new() };
-    let start = steps[..=end].iter().rposition(|it| it.starts_scenario).unwrap_or(0);
+    let start = StepFocus::scenario_start(&steps, end);
     let captions: Vec<_> =
         steps[start..end].iter().filter_map(|it| it.caption.as_deref()).collect();
     let introduction =
