@@ -19,6 +19,7 @@ test("a claim is one click from the step in which it can be tried", () =>
     await shown.first().click();
     const lesson = new LessonPage(page);
     await lesson.ready();
+    await page.getByText(/This step tests a claim.*While a Durable Object awaits I\/O/).waitFor();
     assert.ok(address.startsWith("/lessons/"), address);
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
     assert.match(await lesson.stop(), /^Step \d+ of \d+$/);

@@ -4,6 +4,7 @@
 mod aside;
 mod attack;
 mod attempt;
+mod claim_notice;
 mod code;
 mod compare;
 mod crash_maps;
@@ -106,6 +107,18 @@ fn follow_link(session: Session) {
     }
 }
 
+/// Shows a claim while the page that is open now stays open.
+fn linked_claim(session: Session, id: String) -> AnyView {
+    let position = move || (session.variant.get(), session.step.get());
+    let linked = untrack(position);
+    let is_open = Memo::new(move |_| position() == linked);
+    let notice = move || {
+        let id = id.clone();
+        is_open.get().then(|| lazy_view!(panels, |id: String| claim_notice::notice(id)))
+    };
+    notice.into_any()
+}
+
 /// Redirects to the lesson that now contains the linked step, keeping the query string.
 fn redirect_to(slug: &str) {
     let Some(location) = web_sys::window().map(|window| window.location()) else { return };
@@ -158,6 +171,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     };
     provide_context(focus.clone());
     let session = Session::for_lesson(role, plan, &lesson);
+    let claim = history::query().and_then(|query| query.get("claim"));
     match room {
         Some(room) => (room.hooks.begin)(room, session, &lesson, next::press_button),
         None if slug.is_empty() => session.open(Record::default(), Runtime::Live, Intent::Look),
@@ -166,6 +180,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             follow_link(session);
         }
     }
+    let claim = claim.map(|id| linked_claim(session, id));
     let presenter_room = room.filter(|room| room.role == Role::Presenter);
     let may_advance =
         move || !presenter_room.is_some_and(|room| (room.hooks.intercept_next)(room, session));
@@ -334,6 +349,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             </main>
             <div class="lesson-notices">
                 {room.map(|room| (room.hooks.notices)(room))}
+                {claim}
                 {off_script_notice(session, is_attendee)}
                 <DivergenceNotice session is_attendee />
                 {(!is_attendee).then(|| session_notices(session))}

@@ -209,6 +209,16 @@ fn invalid_lesson_is_rejected_with_all_its_errors() {
 }
 
 #[test]
+fn no_claim_links_to_a_step_that_learners_skip() {
+    let course = publish::Course::load().unwrap();
+    for place in course.findings.claims.iter().filter_map(|claim| claim.at.as_ref()) {
+        let index = course.lessons.iter().position(|it| it.entry.slug == place.lesson).unwrap();
+        let mut skipped = course.focus[index].skipped.iter();
+        assert!(!skipped.any(|it| it.is(&place.variant, &place.step)), "{place:?}");
+    }
+}
+
+#[test]
 fn demonstrated_claim_requires_a_step_with_assertions() {
     let mut lessons = publish::lessons().unwrap();
     assert!(publish::claims(&lessons).is_ok());
