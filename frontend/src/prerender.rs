@@ -1,5 +1,4 @@
-//! Prerenders the still diagrams in the pages' HTML: each lesson's initial state and key moment,
-//! and each challenge's goal.
+//! Prerenders the still diagrams in the pages' HTML: each lesson's initial state and key moment.
 //!
 //! The stills are checked in under `frontend/stills/`, because rendering them during the site build
 //! would compile the whole front end a second time, for the host. Regenerate them with
@@ -10,10 +9,9 @@ use std::path::Path;
 
 use any_spawner::Executor;
 use frontend_core::playback::{Playback, Snapshot};
-use frontend_core::test_logs::{COURSE, play, shortest_win};
+use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
 use lessons::catalogue::{FIRST_LESSON, parse_script};
-use search::challenge::SLUGS;
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;
@@ -41,7 +39,6 @@ fn stills_match_the_rendered_diagram() {
         stills.push((format!("{name}-begins"), beginning));
         stills.push((name, answer));
     }
-    stills.extend(SLUGS.map(|slug| (slug.to_owned(), challenge(slug))));
     for (name, still) in stills {
         let file = root.join("stills").join(format!("{name}.html"));
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
@@ -56,19 +53,6 @@ fn stills_match_the_rendered_diagram() {
 fn home_page() -> String {
     let still = || crate::running::still(|diagram| in_each_size(RUNNING, diagram));
     without_markers(&Owner::new().with(still)) + "\n"
-}
-
-/// The damage that a challenge asks for, without the rows that would show how to cause it.
-fn challenge(slug: &str) -> String {
-    let (view, log) = shortest_win(slug);
-    let mut snapshot = log.snapshot_at(log.len());
-    snapshot.emphasis.scenario_start = log.len();
-    snapshot.spotlight = None;
-    snapshot.hide_timers();
-    if let Some((ledger, label)) = snapshot.first_resource().zip(view.ledger_harm) {
-        snapshot.emphasis.show_damage(ledger, label);
-    }
-    in_size(StillSize(400.0, Some(150.0)), || diagram(&log, &snapshot)) + "\n"
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.

@@ -1,7 +1,5 @@
 //! The list of challenges, each challenge's prerendered page, and the links that end its lesson.
 
-use std::path::Path;
-
 use anyhow::{Context as _, Result};
 use askama::Template;
 use lessons::challenge::Challenge;
@@ -11,7 +9,6 @@ use search::challenge::Attempt;
 
 use crate::inline;
 use crate::layout::{Kind, Page};
-use crate::pages::still;
 
 const DESCRIPTION: &str = "You are the scheduler and the network. Break a lease or a two-phase \
      commit, then pick a fix and let a model checker attack it.";
@@ -26,15 +23,14 @@ struct List<'a> {
 struct Card<'a> {
     challenge: &'a Challenge,
     fewest_moves: usize,
-    diagram_html: String,
 }
 
 impl<'a> Card<'a> {
-    fn new(root: &Path, challenge: &'a Challenge) -> Result<Self> {
+    fn new(challenge: &'a Challenge) -> Result<Self> {
         let slug = &challenge.summary.slug;
         let fewest_moves = Attempt::new(slug, None, &[])?.advice().fewest_moves;
         let fewest_moves = fewest_moves.with_context(|| format!("challenge {slug} has no win"))?;
-        Ok(Self { challenge, fewest_moves, diagram_html: still(root, slug) })
+        Ok(Self { challenge, fewest_moves })
     }
 }
 
@@ -51,8 +47,8 @@ struct Debrief<'a> {
     challenges: Vec<&'a Challenge>,
 }
 
-pub(crate) fn pages(root: &Path, challenges: &[Challenge]) -> Result<Vec<Page>> {
-    let cards: Vec<_> = challenges.iter().map(|one| Card::new(root, one)).collect::<Result<_>>()?;
+pub(crate) fn pages(challenges: &[Challenge]) -> Result<Vec<Page>> {
+    let cards: Vec<_> = challenges.iter().map(Card::new).collect::<Result<_>>()?;
     let groups =
         cards.chunk_by(|a, b| a.challenge.summary.topic == b.challenge.summary.topic).collect();
     let list = List { groups }.render()?;

@@ -44,7 +44,7 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     let mut files = course.json_files()?;
     let mut pages = pages::all(root, &course, &outline)?;
     pages.extend(take_home.pages(root)?);
-    pages.extend(challenges::pages(root, &course.challenges)?);
+    pages.extend(challenges::pages(&course.challenges)?);
     for page in pages {
         files.push(page.into_file(&outline)?);
     }

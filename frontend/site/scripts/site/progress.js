@@ -91,6 +91,12 @@ function renderChallenges(progress) {
     nFixed += Number(saved.isDone);
     nShortest += Number(String(best) === row.getAttribute("data-fewest"));
   }
+  const next = [...rows]
+    .map((row) => row.getAttribute("data-challenge") ?? "")
+    .find((slug) => !progress.get(slug)?.isDone);
+  const link = find("#next-challenge", HTMLAnchorElement);
+  link.hidden = !next;
+  if (next && nFixed > 0) Object.assign(link, { href: `/challenges/${next}`, textContent: "Play the next challenge" });
   find("#ending", HTMLElement).hidden = nFixed < rows.length;
   find("#ending-score", HTMLElement).textContent = `You found a shortest attack in ${nShortest} of ${rows.length}.`;
 }

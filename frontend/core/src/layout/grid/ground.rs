@@ -70,8 +70,8 @@ fn name_band(grid: &Grid, first: &Entry, ground: &mut Group) {
     }
 }
 
-/// Says how to read a diagram that has no rows yet, around an arrow that points down. A thumbnail has
-/// no room for it.
+/// Says how to read a diagram that has no rows yet, around an arrow that points down. A short diagram
+/// has no room for it.
 fn hint(grid: &Grid, ground: &mut Group) {
     let (size, x) = (grid.metrics.text, grid.view.width / 2.0);
     let height = grid.floor() - grid.metrics.head;
