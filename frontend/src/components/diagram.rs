@@ -59,6 +59,10 @@ impl Rows {
         grid.columns.iter().map(|column| (column.nodes.clone(), span(column))).collect()
     }
 
+    pub(crate) fn is_empty(self) -> bool {
+        self.grid.read().entries.is_empty()
+    }
+
     /// The text of each marked row.
     pub(crate) fn marked(self) -> Vec<String> {
         let grid = self.grid.read();

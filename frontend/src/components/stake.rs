@@ -57,7 +57,7 @@ pub fn Stake(
     let open = RwSignal::new(false);
     let why = why.zip(use_context::<Rows>()).map(|(why, rows)| {
         let is_empty = move || {
-            snapshot.with(|it| it.cursor <= it.emphasis.scenario_start || it.objects.is_empty() && why.sources.is_none())
+            snapshot.with(|it| it.cursor <= it.emphasis.scenario_start || (it.objects.is_empty() || rows.is_empty()) && why.sources.is_none())
         };
         let content = move || {
             lazy_view!(panels, |playback: Signal<Playback>, snapshot: Memo<Snapshot>, standings: Memo<Vec<Standing>>, why: Why, rows: Rows, open: RwSignal<bool>| {

@@ -34,7 +34,9 @@ pub(super) fn svg(
     let is_new = move |key: Key| key.0 >= tick.get_untracked().1;
     let bar_keys = move || {
         tick.track();
-        grid.read().bars.iter().map(|bar| bar.key).collect::<Vec<_>>()
+        // At another width a bar is drawn again, so that it doesn't slide to its column.
+        let grid = grid.read();
+        grid.bars.iter().map(|bar| (bar.key, grid.view.width.to_bits())).collect::<Vec<_>>()
     };
     let row_keys = move || {
         let grid = grid.read();
@@ -60,7 +62,7 @@ pub(super) fn svg(
             aria-label=description
         >
             {move || grid.read().ground.iter().map(|it| group(it, "", None)).collect_view()}
-            <For each=bar_keys key=|key| *key children=move |key| bar(grid, key, is_new(key)) />
+            <For each=bar_keys key=|key| *key children=move |(key, _)| bar(grid, key, is_new(key)) />
             {move || group(&grid.read().links, "", None)}
             <For each=row_keys key=|key| *key children=move |key| row(grid, key, is_new(key)) />
             {move || cards.read().iter().map(|card| group(card, "", None)).collect_view()}

@@ -215,7 +215,10 @@ fn detail(
     let y = if chip == Some(Chip::Lost) { y + FALL } else { y };
     let (mut group, width) = (Group::new(class, tone), measure::sans(&text, size));
     let icon = if chip == Some(Chip::Frozen) && width + 28.0 <= room { 14.0 } else { 0.0 };
-    let area = Rect::centered(x, y - size + 1.0, room.min(width + icon + 14.0), size + 3.0);
+    // A frozen amount lies between the bar of funds and another line.
+    let air = if chip == Some(Chip::Frozen) { 0.0 } else { 1.0 };
+    let (top, height) = (y - size + 2.0 - air, size + 1.0 + 2.0 * air);
+    let area = Rect::centered(x, top, room.min(width + icon + 14.0), height);
     if chip.is_some() {
         group.path("chip-box", area.path(4.0));
     }
