@@ -27,13 +27,13 @@ export function chunksLoaded(page) {
   return page.waitForFunction(() => !document.querySelector(".chunk-status[aria-busy]"));
 }
 
-/** Fails with every violation that axe finds on the page as it is now. */
-export async function assertAccessible(page, what, options = {}) {
+/** Fails with every violation that axe finds on the page as it is now, within the selector `scope`. */
+export async function assertAccessible(page, what, options = {}, scope = "html") {
   await chunksLoaded(page);
   // The page's policy forbids foreign scripts, so it is evaluated, not added.
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axeSource);
   // `resultTypes` only skips building selectors for the elements that pass.
-  const { violations } = await page.evaluate((all) => globalThis.axe.run(all), { resultTypes: ["violations"], ...options });
+  const { violations } = await page.evaluate((args) => globalThis.axe.run(...args), [scope, { resultTypes: ["violations"], ...options }]);
   const found = violations.map((one) => {
     const nodes = one.nodes.slice(0, 4).map((node) => `${node.target} ${node.failureSummary}`);
     return `${one.id}: ${one.help}\n  ${nodes.join("\n  ")}`;
@@ -42,10 +42,10 @@ export async function assertAccessible(page, what, options = {}) {
 }
 
 /** Checks the same state in the dark theme too. A theme changes only colors, so only those rules run twice. */
-export async function assertAccessibleInBothThemes(page, what) {
+export async function assertAccessibleInBothThemes(page, what, scope) {
   for (const [colorScheme, options] of Object.entries({ dark: { runOnly: ["color-contrast", "link-in-text-block"] }, light: {} })) {
     await page.emulateMedia({ colorScheme });
-    await assertAccessible(page, `${what} (${colorScheme})`, options);
+    await assertAccessible(page, `${what} (${colorScheme})`, options, scope);
   }
 }
 
@@ -448,7 +448,8 @@ export class BreakPage {
 
   async open(query = "") {
     await this.page.goto(`/break${query}`);
-    await this.button.waitFor();
+    // Without a query, the page searches at once.
+    await this.button.getByText("Check all schedules").waitFor();
   }
 
   rule(name) {

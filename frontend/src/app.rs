@@ -7,6 +7,7 @@ use std::hint::black_box;
 use futures_util::FutureExt as _;
 use leptos::prelude::*;
 
+use crate::browser::prerendered;
 use crate::chunks::{lazy_view, load};
 use crate::components::experiment;
 use crate::pages::challenge::ChallengePage;
@@ -26,6 +27,7 @@ use crate::running;
 #[component]
 pub(crate) fn App() -> impl IntoView {
     keep_first_pages_whole();
+    prerendered::retain();
     let path = window().location().pathname().unwrap_or_default();
     match segments(&path)[..] {
         [] => lazy_view!(running, || running::home()),

@@ -4,6 +4,7 @@ pub(crate) mod clipboard;
 pub(crate) mod clock;
 pub(crate) mod focus;
 pub(crate) mod history;
+pub(crate) mod prerendered;
 pub(crate) mod screen;
 pub(crate) mod scroll;
 pub(crate) mod storage;

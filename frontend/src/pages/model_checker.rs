@@ -8,6 +8,7 @@ mod fields;
 mod counterexample;
 pub(super) mod from_scenario;
 mod transfer_form;
+mod drawing;
 mod saved;
 mod search_worker;
 mod nonblocking_form;
@@ -22,8 +23,8 @@ use search::{Plan, Report, Transfer};
 use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
-use crate::browser::history;
 use crate::browser::tab_title::set_title;
+use crate::browser::{history, prerendered};
 use crate::components::icon::Icon;
 use crate::pages::lesson::LessonPlayer;
 use crate::pages::model_checker::search_worker::SearchWorker;
@@ -166,6 +167,11 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
     };
     search.invariant.set(query::invariant(&untrack(|| search.plan()).invariants()));
     search.restore();
+    // The default settings have a short counterexample, which shows a new visitor what the page does.
+    let has_settings = window().location().search().is_ok_and(|query| !query.is_empty());
+    if !has_settings && search.state.get_untracked() == State::Idle {
+        search.start();
+    }
     history::reload_on_traversal();
     // A result is only valid for the settings that produced it.
     Effect::new(move |before: Option<(Plan, Option<&str>)>| {
@@ -215,7 +221,7 @@ fn Form(search: Search) -> impl IntoView {
         }
     };
     let result_section = NodeRef::<leptos::html::Section>::new();
-    // Scroll to the result when a search starts. On a phone, it is far below the button.
+    // Scroll to the result when a search starts. The form is much longer than the window.
     Effect::new(move |before: Option<bool>| {
         let is_running = is_searching.get();
         if before == Some(false)
@@ -230,22 +236,13 @@ fn Form(search: Search) -> impl IntoView {
     });
     view! {
         <main id="main" class="break-page" tabindex="-1">
-            <header class="break-lead">
-                <h1 class="serif">"Model checker"</h1>
-                <p class="serif">
-                    "Disable safety rules and choose which faults can occur. The model checker \
-                     tries every schedule (order of messages and faults), shortest first, until \
-                     one violates an invariant. You can then replay that counterexample on real \
-                     Durable Objects."
-                </p>
+            <header class="break-lead" inner_html=prerendered::part("lead")></header>
+            <form class="break-form" on:submit=on_submit>
                 <div class="segments" role="group" aria-label="Protocol to check">
                     {model_button(search, ModelKind::Transfer, "Two-phase commit")}
                     {model_button(search, ModelKind::Lease, "Leases and fencing")}
                     {model_button(search, ModelKind::Nonblocking, "3PC and Paxos Commit")}
                 </div>
-            </header>
-            <form class="break-form" on:submit=on_submit>
-                {move || invariant_field(search)}
                 {move || match search.model_kind.get() {
                     ModelKind::Transfer => view! { <transfer_form::TransferFields model=search.transfer /> }.into_any(),
                     ModelKind::Lease => {
@@ -255,6 +252,7 @@ fn Form(search: Search) -> impl IntoView {
                         view! { <nonblocking_form::NonblockingFields model=search.nonblocking /> }.into_any()
                     }
                 }}
+                {move || invariant_field(search)}
                 <button
                     class="button primary large"
                     type="submit"
@@ -334,11 +332,11 @@ fn result(search: Search) -> AnyView {
         .map_or("an invariant".to_owned(), |label| format!("“{label}”"));
     let body = match state {
         State::Idle => view! {
+            <h2 class="serif">"Ready to check"</h2>
             <p class="soft">
-                "Disable a rule, then select Check all schedules. That usually yields a counterexample in \
-                 seconds. A few rules are a second line of defense, so the invariants hold \
-                 without them. With every rule on and the default faults, the search explores every state within \
-                 the bounds and finds no violation."
+                "Select Check all schedules. If these rules can fail, the shortest counterexample \
+                 appears here, usually within seconds. Otherwise, you get a proof that holds within \
+                 your bounds."
             </p>
         }
         .into_any(),
@@ -358,7 +356,7 @@ fn result(search: Search) -> AnyView {
             {redundant_rules_off(search).map(|rules| {
                 view! {
                     <p>
-                        <code>{rules}</code>
+                        <b>{rules}</b>
                         ": a second line of defense against faulty participants, lost storage or \
                          operator intervention. This search found no schedule that needs it."
                     </p>

@@ -28,7 +28,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "K1",
         ),
         "alarm_with_preparing" => (
-            "alarm with PREPARING",
+            "alarm before the vote",
             "The alarm is set in the same write that logs PREPARING.",
             "2PC paper §2.2",
             "K6",
@@ -40,7 +40,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "K4",
         ),
         "abort_tombstone" | "tombstone" => (
-            "tombstone",
+            "tombstones for early ABORTs",
             "A participant records an ABORT for an unknown transaction, so it can reject a \
              late PREPARE.",
             "2PC paper §2",
@@ -61,7 +61,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "P2",
         ),
         "atomic_phase_and_alarm" => (
-            "atomic phase and alarm",
+            "decision and alarm in one write",
             "One write logs the decision and sets its alarm; one write completes it and \
              clears the alarm. The current runtime does this automatically, unless the code \
              awaits external I/O in between.",

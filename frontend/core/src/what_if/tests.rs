@@ -98,8 +98,8 @@ fn every_fix_for_a_lessons_damage_replays_without_any() {
         "the-lease forgotten: Persistent token counter",
         "the-fence per-key: One fence per lease",
         "half-a-step published: Atomic write",
-        "two-accounts-one-decision no-tombstone: Tombstone",
-        "nobody-set-the-alarm published: Alarm with PREPARING",
+        "two-accounts-one-decision no-tombstone: Tombstones for early ABORTs",
+        "nobody-set-the-alarm published: Alarm before the vote",
         "lost-replies keys: Replay without idempotency keys",
     ] {
         assert!(offered.iter().any(|one| one == expected), "{expected}\n{offered:#?}");

@@ -5,14 +5,16 @@ use lessons::catalogue::{Entry, Part};
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
 use lessons::script;
+use protocol::ids::ObjectKind;
 use search::Plan;
 use search::report::Counterexample;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{Search, url};
+use super::fields::rule_name;
+use super::{Search, drawing, lease_form, url};
 use crate::browser::history::go_to;
+use crate::chunks::lazy_view;
 use crate::components::icon::Icon;
-use crate::components::inline_code::with_code;
 use crate::sharing::link;
 
 /// Shows the schedule, with buttons that replay it or the reason why it cannot be replayed.
@@ -22,7 +24,11 @@ pub(super) fn card(
     relevant_rules: Option<&[String]>,
 ) -> AnyView {
     let invariant = search.invariant.get_untracked();
-    let cause = cause(relevant_rules, |rule| format!("`{rule}`"));
+    let cause = cause(&untrack(|| search.plan()), relevant_rules);
+    let diagram = counterexample.replay.as_ref().map(|replay| {
+        let script = replay.script.clone();
+        lazy_view!(simulator, |script: String| drawing::diagram(&script))
+    });
     let n_steps = counterexample.steps.len();
     let violated = format!("{}. ", title(&counterexample));
     let shortest =
@@ -43,7 +49,7 @@ pub(super) fn card(
             };
             view! {
                 <button
-                    class="button primary large"
+                    class="button"
                     type="button"
                     data-testid="replay"
                     on:click=move |_| search.open_replay()
@@ -51,8 +57,7 @@ pub(super) fn card(
                     "Replay on Durable Objects"
                     <Icon name="next" />
                 </button>
-                " "
-                <button class="button large" type="button" data-testid="to-workbench" on:click=open_in_sandbox>
+                <button class="button" type="button" data-testid="to-workbench" on:click=open_in_sandbox>
                     "Open in the sandbox"
                 </button>
             }
@@ -68,12 +73,15 @@ pub(super) fn card(
     let steps =
         counterexample.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
     view! {
+        <p class="eyebrow">"Simulated in your browser"</p>
         <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
         <div class="break-harm">{meanings}</div>
-        <p class="soft small">{violated} "No shorter schedule " {shortest} "."</p>
-        <p data-testid="cause">{with_code(&cause)}</p>
+        <p data-testid="cause">{cause}</p>
+        {diagram}
+        <div class="actions">{actions}</div>
+        <h3 class="eyebrow">"The schedule"</h3>
         <ol class="break-steps" data-testid="schedule">{steps}</ol>
-        {actions}
+        <p class="soft small">{violated} "No shorter schedule " {shortest} "."</p>
     }
     .into_any()
 }
@@ -82,20 +90,23 @@ fn title(counterexample: &Counterexample) -> String {
     format!("Violated: {}", counterexample.claims.join(", "))
 }
 
-/// Explains which disabled rules matter. `code` marks up a rule's name.
-fn cause(relevant_rules: Option<&[String]>, code: fn(&str) -> String) -> String {
+/// Explains which disabled rules matter.
+fn cause(plan: &Plan, relevant_rules: Option<&[String]>) -> String {
     let Some(rules) = relevant_rules else { return String::new() };
     if rules.is_empty() {
         return "No disabled rule is to blame: these steps cause the violation with every rule enabled.".to_owned();
     }
+    let owner_of = |rule: &str| match plan {
+        Plan::Transfer(_) => ObjectKind::Transaction,
+        Plan::Lease(_) => lease_form::owner_of(rule),
+        Plan::Silence(_) => ObjectKind::Acceptor,
+    };
     let setting = |rule: &String| match rule.as_str() {
-        "guard" => format!("{} accepts unclaimed tokens", code(rule)),
-        _ => format!("{} is disabled", code(rule)),
+        "guard" => "the resource accepts unclaimed tokens".to_owned(),
+        _ => format!("“{}” is off", rule_name(owner_of(rule), rule)),
     };
     let settings = rules.iter().map(setting).collect::<Vec<_>>().join(" and ");
-    format!(
-        "Cause: {settings}. These steps violate the invariant even with every other rule enabled."
-    )
+    format!("Cause: {settings}. No other rule would stop this schedule.")
 }
 
 /// Builds the lesson that replays the counterexample. The HTML needs no escaping, because the model
@@ -115,10 +126,10 @@ pub(super) fn lesson(
         Plan::Lease(_) => (
             Part::LeasesAndFences,
             "Each request is sent at the step where it arrives, with the fencing token that its \
-             client had when it created the request. Time advances only on the lease authority's clock",
+             client had when it created the request. Time advances only on the lock service's clock",
         ),
     };
-    let rules = cause(relevant_rules, |rule| format!("<code>{rule}</code>"));
+    let rules = cause(plan, relevant_rules);
     let url = escape_attribute(&url(plan, invariant));
     let meanings = counterexample.meanings.join(" ");
     // The last step states the violation, because the event log cannot check every invariant.

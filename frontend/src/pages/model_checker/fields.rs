@@ -1,6 +1,7 @@
 //! Input fields shared by the model checker's forms.
 
 use frontend_core::kinds;
+use frontend_core::wording::capitalize;
 use leptos::prelude::*;
 use protocol::ids::ObjectKind;
 use wasm_bindgen::JsCast as _;
@@ -135,6 +136,11 @@ pub(super) fn check_field(
         .into_any()
 }
 
+/// A rule's name in plain words.
+pub(super) fn rule_name(kind: ObjectKind, rule: &str) -> String {
+    capitalize(kinds::rule_info(kind, rule, None).name)
+}
+
 /// A checkbox for a rule, with its description.
 pub(super) fn rule_field(
     kind: ObjectKind,
@@ -147,7 +153,7 @@ pub(super) fn rule_field(
         <label class="break-check" data-rule=rule>
             {checkbox(rule, get, set)}
             <span>
-                <code>{rule}</code>
+                <b>{rule_name(kind, rule)}</b>
                 <small>{info.sentence} " " <CaseLink case=info.case /></small>
             </span>
         </label>

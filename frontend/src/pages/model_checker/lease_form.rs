@@ -151,6 +151,11 @@ fn set_rule(model: &mut LeaseModel, rule: &str, on: bool) {
     }
 }
 
+/// The kind of object that has this rule.
+pub(super) fn owner_of(rule: &str) -> ObjectKind {
+    if LEASE_RULES.contains(&rule) { ObjectKind::Lease } else { ObjectKind::Resource }
+}
+
 fn is_on(model: &LeaseModel, rule: &str) -> bool {
     let lease = model.lease.entries().into_iter();
     let mut all = lease.chain(model.fence.entries());

@@ -7,7 +7,8 @@ use protocol::transaction::TwoPhaseRules;
 use search::{Bounds, ExtraRequest, Transfer};
 
 use super::fields::{
-    check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, select_field,
+    check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, rule_name,
+    select_field,
 };
 use super::query::{self, Limit};
 
@@ -130,7 +131,8 @@ const REDUNDANT_RULES: [&str; 4] =
 pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
     let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(model, rule)).collect();
     let are_redundant = !off.is_empty() && off.iter().all(|rule| REDUNDANT_RULES.contains(rule));
-    are_redundant.then(|| off.join(", "))
+    let names: Vec<_> = off.iter().map(|rule| rule_name(ObjectKind::Transaction, rule)).collect();
+    are_redundant.then(|| names.join(", "))
 }
 
 fn is_on(model: &Transfer, rule: &str) -> bool {

@@ -95,7 +95,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "B1",
         ),
         "holder_has_nonce" => (
-            "holder and nonce",
+            "unique holder IDs",
             "A nonce identifies the holder, so a second process with the same name cannot \
              acquire its lease.",
             "Leader paper §6B",
@@ -108,7 +108,7 @@ pub(crate) fn rule_info(rule: &str, _: &str) -> Option<RuleInfo> {
             "B4",
         ),
         "check_not_after" => (
-            "deadline",
+            "request deadlines",
             "A request that arrives after its deadline is rejected.",
             "Leader paper §6B",
             "B4",

@@ -12,7 +12,7 @@ use search::{Bounds, ExtraRequest, Transfer};
 
 use super::check;
 use crate::sweep;
-use crate::test_logs::play;
+use crate::what_if::simulate;
 
 /// Gives up on a design that has no short counterexample.
 const STATES_MAX: usize = 10_000;
@@ -34,7 +34,7 @@ fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
         };
         let Some(replay) = found.replay else { continue };
         let script = parse_timed(&replay.script).unwrap();
-        let log = play(script.clone(), script.default_variant());
+        let log = simulate(&script).expect(&replay.script);
         assert!(script.cast.objects.iter().all(|node| log.names().role(node).is_some()));
         let ends = log.steps().iter().skip(1).map(|next| next.start).chain([log.len()]);
         for (step, end) in log.steps().iter().zip(ends) {
