@@ -39,7 +39,7 @@ properties! {
         "A grant's fencing token was not higher than that of an earlier grant.",
     /// No grant while another client's grant has time left by the authority's clock.
     OneHolder: always "mutual exclusion"
-        "Two clients hold the lease at once, by the lease authority's own clock.",
+        "Two clients hold the lease at once, by the lock service's own clock.",
     /// After a grant expires, no other client is granted the lease during its lock delay.
     LockDelayKept: always "lock delay respected"
         "The lease was granted during the lock delay that the previous holder had requested.",

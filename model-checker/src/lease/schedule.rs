@@ -213,7 +213,7 @@ fn explanation(action: &Action) -> &'static str {
              waiting."
         }
         Action::Arrive { message, .. } => match message.ask {
-            Request::Acquire { .. } => "The client's acquire request reaches the lease authority.",
+            Request::Acquire { .. } => "The client's acquire request reaches the lock service.",
             Request::Renew { .. } => "The client tries to renew the lease with its fencing token.",
             Request::Claim { .. } => {
                 "The client asks the resource to raise its high-water mark to this token."
@@ -224,12 +224,10 @@ fn explanation(action: &Action) -> &'static str {
             }
             Request::Release { .. } => "The client releases the lease.",
         },
-        Action::Tick => "The lease authority's clock advances by one TTL.",
-        Action::StepBack => "The lease authority's clock jumps back by one TTL.",
-        Action::Alarm => "The lease authority's alarm, suspended until now, fires.",
-        Action::LoseLease => {
-            "The lease authority loses its grants, its token counter and its queue."
-        }
+        Action::Tick => "The lock service's clock advances by one TTL.",
+        Action::StepBack => "The lock service's clock jumps back by one TTL.",
+        Action::Alarm => "The lock service's alarm, suspended until now, fires.",
+        Action::LoseLease => "The lock service loses its grants, its token counter and its queue.",
         Action::LoseResource => "The resource loses its stored values and its high-water mark.",
         // These actions have no step in the script.
         Action::Land { .. }

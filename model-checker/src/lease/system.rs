@@ -135,7 +135,7 @@ impl fmt::Display for Action {
             Self::StepBack => f.write_str("the clock jumps back"),
             Self::Alarm => f.write_str("the alarm fires"),
             Self::Crash => f.write_str("the resource crashes"),
-            Self::LoseLease => f.write_str("the lease authority loses its storage"),
+            Self::LoseLease => f.write_str("the lock service loses its storage"),
             Self::LoseResource => f.write_str("the resource loses its storage"),
         }
     }

@@ -263,7 +263,7 @@ fn notice_lost_storage_off_reissues_tokens() {
         A sends a request
         B sends a request
         delivered: A requests the lease
-        the lease authority loses its storage
+        the lock service loses its storage
         delivered: B requests the lease
     ",
     );

@@ -11,7 +11,7 @@ use super::safeguard::{self, Safeguard};
 
 /// Each Durable Object's module, name and job, in the order that the menu lists them.
 pub(super) const CLASSES: [(&str, &str, &str); 5] = [
-    ("lease", "Lease authority", "Grants a lease to one holder at a time, with a fencing token."),
+    ("lease", "Lock service", "Grants a lease to one holder at a time, with a fencing token."),
     ("resource", "Fenced resource", "Rejects stale and duplicate writes."),
     ("shard", "Shard", "Orders the writes to a set of keys, without electing a leader."),
     ("account", "Account", "Votes and reserves funds as a participant in two-phase commit."),

@@ -29,8 +29,8 @@ impl Invariant {
     /// The events that the checker needs, as a noun phrase: `a grant by a lease authority`.
     pub fn checked_from(self) -> &'static str {
         match self {
-            Self::TokensRise => "a grant by a lease authority",
-            Self::OneHolder => "a grant by a lease authority, a Redlock majority or an election",
+            Self::TokensRise => "a grant by a lock service",
+            Self::OneHolder => "a grant by a lock service, a Redlock majority or an election",
             Self::EffectsInTokenOrder | Self::NoLostUpdate => "a read or write at a resource",
             Self::NoOlderEffect => "a read or write at a resource, or a transfer under a lease",
             Self::OneEffectPerWriteId => "a write with an idempotency key",

@@ -67,7 +67,7 @@ fn section(kind: ObjectKind) -> (&'static str, &'static str, &'static str, &'sta
             "Leases",
             "a lease",
             "orders",
-            "A lease authority grants a lock with a TTL. Each grant has a fencing token.",
+            "A lock service grants a lock with a TTL. Each grant has a fencing token.",
         ),
         ObjectKind::Resource => (
             "Fenced resources",
