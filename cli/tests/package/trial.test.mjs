@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -10,6 +11,15 @@ import { CODE, Computer, LIMIT, PACKAGE } from "./support.mjs";
 
 const FIXTURES = join(import.meta.dirname, "../trial");
 const CASES = { count: "answer-lost-takeover", pay: "unreachable", lead: "renewals-lost" };
+const ARTICLE = readFileSync(join(import.meta.dirname, "../../../lessons/articles/trial.md"), "utf8");
+
+function assertHasSampleReport(stdout) {
+  // Events of different objects can be logged in another order.
+  const [actual, sample] = [stdout, /```text\n(.+?)```/s.exec(ARTICLE)[1]].map((text) =>
+    text.replace(/event \d+/g, ""),
+  );
+  for (const line of sample.split("\n")) assert.ok(actual.includes(line), line);
+}
 
 test("each starter client fails a case that its fixed version passes", LIMIT, async (t) => {
   const computer = new Computer(t);
@@ -29,6 +39,7 @@ test("each starter client fails a case that its fixed version passes", LIMIT, as
       Promise.all([
         trial(0, program, join(FIXTURES, `repaired/${task}.${extension}`)),
         trial(1, program, join(PACKAGE, `trial/starters/${task}.${extension}`)).then(({ stdout }) => {
+          if (task === "count" && extension === "mjs") assertHasSampleReport(stdout);
           assert.match(stdout, /\/labs\/[0-9a-f]{64}#\d+/);
           assert.match(stdout, /Replay {5}node .*fencepost\.mjs'? trial /);
         }),
