@@ -1,12 +1,15 @@
 // The question of a first `deploy`, and the budgets that it chooses. package/deploy.test.mjs uploads the result.
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { generateCode } from "../deploy/audience.mjs";
 import { chooseBudgets, describeBudgets } from "../deploy/budgets.mjs";
+
+const MANUAL = readFileSync(new URL("../../docs/access.md", import.meta.url), "utf8");
+const TYPED = "a\\b$HOME'*!";
 
 function choose({ changes = {}, keys = [], isDryRun = false, setup = "" }) {
   const script = `
@@ -80,10 +83,34 @@ test("budgets are stated in learners and visitors", () => {
 });
 
 test("the manual's command exports a code exactly as it was typed", { skip: process.platform === "win32" }, () => {
-  const [command] = /^read .*/m.exec(readFileSync(new URL("../../docs/access.md", import.meta.url), "utf8"));
-  const input = "a\\b$HOME'*!\n";
+  const [command] = /^read .*/m.exec(MANUAL);
+  const input = `${TYPED}\n`;
   assert.equal(
     spawnSync("bash", ["-c", `${command}; printenv FENCEPOST_ACCESS_CODE`], { input }).stdout.toString(),
     input,
   );
 });
+
+const lacksPowerShell = process.platform !== "linux" || spawnSync("pwsh", ["-Version"]).error;
+
+test(
+  "the manual's PowerShell command exports a code as it was typed",
+  { skip: lacksPowerShell && "needs pwsh on Linux", timeout: 180_000 },
+  async () => {
+    const [command] = /^\$env:.*/m.exec(MANUAL);
+    const env = {
+      ...process.env,
+      TERM: "dumb",
+      POWERSHELL_TELEMETRY_OPTOUT: "1",
+      COMMAND: `${command}; printenv FENCEPOST_ACCESS_CODE`,
+    };
+    // Read-Host needs a terminal, which `script` provides.
+    const child = spawn("script", ["-qec", 'pwsh -NoProfile -Command "$COMMAND"', "/dev/null"], { env });
+    let output = "";
+    for await (const chunk of child.stdout) {
+      output += chunk;
+      if (String(chunk).includes("Access code")) child.stdin.write(`${TYPED}\r`);
+    }
+    assert.ok(output.includes(`\n${TYPED}\r\n`), output);
+  },
+);
