@@ -29,20 +29,20 @@ test("axe finds nothing in a lesson", () =>
     await lesson.open("the-paused-holder");
     await assertAccessibleInBothThemes(page, "introduction");
     await lesson.openAt(PREDICTED_WRITE);
-    await assertAccessibleInBothThemes(page, "question");
+    await assertAccessibleInBothThemes(page, "question", ".prose");
     await lesson.answer(PREDICTED_WRITE.question.right);
     await assertAccessibleInBothThemes(page, "verdict");
     for (const tab of ["Source", "Transcript"]) {
       await openTab(page, tab);
-      await assertAccessibleInBothThemes(page, tab);
+      await assertAccessibleInBothThemes(page, tab, ".dock");
     }
     await page.getByTestId("break").click();
-    await assertAccessibleInBothThemes(page, "tray");
+    await assertAccessibleInBothThemes(page, "tray", ".tray");
     await page.keyboard.press("Escape");
     await page.getByTestId("more").click();
-    await assertAccessibleInBothThemes(page, "menu");
+    await assertAccessibleInBothThemes(page, "menu", ".transport");
     await page.getByRole("button", { name: "Shortcuts" }).click();
-    await assertAccessibleInBothThemes(page, "keys");
+    await assertAccessibleInBothThemes(page, "keys", "dialog[open]");
     await page.keyboard.press("Escape");
     await lesson.openAt(HOLDER.last);
     await lesson.runToEnd();
@@ -129,6 +129,7 @@ test("a phone needs no sideways scrolling, and Next is in reach", () =>
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
     assert.equal(await isWide(), false);
+    await lesson.openAt(HOLDER.last);
     await lesson.runToEnd();
     assert.equal(await isWide(), false);
     for (const tab of ["Objects", "Source", "Transcript"]) {

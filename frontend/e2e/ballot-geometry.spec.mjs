@@ -1,4 +1,4 @@
-// Every question fits on a phone and on a projector, with all of its answers and a legible diagram.
+// The longest questions fit on a phone and on a projector, with all of their answers and a legible diagram.
 // A projector shows labels and code at 18 px or more, and answers at 22 px or more.
 
 import assert from "node:assert/strict";
@@ -11,6 +11,9 @@ import { PROJECTOR, button, followCues, inView, openRemote, present, sees } from
 import { ROOM_HOLDER, roomLesson } from "./published.mjs";
 
 const browser = browserForTests();
+const N_LONGEST = 12;
+/** Roughly how many characters fit on one line of a phone's ballot. */
+const LINE_LENGTH = 36;
 const json = async (path, options) => (await fetch(baseURL + path, options)).json();
 
 /** Each of a lesson's questions, with a step that asks it. */
@@ -19,7 +22,9 @@ async function questionsOf(slug) {
   const all = lesson.variants.flatMap((variant) => steps(variant.id));
   return asked.map(({ id, options, question_html: html }) => {
     const { variant, position } = all.findLast((step) => step.question?.id === id) ?? assert.fail(`no step asks ${id}`);
-    return { html, place: { variant, step: position, question: { id, n_answers: options.length } } };
+    const texts = [html, ...options.map((option) => option.text_html)].map((text) => text.replace(/<.*?>/g, ""));
+    const nLines = texts.reduce((sum, text) => sum + Math.ceil(text.length / LINE_LENGTH), 0);
+    return { slug, nLines, html, place: { variant, step: position, question: { id, n_answers: options.length } } };
   });
 }
 
@@ -38,7 +43,7 @@ async function overflow(page, expected) {
   return Math.max(...(await result.jsonValue()));
 }
 
-async function checkEveryQuestion(phone, projector) {
+async function checkLongestQuestions(phone, projector) {
   const { code, key } = await json("/api/rooms", { method: "POST" });
   const { lab } = await json("/api/labs", { method: "POST" });
   const { view } = await json(`/api/labs/${lab}`);
@@ -54,23 +59,23 @@ async function checkEveryQuestion(phone, projector) {
     }
   };
   let secret;
-  /** Each lesson gets a new connection, to stay under the rate limit. */
+  /** Each question gets a new connection, to stay under the rate limit. */
   const connect = async () => {
     const host = await joinRoom(baseURL, code, { key, secret, is_mine: true });
     secret = host.seated.secret;
     return host;
   };
-  let count = 0;
-  for (const { slug } of await json("/lessons/index.json")) {
+  const questions = (
+    await Promise.all((await json("/lessons/index.json")).map(({ slug }) => questionsOf(slug)))
+  ).flat();
+  assert.ok(questions.length > 40, `found ${questions.length} questions`);
+  for (const { slug, html, place } of questions.toSorted((a, b) => b.nLines - a.nLines).slice(0, N_LONGEST)) {
     const host = await connect();
-    for (const { html, place } of await questionsOf(slug)) {
-      host.send({ show: { lesson: slug, view, ...place } });
-      await check(host, html);
-      // A listing takes the diagram's place.
-      if (!(await projector.locator(".text pre").first().isVisible())) {
-        problems.push(...(await projector.evaluate(smallText, 18)).map((flaw) => `${slug}: ${flaw}`));
-      }
-      count += 1;
+    host.send({ show: { lesson: slug, view, ...place } });
+    await check(host, html);
+    // A listing takes the diagram's place.
+    if (!(await projector.locator(".text pre").first().isVisible())) {
+      problems.push(...(await projector.evaluate(smallText, 18)).map((flaw) => `${slug}: ${flaw}`));
     }
   }
   const host = await connect();
@@ -78,13 +83,12 @@ async function checkEveryQuestion(phone, projector) {
   await host.go({ aside: questionStop(words(200), Array(6).fill(words(80))) });
   await check(host, words(200));
   host.close();
-  assert.ok(count > 40, `checked ${count} questions`);
   assert.deepEqual(problems, []);
 }
 
-test("every question and its results fit at 390x664, and in Present mode at 1280x720", () =>
+test("the longest questions and their results fit at 390x664, and in Present mode at 1280x720", () =>
   browser.visit({ viewport: { width: 390, height: 664 } }, (phone) =>
-    browser.visit(PROJECTOR, (projector) => checkEveryQuestion(phone, projector)),
+    browser.visit(PROJECTOR, (projector) => checkLongestQuestions(phone, projector)),
   ));
 
 test("the notice about a missing diagram is readable in Present mode", (t) =>

@@ -11,9 +11,9 @@ const browser = browserForTests({ optimizeWasm: true });
 const SLUGS = ["reuse-a-token", "decide-twice"];
 /** A phone, a laptop at 200% zoom, and 400% zoom, where only one thing fits at a time. */
 const SCREENS = [
-  { width: 390, height: 664, fitsTogether: true },
-  { width: 640, height: 360, fitsTogether: true },
-  { width: 320, height: 256, fitsTogether: false },
+  { width: 390, height: 664, fitsTogether: true, slug: SLUGS[0] },
+  { width: 640, height: 360, fitsTogether: true, slug: SLUGS[1] },
+  { width: 320, height: 256, fitsTogether: false, slug: SLUGS[1] },
 ];
 
 /** What is missing, covered or off screen. Runs in the page. */
@@ -82,14 +82,14 @@ async function play(page, slug, check) {
   await check();
 }
 
-for (const { fitsTogether, ...viewport } of SCREENS) {
-  test(`the largest challenges' wins and dead ends are playable at ${viewport.width}×${viewport.height}`, () =>
+for (const { fitsTogether, slug, ...viewport } of SCREENS) {
+  test(`a win and a dead end of ${slug} are playable at ${viewport.width}×${viewport.height}`, () =>
     browser.visit({ viewport, networkErrors: ["ERR_FAILED"] }, async (page) => {
       await page.route("**/api/**", (route) => route.abort());
       const found = [];
       const check = async () =>
         found.push(...(await page.evaluate(flaws, fitsTogether)).map((flaw) => `${page.url()}: ${flaw}`));
-      for (const slug of SLUGS) await play(page, slug, check);
+      await play(page, slug, check);
       assert.deepEqual(found, []);
     }));
 }

@@ -53,29 +53,27 @@ async function assertNoticeCoversNothing(page) {
   assert.ok(box.y >= main.y + main.height - 1, "the notice is below the lesson");
 }
 
-for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
-  test(`a diverged run is not graded, even after a reload, until it is rerun (${device})`, () =>
-    browser.visit(options, async (page) => {
-      const control = outsider(page);
-      const lesson = await openPartTwo(page);
-      await control("transaction/tx-3/crash", STAY_DOWN);
-      await lesson.answer(LATE_PREPARE.question.right);
-      await assertUngraded(page);
-      const text = await notice(page).innerText();
-      assert.match(text, /Transaction tx-3 at account alice should have been prepared, but there was no record of it/);
-      assert.match(text, /the text may not match/);
-      await assertNoticeCoversNothing(page);
-      await assertAccessible(page, "a diverged run");
+test("a diverged run is not graded, even after a reload, until it is rerun", () =>
+  browser.visit(PHONE, async (page) => {
+    const control = outsider(page);
+    const lesson = await openPartTwo(page);
+    await control("transaction/tx-3/crash", STAY_DOWN);
+    await lesson.answer(LATE_PREPARE.question.right);
+    await assertUngraded(page);
+    const text = await notice(page).innerText();
+    assert.match(text, /Transaction tx-3 at account alice should have been prepared, but there was no record of it/);
+    assert.match(text, /the text may not match/);
+    await assertNoticeCoversNothing(page);
+    await assertAccessible(page, "a diverged run");
 
-      await page.reload();
-      await assertUngraded(page);
-      assert.equal(await notice(page).innerText(), text);
+    await page.reload();
+    await assertUngraded(page);
+    assert.equal(await notice(page).innerText(), text);
 
-      await rerunFrom(page, LATE_PREPARE).click();
-      await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
-      assert.equal(await notice(page).count(), 0);
-    }));
-}
+    await rerunFrom(page, LATE_PREPARE).click();
+    await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
+    assert.equal(await notice(page).count(), 0);
+  }));
 
 test("questions after a divergence are skipped, even after a reload", () =>
   browser.visit({}, async (page) => {

@@ -1,4 +1,4 @@
-// A miss and a win for each goal, as the specs and the cost measurement play them.
+// A miss and a win for each goal that a spec or the cost measurement plays.
 
 import assert from "node:assert/strict";
 
@@ -31,22 +31,8 @@ export const GOALS = {
     ],
   },
   "freeze-money": { miss: ["Crash.*after voting"], win: ["Crash.*after logging"] },
-  "two-holders": { miss: ["Restart server 3"], win: ["Set its clock.*ahead"] },
   "cut-cycle": { miss: ["Cut the tool"], win: ["Cut the lock"] },
-  "same-token": { miss: ["Wait"], win: ["Delete"] },
-  "stop-watchdog": { miss: ["A's clock.*ahead"], win: ["A's clock.*back"] },
-  "lose-sales": { miss: ["Cut", "B sells", "Restore", "A sells"], win: ["Cut", "B sells", "A sells", "Restore"] },
-  "split-decision": { miss: ["Tell Bob", "Crash"], win: ["Cut", "Tell Alice", "Crash"] },
-  "reach-majority": { win: ["Connect.*West", "Connect.*North"] },
-  "match-etag": { miss: ["Start", "Resume"], win: ["Start", "End.*35", "End.*30", "Resume"] },
-  overdraw: {
-    miss: ["Prepare.*Bob", "Commit.*Bob", "Prepare.*Carol"],
-    win: ["Prepare.*Carol", "Prepare.*Bob", "Commit.*Bob", "Commit.*Carol"],
-  },
-  "escape-recovery": { miss: ["Crash.*COMMIT"], win: ["Crash.*after the vote"] },
   "freeze-all": { miss: ["Crash Dave"], win: ["Crash coordinator 3"] },
-  "pass-fence": { miss: ["Stall.*before"], win: ["Stall.*audit"] },
-  "split-wallet": { miss: ["Deposit.*A", "Deposit.*B"], win: ["Deploy.*B", "Deposit.*B", "Deposit.*A"] },
   "serve-rush": { win: ["More shops", "More shops", "More counters"] },
 };
 

@@ -1,17 +1,18 @@
 // What a learner plays: goals, wrong repairs and Alice's guess.
-// Seeded native tests cover the other orders of moves (frontend/core/src/goal/tests.rs).
+// Native tests play every goal, in many orders of moves (frontend/core/src/goal/tests.rs).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { GOALS, play, playLesson } from "./goals.mjs";
-import { LessonPage, assertAccessible, baseURL, browserForTests, rowsIn } from "./pages.mjs";
+import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
 import { HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
-const COURSE = await (await fetch(`${baseURL}/lessons/index.json`)).json();
+/** One lesson for each place of a control: a card and a message, a gap in the code, a map, and the goal's own card. */
+const SLUGS = ["two-accounts-one-decision", "the-coordinator-dies", "the-bootstrap-cycle", "one-hot-key"];
 
 const button = (page, name) => page.getByRole("button", { name });
 
@@ -24,9 +25,8 @@ async function waitUntilReadable(locator) {
   await locator.page().waitForFunction(isUncovered, await locator.elementHandle());
 }
 
-for (const { slug } of COURSE) {
-  const goals = (await publishedLesson(slug)).json.focus.goals ?? [];
-  if (goals.length === 0) continue;
+for (const slug of SLUGS) {
+  const { goals } = (await publishedLesson(slug)).json.focus;
   test(`${slug} stays on its script after each goal is missed and won`, () =>
     browser.visit({}, async (page) => {
       assert.deepEqual(new Set(await playLesson(new LessonPage(page), slug)), new Set(goals.map((goal) => goal.id)));

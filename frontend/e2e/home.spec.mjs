@@ -32,7 +32,7 @@ test("without a server the same machines run in the page, and the badge says so"
     assert.match(await home.badge.innerText(), /SIMULATED/);
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");
-    await lesson.runToEnd();
+    await lesson.run();
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
   }));
 

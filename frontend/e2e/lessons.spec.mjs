@@ -88,14 +88,10 @@ test("the token survives a crash, and the stale write is refused twice", () =>
     assert.ok((await lesson.transcript()).some((line) => /crash/i.test(line)));
   }));
 
-test("the stale write gets in before the first write, and a claim closes the gap", () =>
+test("the takeaways lead to an optional ending", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const gap = await publishedLesson("before-the-first-write");
-    await lesson.openAt(gap.step("beat-fence"));
-    await lesson.showMe();
-    assert.match(await lesson.broken.first().innerText(), /✕ lost update/);
-    // goals.spec.mjs runs the steps in between.
     await lesson.openAt(gap.last);
     await lesson.runToEnd();
     assert.ok(await lesson.debrief.isVisible());

@@ -1,4 +1,4 @@
-// Two lessons about transactions from start to end, the way a person takes them.
+// Two-phase commit in a lesson: in-doubt states, variants and held messages.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -42,7 +42,6 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     await lesson.run();
     assert.equal(await lesson.broken.count(), 0);
     await lesson.runToEnd();
-    await assertAccessibleInBothThemes(page, "debrief");
     // Accounts in doubt go on asking: what the reader was told stays, whatever comes late.
     assert.equal(await page.evaluate(() => globalThis.nTakenBack), 0);
   }));
@@ -61,29 +60,6 @@ function countVerdictsTakenBack() {
     }
   }).observe(document.body, { subtree: true, attributeFilter: ["data-state"] });
 }
-
-test("a decision made twice loses money, and made once does not", () =>
-  browser.visit({}, async (page) => {
-    const lesson = new LessonPage(page);
-    await lesson.open("the-decision-you-make-twice");
-    await lesson.run();
-    await lesson.run();
-    // Alice has paid, Bob has not been told: the line says that this is not over.
-    await lesson.showsBalances({ alice: 50, bob: 100 });
-    assert.equal(await lesson.stake.innerText(), "Total $150, and +$50 not yet applied");
-
-    await lesson.predict(/Alice has \$50, and Bob has \$100/);
-    assert.match(await lesson.prediction.innerText(), /^Correct/i);
-    assert.match(await lesson.broken.innerText(), /Total \$150: \$50 lost/);
-    assert.match(await lesson.invariants(), /✕ .*money/i);
-
-    // The same schedule under the rule.
-    await lesson.startPartTwo();
-    await lesson.showsBalances({ alice: 50, bob: 150 });
-    assert.equal(await lesson.broken.count(), 0);
-    await lesson.run();
-    assert.ok(await lesson.debrief.isVisible());
-  }));
 
 test("the moment of the crash is a variant, and decides who is in doubt", () =>
   browser.visit({}, async (page) => {

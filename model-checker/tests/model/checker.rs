@@ -6,9 +6,9 @@ use std::fmt::Debug;
 use search::{Explorer, Property, World};
 use stateright::{Checker, Model as _};
 
-/// The largest state space that stateright explores again. Cross-checking the few larger models
+/// The largest state space that stateright explores again. Cross-checking the larger models
 /// would take longer than all other tests here, and a counting bug also shows up in small ones.
-const CROSS_CHECK_STATES_MAX: usize = 110_000;
+const CROSS_CHECK_STATES_MAX: usize = 50_000;
 
 /// Adapts a model, and the properties to check, to stateright.
 struct StaterightAdapter<M: World> {

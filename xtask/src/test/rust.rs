@@ -42,8 +42,6 @@ const HEAVY: Selection = Selection {
 /// Joins [`HEAVY`] for its full sweeps, and [`LIGHT`] for a quick run on the development build.
 const CORE: &str = "frontend-core";
 
-const OPTIMIZED_TESTS: &str = "front end and Worker tests";
-
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
 
@@ -72,24 +70,19 @@ impl Selection {
 
 pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     let mut report = Report::default();
-    let optimized = || {
-        let mut command = HEAVY.command(context, &[]);
-        command.args(["--package", CORE, "--lib"]);
-        command
-    };
     let is_extended = context.includes(Tier::Extended);
     if context.includes(Tier::Quick) {
         let mut command = LIGHT.command(context, &UNIT_TESTS);
-        match context.profile {
-            _ if is_extended => {}
-            // In CI, the extended tier has already compiled these.
-            Profile::Release => report += run(context, OPTIMIZED_TESTS, &mut optimized())?,
-            Profile::Dev => _ = command.args(["--package", CORE]),
+        // CI selects the release build, and its extended tier runs all of the core's tests.
+        if !is_extended && context.profile == Profile::Dev {
+            command.args(["--package", CORE]);
         }
         report += run(context, "unit tests", command.args(["--lib", "--bin", "xtask"]))?;
     }
     if is_extended {
-        report += run(context, OPTIMIZED_TESTS, optimized().env("FENCEPOST_SWEEPS", "full"))?;
+        let mut command = HEAVY.command(context, &[]);
+        command.args(["--package", CORE, "--lib"]).env("FENCEPOST_SWEEPS", "full");
+        report += run(context, "front end and Worker tests", &mut command)?;
         let mut command = LIGHT.command(context, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;
