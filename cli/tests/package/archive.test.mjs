@@ -7,7 +7,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { browserForTests } from "../../../frontend/e2e/pages.mjs";
+import { LessonPage, browserForTests } from "../../../frontend/e2e/pages.mjs";
 import { quote } from "../../shell.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
 import { NPM, SHELL, commitRelease, keepDependencies, reuseDependencies } from "./npm.mjs";
@@ -47,6 +47,14 @@ async function assertOffersRelease(page, site) {
   await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
   return url;
 }
+
+const assertLessonIsLive = (baseURL) =>
+  browser.visit({ baseURL }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await lesson.run();
+    assert.match(await lesson.badge.innerText(), /LIVE/);
+  });
 
 // This test is first, so that the others can reuse what its `npm ci` installs.
 test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes", LIMIT, async (t) => {
@@ -108,6 +116,7 @@ test("commands copied from a site solve an exercise, start a second site, and de
     const [, second] = await serving.until(SERVING);
     reuseDependencies(await assertOffersRelease(page, second));
     await stop(first);
+    await assertLessonIsLive(second);
 
     // The command in the folder's README works after its site is gone.
     const [check] = /^npx .+/m.exec(readFileSync(join(visitor.home, "renewal/README.md"), "utf8"));
@@ -130,12 +139,12 @@ test("commands copied from a site solve an exercise, start a second site, and de
   });
 });
 
-test("the package runs from a Git branch", LIMIT, async (t) => {
+test("the package serves a live lesson from a Git branch", LIMIT, async (t) => {
   const computer = new Computer(t, { ...NPM, npm_config_prefer_offline: "true" }, ["npx"]);
   const url = `git+file://${prebuiltRepository()}#release`;
   reuseDependencies(url);
-  const { stdout } = await computer.run(["--allow-git=all", url, "--help"]);
-  assert.match(stdout, /Deploy to your Cloudflare account/);
+  const [, site] = await computer.start(["--allow-git=all", url, "--port", "0", "--no-open"]).until(SERVING);
+  await assertLessonIsLive(site);
 });
 
 test("the manual and the articles name the current archive", () => {
