@@ -5,11 +5,12 @@ import { test } from "node:test";
 
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
+import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
 
 test("a claim is one click from the step in which it can be tried", () =>
-  browser.visit({}, async (page) => {
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     await page.goto("/claims");
     await page.getByRole("heading", { level: 1 }).waitFor();
     await assertAccessible(page, "the claims");
@@ -20,6 +21,7 @@ test("a claim is one click from the step in which it can be tried", () =>
     const lesson = new LessonPage(page);
     await lesson.ready();
     await page.getByText(/This step tests a claim.*While a Durable Object awaits I\/O/).waitFor();
+    await page.waitForFunction(isUncovered, await lesson.goal.getByText(/^Make A/).elementHandle());
     assert.ok(address.startsWith("/lessons/"), address);
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
     assert.match(await lesson.stop(), /^Step \d+ of \d+$/);

@@ -117,7 +117,7 @@ const recording = (name) => {
 test("the recording of a failed trial opens with its verdict, and each fact at its event", () =>
   browser.visit({}, async (page) => {
     await page.goto("/labs");
-    const file = page.getByTestId("recording");
+    const file = page.getByLabel("Open a recording");
     await file.setInputFiles({ name: "x.json", mimeType: "application/json", buffer: Buffer.from("{}") });
     await page.getByRole("alert").filter({ hasText: "not a recording, or it is incomplete" }).waitFor();
     await file.setInputFiles(recording("writes-without-ids"));
@@ -171,15 +171,15 @@ test("a lab opens on the quickstart while it is empty, and on the results afterw
   }));
 
 for (const [path, input] of [
-  ["/labs", "recording"],
-  ["/lab#scripts", "open-file"],
+  ["/labs", "Open a recording"],
+  ["/lab#scripts", "Import a file"],
 ]) {
   test(`Back returns from a recording to ${path}`, () =>
     browser.visit({}, async (page) => {
       await page.goto(path);
-      await page.getByTestId(input).setInputFiles(recording("writes-without-ids"));
+      await page.getByLabel(input).setInputFiles(recording("writes-without-ids"));
       await page.getByTestId("verdict").waitFor();
       await page.goBack();
-      await page.getByTestId(input).waitFor({ state: "attached" });
+      await page.getByLabel(input).waitFor({ state: "attached" });
     }));
 }

@@ -145,7 +145,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     const file = await (await download).path();
     await page.evaluate(() => localStorage.clear());
     await page.reload();
-    await page.getByLabel(/import the file/).setInputFiles(file);
+    await page.getByLabel("Import progress").setInputFiles(file);
     await results.getByText("Code reviews: 5 of 6 correct").waitFor();
   }));
 

@@ -76,3 +76,15 @@ test("a vertical swipe on a slider only scrolls, and Undo takes back a tap or a 
     await page.waitForFunction(hasScrolled, [await pause.elementHandle(), y]);
     await assertUnchanged();
   }));
+
+test("the sandbox's slider stays in place while its result appears", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/lab");
+    const slider = page.getByRole("slider", { name: "Lock TTL" });
+    await slider.focus();
+    await page.evaluate(() => document.fonts.ready);
+    const before = await slider.boundingBox();
+    await slider.press("ArrowLeft");
+    await page.getByRole("link", { name: "these bounds" }).waitFor();
+    assert.deepEqual(await slider.boundingBox(), before);
+  }));

@@ -87,6 +87,6 @@ test("a script that is too long for a link says so, reloads, and opens from its 
     const [image] = await Promise.all([page.waitForEvent("download"), press(page, "SVG image")]);
     await page.goto("about:blank");
     await page.goto(SCRIPTS);
-    await page.getByTestId("open-file").setInputFiles(await image.path());
+    await page.getByLabel("Import a file").setInputFiles(await image.path());
     await page.getByRole("heading", { name: "Long" }).waitFor();
   }));

@@ -68,7 +68,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await page.locator("[data-add=client]").click();
     await page.getByRole("button", { name: /^client C/ }).waitFor();
     await bench.act("pause A", /A pauses/);
-    await page.getByRole("button", { name: /^Lock service/ }).click();
+    await page.getByRole("button", { name: /^Lock service:/ }).click();
     await page.getByRole("button", { name: "Skip to expiry" }).click();
     await page.getByRole("button", { name: /^Lock service: free/ }).waitFor();
     await bench.act("C acquire orders ttl=10min", /token 2/);
@@ -94,13 +94,13 @@ test("what is done by hand is a script, a link and a picture that play it again"
     for (const kind of ["svg", "png", "script"]) {
       const file = await bench.save(kind, folder);
       await bench.open();
-      await page.getByTestId("open-file").setInputFiles(file);
+      await page.getByLabel("Import a file").setInputFiles(file);
       await page.waitForFunction(() => document.querySelector("[data-testid=script]").value.includes("clients A B C"));
       if (kind === "script") await page.getByTestId("play-all").click();
       await bench.says(/with token 1 is rejected/);
     }
     const recording = await bench.save("recording", folder);
-    await page.getByTestId("open-file").setInputFiles(recording);
+    await page.getByLabel("Import a file").setInputFiles(recording);
     await page.getByText("recording", { exact: true }).waitFor();
     rmSync(folder, { recursive: true });
   }));
@@ -122,10 +122,10 @@ test("a script that was opened with a mistake can be mended in its place", () =>
     const bench = new Workbench(page);
     await bench.open();
     const buffer = Buffer.from("clients A\nleese orders\n");
-    await page.getByTestId("open-file").setInputFiles({ name: "mine.txt", mimeType: "text/plain", buffer });
+    await page.getByLabel("Import a file").setInputFiles({ name: "mine.txt", mimeType: "text/plain", buffer });
     await page.getByTestId("script-problem").getByText("did you mean lease?").waitFor();
     assert.match(await bench.script.inputValue(), /leese orders/);
-    await page.getByTestId("open-file").setInputFiles({ name: "good.txt", mimeType: "text/plain", buffer: Buffer.from('title "Good"') });
+    await page.getByLabel("Import a file").setInputFiles({ name: "good.txt", mimeType: "text/plain", buffer: Buffer.from('title "Good"') });
     await bench.title.getByText("Good").waitFor();
     assert.match(await bench.script.inputValue(), /^title "Good"/);
     assert.equal(await page.getByTestId("script-problem").count(), 0);
@@ -287,7 +287,7 @@ test("progress is taken to another browser, and lowers nothing there", () =>
     await file.saveAs(path);
     await keep({ "the-lease": { step: 1, of: 8 }, "the-fence": { step: 7, of: 9 } });
     await page.reload();
-    await page.getByTestId("open-progress").setInputFiles(path);
+    await page.getByLabel("Import progress").setInputFiles(path);
     await page.getByText("Lessons imported: 2").waitFor();
     const kept = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.progress")));
     assert.deepEqual([kept["the-lease"].step, kept["the-fence"].step], [8, 7]);
@@ -319,7 +319,7 @@ test("a coordinator added to an empty scenario can be selected, and its menu sta
     const bench = new Workbench(page);
     await openExample(page, "Empty scenario");
     for (const [label, node] of [["Account", /^\w+ alice/], ["Account", /^\w+ bob/], ["Coordinator", /^\w+ tx-1/]]) {
-      await page.getByRole("button", { name: label, exact: true }).click();
+      await page.getByRole("button", { name: new RegExp(`^${label} `) }).click();
       await bench.stage.getByRole("button", { name: node }).waitFor();
     }
     await bench.stage.getByRole("button", { name: /^\w+ tx-1/ }).click();

@@ -15,9 +15,9 @@ test("the main destinations are two taps from a deep link, even without JavaScri
     await page.goto("/lessons/the-fence");
     for (const [name, path] of [
       ["Sandbox", "/lab"],
-      ["Workshop room", "/room"],
+      ["Workshop", "/room"],
       ["Deployment", "/docs/deployment"],
-      ["API reference", "/docs/http-api"],
+      ["HTTP API", "/docs/http-api"],
     ]) {
       await page.getByRole("button", { name: "Menu" }).tap();
       const link = page.getByRole("navigation", { name: "Site map" }).getByRole("link", { name });
@@ -83,13 +83,10 @@ test("the progress page shows which lessons are done", () =>
     const progress = { "the-lease": { step: 8, of: 8 }, "the-fence": { step: 2, of: 9 } };
     await page.addInitScript((text) => localStorage.setItem("fencepost.progress", text), JSON.stringify(progress));
     await page.goto("/progress");
-    for (const [slug, status] of [
-      ["the-lease", "done"],
-      ["the-fence", "started"],
-      ["redlock", "not started"],
-    ]) {
-      await page.locator(`main li:has([href="/lessons/${slug}"])`).getByText(status, { exact: true }).waitFor();
+    for (const name of [/^The lease:.*: done$/, /^The fence:.*: started$/, /^Redlock:.*: not started$/]) {
+      await page.getByRole("img", { name }).waitFor();
     }
+    await assertAccessible(page, "the progress page");
   }));
 
 test("search loads on first use, recovers from a failure, and covers lessons, glossary and docs", () =>

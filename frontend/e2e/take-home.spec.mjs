@@ -70,6 +70,7 @@ test("a schedule file shows its messages and rows, and survives a bad file and a
         .setInputFiles({ name: "schedule.json", mimeType: "application/json", buffer: Buffer.from(text) });
     const heading = page.getByRole("heading", { name: "Invariant violated: <b>Once</b>" });
     await page.goto("/schedule");
+    await page.getByText("Sample: the starter code").waitFor();
     await choose(
       JSON.stringify({
         ...SCHEDULE,
@@ -85,7 +86,7 @@ test("a schedule file shows its messages and rows, and survives a bad file and a
     await page.getByText("Event 5 of 6").waitFor();
     assert.deepEqual(await rows(), ['"total"1removed', '"total"2added']);
     await assertUsableOnPhone(page);
-    await page.getByRole("region", { name: "Timeline" }).getByText("write(w1)").click();
+    await page.getByRole("region", { name: "Timeline" }).getByText("write(w1)", { exact: true }).click();
     await page.getByText("Event 1 of 6").waitFor();
     assert.deepEqual(await rows(), []);
 
@@ -109,7 +110,7 @@ test("the checker's viewer shows each new result, and keeps the last one when th
     await page.getByText("Event 6 of 6").waitFor();
     viewer.show({ ...SCHEDULE, events: SCHEDULE.events.slice(0, 3) });
     await page.getByText("Event 3 of 3").waitFor();
-    await page.getByRole("slider").getByText("write(w1)").click();
+    await page.getByRole("slider").getByText("write(w1)", { exact: true }).click();
     await page.keyboard.press("ArrowRight");
 
     assert.equal((await page.request.get(viewer.url, { headers: { host: "other.invalid" } })).status(), 403);

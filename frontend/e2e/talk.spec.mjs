@@ -136,7 +136,7 @@ test("any plan runs without devices, and every clicker key works behind a menu o
 test("the hour's script has every stop's time, every answer and the key diagrams", () =>
   browser.visit(PHONE, async (page) => {
     await page.goto("/room");
-    await page.getByRole("link", { name: "Read the hour's script" }).click();
+    await page.getByRole("link", { name: "Read the 60-minute script" }).click();
     await page.getByTestId("solution").last().waitFor();
     await page.waitForFunction(() => !document.querySelector("[aria-busy=true]"));
     const text = await page.getByRole("main").innerText();

@@ -29,6 +29,7 @@ pub(crate) mod fault_list;
 pub(crate) mod fault_tray;
 pub(crate) mod off_script_notice;
 pub(crate) mod icon;
+pub(crate) mod file_button;
 pub(crate) mod keys;
 pub(crate) mod notice;
 pub(crate) mod polling_notice;

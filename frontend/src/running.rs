@@ -49,9 +49,10 @@ pub(crate) fn sandbox() -> AnyView {
         view! {
             <a class="running-edit" href=move || format!("/lab#edit={}", running.record.read())>"Edit as script"</a>
             {table::table(running, tried)}
-            {report(stage, countdown(running))}
-            {code(stage.listings, stage)}
             {sliders::sliders(running)}
+            {report(stage, countdown(running))}
+            {table::bounds(running, tried)}
+            {code(stage.listings, stage)}
         }
         .into_any()
     })

@@ -12,6 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { exercises } from "../../check/exercises.mjs";
 import { edited } from "../exercises/variants.mjs";
+import sample from "../../../frontend/src/pages/schedule/sample.json" with { type: "json" };
 import { Computer, LIMIT, PACKAGE, VERDICT } from "./support.mjs";
 
 /** The invariant that each starter violates, and a value that its storage must show. */
@@ -69,7 +70,9 @@ for (const { name } of exercises) {
     assert.ok(stdout.includes(`Invariant violated: ${invariant}`), stdout);
     assert.ok(learner.read("work/README.md").includes(`**${invariant}.**`));
     assert.match(learner.read("out/report.xml"), /<testsuite name="check [\w-]+" tests="\d+" failures="1"/);
-    const { events } = JSON.parse(learner.read(SCHEDULE));
+    const schedule = JSON.parse(learner.read(SCHEDULE));
+    if (name === sample.exercise) assert.deepEqual(sample, schedule, "the schedule viewer's sample is outdated");
+    const { events } = schedule;
     assert.ok(events.length <= 25, `The schedule has ${events.length} events.`);
     assert.equal(events.at(-1).kind, "violation");
     assert.ok(events.findLast((event) => event.tables).tables.some(({ rows }) => rows.flat().includes(stored)));

@@ -76,7 +76,7 @@ pub(crate) const SECTIONS: &[Section] = &[
         summary: Some(
             "Teach your team. You present a lesson, and attendees vote on what happens next.",
         ),
-        links: &[("/room", "Workshop room")],
+        links: &[("/room", "Workshop")],
     },
     Section {
         title: "Docs",
@@ -84,7 +84,7 @@ pub(crate) const SECTIONS: &[Section] = &[
         links: &[
             ("/docs", "All docs"),
             ("/docs/deployment", "Deployment"),
-            ("/docs/http-api", "API reference"),
+            ("/docs/http-api", "HTTP API"),
             ("/docs/cli#get-the-package", "Get the CLI"),
         ],
     },

@@ -20,6 +20,8 @@ const HOME_DESCRIPTION: &str = "An interactive course on leases, fencing tokens 
      commit. Pause clients, send stale tokens and crash coordinators on Cloudflare Durable Objects.";
 const BUILD_DESCRIPTION: &str = "Apply the course to your own code, with production recipes, \
      exercises, reference Workers and tests for your own client.";
+const LABS_DESCRIPTION: &str =
+    "Acquire a lease from your own code over HTTP, drop its messages, and see where it goes wrong.";
 const CLAIMS_DESCRIPTION: &str =
     "Every claim in the two papers, with a verdict and the lesson step that tests it.";
 /// What each paper argues, in the order of `PAPERS`.
@@ -33,7 +35,7 @@ const GLOSSARY_DESCRIPTION: &str =
     "The terms that the course teaches, each linked to the step where you see it happen.";
 
 /// Pages with fixed content: path, title, description and HTML.
-const TOOLS: [(&str, &str, &str, &str); 7] = [
+const TOOLS: [(&str, &str, &str, &str); 5] = [
     (
         "break",
         "Model checker",
@@ -55,13 +57,6 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
         include_str!("../templates/progress.html"),
     ),
     (
-        "labs",
-        "Connect your client",
-        "Acquire a lease from your own code over HTTP, drop its messages, and see where it \
-         goes wrong.",
-        include_str!("../templates/labs.html"),
-    ),
-    (
         "schedule",
         "Schedule viewer",
         "Step through the messages, faults and commits that made your solution to an exercise fail.",
@@ -69,12 +64,11 @@ const TOOLS: [(&str, &str, &str, &str); 7] = [
     ),
     (
         "room",
-        "Workshop room",
-        "Take a lesson together. Attendees follow the presenter, vote on what happens next, \
-         and try it themselves.",
+        "Workshop",
+        "Teach distributed locks and two-phase commit. You cause each failure live, and your \
+         audience predicts the result.",
         include_str!("../templates/room.html"),
     ),
-    ("404", "Not found", "This page does not exist.", include_str!("../templates/not_found.html")),
 ];
 
 #[derive(Template)]
@@ -97,6 +91,16 @@ impl Home<'_> {
 struct Build {
     url: &'static str,
 }
+
+#[derive(Template)]
+#[template(path = "labs.html")]
+struct Labs {
+    url: &'static str,
+}
+
+#[derive(Template)]
+#[template(path = "not_found.html")]
+struct NotFound;
 
 #[derive(Template)]
 #[template(path = "article.html")]
@@ -153,7 +157,7 @@ pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
 }
 
 /// A prerendered diagram. A new page has none until the test in `frontend/src/prerender.rs` runs.
-pub(crate) fn still(root: &Path, name: &str) -> String {
+fn still(root: &Path, name: &str) -> String {
     fs::read_to_string(root.join(format!("frontend/stills/{name}.html"))).unwrap_or_default()
 }
 
@@ -163,7 +167,10 @@ pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec
         .render()?;
     let claims = Claims { findings: &course.findings }.render()?;
     let glossary = Glossary::new(&course.glossary).render()?;
+    let labs = Labs { url: "/labs" }.render()?;
     let mut pages = vec![
+        Page::new(Kind::Tool, "labs", "Connect your client", LABS_DESCRIPTION, labs),
+        Page::new(Kind::Tool, "404", "Not found", "This page does not exist.", NotFound.render()?),
         crate::deployment::status_page(),
         Page::new(Kind::Home, "index", HOME_TITLE, HOME_DESCRIPTION, home),
         Page::new(

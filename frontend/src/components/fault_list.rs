@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast as _;
 
 use super::fault_button::fault_button;
 use crate::browser::focus::focus_in_place;
+use crate::browser::scroll;
 use crate::session::Session;
 
 /// The list's element ID. A page shows one list at a time.
@@ -19,6 +20,9 @@ pub(crate) fn focus_first_entry() {
     let entry = document().query_selector(&format!("#{FAULT_LIST} button")).ok().flatten();
     if let Some(entry) = entry.and_then(|entry| entry.dyn_into::<web_sys::HtmlElement>().ok()) {
         let _ = entry.focus();
+        if let Some(list) = scroll::by_id(FAULT_LIST) {
+            scroll::align_top(&list);
+        }
     }
 }
 
@@ -103,9 +107,9 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     };
     view! {
         <div class="fault-list" id=FAULT_LIST data-testid="faults" tabindex="-1" aria-busy=move || is_busy.get().to_string()>
-            <p class="soft" hidden=!has_cards>"To pause, crash or restart a node, use its button in the diagram."</p>
             {group("What comes next", "follow-ups", |list| &list.follow_ups)}
-            {group("Watch a whole experiment", "faults", |list| &list.faults)}
+            {group("Choose a fault", "faults", |list| &list.faults)}
+            <p class="soft" hidden=!has_cards>"To pause, crash or restart a node, use its button in the diagram."</p>
             <p class="soft" hidden=move || list.read().faults.iter().any(is_listed)>
                 {move || match *list.read() == FaultList::default() {
                     true => "This scenario has no Durable Object to break yet.",

@@ -19,6 +19,7 @@ use protocol::mistake::Mistakes;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::browser::history::{self, go_to};
+use crate::browser::prerendered;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::lab_view::clock::diagram_clock;
@@ -54,54 +55,41 @@ pub(crate) fn LabsPage() -> impl IntoView {
     let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
     let create = move |_| {
+        if busy.get_untracked() {
+            return;
+        }
         busy.set(true);
         spawn_local(async move {
             match api::create_lab(PRESET).await {
                 Ok(created) => go_to(&format!("/labs/{}", created.lab)),
-                Err(error) => {
-                    problem.set(Some(error));
-                    busy.set(false);
-                }
+                Err(error) => problem.set(Some(error)),
             }
+            busy.set(false);
         });
     };
     let landing_page = move || {
         view! {
-            <main id="main" class="lone" tabindex="-1">
-                <p class="eyebrow">"Connect your client"</p>
-                <h1 class="serif">"Run your own code against a lab, then inject faults"</h1>
-                <p class="serif">
-                    "A lab is an isolated set of Durable Objects with an HTTP API: leases, fenced \
-                     resources, shards and accounts. Its page gives you quickstart commands, \
-                     diagrams your client's requests and points out mistakes. It also works with \
-                     Kubernetes leader election clients."
-                </p>
-                <button
-                    class="button primary large"
-                    type="button"
-                    data-testid="make-lab"
-                    aria-disabled=move || busy.get().to_string()
-                    on:click=create
-                >
-                    {move || if busy.get() { "Creating…" } else { "Create a lab" }}
-                </button>
-                {move || problem.get().map(error_alert)}
-                <p>
-                    "To experiment without writing code, use the " <a href="/lab">"sandbox"</a>
-                    ", where you control built-in clients from the page."
-                </p>
-                <p>
-                    "Already have a client? " <a href="/trial">"Test your lock client"</a>
-                    " with one command that drops responses and lets other nodes take over the \
-                     lease."
-                </p>
-                <p class="soft">
-                    "No sign-up is needed. A lab is deleted after a day without use. For an \
-                     example of every request, see the " <a href="/docs/http-api">"HTTP API reference"</a> "."
-                </p>
-                <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
-                <p class="soft">"The " <a href="/status">"status page"</a> " shows today's usage."</p>
-            </main>
+            <div class="docs take-home build">
+                <main id="main" tabindex="-1">
+                    <a class="button small docs-jump" href="#docs-menu">"Contents"</a>
+                    <div class="text" inner_html=prerendered::part("lead")></div>
+                    <p class="actions">
+                        <button
+                            class="button primary"
+                            type="button"
+                            data-testid="make-lab"
+                            aria-disabled=move || busy.get().to_string()
+                            on:click=create
+                        >
+                            {move || if busy.get() { "Creating…" } else { "Create a lab" }}
+                        </button>
+                        <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
+                    </p>
+                    {move || problem.get().map(error_alert)}
+                    <ol class="cards sketched" inner_html=prerendered::part("steps")></ol>
+                </main>
+                <nav id="docs-menu" aria-label="Build" inner_html=prerendered::part("menu")></nav>
+            </div>
         }
     };
     move || match recorded.get() {

@@ -1,7 +1,7 @@
 //! Shows results and progress, and moves them between browsers as a file.
 
 mod function;
-mod lesson_list;
+mod groups;
 mod next_track;
 mod questions;
 mod results;
@@ -17,10 +17,11 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
+use crate::components::file_button::{JSON, file_button};
 use crate::loading::{load_into, start_loading};
 use crate::room::catalog::is_challenge;
 use crate::sharing::file;
-use lesson_list::lesson_list;
+use groups::{continue_link, groups};
 use results::{has_results, results};
 
 /// Saved progress, by slug.
@@ -76,10 +77,11 @@ pub(crate) fn ProgressPage() -> impl IntoView {
         view! {
             {move || has_results.get().then(|| results(course.get_value(), progress))}
             <p class="serif" data-testid="progress">{summary}</p>
-            <details open=move || !has_results.get()>
-                <summary>"All lessons"</summary>
-                {move || lesson_list(&course.read_value(), &progress.read())}
-            </details>
+            <Show when=move || !has_results.get()>
+                <p class="soft">"After the one-hour path, this page shows your score and the questions to revisit."</p>
+                {move || continue_link(&progress.read())}
+            </Show>
+            {move || groups(&course.read_value(), &progress.read())}
         }
         .into_any()
     };
@@ -90,8 +92,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             to_json(&progress.read()).as_bytes(),
         )
     };
-    let import = move |event: leptos::ev::Event| {
-        let Some(file) = file::take_selected(&event) else { return };
+    let import = move |file: web_sys::File| {
         spawn_local(async move {
             let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
             let parsed = from_json(&text.unwrap_or_default());
@@ -113,16 +114,12 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             <h1 class="serif">"Your progress"</h1>
             {with_retry("the lessons", fetch_course, show_course)}
             <h2 class="serif">"Move your progress to another browser"</h2>
-            <p>
+            <p class="soft">"Your progress is saved only in this browser. Export it here, and import the file there."</p>
+            <p class="actions">
                 <button class="button" type="button" data-testid="save-progress" on:click=export>
                     "Export progress"
                 </button>
-            </p>
-            <p>
-                <label>
-                    "In the other browser, import the file: "
-                    <input type="file" accept=".json,application/json" data-testid="open-progress" on:change=import />
-                </label>
+                {file_button("Import progress", JSON, import)}
             </p>
             {move || {
                 status.get().map(|status| match status {

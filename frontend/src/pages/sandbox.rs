@@ -183,6 +183,7 @@ fn Sandbox(
                     {opening::tabs(opening::SCRIPTS)}
                     <h1 class="serif" data-testid="scene-title">{title}</h1>
                     <div>
+                        <p class="soft sandbox-lead">"Each fault that you choose is added to this script. Edit, replay or share it."</p>
                         <Library sandbox on_file />
                         <Editor sandbox />
                         {own::controls(sandbox)}

@@ -3,11 +3,9 @@
 //! The schedule comes from a file or, with `?live`, from `cli/check/viewer.mjs`. It has its
 //! own format instead of a lab's typed events, because learners choose their own tables.
 
-mod drawing;
 mod format;
-mod layout;
 mod report;
-mod shapes;
+mod rows;
 mod storage;
 mod timeline;
 #[cfg(test)]
@@ -17,14 +15,17 @@ use std::sync::Arc;
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
+use leptos::tachys::html::class::class;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
-use crate::browser::history;
+use crate::browser::{history, prerendered};
 use crate::client::api;
+use crate::components::file_button::{JSON, file_button};
 use crate::components::inline_code::with_code;
-use crate::sharing::file;
 use format::Schedule;
 
+/// What `fencepost check` writes for one starter. `cli/tests/package/check.test.mjs` compares them.
+const SAMPLE: &str = include_str!("schedule/sample.json");
 const FILE_MEGABYTES_MAX: f64 = 8.0;
 const POLL_MS: u32 = 1_000;
 
@@ -80,12 +81,16 @@ pub(crate) fn SchedulePage() -> impl IntoView {
     } else if let Some(text) = history::state() {
         viewer.show(Ok(text));
     }
-    let on_change = move |event: leptos::ev::Event| {
-        if let Some(file) = file::take_selected(&event) {
-            spawn_local(async move { viewer.show(read(file).await) });
+    let open = move |file| spawn_local(async move { viewer.show(read(file).await) });
+    let shows_sample = !is_live.get_untracked();
+    let report = move || match viewer.schedule.get() {
+        Some(schedule) => Some(report::report("Failing schedule", schedule)),
+        None if shows_sample => {
+            let sample = Schedule::parse(SAMPLE).ok()?;
+            Some(report::report("Sample: the starter code of an exercise", Arc::new(sample)))
         }
+        None => None,
     };
-    let class = move || if viewer.schedule.read().is_some() { "schedule-viewer" } else { "lone" };
     let status = move || {
         if viewer.schedule.read().is_some() {
             "This page shows the latest result of your check."
@@ -94,32 +99,16 @@ pub(crate) fn SchedulePage() -> impl IntoView {
         }
     };
     view! {
-        <main id="main" class=class tabindex="-1">
-            {move || viewer.schedule.get().map_or_else(introduction, report::report)}
-            <p role="status" hidden=move || !is_live.get()>{status}</p>
-            <p hidden=move || is_live.get()>
-                <label>
-                    "Open a schedule file: "
-                    <input type="file" accept=".json,application/json" on:change=on_change />
-                </label>
-            </p>
+        <main id="main" class="schedule-viewer" tabindex="-1">
+            <header data-compact=move || viewer.schedule.read().is_some().then_some("")>
+                <div inner_html=prerendered::part("lead")></div>
+                <p role="status" hidden=move || !is_live.get()>{status}</p>
+                <p hidden=move || is_live.get()>{file_button("Open a schedule file", JSON, open).add_any_attr(class(("primary", true)))}</p>
+            </header>
             {move || viewer.error.get().map(|text| view! { <p role="alert">{with_code(&text)}</p> })}
+            {report}
         </main>
     }
-}
-
-/// Mirrors `frontend/site/templates/schedule.html`.
-fn introduction() -> AnyView {
-    view! {
-        <p class="eyebrow">"Schedule viewer"</p>
-        <h1 class="serif">"See how your code failed"</h1>
-        <p class="serif">
-            "When your solution to an " <a href="/exercises">"exercise"</a>
-            " violates an invariant, the checker saves the schedule: the messages, faults and \
-             commits that led there. Step through it here. Nothing is uploaded."
-        </p>
-    }
-    .into_any()
 }
 
 async fn read(file: web_sys::File) -> Result<String, String> {

@@ -49,7 +49,9 @@ fn designs(running: Running, tried: Memo<Tried>, selected: Memo<Design>) -> AnyV
         let design = move || Design::Deposits { guard, has_keys: has_keys() };
         let cell = move |fault| {
             let entry = Signal::derive(move || Entry::Cell { guard, has_keys: has_keys(), fault });
-            view! { <td>{button(running, tried, entry)}</td> }
+            let is_suggested =
+                move || running.is_opening() && fault == Fault::Pause && design() == selected.get();
+            view! { <td class:suggested=is_suggested>{button(running, tried, entry)}</td> }
         };
         view! {
             <tr>
@@ -62,6 +64,7 @@ fn designs(running: Running, tried: Memo<Tried>, selected: Memo<Design>) -> AnyV
     };
     view! {
         <h2 class="serif" id="question">"Which fix survives which fault?"</h2>
+        <p class="running-hint">"Select a cell to watch that fix meet that fault."</p>
         <table>
             <thead>
                 <tr>
@@ -76,7 +79,17 @@ fn designs(running: Running, tried: Memo<Tried>, selected: Memo<Design>) -> AnyV
             </thead>
             <tbody>{Guard::iter().map(row).collect_view()}</tbody>
         </table>
-        <p>
+    }
+    .into_any()
+}
+
+/// The conditions of the table's results, once it has one.
+pub(super) fn bounds(running: Running, tried: Memo<Tried>) -> AnyView {
+    let is_hidden = move || {
+        running.record.read().design == Design::Transfers || *tried.read() == Tried::default()
+    };
+    view! {
+        <p class="running-bounds" hidden=is_hidden>
             "“Holds” means that a search found no way to break it, within "
             <a href="/docs/faults#what-holds-means">"these bounds"</a>
             ": one update per client, one such fault (lost storage comes with a pause), and timeouts within the TTL."

@@ -3,7 +3,7 @@
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, Event, File, HtmlElement, HtmlInputElement, Url};
+use web_sys::{Blob, BlobPropertyBag, File, HtmlElement, Url};
 
 use super::recording::Recording;
 use super::{image, recording};
@@ -43,15 +43,6 @@ pub(crate) fn save(name: &str, mime_type: &str, bytes: &[u8]) {
     // Revoke the URL after a minute, by which time the download has started.
     let revoke = move || drop(Url::revoke_object_url(&url));
     gloo_timers::callback::Timeout::new(60_000, revoke).forget();
-}
-
-/// Takes the selected file from a file input. Clears the input, so that selecting the same file
-/// again fires another event.
-pub(crate) fn take_selected(event: &Event) -> Option<File> {
-    let input: HtmlInputElement = event.target()?.dyn_into().ok()?;
-    let file = input.files()?.get(0);
-    input.set_value("");
-    file
 }
 
 /// Converts a title to a file name, such as `a-paused-holder`.

@@ -28,6 +28,7 @@ const SOURCES: &[&str] = &[
     "frontend/build.rs",
     "frontend/core/Cargo.toml",
     "frontend/core/src",
+    "frontend/site/templates/partials/not_found.html",
     "frontend/src",
     "lessons/Cargo.toml",
     "lessons/scenes",

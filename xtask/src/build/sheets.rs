@@ -68,6 +68,7 @@ pub(super) const APP: &[&str] = &[
 pub(super) const ROOMS_AND_CHALLENGES: &[&str] = &[
     "37-room.css",
     "37-room-ballot.css",
+    "37-room-lobby.css",
     "37-room-paging.css",
     "37-room-remote.css",
     "37-room-screens.css",

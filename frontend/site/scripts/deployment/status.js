@@ -50,7 +50,7 @@ async function showDeployment() {
  */
 function showBudget(id, budget, used, whenReached) {
   element(`${id}-meter`).hidden = !budget;
-  if (!budget) return show(id, "None");
+  if (!budget) return show(id, "Not set");
   element(`${id}-meter`).setAttribute("value", String(used / budget));
   const text = `${format(used)} of ${format(budget)} used`;
   if (used < budget) show(id, text);

@@ -1,9 +1,9 @@
 //! Opens a recording from a file, such as one from a failed CI test.
 
-use leptos::ev::Event;
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
+use crate::components::file_button::{JSON, file_button};
 use crate::sharing::file::{self, ImportedFile};
 use crate::sharing::recording::Recording;
 
@@ -11,8 +11,7 @@ use crate::sharing::recording::Recording;
 #[component]
 pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
     let problem = RwSignal::new(None::<String>);
-    let on_change = move |event: Event| {
-        let Some(file) = file::take_selected(&event) else { return };
+    let open = move |file| {
         spawn_local(async move {
             let message = match file::open(file).await {
                 Ok(ImportedFile::Recording(events)) => return on_events.run(events),
@@ -25,12 +24,7 @@ pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
         });
     };
     view! {
-        <p>
-            <label>
-                "Open a recording, such as one from a failed CI test: "
-                <input type="file" accept=".json,application/json" data-testid="recording" on:change=on_change />
-            </label>
-        </p>
-        {move || problem.get().map(|text| view! { <p role="alert">{text}</p> })}
+        {file_button("Open a recording", JSON, open)}
+        {move || problem.get().map(|text| view! { <span role="alert">{text}</span> })}
     }
 }

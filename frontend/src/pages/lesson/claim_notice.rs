@@ -25,7 +25,7 @@ pub(super) fn notice(id: String) -> AnyView {
     let notice = move || {
         let Claim { id, section, says } = claim.get()??;
         Some(view! {
-            <div class="notice" role="status">
+            <div class="notice claim-notice" role="status">
                 <p>
                     <b>{format!("This step tests a claim ({section}): ")}</b> {with_code(&says)} " "
                     <a href=format!("/claims#{id}")>"See the verdict"</a>

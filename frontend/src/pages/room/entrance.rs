@@ -9,6 +9,7 @@ use super::credentials::PRESENT;
 use super::{DEMO, TALK, script, talk};
 use crate::browser::focus::focus_in_place;
 use crate::browser::history::go_to;
+use crate::browser::prerendered;
 use crate::browser::scroll::reveal_bottom;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
@@ -48,7 +49,7 @@ pub(crate) fn RoomsPage() -> impl IntoView {
 
 #[component]
 fn Entrance(start_demo: Callback<()>) -> impl IntoView {
-    set_title("Workshop room");
+    set_title("Workshop");
     let failure = RwSignal::new(None::<ApiError>);
     // On a phone, the error is below the window.
     let error_box = NodeRef::<leptos::html::Div>::new();
@@ -81,42 +82,38 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
         });
     };
     view! {
-        <main id="main" class="lone" tabindex="-1">
-            <p class="eyebrow">"Workshop room"</p>
-            <h1 class="serif">"Take a lesson together"</h1>
-            <p class="serif">
-                "A presenter runs the lesson. Attendees follow on their own screens, vote on \
-                 what will happen, and can try any step in their own lab."
-            </p>
-            <JoinForm />
-            <div class="room-choices">
-                <div>
-                    <button class="button primary large" type="button" on:click=move |_| start_demo.run(())>
-                        "Start the 10-minute demo"
-                    </button>
-                    <p class="soft">
-                        "On a projector or a video call. The audience needs no phones. "
-                        <a href=script::built_in_url(DEMO_MINUTES)>"Read its script"</a> ", or "
-                        <a href=format!("/room/{TALK}")>"present another plan"</a> " this way."
-                    </p>
-                </div>
-                <div>
-                    <button
-                        class="button large"
-                        type="button"
-                        data-testid="open-room"
-                        aria-disabled=move || is_busy.get().to_string()
-                        on:click=create
-                    >
-                        {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
-                    </button>
-                    <p class="soft">
-                        "Attendees vote on their phones, for 20 to 90 minutes. "
-                        <a href=script::built_in_url(60)>"Read the hour's script"</a> ", or the "
-                        <a href="/docs/workshops">"presenter's guide"</a> "."
-                    </p>
-                </div>
-            </div>
+        <main id="main" class="reading workshop" tabindex="-1">
+            <header>
+                <div inner_html=prerendered::part("lead")></div>
+                <JoinForm />
+            </header>
+            <ul class="cards sketched">
+                <li>
+                    <div inner_html=prerendered::part("talk")></div>
+                    <div class="room-actions">
+                        <button class="button primary" type="button" on:click=move |_| start_demo.run(())>
+                            "Start the 10-minute demo"
+                        </button>
+                        <a href=script::built_in_url(DEMO_MINUTES)>"Read its script"</a>
+                        <a href=format!("/room/{TALK}")>"Present another plan"</a>
+                    </div>
+                </li>
+                <li>
+                    <div inner_html=prerendered::part("room")></div>
+                    <div class="room-actions">
+                        <button
+                            class="button"
+                            type="button"
+                            data-testid="open-room"
+                            aria-disabled=move || is_busy.get().to_string()
+                            on:click=create
+                        >
+                            {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
+                        </button>
+                        <a href=script::built_in_url(60)>"Read the 60-minute script"</a>
+                    </div>
+                </li>
+            </ul>
             <div node_ref=error_box>{move || failure.get().map(error_alert)}</div>
             <HostedRooms />
         </main>
@@ -147,12 +144,13 @@ fn JoinForm() -> impl IntoView {
         });
     };
     view! {
-        <form class="come-in" on:submit=join>
+        <form class="join-form" on:submit=join>
+            <h2 class="eyebrow">"Attending? Join your room"</h2>
             <label for="room-code">"Six-letter room code, or link"</label>
             <input id="room-code" node_ref=field class="mono" autocomplete="off" autocapitalize="none" spellcheck="false" required />
             <button class="button" type="submit">"Join"</button>
+            {alert(problem)}
         </form>
-        {alert(problem)}
     }
 }
 

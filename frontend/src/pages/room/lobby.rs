@@ -6,7 +6,7 @@ use lessons::catalogue::{self, Entry};
 use super::course::{Course, with_course};
 use super::frame::frame;
 use super::plan_editor::{BuiltInPlans, Editor};
-use super::schedule::summary;
+use super::schedule::{agenda, summary};
 use super::{script, speaker_window, stop};
 use crate::room::connection::{Panel, RoomConnection};
 use crate::room::context::{InRoom, Role};
@@ -35,7 +35,7 @@ fn waiting(connection: RoomConnection) -> AnyView {
 fn choices(connection: RoomConnection) -> AnyView {
     let title = move || match connection.plan.read().title.as_str() {
         "" if connection.has_devices => "Join the workshop".to_owned(),
-        "" => "A talk without phones".to_owned(),
+        "" => "Give a talk".to_owned(),
         title => title.to_owned(),
     };
     let opening = match connection.has_devices {
@@ -46,16 +46,27 @@ fn choices(connection: RoomConnection) -> AnyView {
     let setup = with_course(move |course| {
         view! {
             {is_host.then(|| plan_choice(Editor::new(connection, course)))}
-            <h2 class="serif room-heading">"Choose a lesson"</h2>
-            {lesson_list(connection, course)}
+            {move || match connection.plan.read().stops.is_empty() {
+                true => view! {
+                    <h2 class="serif room-heading">"Choose a lesson"</h2>
+                    <p class="soft">"A single lesson needs no plan, and starts at once."</p>
+                    {lesson_list(connection, course)}
+                }.into_any(),
+                false => view! { <h3 class="eyebrow">"Agenda"</h3> {agenda(&connection.plan.read())} }.into_any(),
+            }}
         }
         .into_any()
     });
     view! {
-        {connection.has_devices.then(|| view! { <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p> })}
-        <h1 class="serif">{title}</h1>
-        {opening}
-        <Show when=move || !connection.has_speaker_window.get()>{speaker_window::offer(connection)}</Show>
+        <div class="lobby-title">
+            {connection.has_devices.then(|| view! { <p class="eyebrow">{move || format!("{} here", connection.head_count())}</p> })}
+            <h1 class="serif">{title}</h1>
+            {opening}
+            <Show when=move || !connection.has_devices && connection.plan.read().stops.is_empty()>
+                <p class="slide-text">"Choose a plan, and share this window. The right arrow key then takes you through every slide, lesson and vote."</p>
+            </Show>
+            <Show when=move || !connection.has_speaker_window.get()>{speaker_window::offer(connection)}</Show>
+        </div>
         <div class="room-setup" data-ready=move || (connection.workshop.read().n_stops > 0).then_some("")>{setup}</div>
     }
     .into_any()
@@ -87,15 +98,16 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
             "Each question is put to a show of hands. The plan is saved in this browser.".to_owned()
         }
         false => {
-            "Without a plan, this room expires after a day of inactivity. A plan adds 14 days."
+            "A plan leads you from stop to stop, with notes. An idle room expires after a day, or \
+             after 15 days if it has a plan."
                 .to_owned()
         }
     };
     view! {
         <h2 class="serif room-heading">"Follow a plan"</h2>
         <p class="soft" role="status">{status}</p>
+        <Show when=move || !has_plan()><BuiltInPlans editor /></Show>
         <div class="room-actions">
-            <Show when=move || !has_plan()><BuiltInPlans editor /></Show>
             {edit}
             {script_link(connection)}
         </div>
@@ -132,12 +144,12 @@ fn lesson_choice(connection: RoomConnection, title: String, entries: &[&Entry]) 
             connection.open_lesson(&slug);
             connection.panel.set(None);
         };
+        let length = || format!("{} min", entry.minutes);
         view! {
-            <li>
-                <button class="link-button" type="button" on:click=open>{entry.title.clone()}</button>
-                <span class="soft">{format!(" {} min", entry.minutes)}</span>
-            </li>
+            <button class="card-button" type="button" aria-description=length() on:click=open>
+                {entry.title.clone()} <span aria-hidden="true">{length()}</span>
+            </button>
         }
     });
-    view! { <h3 class="eyebrow">{title}</h3> <ol class="lesson-choice">{lessons.collect_view()}</ol> }.into_any()
+    view! { <h3 class="eyebrow">{title}</h3> <div class="card-buttons lesson-choice">{lessons.collect_view()}</div> }.into_any()
 }

@@ -8,14 +8,18 @@ use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::course::Course;
-use super::schedule::summary;
+use super::schedule::{contents, summary};
 use super::stop_form::{Planning, StopForm, discard_draft};
 use crate::browser::focus::{focus, is_lost};
 use crate::browser::scroll::after_paint;
+use crate::components::file_button::file_button;
 use crate::room::connection::RoomConnection;
 use crate::room::widgets::{alert, button};
 use crate::room::{catalog, plan_file};
 use crate::sharing::file;
+
+/// The length of the built-in plan that a new presenter should start with.
+const RECOMMENDED_MINUTES: u32 = 60;
 
 #[derive(Clone, Copy)]
 pub(super) struct Editor {
@@ -181,10 +185,7 @@ fn overview(editor: Editor) -> AnyView {
         <ol class="room-list" data-testid="stops">{rows}</ol>
         <div class="room-actions" id="add-stop" tabindex="-1">{add.collect_view()}</div>
         <div class="room-actions">
-            <label class="button room-file">
-                "Load a file"
-                <input class="sr-only" type="file" on:change=move |event| file::take_selected(&event).into_iter().for_each(|file| editor.load(file)) />
-            </label>
+            {file_button("Load a file", None, move |file| editor.load(file))}
             <Show when=has_stops>
                 {button("Save as a file", move || editor.download())}
                 {button("Clear plan", move || editor.replace(&Plan::default()))}
@@ -193,7 +194,7 @@ fn overview(editor: Editor) -> AnyView {
         </div>
         <Show when=move || !has_stops()>
             <h3 class="eyebrow room-heading">"Or start from a built-in plan"</h3>
-            <div class="room-actions"><BuiltInPlans editor /></div>
+            <BuiltInPlans editor />
         </Show>
     }
     .into_any()
@@ -260,10 +261,19 @@ pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
     let offer = move |plan: lessons::plan::Plan| {
         let converted = editor.course.expand(&plan);
         let label = format!("{} minutes: {}", plan.minutes, plan.title);
-        (plan.is_timed_for_devices() || !editor.connection.has_devices)
-            .then(|| button(&label, move || editor.replace(&converted)))
+        let (name, contents) = (format!("{label}. Use plan"), contents(&converted));
+        let is_recommended = plan.minutes == RECOMMENDED_MINUTES;
+        view! {
+            <li>
+                <p><b>{label}</b> <small class="soft">{is_recommended.then_some("Recommended · ")} {contents}</small></p>
+                <button class="button" class:primary=is_recommended type="button" aria-label=name on:click=move |_| editor.replace(&converted)>
+                    "Use plan"
+                </button>
+            </li>
+        }
     };
     let mut plans = editor.course.plans.get_value();
+    plans.retain(|plan| plan.is_timed_for_devices() || !editor.connection.has_devices);
     plans.sort_by_key(|plan| plan.minutes);
-    plans.into_iter().filter_map(offer).collect_view()
+    view! { <ul class="plan-cards">{plans.into_iter().map(offer).collect_view()}</ul> }
 }

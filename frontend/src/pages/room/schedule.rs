@@ -5,12 +5,30 @@ use protocol::room::Target;
 use protocol::room::plan::{Plan, Stop};
 use protocol::room::presentation::PresentationRequest;
 
+use crate::room::catalog;
 use crate::room::connection::RoomConnection;
 use crate::room::widgets::count;
 
 pub(super) fn summary(plan: &Plan) -> String {
     let minutes: u32 = plan.stops.iter().map(|stop| stop.minutes).sum();
     format!("{}, {}", count(plan.stops.len(), "stop"), count(minutes as usize, "minute"))
+}
+
+/// Counts each kind of stop, as in `4 lessons, 2 slides`.
+pub(super) fn contents(plan: &Plan) -> String {
+    let mut kinds: Vec<_> = plan.stops.iter().map(|stop| catalog::kind(&stop.content)).collect();
+    kinds.sort_unstable();
+    let counts = kinds.chunk_by(|a, b| a == b).map(|same| count(same.len(), same[0]));
+    counts.collect::<Vec<_>>().join(", ")
+}
+
+/// The stops and their lengths.
+pub(super) fn agenda(plan: &Plan) -> AnyView {
+    let row = |(stop, number): (&Stop, usize)| {
+        let details = format!("{} · {} min", catalog::kind(&stop.content), stop.minutes);
+        view! { <li><span>{number} ". " <bdi>{stop.title.clone()}</bdi></span> <small class="soft">{details}</small></li> }
+    };
+    view! { <ol class="room-list" aria-label="Agenda">{plan.stops.iter().zip(1..).map(row).collect_view()}</ol> }.into_any()
 }
 
 /// The room keeps its position after the workshop ends, so that Back can return to it.

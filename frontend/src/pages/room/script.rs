@@ -121,7 +121,7 @@ impl Writer<'_> {
             </p>
             <h2 class="serif">"Before you start"</h2>
             {plain_text(opening_script(self.has_devices))}
-            {self.guide.slides.get(&plan.title).map(|text| plain_text(text))}
+            {self.guide.slides.get(&plan.title).map(|text| view! { <h2 class="serif">"Title slide"</h2> {plain_text(text)} })}
             {stops}
             <h2 class="serif">"Closing slide"</h2>
             {closing::in_print(plan, self.guide, self.has_devices)}

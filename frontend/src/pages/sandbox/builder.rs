@@ -15,16 +15,31 @@ use crate::components::fault_tray::all_controls;
 use crate::pages::model_checker;
 use crate::session::Session;
 
-/// The kinds of object that can be added, each with its label and default names.
-const KINDS: [(ObjectKind, &str, &[&str]); 8] = [
-    (ObjectKind::Lease, "Lease", &["job-lock", "mail-lock", "sync-lock"]),
-    (ObjectKind::Resource, "Fenced resource", &["ledger", "files", "stock"]),
-    (ObjectKind::Account, "Account", &["alice", "bob", "carol", "dave"]),
-    (ObjectKind::Transaction, "Coordinator", &["tx-1", "tx-2", "tx-3"]),
-    (ObjectKind::Shard, "Shard", &["fruit"]),
-    (ObjectKind::Server, "Lock server", &["north", "south", "west"]),
-    (ObjectKind::Acceptor, "Acceptor", &["acceptor-1", "acceptor-2", "acceptor-3"]),
-    (ObjectKind::Apiserver, "Kubernetes API server", &["elections"]),
+/// The kinds of object that can be added, each with its label, description and default names.
+const KINDS: [(ObjectKind, &str, &str, &[&str]); 8] = [
+    (
+        ObjectKind::Lease,
+        "Lock service",
+        "Grants a lease with a TTL",
+        &["job-lock", "mail-lock", "sync-lock"],
+    ),
+    (
+        ObjectKind::Resource,
+        "Fenced resource",
+        "Rejects stale tokens",
+        &["ledger", "files", "stock"],
+    ),
+    (ObjectKind::Account, "Account", "Votes in a transfer", &["alice", "bob", "carol", "dave"]),
+    (ObjectKind::Transaction, "Coordinator", "Runs two-phase commit", &["tx-1", "tx-2", "tx-3"]),
+    (ObjectKind::Shard, "Shard", "Is the only writer of its keys", &["fruit"]),
+    (ObjectKind::Server, "Redlock server", "Is one vote in a quorum", &["north", "south", "west"]),
+    (
+        ObjectKind::Acceptor,
+        "Acceptor",
+        "Stores Paxos Commit votes",
+        &["acceptor-1", "acceptor-2", "acceptor-3"],
+    ),
+    (ObjectKind::Apiserver, "Kubernetes API server", "Stores Lease objects", &["elections"]),
 ];
 
 /// `newest` is the lab's latest state.
@@ -36,29 +51,33 @@ pub(super) fn Builder(sandbox: SandboxState, newest: Memo<Snapshot>) -> impl Int
             session.declare(NodeId::Client(name), RulesUpdate::default());
         }
     };
-    let kinds = KINDS.map(|(kind, label, names)| {
+    let kinds = KINDS.map(|(kind, label, description, names)| {
         let add = move |_| {
             // The name of an object that is still being added would be chosen again.
             if !untrack(|| session.is_acting()) {
                 add_object(session, kind, names);
             }
         };
-        view! { <button class="chip" type="button" data-add=kind.as_str() aria-disabled=move || session.is_acting().to_string() on:click=add>{label}</button> }
+        view! {
+            <button class="card-button" type="button" data-add=kind.as_str() aria-disabled=move || session.is_acting().to_string() on:click=add>
+                <b>{label}</b> " " <span>{description}</span>
+            </button>
+        }
     });
     view! {
-        <h2>"Add"</h2>
-        <div class="chips">
-            <button class="chip" type="button" data-add="client" on:click=add_client>"Client"</button>
+        {all_controls(session, newest)}
+        <h2>"Add a node"</h2>
+        <p class="soft">"It gets a column in the diagram. Select its card there to act on it."</p>
+        <div class="card-buttons node-kinds">
+            <button class="card-button" type="button" data-add="client" on:click=add_client>
+                <b>"Client"</b> " " <span>"Sends requests"</span>
+            </button>
             {kinds.into_iter().collect_view()}
         </div>
+        <h2>"Run one command"</h2>
+        <p class="soft">"To run your own code instead, " <a href="/labs">"connect your client"</a> "."</p>
         <CommandLine sandbox=sandbox />
-        <p>
-            "You can also select a client or Durable Object in the diagram. Your actions are \
-             recorded as a script. To use your own code, "
-            <a href="/labs">"connect your client"</a> "."
-        </p>
         {model_checker_link(sandbox)}
-        {all_controls(session, newest)}
     }
 }
 
@@ -157,12 +176,12 @@ fn model_checker_link(sandbox: SandboxState) -> impl IntoView {
         crate::browser::history::go_to(&url);
     };
     view! {
-        <p>
-            "Are this scenario's rules safe? "
-            <button class="link-button" type="button" data-testid="search-scene" on:click=open_model_checker>
-                "Open them in the model checker"
+        <h2>"Check these rules"</h2>
+        <p class="soft">"A script is one order of events. The model checker tries them all."</p>
+        <p class="actions">
+            <button class="button" type="button" data-testid="search-scene" on:click=open_model_checker>
+                "Open in the model checker"
             </button>
-            "."
         </p>
     }
 }

@@ -1,11 +1,12 @@
 //! The sandbox's script editor.
 
-use leptos::html::{P, Textarea};
+use leptos::html::{Div, P, Textarea};
 use leptos::prelude::*;
 use lessons::script::parse_timed;
 
 use super::saved::confirm_unload;
 use super::{SandboxState, reference};
+use crate::browser::scroll::after_paint;
 use crate::browser::storage::scenarios;
 use crate::sharing::initial_scenario::without_predictions;
 
@@ -25,6 +26,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     );
     confirm_unload(move || is_unsaved.get_untracked());
     let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
+    let has_no_steps = move || draft.read().is_none() && sandbox.script.read().steps.is_empty();
     let play = move |to_end: bool| match parse_timed(&text.get_untracked()) {
         Ok(script) => {
             let script = without_predictions(script);
@@ -41,6 +43,18 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             message.scroll_into_view_with_bool(false);
         }
     });
+    let frame = NodeRef::<Div>::new();
+    // A recorded action adds its lines at the end.
+    Effect::watch(
+        move || current_text.get(),
+        move |now, before, _| {
+            let has_grown = before.is_some_and(|before| now.starts_with(before.as_str()));
+            if let Some(frame) = frame.get_untracked().filter(|_| has_grown) {
+                after_paint(move || frame.set_scroll_top(frame.scroll_height()));
+            }
+        },
+        false,
+    );
     let numbers = move || {
         let error_line = problem.read().as_ref().map(|error| error.line);
         let n_lines = text.read().split('\n').count();
@@ -48,8 +62,9 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         (1..=n_lines).map(number).collect_view()
     };
     view! {
-        <div class="editor">
+        <div class="editor" node_ref=frame>
             <div class="editor-numbers mono" aria-hidden="true">{numbers}</div>
+            <pre class="mono" aria-hidden="true" translate="no">{move || text.read().split('\n').map(highlighted).collect_view()}</pre>
             <textarea
                 class="mono"
                 aria-label="Scenario script"
@@ -88,7 +103,10 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 "This browser's storage is full or disabled, so a reload would lose your changes. Copy them first."
             </p>
         </Show>
-        <div class="actions editor-actions">
+        <p class="soft editor-note" hidden=move || !has_no_steps()>
+            "This script has no steps yet. Choose a fault below, or open an example."
+        </p>
+        <div class="actions editor-actions" hidden=has_no_steps>
             <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
                 "Step through"
             </button>
@@ -105,6 +123,19 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             {reference::entries(|_| true)}
         </details>
     }
+}
+
+/// Colors a line by its shape alone, because a draft may not parse.
+fn highlighted(line: &str) -> AnyView {
+    let class = match line.split_whitespace().next().unwrap_or_default() {
+        "step" => "script-step",
+        "->" | "expect" => "script-assertion",
+        word if word.starts_with('#') => "soft",
+        _ => "",
+    };
+    // An indented line has no keyword.
+    let (keyword, rest) = line.split_at(line.find(char::is_whitespace).unwrap_or(line.len()));
+    view! { <span class=class>{(!keyword.is_empty()).then(|| view! { <b>{keyword.to_owned()}</b> })}{format!("{rest}\n")}</span> }.into_any()
 }
 
 /// Selects a line, counting from 1, and focuses the field.

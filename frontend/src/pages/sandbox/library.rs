@@ -7,7 +7,8 @@ use web_sys::File;
 use super::saved::saved_scenarios;
 use super::{SandboxState, title_of};
 use crate::browser::focus::focus_in_place;
-use crate::sharing::file;
+use crate::components::file_button::file_button;
+use crate::components::icon::Icon;
 use crate::sharing::initial_scenario::InitialScenario;
 
 const TOGGLE: &str = "library";
@@ -23,32 +24,28 @@ pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl In
         close();
         sandbox.open(scenario);
     });
-    let import = move |event| {
-        if let Some(file) = file::take_selected(&event) {
-            close();
-            on_file.run(file);
-        }
+    let import = move |file| {
+        close();
+        on_file.run(file);
     };
     let examples = timed_scenarios().map(|script| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
-        view! { <li><button class="link-button" type="button" on:click=open>{title}</button></li> }
+        view! { <button class="card-button" type="button" on:click=open>{title}</button> }
     });
     view! {
-        <button class="button small library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
+        <button class="button library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
             "Examples, saved scenarios and import"
+            <Icon name="next" />
         </button>
-        <div hidden=move || !is_open.get()>
+        <div class="library" hidden=move || !is_open.get()>
             <h2>"Examples"</h2>
-            <ul class="scenes" data-testid="scenes">{examples.collect_view()}</ul>
+            <div class="card-buttons" data-testid="scenes">{examples.collect_view()}</div>
             // The list parses every saved script, so it waits until it is seen.
             {move || is_open.get().then(|| saved_scenarios(sandbox, on_open))}
-            <p>
-                <label class="small">
-                    "Import a script, an exported image or a recording. Drop the file here, or choose it: "
-                    <input type="file" data-testid="open-file" on:change=import />
-                </label>
-            </p>
+            <h2>"Import"</h2>
+            <p class="soft">"Choose a script, an exported image or a recording, or drop it on this page."</p>
+            <p class="actions">{file_button("Import a file", None, import)}</p>
         </div>
     }
 }

@@ -143,7 +143,7 @@ impl Schedule {
     }
 
     /// The earlier request or response with the same message ID as the event at `index`.
-    fn send_before(&self, index: usize) -> Option<&Event> {
+    pub(super) fn send_before(&self, index: usize) -> Option<&Event> {
         let message = self.events[index].message;
         self.events[..index].iter().find(|event| event.is_send() && event.message == message)
     }

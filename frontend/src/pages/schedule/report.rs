@@ -6,15 +6,14 @@ use leptos::html::Ol;
 use leptos::prelude::*;
 
 use super::format::Schedule;
-use super::layout::{long_span, style};
-use super::shapes::Tone;
+use super::rows::{elapsed, tone};
 use super::storage::storage;
 use super::timeline::timeline;
 use crate::browser::scroll;
 use crate::components::inline_code::with_code;
 use crate::components::keys::{self, KeyAction};
 
-pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
+pub(super) fn report(origin: &'static str, schedule: Arc<Schedule>) -> AnyView {
     let (violation, last) = (schedule.violation_index(), schedule.events.len() - 1);
     let selected = RwSignal::new(violation);
     let step = move |by: isize| {
@@ -36,24 +35,26 @@ pub(super) fn report(schedule: Arc<Schedule>) -> AnyView {
         move || storage(&schedule, selected.get())
     };
     view! {
-        <p class="eyebrow">
-            "Failing schedule · "
-            <a href=format!("/exercises/{}", schedule.exercise)>{schedule.title.clone()}</a>
-        </p>
-        <h1 class="serif">"Invariant violated: " {with_code(&schedule.invariant)}</h1>
-        <p class="text">{with_code(&schedule.violation)}</p>
-        {timeline(schedule.clone(), selected)}
-        <div class="schedule-controls" role="group" aria-label="Playback">
-            <button class="button small" type="button" on:click=move |_| selected.set(0)>"First"</button>
-            <button class="button small" type="button" on:click=move |_| step(-1)>"Previous"</button>
-            <button class="button small" type="button" on:click=move |_| step(1)>"Next"</button>
-            <button class="button small" type="button" on:click=move |_| selected.set(violation)>
-                "Go to violation"
-            </button>
-            <span class="soft" aria-live="polite">
-                {move || format!("Event {} of {}", selected.get() + 1, last + 1)}
-            </span>
+        <div class="schedule-summary">
+            <p class="eyebrow">
+                {origin} " · "
+                <a href=format!("/exercises/{}", schedule.exercise)>{schedule.title.clone()}</a>
+            </p>
+            <h2 class="serif">"Invariant violated: " {with_code(&schedule.invariant)}</h2>
+            <p>{with_code(&schedule.violation)}</p>
+            <div class="schedule-controls" role="group" aria-label="Playback">
+                <button class="button small" type="button" on:click=move |_| selected.set(0)>"First"</button>
+                <button class="button small" type="button" on:click=move |_| step(-1)>"Back"</button>
+                <button class="button small" type="button" on:click=move |_| step(1)>"Next"</button>
+                <button class="button small" type="button" on:click=move |_| selected.set(violation)>
+                    "Go to violation"
+                </button>
+                <span class="soft" aria-live="polite">
+                    {move || format!("Event {} of {}", selected.get() + 1, last + 1)}
+                </span>
+            </div>
         </div>
+        {timeline(schedule.clone(), selected)}
         <div class="schedule-panels">
             <section aria-label="Events">
                 <h2 class="eyebrow">"Events"</h2>
@@ -77,17 +78,9 @@ fn event_list(schedule: &Schedule, selected: RwSignal<usize>) -> AnyView {
         }
     });
     let items = schedule.events.iter().enumerate().map(|(index, event)| {
-        let class = match style(event.kind).1 {
-            Tone::Bad => "bad",
-            Tone::Good => "good",
-            Tone::Fault => "fault",
-            _ => "plain",
-        };
-        let elapsed_ms = event.at_ms.saturating_sub(schedule.events[0].at_ms);
-        let time =
-            long_span(elapsed_ms).unwrap_or_else(|| format!("{:.3} s", elapsed_ms as f64 / 1000.0));
+        let time = elapsed(schedule, index);
         view! {
-            <li class=class>
+            <li class=tone(event.kind)>
                 <button
                     type="button"
                     aria-current=move || (selected.get() == index).then_some("step")

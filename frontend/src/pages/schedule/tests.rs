@@ -1,9 +1,7 @@
-use frontend_core::layout::measure;
 use serde_json::{Value, json};
 
 use super::format::Schedule;
-use super::layout::Layout;
-use super::shapes::{EdgeStatus, LABEL};
+use super::rows::{Fate, Shape, rows};
 use super::storage::{Change, diff};
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.
@@ -11,7 +9,7 @@ fn example() -> Value {
     let mut events = json!([
         { "node": "A", "kind": "request", "to": "R", "message": 1, "label": "write(1)" },
         { "node": "R", "kind": "deliver", "message": 1 },
-        { "node": "R", "kind": "response", "to": "A", "message": 2, "label": "long ".repeat(99) },
+        { "node": "R", "kind": "response", "to": "A", "message": 2, "label": "ok" },
         { "node": "A", "kind": "drop", "message": 2 },
         { "node": "R", "kind": "crash", "label": "crash" },
         { "node": "R", "kind": "restart", "label": "restart" },
@@ -26,33 +24,25 @@ fn example() -> Value {
 }
 
 #[test]
-fn every_message_has_its_lines_and_no_labels_overlap() {
+fn every_event_is_in_one_row_and_every_message_shows_its_fate() {
     let schedule = Schedule::parse(&example().to_string()).unwrap();
     assert_eq!(schedule.violation_index(), 7);
-    let layout = Layout::new(&schedule);
-    let picture = layout.picture(&schedule, 6);
-    let edges: Vec<_> = picture.edges.iter().map(|edge| (edge.fate, edge.is_spotlit)).collect();
+    let rows = rows(&schedule);
+    assert!(rows.iter().flat_map(|row| row.events.clone()).eq(0..schedule.events.len()));
+    let arrows = rows.iter().filter_map(|row| match row.shape {
+        Shape::Arrow { from, to, fate } => Some((from, to, fate, row.label.as_str())),
+        Shape::Note { .. } => None,
+    });
     assert_eq!(
-        edges,
+        arrows.collect::<Vec<_>>(),
         [
-            (EdgeStatus::Arrived, true),
-            (EdgeStatus::Arrived, true),
-            (EdgeStatus::Lost, false),
-            (EdgeStatus::Pending, false)
+            (0, 1, Fate::Arrived, "write(1)"),
+            (1, 0, Fate::Lost, "ok is lost"),
+            (0, 1, Fate::Arrived, "write(1) arrives"),
+            (1, 0, Fate::Pending, "ok"),
         ]
     );
-    assert_eq!((picture.bars[0].x0, picture.bars[0].x1), (picture.dots[4].x, picture.dots[5].x));
-    for (index, dot) in picture.dots.iter().enumerate() {
-        assert_eq!(layout.event_at(dot.x, dot.y), Some(index));
-    }
-    assert_eq!(picture.labels.len(), 6);
-    for (index, label) in picture.labels.iter().enumerate() {
-        let right = label.x + measure::sans(&label.text, LABEL);
-        assert!(right < layout.width);
-        for later in &picture.labels[index + 1..] {
-            assert!(right < later.x || (label.y - later.y).abs() > LABEL, "{label:?} {later:?}");
-        }
-    }
+    assert!(rows.iter().filter(|row| row.stopped.contains(&1)).map(|row| &row.label).eq(["crash"]));
 }
 
 #[test]

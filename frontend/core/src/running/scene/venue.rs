@@ -67,7 +67,13 @@ impl System {
                 controls
                     .retain(|it| it.act != Some(Act::Step) && !matches!(it.place, Place::Menu(_)));
             }
-            controls.insert(0, offer("Run", Press::Run).primary_if(true));
+            // The sandbox's table asks its own question, and suggests the first press.
+            let has_table =
+                matches!(venue, Venue::Sandbox(_)) && self.record.design != Design::Transfers;
+            if has_table {
+                report.headline = "Or inject a fault yourself".to_owned();
+            }
+            controls.insert(0, offer("Run", Press::Run).primary_if(!has_table));
         } else if !player.is_moving() {
             report.text += &scene.how_to_continue(&report);
             if scene.verdict.is_some() {
