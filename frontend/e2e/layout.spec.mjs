@@ -67,3 +67,23 @@ test("the diagram covers no option or verdict, menus leave it visible, and the d
     assert.ok((await lesson.debrief.boundingBox()).width >= 700);
     await page.waitForFunction(() => document.getElementById("main").scrollTop === 0);
   }));
+
+// Chromium shares one invalidation set between all `:has()` rules. If one of them ends in a selector without a class,
+// a tag or an attribute, such as `.a:has(.b) > *`, every change restyles the whole page.
+test("a new element in the diagram does not restyle the other shapes", () =>
+  browser.visit({}, async (page, context) => {
+    const N_SHAPES = 2_000;
+    const addShapes = (count) =>
+      page.locator("#stage .stage-drawing").evaluate((svg, length) => {
+        svg.append(...Array.from({ length }, () => document.createElementNS(svg.namespaceURI, "g")));
+        return svg.getBoundingClientRect().width;
+      }, count);
+    // A challenge loads every stylesheet.
+    await page.goto("/challenges/lose-an-update");
+    await addShapes(N_SHAPES);
+    await context.browser().startTracing(page, { categories: ["devtools.timeline"] });
+    await addShapes(1);
+    const { traceEvents } = JSON.parse(await context.browser().stopTracing());
+    const counts = traceEvents.filter(({ name }) => name === "UpdateLayoutTree").map(({ args }) => args.elementCount);
+    assert.ok(counts.length > 0 && Math.max(...counts) < N_SHAPES, `restyled ${counts.join(", ")} elements`);
+  }));
