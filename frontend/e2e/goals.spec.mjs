@@ -110,6 +110,13 @@ test("the learner attacks each repair that they choose, and reads its verdict on
     await lesson.repairHolds.waitFor();
   }));
 
+test("on a laptop, an open goal's own buttons are in view below a long text", () =>
+  browser.visit({ viewport: { width: 1366, height: 600 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt((await publishedLesson("overdraft-by-two-honest-votes")).step("overdraw"));
+    await waitUntilReadable(lesson.goal.getByRole("button", { name: /^Prepare.*Carol/ }));
+  }));
+
 test("each of Alice's guesses breaks a different one of the two runs", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
