@@ -335,8 +335,8 @@ fn result(search: Search) -> AnyView {
             <h2 class="serif">"Ready to check"</h2>
             <p class="soft">
                 "Select Check all schedules. If these rules can fail, the shortest counterexample \
-                 appears here, usually within seconds. Otherwise, you get a proof that holds within \
-                 your bounds."
+                 appears here, usually within seconds. A search that finishes without one proves \
+                 them safe within your bounds."
             </p>
         }
         .into_any(),

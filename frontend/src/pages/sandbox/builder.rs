@@ -32,7 +32,7 @@ const KINDS: [(ObjectKind, &str, &str, &[&str]); 8] = [
     (ObjectKind::Account, "Account", "Votes in a transfer", &["alice", "bob", "carol", "dave"]),
     (ObjectKind::Transaction, "Coordinator", "Runs two-phase commit", &["tx-1", "tx-2", "tx-3"]),
     (ObjectKind::Shard, "Shard", "Is the only writer of its keys", &["fruit"]),
-    (ObjectKind::Server, "Redlock server", "Is one vote in a quorum", &["north", "south", "west"]),
+    (ObjectKind::Server, "Lock server", "Is one vote in Redlock", &["north", "south", "west"]),
     (
         ObjectKind::Acceptor,
         "Acceptor",
@@ -177,7 +177,7 @@ fn model_checker_link(sandbox: SandboxState) -> impl IntoView {
     };
     view! {
         <h2>"Check these rules"</h2>
-        <p class="soft">"A script is one order of events. The model checker tries them all."</p>
+        <p class="soft">"A script is one order of events. The model checker tries every order, within its bounds."</p>
         <p class="actions">
             <button class="button" type="button" data-testid="search-scene" on:click=open_model_checker>
                 "Open in the model checker"
