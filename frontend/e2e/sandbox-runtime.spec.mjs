@@ -65,8 +65,8 @@ for (const [cause, error, respond, explanation] of [
 test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
   browser.visit({}, async (page) => {
     await openExample(page, "Empty scenario");
-    await press(page, /^Account$/);
-    await press(page, /^Account$/);
+    await press(page, /^Account /);
+    await press(page, /^Account /);
     await run(page, "Crash the coordinator before Bob");
     await caption(page, /Bob voted yes/);
     await run(page, "Restart");

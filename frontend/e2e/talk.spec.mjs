@@ -145,7 +145,7 @@ test("the hour's script has every stop's time, every answer and the key diagrams
       /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*With a fence: B deposits[^]*minute 57 to 60/i,
     );
     assert.equal(text.match(/Correct:/g).length, 6);
-    assert.match(text, /Goal: Make the ledger lose[^]*if token < highest: reject[^]*Solution, one move per press/);
+    assert.match(text, /Goal: Lose an update[^]*if token < highest: reject[^]*Solution, one move per press/);
     for (const caption of [
       ...CAPTIONS.slice(0, 2),
       "A lease alone",
