@@ -26,9 +26,9 @@ async function waitUntilReadable(locator) {
 }
 
 for (const slug of SLUGS) {
-  const { goals } = (await publishedLesson(slug)).json.focus;
   test(`${slug} stays on its script after each goal is missed and won`, () =>
     browser.visit({}, async (page) => {
+      const { goals } = (await publishedLesson(slug)).json.focus;
       assert.deepEqual(new Set(await playLesson(new LessonPage(page), slug)), new Set(goals.map((goal) => goal.id)));
     }));
 }
