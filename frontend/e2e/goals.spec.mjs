@@ -74,14 +74,14 @@ test("Undo and a reload keep a goal's other moves, Back restarts it, and the foc
     assert.equal(await page.getByTestId(/^(trouble|off-script)$/).count(), 0);
   }));
 
-test("the learner attacks each repair that they choose, and reads its verdict only afterward", () =>
+test("the learner attacks each fix that they choose, and reads its verdict only afterward", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const repair = HOLDER.step("repair");
     const [, leaseCheck] = repair.question.answers;
-    const run = page.getByRole("region", { name: "Simulated run of the repair" });
+    const run = page.getByRole("region", { name: "Simulated run of the fix" });
     await lesson.open(HOLDER.slug);
-    await page.getByRole("link", { name: "Go straight to the repair" }).click();
+    await page.getByRole("link", { name: "Go straight to the fix" }).click();
     await page.getByRole("slider", { name: "A's pause" }).press("End");
     await page
       .getByRole("region", { name: "Simulated pause" })

@@ -169,7 +169,7 @@ test("Part 2 follows Part 1 directly and leads to the takeaways, and only then i
     };
     await lesson.openLiveAt(HOLDER.steps().at(-1));
     await lesson.startPartTwo();
-    await page.getByRole("region", { name: "Lesson" }).getByText(/^The ledger's half of the repair/).waitFor();
+    await page.getByRole("region", { name: "Lesson" }).getByText(/^The ledger's half of the fix/).waitFor();
     await assertFinished(0);
 
     await lesson.back.click();

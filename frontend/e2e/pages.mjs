@@ -174,7 +174,7 @@ export class LessonPage {
     this.back = page.getByTestId("back");
     this.prediction = page.getByTestId("prediction");
     this.goal = page.getByTestId("goal");
-    this.repairHolds = this.goal.getByText("This repair holds");
+    this.repairHolds = this.goal.getByText("This fix holds");
     this.diagram = page.getByRole("region", { name: "Diagram" });
     this.stake = this.diagram.getByTestId("stake");
     /** The stake, if it reports a violation. */

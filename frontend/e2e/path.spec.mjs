@@ -52,7 +52,7 @@ test("the main button names each action, and the code marks where each client is
     assert.match(await code.locator("[aria-current]").innerText(), /ledger\.write\(old \+ amount\);\s*A$/);
     await press("Show me");
     await lesson.ask();
-    assert.doesNotMatch(await page.getByRole("main").innerText(), /token|fence/i, "nothing gives the repair away");
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /token|fence/i, "nothing gives the fix away");
     await lesson.prediction.getByRole("radio", { name: HOLDER.step("repair").question.right }).check();
     await press("Submit");
     assert.match(await code.locator(".fix").first().innerText(), /const token/);
@@ -125,7 +125,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await results.getByText("Code reviews: 4 of 6 correct").waitFor();
     await results.getByText(textOf(HOLDER.step("repair").question.html).trim()).waitFor();
     assert.equal(await results.getByRole("link", { name: STALE_WRITE.title }).count(), 0, "a goal replaced it");
-    await inView(results.getByRole("group", { name: "After your repairs" }).getByText("ledger.claim"));
+    await inView(results.getByRole("group", { name: "After your fixes" }).getByText("ledger.claim"));
     await inView(results.getByRole("link", { name: "Start the next lesson" }));
     assert.equal(await page.getByText("not started").filter({ visible: true }).count(), 0);
     await assertAccessible(page, "the results");

@@ -94,7 +94,7 @@ test("an attendee's notes have each question's setup and diagram, and their phon
         navigator.serviceWorker.register = () => Promise.reject(console.error("the phone keeps an offline copy"));
       });
       await phone.goto(page.url());
-      await pressUntilCue(page, remote, "opens a vote on “Choose the repair”");
+      await pressUntilCue(page, remote, "opens a vote on “Choose the fix”");
       await choose(phone, "Your workshop notes");
       await sees(phone, "Correct answer: It stores $95");
       assert.doesNotMatch(await phone.getByRole("dialog").innerText(), /fencing token/, "a vote is still to come");

@@ -83,7 +83,7 @@ test("a workshop stays live beyond the budget, and phones drop the old diagram w
     const headers = { "fencepost-presenter-token": `${code}:${secret}` };
     await until(async () => (await call(server, "POST", "/api/labs", undefined, headers)).status === 429);
     await press("Replay with tokens");
-    await sees(remote.getByTestId("script"), "half of the repair is a");
+    await sees(remote.getByTestId("script"), "half of the fix is a");
     await sees(projector, "Attendees can't see this run's diagram");
     await lesson.runTo(ROOM_HOLDER.last);
     await sees(diagram(projector), /token 2 < 3/);

@@ -69,7 +69,7 @@ test("a phone does not replay the steps that the projector fast-forwards through
       await sees(phone, "The fix: a fencing token");
       await stopTimers(phone);
       await page.keyboard.press("PageDown");
-      await sees(phone, "half of the repair is a");
+      await sees(phone, "half of the fix is a");
       await phone.locator("#stage [aria-label*='token 2']").first().waitFor({ state: "attached" });
     });
   }));

@@ -69,15 +69,15 @@ test("a room lists the lessons by track, including the appendix", () =>
     await sees(page.locator(".introduction"), /^Fencing a coordinator$/);
   }));
 
-test("the right repair replaces the failed run with its code, and runs from there", () =>
+test("the right fix replaces the failed run with its code, and runs from there", () =>
   browser.visit({}, async (page) => {
     const [lesson, repair] = [new LessonPage(page), (await publishedLesson("redlock")).step("repair")];
     await lesson.openAt(repair);
     await lesson.answer(repair.question.right);
-    const figure = page.getByRole("region", { name: "The repair" });
+    const figure = page.getByRole("region", { name: "The fix" });
     await sees(figure, "if the version");
     assert.equal(await page.getByText("B's $20 is lost").filter({ visible: true }).count(), 0);
-    await assertAccessibleInBothThemes(page, "a repair");
+    await assertAccessibleInBothThemes(page, "a fix");
     await button(page, "Replay with the check").click();
     await sees(page, "A rereads, and stores $115");
   }));

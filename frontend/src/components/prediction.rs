@@ -73,7 +73,7 @@ pub(crate) fn PredictionCard(
         (Some(answer), Some(_)) if answer >= n_options => "Answer",
         (Some(_), None) => "Your answer",
         (Some(answer), Some(right)) if answer == right => "Correct",
-        (Some(_), Some(_)) if is_repair => "That is the repair",
+        (Some(_), Some(_)) if is_repair => "That is the fix",
         (Some(_), Some(_)) => "Not quite",
     };
     let verdict_kind = move || {

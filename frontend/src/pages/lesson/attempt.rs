@@ -76,7 +76,7 @@ pub(super) fn frame(
     is_playing: Signal<bool>,
     question: Option<String>,
 ) -> AnyView {
-    let subject = if question.is_some() { "what-if" } else { "repair" };
+    let subject = if question.is_some() { "what-if" } else { "fix" };
     view! {
         <section class="figure attempt" id="stage" aria-label=format!("Simulated run of the {subject}") aria-busy=move || is_playing.get().to_string()>
             {diagram}

@@ -13,8 +13,8 @@ pub(super) fn figure(session: Session, focus: &Focus, step: usize) -> AnyView {
     let listings = focus.listings_at(&next.variant, next.step).into_iter();
     let cards = code::all(listings.map(Listing::from).filter(Listing::has_changes));
     view! {
-        <section class="figure repaired" id="stage" aria-label="The repair" tabindex="0">
-            <h2 class="serif">"The repair is in place. Does it hold?"</h2>
+        <section class="figure repaired" id="stage" aria-label="The fix" tabindex="0">
+            <h2 class="serif">"The fix is in place. Does it hold?"</h2>
             {cards}
         </section>
     }

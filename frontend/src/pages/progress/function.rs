@@ -25,7 +25,7 @@ const AFTER: [Version; 2] = [
     Version {
         lesson: "lost-replies",
         listing: "keyed",
-        title: "After your repairs",
+        title: "After your fixes",
         caption: "The token stops a stale write, and the key a duplicate.",
     },
     Version {

@@ -88,7 +88,7 @@ mod tests {
             asked.retain(|question| ids.contains(&&question.id));
             let unanswered = questions(lesson, &Focus::default(), &Answers::new());
             let names: BTreeSet<_> = unanswered.iter().map(|it| (&it.topic, &it.html)).collect();
-            assert!(names.iter().all(|(topic, _)| !topic.contains("the repair")), "{names:?}");
+            assert!(names.iter().all(|(topic, _)| !topic.contains("the fix")), "{names:?}");
             assert_eq!([unanswered.len(), names.len()], [asked.len(); 2], "{unanswered:?}");
             for question in asked {
                 let options = question.options.iter().map(|option| option.right).enumerate();

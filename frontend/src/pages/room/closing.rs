@@ -151,7 +151,7 @@ fn script(closings: &[&Closing], has_devices: bool) -> AnyView {
     let code = code(closings);
     let lines = [
         (!closings.is_empty(), "Ask everyone to choose one of these for this week."),
-        (code.is_some(), "The code is the finished function, with its last repair in green."),
+        (code.is_some(), "The code is the finished function, with its last fix in green."),
         (has_devices, "Ask everyone to select Download notes, and repeat the hardest question."),
         (true, "Take questions. Every what-if is available here."),
     ];

@@ -119,17 +119,17 @@ impl Repair {
                 ..task
             },
             Verdict::Broken if is_own => {
-                explained(Tone::Harm, "You broke it, so this isn't the repair", "")
+                explained(Tone::Harm, "You broke it, so this isn't the fix", "")
             }
-            Verdict::Broken => explained(Tone::Harm, "It breaks, so this isn't the repair", ""),
+            Verdict::Broken => explained(Tone::Harm, "It breaks, so this isn't the fix", ""),
             // The tests run the search that the goal's caption describes.
             Verdict::Held => Report {
                 note: goal.search_result.clone(),
-                ..explained(Tone::Protection, "✓ This repair holds", "")
+                ..explained(Tone::Protection, "✓ This fix holds", "")
             },
             Verdict::Gap => explained(
                 Tone::Warning,
-                "✓ The right repair, and you found its gap",
+                "✓ The right fix, and you found its gap",
                 "B's write is safe, but A's got in first, and B overwrote it. The next lesson closes that gap.",
             ),
         }

@@ -36,7 +36,7 @@ pub(super) fn introduction(session: Session, lesson: &Arc<Lesson>) -> AnyView {
     };
     let shortcut = (place.is_some() && entry.slug == PATH_START).then(|| {
         let url = step_url(PATH_START, session.script().default_variant(), "repair");
-        view! { <p class="small">"Already lost it on the home page? " <a href=url>"Go straight to the repair"</a> "."</p> }
+        view! { <p class="small">"Already lost it on the home page? " <a href=url>"Go straight to the fix"</a> "."</p> }
     });
     view! {
         <div class="introduction">
