@@ -33,7 +33,7 @@ const HEAVY: Selection = Selection {
     profile: &[
         "--profile=test",
         // For the full sweeps. In Cargo.toml, these would slow down `cargo test` after each edit.
-        "--config=profile.test.package.frontend-core.opt-level=1",
+        "--config=profile.test.package.frontend-core.opt-level=2",
         "--config=profile.test.package.frontend-core.debug-assertions=false",
     ],
     packages: &["fencepost-worker", "frontend", "search"],
@@ -61,6 +61,8 @@ impl Selection {
     /// A command that runs these integration tests.
     fn command(&self, context: &Context<'_>, tests: &[&str]) -> Command {
         let mut command = context.cargo();
+        // The model tests spend a quarter of their time in malloc. This enlarges its thread caches.
+        command.env("GLIBC_TUNABLES", "glibc.malloc.tcache_count=65535");
         command.args(["test", "--no-fail-fast"]).args(self.profile);
         command.args(self.packages.iter().flat_map(|package| ["--package", package]));
         command.args(tests.iter().flat_map(|test| ["--test", test]));
