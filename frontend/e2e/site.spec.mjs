@@ -110,6 +110,9 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
       await input.fill(query);
       await dialog.locator("li:first-child a[href='/in-our-system#you-use-a-redis-lock']").waitFor();
     }
+    await input.fill("fenced resource rust");
+    const source = await dialog.getByRole("link", { name: /^Fenced resource in Rust/ }).innerText();
+    assert.equal(source.match(/Fenced resource/g).length, 1, "the excerpt does not repeat the title");
     await input.fill("redlock");
     await dialog.locator("a[href^='/lessons/redlock']").waitFor();
     await input.fill('"<b>zebra crossing"');

@@ -7,8 +7,11 @@ import { close, createIndex } from "pagefind";
 
 /** The site has its own search dialog, searches on the main thread, and is in English only. */
 const UNUSED_FILES = /-ui\.|-highlight\.|-worker\.|wasm\.unknown/;
-/** Controls, tables of contents, diagrams, and quizzes, whose wrong answers would mislead. */
-const UNINDEXED = [".button", ".plays", "nav", ".figure", ".asked", ".next-lesson", ".eyebrow"];
+/**
+ * Controls, tables of contents, diagrams, and quizzes, whose wrong answers would mislead.
+ * Titles are searched as metadata, so that no excerpt repeats them.
+ */
+const UNINDEXED = ["h1", ".button", ".plays", "nav", ".figure", ".asked", ".next-lesson", ".eyebrow"];
 /** The slug of the article whose sections are indexed separately. */
 const RECIPES = "in-our-system";
 
@@ -43,9 +46,7 @@ for (const { id, title, html } of [{ title: recipes.title, html: recipes.lead_ht
 // One record per term, so that a definition ranks above the pages that mention it.
 for (const { id, name, definition } of JSON.parse(await readFile(join(dist, "glossary.json"), "utf8"))) {
   const meta = { title: name, kind: "Glossary" };
-  checked(
-    await index.addCustomRecord({ url: `/glossary#${id}`, content: `${name}: ${definition}`, language: "en", meta }),
-  );
+  checked(await index.addCustomRecord({ url: `/glossary#${id}`, content: definition, language: "en", meta }));
 }
 
 for (const { path, content } of checked(await index.getFiles()).files) {

@@ -55,6 +55,8 @@ impl Overview<'_> {
 #[template(path = "take_home/source.html")]
 struct Source<'a> {
     title: &'a str,
+    language: &'a str,
+    project_url: &'a str,
     projects: &'a [Project],
     file: &'a SourceFile,
     listing: Listing<'a>,
@@ -111,7 +113,15 @@ impl Examples {
                 let lessons = catalog.iter().filter(explains_file).collect();
                 let listing =
                     Listing::file(&file.path, &file.source, "L").with_safeguards(&file.safeguards);
-                let source = Source { title: &title, projects, file, listing, lessons };
+                let source = Source {
+                    title: &title,
+                    language,
+                    project_url: url,
+                    projects,
+                    file,
+                    listing,
+                    lessons,
+                };
                 pages.push(self.page(&file.url, &title, source.render()?)?);
             }
         }
