@@ -108,6 +108,16 @@ test("without scripts a lesson is an article, and the first page leads to it", (
     await page.getByRole("heading", { level: 1, name: "The gap in the fence" }).waitFor();
   }));
 
+test("a room or a lab that is loading does not show the page that creates one", () =>
+  browser.visit({}, async (page) => {
+    await holdProgram(page);
+    for (const [path, nHeadings] of Object.entries({ "/room": 1, "/room/abcdef": 0, "/labs/abcdef": 0 })) {
+      await page.goto(path);
+      await page.getByText("Loading…").waitFor();
+      assert.equal(await page.getByRole("heading", { level: 1 }).count(), nHeadings, path);
+    }
+  }));
+
 test("a press on the first page is kept until the program runs", () =>
   browser.visit({}, async (page) => {
     const letCome = await holdProgram(page);

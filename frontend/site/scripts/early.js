@@ -4,6 +4,9 @@
 // Some mail apps percent-encode a link's `#`, which makes its fragment part of the path.
 if (location.pathname.includes("%23")) location.replace(location.href.replace("%23", "#"));
 
+// The URL of a room or a lab serves the page that creates one, whose text must not show while the wasm loads.
+if (/^\/(room|labs)\/./.test(location.pathname)) document.documentElement.dataset.subpage = "";
+
 // Saved by site/header.js.
 try {
   const theme = JSON.parse(localStorage.getItem("fencepost.theme"));
