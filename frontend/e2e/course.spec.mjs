@@ -25,6 +25,13 @@ test("a claim is one click from the step in which it can be tried", () =>
     assert.ok(address.startsWith("/lessons/"), address);
     assert.match(await lesson.badge.innerText(), /SIMULATED/);
     assert.match(await lesson.stop(), /^Step \d+ of \d+$/);
+
+    await page.getByRole("button", { name: "Dismiss" }).click();
+    const linked = await lesson.stop();
+    await page.getByRole("button", { name: "Back", exact: true }).click();
+    await lesson.goOn();
+    assert.equal(await lesson.stop(), linked);
+    assert.equal(await page.getByText("This step tests a claim").count(), 0);
   }));
 
 test("a lesson says in words which cases it is about, and each can be looked up", () =>

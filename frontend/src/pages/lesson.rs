@@ -112,11 +112,7 @@ fn linked_claim(session: Session, id: String) -> AnyView {
     let position = move || (session.variant.get(), session.step.get());
     let linked = untrack(position);
     let is_open = Memo::new(move |_| position() == linked);
-    let notice = move || {
-        let id = id.clone();
-        is_open.get().then(|| lazy_view!(panels, |id: String| claim_notice::notice(id)))
-    };
-    notice.into_any()
+    lazy_view!(panels, |id: String, is_open: Memo<bool>| claim_notice::notice(id, is_open))
 }
 
 /// Redirects to the lesson that now contains the linked step, keeping the query string.

@@ -17,13 +17,13 @@ struct Claim {
 }
 
 /// Shows nothing if the claim does not load, because the step works without it.
-pub(super) fn notice(id: String) -> AnyView {
+pub(super) fn notice(id: String, is_open: Memo<bool>) -> AnyView {
     let claim = start_loading(async move {
         let claims: Vec<Claim> = api::json_file("/claims.json").await.ok()?;
         claims.into_iter().find(|claim| claim.id == id)
     });
     let notice = move || {
-        let Claim { id, section, says } = claim.get()??;
+        let Claim { id, section, says } = claim.get()?.filter(|_| is_open.get())?;
         Some(view! {
             <div class="notice claim-notice" role="status">
                 <p>
