@@ -23,7 +23,7 @@ pub(super) fn read(directives: &[Directive], lesson: &Focus) -> Result<Vec<Goal>
 
 fn apply(attacks: &mut Vec<Goal>, directive: &Directive, lesson: &Focus) -> Result<(), String> {
     let (name, text, only) = (directive.name.as_str(), &directive.value, &directive.only);
-    let goal = lesson.goals.first().ok_or("add the goal that the repairs answer")?;
+    let goal = lesson.goals.first().ok_or("add the goal that the fixes answer")?;
     if name == "attack" {
         attacks.extend(only.0.iter().map(|id| Goal {
             id: id.clone(),
