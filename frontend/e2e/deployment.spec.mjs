@@ -54,7 +54,7 @@ test("an invitation's code reaches no request URL, and attendees need only the r
     page.on("request", (request) => urls.push(request.url()));
     await page.goto(`/room${INVITATION}`);
     assert.equal(new URL(page.url()).hash, "");
-    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: "Create a room" }).click();
     await page.waitForURL(/\/room\/[a-z]{6}$/);
     assert.doesNotMatch(urls.join(), /horse/);
     await visit([401], async (attendee) => {
@@ -64,7 +64,7 @@ test("an invitation's code reaches no request URL, and attendees need only the r
       await badge(attendee, "live");
       await attendee.setViewportSize(PHONE.viewport);
       await attendee.goto("/room");
-      await attendee.getByTestId("open-room").click();
+      await attendee.getByRole("button", { name: "Create a room" }).click();
       await inView(attendee.getByRole("button", { name: "Enter access code" }));
     });
   }));

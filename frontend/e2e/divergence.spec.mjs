@@ -157,7 +157,7 @@ test("attendees are told when the presenter's run diverges, and their votes are 
     const lesson = new LessonPage(page);
     const control = outsider(page);
     await page.goto("/room");
-    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: "Create a room" }).click();
     await page.getByRole("button", { name: /The paused holder/ }).click();
     await lesson.ready();
     await lesson.runTo(STALE_WRITE.previous);

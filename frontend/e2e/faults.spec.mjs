@@ -101,7 +101,7 @@ test("a presenter's experiment reaches the phones, and costs no vote", () =>
   browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
     const lesson = new LessonPage(page);
     await page.goto("/room");
-    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: "Create a room" }).click();
     await page.getByRole("button", { name: /The paused holder/ }).click();
     await lesson.ready();
     await lesson.runTo(STALE_WRITE);

@@ -63,7 +63,7 @@ test("a guest who uses up a lab and the guest budget continues in the simulator,
 
     await visit(async (owner) => {
       await owner.goto(`/room#access=${CODE}`);
-      await owner.getByTestId("open-room").click();
+      await owner.getByRole("button", { name: "Create a room" }).click();
       await owner.waitForURL(/\/room\/[a-z]{6}$/);
       await guest.goto(owner.url());
       await guest.getByTestId("waiting").waitFor();

@@ -12,7 +12,7 @@ const browser = browserForTests();
 /** Opens a new lab's page; answers how to call it as a program does. */
 async function openLab(page) {
   await page.goto("/labs");
-  await page.getByTestId("make-lab").click();
+  await page.getByRole("button", { name: "Create a lab" }).click();
   await page.getByRole("heading", { name: "Quickstart" }).waitFor();
   const lab = new URL(page.url()).pathname.split("/").at(-1);
   return async (path, body) => {
@@ -81,7 +81,7 @@ test("a lab that does not exist is said to be gone, and a new one is one press a
     await page.goto(`/labs/${"a".repeat(26)}`);
     await page.getByText("This lab has expired.").waitFor();
     await page.getByRole("button", { name: "Start in a new lab" }).click();
-    await page.getByTestId("make-lab").waitFor();
+    await page.getByRole("button", { name: "Create a lab" }).waitFor();
   }));
 
 test("somebody else looks on, and has nothing to act with", () =>

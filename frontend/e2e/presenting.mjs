@@ -22,7 +22,7 @@ export async function inView(locator) {
 /** Returns the attendees' URL. */
 export async function createRoom(page) {
   await page.goto("/room");
-  await page.getByTestId("open-room").click();
+  await page.getByRole("button", { name: "Create a room" }).click();
   await sees(page, "Choose a lesson");
   return page.url();
 }

@@ -22,7 +22,7 @@ const sit = (address, act, options = {}) =>
 /** Opens a room and drives it through the paused holder up to its question. */
 async function withRoom(act) {
   await sit("/room", async (page) => {
-    await page.getByTestId("open-room").click();
+    await page.getByRole("button", { name: "Create a room" }).click();
     await page.getByRole("heading", { name: "Choose a lesson" }).waitFor();
     const address = page.url();
     assert.match(address, /\/room\/[a-z]{6}$/, "the key has left the address");

@@ -106,10 +106,14 @@ pub fn of_track<'a>(course: &'a [Entry], track: &Track) -> Vec<&'a Entry> {
 
 /// A heading and the entries for the path, for each track and for the appendix.
 pub fn groups(course: &[Entry]) -> Vec<(String, Vec<&Entry>)> {
-    let path = path::lessons().filter_map(|slug| find(course, slug)).collect();
     let tracks = track::all()
         .map(|track| (format!("{}: {}", track.name, track.question), of_track(course, track)));
-    [("The one-hour path".to_owned(), path)].into_iter().chain(tracks).collect()
+    [("The one-hour path".to_owned(), of_path(course))].into_iter().chain(tracks).collect()
+}
+
+/// The lessons of the one-hour path, in order.
+pub fn of_path(course: &[Entry]) -> Vec<&Entry> {
+    path::lessons().filter_map(|slug| find(course, slug)).collect()
 }
 
 /// The total duration of the one-hour path, with its challenges.

@@ -28,6 +28,7 @@ use crate::client::live::LabDriver;
 use crate::client::retry::Retry;
 use crate::components::access::error_alert;
 use crate::components::badge::Badge;
+use crate::components::create_button::create_button;
 use crate::components::diagram::Diagram;
 use crate::components::diagram::selection::{self, Selection};
 use crate::components::icon::Icon;
@@ -52,21 +53,8 @@ pub(crate) fn LabsPage() -> impl IntoView {
     set_title("Connect your client");
     history::reload_on_traversal();
     let problem = RwSignal::new(None);
-    let busy = RwSignal::new(false);
     let recorded = RwSignal::new(None::<Recording>);
-    let create = move |_| {
-        if busy.get_untracked() {
-            return;
-        }
-        busy.set(true);
-        spawn_local(async move {
-            match api::create_lab(PRESET).await {
-                Ok(created) => go_to(&format!("/labs/{}", created.lab)),
-                Err(error) => problem.set(Some(error)),
-            }
-            busy.set(false);
-        });
-    };
+    let create = async || Ok(format!("/labs/{}", api::create_lab(PRESET).await?.lab));
     let landing_page = move || {
         view! {
             <div class="docs take-home build">
@@ -74,15 +62,7 @@ pub(crate) fn LabsPage() -> impl IntoView {
                     <a class="button small docs-jump" href="#docs-menu">"Contents"</a>
                     <div class="text" inner_html=prerendered::part("lead")></div>
                     <p class="actions">
-                        <button
-                            class="button primary"
-                            type="button"
-                            data-testid="make-lab"
-                            aria-disabled=move || busy.get().to_string()
-                            on:click=create
-                        >
-                            {move || if busy.get() { "Creating…" } else { "Create a lab" }}
-                        </button>
+                        {create_button("Create a lab", "button primary", problem, create)}
                         <recording::OpenRecording on_events=Callback::new(move |events| recorded.set(Some(events))) />
                     </p>
                     {move || problem.get().map(error_alert)}
@@ -248,18 +228,15 @@ fn damage_caption(lab_view: LabView, snapshot: Memo<Snapshot>) -> Memo<Option<St
     })
 }
 
-/// Opens on the results, or on the quickstart if the lab turns out to be empty. Later events don't
-/// switch tabs, because the user may still be copying commands.
+/// Selects no tab until the log has loaded: then the results, or the quickstart if the lab is empty.
+/// Later events don't switch tabs, because the user may still be copying commands.
 fn initial_tab(lab_view: LabView) -> RwSignal<&'static str> {
-    let tab = RwSignal::new("verdicts");
-    let is_loaded = Memo::new(move |_| lab_view.playback.with(Playback::len) > 0);
+    let tab = RwSignal::new("");
     Effect::new(move |_| {
-        let is_empty = |log: &Playback| log.snapshot_at(log.len()).objects.is_empty();
-        if is_loaded.get()
-            && tab.get_untracked() == "verdicts"
-            && lab_view.playback.with_untracked(is_empty)
-        {
-            tab.set("round");
+        let log = lab_view.playback.read();
+        if log.len() > 0 && tab.get_untracked().is_empty() {
+            let is_empty = log.snapshot_at(log.len()).objects.is_empty();
+            tab.set(if is_empty { "round" } else { "verdicts" });
         }
     });
     tab

@@ -191,9 +191,8 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
         };
         preset_button(label, is_selected, select)
     };
-    let rules = |kind, rules: &[&'static str]| {
-        rules.iter().map(|rule| rule_switch(model, kind, rule)).collect_view()
-    };
+    let rules =
+        |rules: &[&'static str]| rules.iter().map(|rule| rule_switch(model, rule)).collect_view();
     view! {
         <fieldset class="break-rules">
             <legend>"Rules"</legend>
@@ -201,11 +200,11 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
                 {preset(default_model, "Fixed")}
                 {preset(published, "Leader paper's version")}
             </div>
-            {rules(ObjectKind::Lease, &LEASE_RULES)}
+            {rules(&LEASE_RULES)}
             {select_field("guard", "The resource accepts", &GUARDS, move || model.get().fence.guard, move |guard| {
                 model.update(|model| model.fence.guard = guard);
             })}
-            {rules(ObjectKind::Resource, &RESOURCE_RULES)}
+            {rules(&RESOURCE_RULES)}
             <p class="soft small">
                 "Disabling a rule may also change the settings below, so that the search \
                  exercises that rule."
@@ -227,7 +226,7 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
     }
 }
 
-fn rule_switch(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str) -> AnyView {
+fn rule_switch(model: RwSignal<LeaseModel>, rule: &'static str) -> AnyView {
     let set = move |on: bool| {
         model.update(|model| {
             set_rule(model, rule, on);
@@ -243,7 +242,7 @@ fn rule_switch(model: RwSignal<LeaseModel>, kind: ObjectKind, rule: &'static str
             }
         });
     };
-    rule_field(kind, rule, move || is_on(&model.get(), rule), set)
+    rule_field(owner_of(rule), rule, move || is_on(&model.get(), rule), set)
 }
 
 #[cfg(test)]

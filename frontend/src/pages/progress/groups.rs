@@ -7,9 +7,8 @@ use lessons::{path, track};
 use super::{Saved, is_done};
 
 pub(super) fn groups(course: &[Entry], saved: &Saved) -> AnyView {
-    let hour = path::lessons().filter_map(|slug| catalogue::find(course, slug)).collect();
     let tracks = track::all().map(|track| (track.name, catalogue::of_track(course, track)));
-    let all = [("The one-hour path", hour)].into_iter().chain(tracks);
+    let all = [("The one-hour path", catalogue::of_path(course))].into_iter().chain(tracks);
     let cards: Vec<_> = all.map(|(name, entries)| card(name, &entries, saved)).collect();
     view! { <ul class="cards progress-groups">{cards}</ul> }.into_any()
 }

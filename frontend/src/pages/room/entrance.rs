@@ -14,6 +14,7 @@ use crate::browser::scroll::reveal_bottom;
 use crate::browser::tab_title::set_title;
 use crate::client::api::{self, ApiError};
 use crate::components::access::error_alert;
+use crate::components::create_button::create_button;
 use crate::loading::start_loading;
 use crate::room::present_mode::enter_full_screen;
 use crate::room::storage::{self, HostedRoom, Scope};
@@ -58,29 +59,6 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
             reveal_bottom(element.into());
         }
     });
-    let is_busy = RwSignal::new(false);
-    let create = move |_| {
-        if is_busy.get_untracked() {
-            return;
-        }
-        is_busy.set(true);
-        spawn_local(async move {
-            match api::open_room().await {
-                Ok(api::RoomOpened { code, key }) => {
-                    storage::remember(HostedRoom {
-                        code: code.clone(),
-                        key: key.clone(),
-                        title: String::new(),
-                    });
-                    // The key passes through the URL only if storage is blocked.
-                    let fragment = if storage::saved_key(&code).is_some() { PRESENT } else { &key };
-                    go_to(&format!("/room/{code}#{fragment}"));
-                }
-                Err(error) => failure.set(Some(error)),
-            }
-            is_busy.set(false);
-        });
-    };
     view! {
         <main id="main" class="reading workshop" tabindex="-1">
             <header>
@@ -101,15 +79,7 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
                 <li>
                     <div inner_html=prerendered::part("room")></div>
                     <div class="room-actions">
-                        <button
-                            class="button"
-                            type="button"
-                            data-testid="open-room"
-                            aria-disabled=move || is_busy.get().to_string()
-                            on:click=create
-                        >
-                            {move || if is_busy.get() { "Creating…" } else { "Create a room" }}
-                        </button>
+                        {create_button("Create a room", "button", failure, create_room)}
                         <a href=script::built_in_url(60)>"Read the 60-minute script"</a>
                     </div>
                 </li>
@@ -118,6 +88,15 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
             <HostedRooms />
         </main>
     }
+}
+
+/// Returns the presenter's URL.
+async fn create_room() -> Result<String, ApiError> {
+    let api::RoomOpened { code, key } = api::open_room().await?;
+    storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title: String::new() });
+    // The key passes through the URL only if storage is blocked.
+    let fragment = if storage::saved_key(&code).is_some() { PRESENT } else { &key };
+    Ok(format!("/room/{code}#{fragment}"))
 }
 
 #[component]

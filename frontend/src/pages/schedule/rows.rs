@@ -53,9 +53,9 @@ pub(super) fn rows(schedule: &Schedule) -> Vec<Row> {
             label: event.label.clone(),
             stopped: stopped.clone(),
         };
-        match (event.kind, schedule.send_before(index)) {
-            (Kind::Request | Kind::Response, _) => row.shape = arrow(event, Fate::Pending),
-            (Kind::Deliver | Kind::Drop, Some(send)) => {
+        match event.kind {
+            Kind::Request | Kind::Response => row.shape = arrow(event, Fate::Pending),
+            Kind::Deliver | Kind::Drop if let Some(send) = schedule.send_before(index) => {
                 let is_direct = std::ptr::eq(send, &schedule.events[index - 1]);
                 let (fate, suffix) = match event.kind {
                     Kind::Drop => (Fate::Lost, " is lost"),
@@ -69,7 +69,7 @@ pub(super) fn rows(schedule: &Schedule) -> Vec<Row> {
                 row.label = format!("{}{suffix}", send.label);
             }
             // The invariant's name alone would state the opposite.
-            (Kind::Violation, _) => row.label = format!("Violated: {}", event.label),
+            Kind::Violation => row.label = format!("Violated: {}", event.label),
             _ => {}
         }
         rows.push(row);
