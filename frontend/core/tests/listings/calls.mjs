@@ -1,6 +1,6 @@
 // Explains one client's requests as a sequence of calls of the functions on screen.
 
-import { compileFunction } from "node:vm";
+import { runInNewContext } from "node:vm";
 
 import { RequestError, TTL, services } from "./services.mjs";
 
@@ -40,11 +40,11 @@ function runCall(listing, argument, events, start) {
     };
     const scope = { ...services(send, events, start), argument, token: grant()?.token };
     const finish = () => resolve({ end, isComplete: true });
-    const globals = { ...scope, ...listing.scope?.(scope, send) };
-    const source = `"use strict"; return (async () => { ${listing.code}; await ${listing.call}; })()`;
-    const run = compileFunction(source, Object.keys(globals));
     // A listing throws only a plain `Error`. Any other class is a mistake in the listing or in this test.
-    run(...Object.values(globals)).then(finish, (error) => (error.name === "Error" ? finish() : reject(error)));
+    runInNewContext(`(async () => { ${listing.code}; await ${listing.call}; })()`, {
+      ...scope,
+      ...listing.scope?.(scope, send),
+    }).then(finish, (error) => (error.name === "Error" ? finish() : reject(error)));
   });
 }
 
