@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { entries } from "./faults.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
+import { isUncovered } from "./rows.mjs";
 import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
@@ -89,4 +90,14 @@ test("a script that is too long for a link says so, reloads, and opens from its 
     await page.goto(SCRIPTS);
     await page.getByLabel("Import a file").setInputFiles(await image.path());
     await page.getByRole("heading", { name: "Long" }).waitFor();
+  }));
+
+test("a scenario opens at its title and its first step", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    await openExample(page, "An overdraft");
+    await page.waitForFunction(isUncovered, await page.getByRole("heading", { level: 1 }).elementHandle());
+    await page.waitForFunction(() => {
+      const [frame, step] = [".editor", ".script-step"].map((it) => document.querySelector(it).getBoundingClientRect());
+      return step.top >= frame.top && step.top < frame.top + step.height;
+    });
   }));

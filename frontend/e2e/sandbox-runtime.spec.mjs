@@ -121,7 +121,7 @@ test("a rejected command keeps the later steps, and a command in the middle make
 test("a typed script survives a reload until it is discarded", () =>
   browser.visit({}, async (page) => {
     await page.goto("/lab#scripts");
-    await page.waitForURL(/step=0/);
+    await page.waitForURL(/step=2/);
     await page.getByTestId("script").fill("clients A # unfinished\nlea");
     await page.reload();
     assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");

@@ -218,13 +218,14 @@ test("an example opens without a lab, can run live, and can be model checked", (
     const labs = [];
     page.on("request", (request) => labs.push(...(request.url().endsWith("/api/labs") ? [request.method()] : [])));
     await openExample(page, "A paused holder, without fencing");
-    await bench.says(/120/);
+    await page.getByRole("paragraph").getByText("its late write erases B's deposit").waitFor();
+    await bench.says(/\$20 is lost/);
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);
     assert.deepEqual(labs, []);
     await page.getByTestId("real").click();
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     assert.deepEqual(labs, ["POST"]);
-    await bench.says(/120/);
+    await bench.says(/\$20 is lost/);
     await page.getByTestId("search-scene").click();
     await page.waitForURL(/\/break\?.*guard=none/);
     await page.getByTestId("search").click();

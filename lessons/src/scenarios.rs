@@ -13,22 +13,57 @@ pub const SCENARIOS: [&str; 7] = [
     include_str!("../scenes/empty.txt"),
 ];
 
-/// The first two examples: a lease with a ledger, and a transfer.
+/// The two examples that have objects but no steps: a lease with a ledger, and a transfer.
 pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/transfer.txt")];
 
-/// The examples that [`SCENARIOS`] has no room for: its length is part of its public type.
-const MORE_SCENARIOS: [&str; 2] =
-    [include_str!("../scenes/clock-jump.txt"), include_str!("../scenes/overdraft.txt")];
+/// Every example's script and description. [`SCENARIOS`] cannot grow, because its length is part of
+/// its public type.
+const EXAMPLES: &[(&str, &str)] = &[
+    (
+        include_str!("../scenes/deposit.txt"),
+        "Two clients take turns. Edit a request and select Run all, or choose a fault to add it \
+         to the script.",
+    ),
+    (SCENARIOS[2], "A's lease expires during a pause, so its late write erases B's deposit."),
+    (SCENARIOS[1], "B has taken over. Select Resume on A's card, and the fence rejects A's write."),
+    (
+        SCENARIOS[3],
+        "A sends a write twice, and its idempotency key makes the ledger apply it once.",
+    ),
+    (
+        include_str!("../scenes/clock-jump.txt"),
+        "A checks its lease against its own clock before it writes, and still erases B's deposit.",
+    ),
+    (SCENARIOS[5], "A is the leader. Choose a fault to make two clients believe that they lead."),
+    (
+        READY_SCENARIOS[1],
+        "Alice and Bob have $100 each. Choose a fault to run a two-phase commit that goes wrong.",
+    ),
+    (
+        SCENARIOS[4],
+        "Alice can afford only one of two payments. Deliver the messages in the diagram, in any order.",
+    ),
+    (
+        include_str!("../scenes/overdraft.txt"),
+        "Alice spends money that she has promised to a transfer, which then commits.",
+    ),
+    (SCENARIOS[0], "Two clients, a lock service and a fenced ledger. You write the steps."),
+    (SCENARIOS[6], "Only two clients. You add the Durable Objects and the steps."),
+];
 
 /// Every example, in menu order.
 pub fn all_scenarios() -> impl Iterator<Item = &'static str> {
-    let [_, others @ .., empty] = &SCENARIOS;
-    READY_SCENARIOS.iter().chain(others).chain(&MORE_SCENARIOS).chain([empty]).copied()
+    EXAMPLES.iter().map(|(text, _)| *text)
 }
 
 /// [`all_scenarios`] as the site runs them.
 pub fn timed_scenarios() -> impl Iterator<Item = TimedScript> {
     all_scenarios().map(|text| parse_timed(text).expect("a test parses it").with_leases_held())
+}
+
+/// [`timed_scenarios`], each with what it shows or what to do next.
+pub fn described_scenarios() -> impl Iterator<Item = (TimedScript, &'static str)> {
+    timed_scenarios().zip(EXAMPLES.iter().map(|(_, description)| *description))
 }
 
 // Deprecated aliases of released names.
@@ -47,7 +82,7 @@ mod tests {
 
     /// The lesson on claims teaches that a read does not move the high-water mark.
     #[test]
-    fn the_first_example_can_lose_an_update_without_a_claim() {
+    fn the_lease_example_can_lose_an_update_without_a_claim() {
         let steps = r#"step lose "Lose"
             A acquire orders ttl=1s
             A read ledger balance

@@ -181,9 +181,9 @@ fn Sandbox(
             <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
                 <section class="prose" aria-label="Scenario" tabindex="0">
                     {opening::tabs(opening::SCRIPTS)}
-                    <h1 class="serif" data-testid="scene-title">{title}</h1>
+                    <h1 class="serif" id="scenario-title" data-testid="scene-title">{title}</h1>
                     <div>
-                        <p class="soft sandbox-lead">"Each fault that you choose is added to this script. Edit, replay or share it."</p>
+                        {library::lead(sandbox)}
                         <Library sandbox on_file />
                         <Editor sandbox />
                         {own::controls(sandbox)}

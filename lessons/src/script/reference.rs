@@ -17,7 +17,8 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("transaction rent", "a 2PC coordinator for one transfer"),
             (
                 "rules ledger repaired guard=at_least",
-                "sets rules; published is the paper's version",
+                "starts from our fixed rules (repaired) or the paper's (published), then \
+                 changes single ones: this guard rejects older tokens",
             ),
             ("step one \"A acquires\"", "starts a step, which runs on one press of Next"),
         ],

@@ -115,7 +115,11 @@ fn a_script_that_waits_forever_is_given_up() {
 
 #[test]
 fn the_examples_that_end_in_damage_have_a_fix() {
-    for (title, fix) in [("A clock", "Fencing tokens"), ("An overdraft", "Reservations")] {
+    for (title, fix) in [
+        ("A paused holder, without", "Fencing tokens"),
+        ("A clock", "Fencing tokens"),
+        ("An overdraft", "Reservations"),
+    ] {
         let script = timed_scenarios().find(|it| it.title.starts_with(title)).unwrap();
         assert_eq!(labels(&advice_for(&script, "").unwrap()), [fix]);
     }

@@ -3,6 +3,8 @@
 use leptos::html::{Div, P, Textarea};
 use leptos::prelude::*;
 use lessons::script::parse_timed;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
 
 use super::saved::confirm_unload;
 use super::{SandboxState, reference};
@@ -44,16 +46,19 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         }
     });
     let frame = NodeRef::<Div>::new();
-    // A recorded action adds its lines at the end.
+    // A recorded action adds its lines at the end. Another scenario opens below its declarations.
     Effect::watch(
-        move || current_text.get(),
-        move |now, before, _| {
-            let has_grown = before.is_some_and(|before| now.starts_with(before.as_str()));
-            if let Some(frame) = frame.get_untracked().filter(|_| has_grown) {
-                after_paint(move || frame.set_scroll_top(frame.scroll_height()));
-            }
+        move || (current_text.get(), sandbox.script.read().title.clone()),
+        move |(text, title), before, _| {
+            let has_grown = before.is_some_and(|(before, _)| text.starts_with(before.as_str()));
+            let is_new = before.is_none_or(|(_, before)| title != before);
+            after_paint(move || match frame.try_get_untracked().flatten() {
+                Some(frame) if has_grown => frame.set_scroll_top(frame.scroll_height()),
+                Some(frame) if is_new => frame.set_scroll_top(first_step_top(&frame).unwrap_or(0)),
+                _ => {}
+            });
         },
-        false,
+        true,
     );
     let numbers = move || {
         let error_line = problem.read().as_ref().map(|error| error.line);
@@ -125,9 +130,34 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     }
 }
 
+/// The scroll position that puts the first step where the first line was.
+fn first_step_top(frame: &HtmlElement) -> Option<i32> {
+    let top = |selector| {
+        Some(frame.query_selector(selector).ok()??.unchecked_into::<HtmlElement>().offset_top())
+    };
+    Some(top(".script-step")? - top("pre > span")?)
+}
+
+/// Explains a declaration whose keyword is not what the diagram or the course calls it.
+fn note(words: &[&str]) -> Option<&'static str> {
+    Some(match words {
+        ["time", "held"] => "leases expire only during a wait",
+        ["lease", _] => "a lock service",
+        ["resource", _] => "a store that can check tokens",
+        ["account", _] => "a 2PC participant",
+        ["transaction", _] => "a 2PC coordinator",
+        ["rules", _, "repaired"] => "with our fixes",
+        ["rules", _, "published"] => "as in the paper",
+        ["rules", .., "guard=none"] => "no fence",
+        ["rules", .., "guard=at_least"] => "fenced",
+        _ => return None,
+    })
+}
+
 /// Colors a line by its shape alone, because a draft may not parse.
 fn highlighted(line: &str) -> AnyView {
-    let class = match line.split_whitespace().next().unwrap_or_default() {
+    let words: Vec<_> = line.split_whitespace().collect();
+    let class = match words.first().copied().unwrap_or_default() {
         "step" => "script-step",
         "->" | "expect" => "script-assertion",
         word if word.starts_with('#') => "soft",
@@ -135,7 +165,14 @@ fn highlighted(line: &str) -> AnyView {
     };
     // An indented line has no keyword.
     let (keyword, rest) = line.split_at(line.find(char::is_whitespace).unwrap_or(line.len()));
-    view! { <span class=class>{(!keyword.is_empty()).then(|| view! { <b>{keyword.to_owned()}</b> })}{format!("{rest}\n")}</span> }.into_any()
+    view! {
+        <span class=class>
+            {(!keyword.is_empty()).then(|| view! { <b>{keyword.to_owned()}</b> })}
+            <span data-note=note(&words)>{rest.to_owned()}</span>
+            "\n"
+        </span>
+    }
+    .into_any()
 }
 
 /// Selects a line, counting from 1, and focuses the field.

@@ -1,7 +1,7 @@
 //! Opens the sandbox's saved scenarios, examples and files.
 
 use leptos::prelude::*;
-use lessons::scenarios::timed_scenarios;
+use lessons::scenarios::described_scenarios;
 use web_sys::File;
 
 use super::saved::saved_scenarios;
@@ -12,6 +12,18 @@ use crate::components::icon::Icon;
 use crate::sharing::initial_scenario::InitialScenario;
 
 const TOGGLE: &str = "library";
+
+/// Describes the open example, until the user changes it.
+pub(super) fn lead(sandbox: SandboxState) -> AnyView {
+    const OWN: &str =
+        "Each fault that you choose is added to this script. Edit, replay or share it.";
+    let examples: Vec<_> = described_scenarios().collect();
+    let text = move || {
+        let script = sandbox.script.read();
+        examples.iter().find(|(example, _)| *example == *script).map_or(OWN, |(_, text)| text)
+    };
+    view! { <p class="sandbox-lead">{text}</p> }.into_any()
+}
 
 #[component]
 pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl IntoView {
@@ -28,10 +40,10 @@ pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl In
         close();
         on_file.run(file);
     };
-    let examples = timed_scenarios().map(|script| {
+    let examples = described_scenarios().map(|(script, description)| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
-        view! { <button class="card-button" type="button" on:click=open>{title}</button> }
+        view! { <button class="card-button" type="button" on:click=open><b>{title}</b> " " <span>{description}</span></button> }
     });
     view! {
         <button class="button library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>

@@ -218,6 +218,7 @@ pub(super) fn saved_scenarios(
                 {if is_saved { "The open scenario is saved" } else { "Save the open scenario" }}
             </button>
         </p>
+        {rows.is_empty().then(|| view! { <p class="soft">"Your other saved scenarios will be listed here."</p> })}
         <ul class="scenes" data-testid="own-scenes">{rows}</ul>
     }
     .into_any()

@@ -10,7 +10,7 @@ use lessons::script::{ScriptError, TimedScript, parse_timed};
 
 use super::runtime::RuntimeChoice;
 use super::saved::Autosave;
-use crate::browser::scroll::scroll_up;
+use crate::browser::scroll;
 use crate::browser::storage::scenarios;
 use crate::session::Session;
 use crate::sharing::initial_scenario::InitialScenario;
@@ -133,9 +133,9 @@ impl SandboxState {
     /// Opens another scenario.
     pub(super) fn open(self, opening: InitialScenario) {
         self.switch_to(Version::of(opening));
-
+        scroll::by_id("scenario-title").inspect(scroll::to_top);
         // On a phone the diagram is above the script.
-        scroll_up();
+        scroll::scroll_up();
     }
 
     /// Replaces this scenario's script and runs its first `step` steps.
