@@ -77,6 +77,11 @@ pub(super) trait Game {
         false
     }
 
+    /// Whether the clients write without their fencing tokens.
+    fn is_unfenced(&self) -> bool {
+        false
+    }
+
     /// Describes what a search of this model covers.
     fn bounds(&self) -> String;
 

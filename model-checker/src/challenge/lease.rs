@@ -12,7 +12,7 @@ mod system;
 
 use core::fmt;
 
-use protocol::fence::FenceRules;
+use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 
 use super::game::{Game, budget_note, describe_bounds, dollars};
@@ -167,6 +167,10 @@ impl Game for LeaseGame {
 
     fn start(&self) -> State {
         self.opening.iter().fold(State::new(self), |state, next| self.play(&state, *next))
+    }
+
+    fn is_unfenced(&self) -> bool {
+        self.fence.guard == Guard::None
     }
 
     fn offered(&self, _state: &State) -> Vec<Move> {

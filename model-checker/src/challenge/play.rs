@@ -71,6 +71,7 @@ impl<G: Game + Send + Sync> Playable for G {
             guarantee: self.guarantee(state),
             ledger_harm: self.ledger_harm(state),
             has_epochs: self.has_epochs(),
+            is_unfenced: self.is_unfenced(),
             replay: match end {
                 ReplayEnd::LastMove => self.replay(&history.moves),
                 ReplayEnd::Completion => self.completed_replay(&history.moves),

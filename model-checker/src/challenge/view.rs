@@ -27,6 +27,9 @@ pub struct View {
     pub ledger_harm: Option<String>,
     /// Whether the coordinator's epoch is part of the challenge.
     pub has_epochs: bool,
+    /// Whether the clients write without their fencing tokens.
+    #[serde(default)]
+    pub is_unfenced: bool,
     /// The script that draws this attempt, with one step per move. A win has further steps, which
     /// show the damage. The script for a prefix of the moves is a prefix of this text.
     pub replay: Replay,

@@ -29,7 +29,9 @@ pub(super) fn introduction(game: Game, screen: &Screen) -> AnyView {
         _ => match (screen.fix().and_then(|fix| game.holds(fix)), ballot_number(game, screen)) {
             (Some(true), Some(number)) => format!("✓ Fix {number} holds."),
             (Some(false), Some(number)) => format!("✕ Fix {number} fails. The diagram shows how."),
-            (Some(true), None) => "✓ The model checker found no attack on this fix.".to_owned(),
+            (Some(true), None) => {
+                "✓ The model checker found no attack on this fix, within its bounds.".to_owned()
+            }
             (Some(false), None) => "✕ This fix fails. The diagram shows how.".to_owned(),
             (None, _) => game.challenge.with_value(|challenge| challenge.fix_prompt.clone()),
         },

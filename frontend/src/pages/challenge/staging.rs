@@ -20,6 +20,7 @@ pub(crate) fn stage(
     staged.emphasis.scenario_start = opening_write_end(log).unwrap_or(0);
     staged.hide_timers();
     staged.emphasis.hides_epochs = !view.has_epochs;
+    staged.emphasis.hides_tokens = view.is_unfenced;
     staged.emphasis.has_no_operator = true;
     let decisions = (0..log.len()).filter_map(|index| unilateral_decision(log, index));
     log.reword(&mut staged, &decisions.collect::<Vec<_>>());
@@ -66,18 +67,31 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn a_timeout_is_the_participants_own_decision() {
-        let moves =
-            ["prepare-alice", "prepare-bob", "commit-alice", "timeout-bob"].map(str::to_owned);
-        let view = Attempt::new("strand-a-reservation", Some("expire"), &moves).unwrap().view();
+    /// The labels of an attempt's rows after `step`, and the answer to "Why?".
+    fn drawn(slug: &str, fix: Option<&str>, moves: &[&str], step: usize) -> (Vec<String>, String) {
+        let moves: Vec<_> = moves.iter().map(|id| id.to_string()).collect();
+        let view = Attempt::new(slug, fix, &moves).unwrap().view();
         let script = script::parse_timed(&view.replay.script).unwrap();
         let log = play(script.clone(), script.default_variant());
-        let staged = stage(&log, log.snapshot_at(log.len()), &view, Some(4));
+        let staged = stage(&log, log.snapshot_at(log.len()), &view, Some(step));
         let rows = sequence::rows(&log, &staged, 0);
-        let all: Vec<_> = (0..rows.len()).map(|row| labels::label(&rows, row, &staged)).collect();
+        let all = (0..rows.len()).map(|row| labels::label(&rows, row, &staged)).collect();
+        (all, why::answer(&log, &staged).sentence)
+    }
+
+    #[test]
+    fn a_write_shows_a_token_only_if_the_code_sends_one() {
+        for (fix, write) in [(None, "write $95"), (Some("fence"), "write $95 · token 1")] {
+            let (all, _) = drawn("lose-an-update", fix, &["a", "a"], 1);
+            assert!(all.iter().any(|label| label == write), "{all:?}");
+        }
+    }
+
+    #[test]
+    fn a_timeout_is_the_participants_own_decision() {
+        let moves = ["prepare-alice", "prepare-bob", "commit-alice", "timeout-bob"];
+        let (all, reason) = drawn("strand-a-reservation", Some("expire"), &moves, 4);
         assert!(all.iter().any(|label| label == "Bob aborts alone"), "{all:?}");
-        let reason = why::answer(&log, &staged).sentence;
         assert!(reason.starts_with("The added code made Bob abort"), "{reason}");
     }
 }
