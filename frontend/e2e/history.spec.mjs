@@ -103,7 +103,7 @@ test("a held message that has scrolled away can be delivered", () =>
 B open alice balance=100\nB open bob balance=100\nstep one "One"
 hold t commit to=bob\nB run t alice-30 bob+30\n${reads(20)}`;
     const diagram = await run(page, script, "key19");
-    await diagram.getByRole("button", { name: /\d in flight$/ }).click();
+    await diagram.getByRole("button", { name: /^↑ .* in flight$/ }).click();
     const deliver = diagram.getByRole("button", { name: "Deliver: COMMIT from Coordinator to Bob" }).first();
     await page.waitForFunction(isUncovered, await deliver.elementHandle());
     await deliver.click();

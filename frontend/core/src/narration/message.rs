@@ -16,7 +16,7 @@ pub(super) fn sentence(object: &str, kind: &TraceKind, names: &Names) -> Option<
             format!("{subject} queues a message to {}: {summary}{end}", names.phrase(to))
         }
         TraceKind::MessageHeld { to, .. } => {
-            format!("The message to {} is held for manual delivery.", names.phrase(to))
+            format!("The message to {} is in flight.", names.phrase(to))
         }
         TraceKind::MessageDelayed { to, delay_ms } => {
             format!("The message to {} is delayed by {}.", names.phrase(to), span(*delay_ms))

@@ -102,20 +102,27 @@ fn earlier_button(grid: Memo<Grid>, inspection: Inspection, scroller: NodeRef<Di
     .into_any()
 }
 
-/// Scrolls back to the nearest held message.
+/// Names the nearest held message that is out of view, and scrolls back to it. It takes the place of
+/// the columns' names, which the cards repeat.
 fn held_button(grid: Memo<Grid>, inspection: Inspection, scroller: NodeRef<Div>) -> AnyView {
     let above = Memo::new(move |_| {
         let grid = grid.read();
         let held = grid.above().iter().filter(|entry| entry.held.is_some());
-        held.map(|entry| entry.events.clone()).collect::<Vec<_>>()
+        held.map(|entry| (entry.events.clone(), entry.text.clone())).collect::<Vec<_>>()
     });
     let on_click = move |_| {
-        inspection.reveal(above.get_untracked().pop().unwrap_or_default());
+        inspection.reveal(above.get_untracked().pop().unwrap_or_default().0);
         focus(scroller);
     };
+    let label = move || match above.read().as_slice() {
+        [] => String::new(),
+        [(_, text)] => format!("↑ {text}"),
+        all => format!("↑ {} messages in flight", all.len()),
+    };
+    let style = move || format!("top:{0}px;height:{0}px", grid.read().metrics.head);
     view! {
-        <button class="stage-held" type="button" hidden=move || above.read().is_empty() on:click=on_click>
-            {move || format!("↑ {} in flight", above.read().len())}
+        <button class="stage-held" type="button" style=style hidden=move || above.read().is_empty() on:click=on_click>
+            {label}
         </button>
     }
     .into_any()
