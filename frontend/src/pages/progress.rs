@@ -62,7 +62,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
             (started.count(), done.count())
         };
         let lessons = match count(false) {
-            (0, _) => "You have not opened a lesson in this browser yet.".to_owned(),
+            (0, _) => "You have not started a lesson in this browser yet.".to_owned(),
             (n, n_done) => format!("Lessons in this browser: {n} opened, {n_done} finished."),
         };
         match count(true) {
