@@ -92,7 +92,7 @@ test("a script that is too long for a link says so, reloads, and opens from its 
     await page.getByRole("heading", { name: "Long" }).waitFor();
   }));
 
-test("a scenario opens at its title and its first step", () =>
+test("a scenario opens at its title and its first step, and a fault keeps the script in view", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     await openExample(page, "An overdraft");
     await page.waitForFunction(isUncovered, await page.getByRole("heading", { level: 1 }).elementHandle());
@@ -100,4 +100,12 @@ test("a scenario opens at its title and its first step", () =>
       const [frame, step] = [".editor", ".script-step"].map((it) => document.querySelector(it).getBoundingClientRect());
       return step.top >= frame.top && step.top < frame.top + step.height;
     });
+
+    await openExample(page, "A deposit");
+    await press(page, "Choose a fault");
+    await entries(page, "Write with a stale token").click();
+    await page.getByRole("group", { name: "Choose the next fault" }).waitFor();
+    for (const name of ["Replay without fencing tokens", "Run all"]) {
+      await page.waitForFunction(isUncovered, await page.getByRole("button", { name }).elementHandle());
+    }
   }));

@@ -15,14 +15,12 @@ use crate::session::Session;
 /// The list's element ID. A page shows one list at a time.
 pub(crate) const FAULT_LIST: &str = "fault-list";
 
-/// Scrolls to the list's first entry, and focuses it.
+/// Focuses the list's first entry. Scrolls as little as possible, so that the script stays in view.
 pub(crate) fn focus_first_entry() {
     let entry = document().query_selector(&format!("#{FAULT_LIST} button")).ok().flatten();
     if let Some(entry) = entry.and_then(|entry| entry.dyn_into::<web_sys::HtmlElement>().ok()) {
         let _ = entry.focus();
-        if let Some(list) = scroll::by_id(FAULT_LIST) {
-            scroll::align_top(&list);
-        }
+        scroll::reveal(FAULT_LIST);
     }
 }
 
@@ -79,8 +77,11 @@ impl Faults {
 pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     let Faults { list, run } = Faults::new(session);
     let is_busy = Memo::new(move |_| session.is_busy() && !session.can_queue_experiment());
+    // The entries change after a run, and would otherwise seem to describe it.
+    let faults_heading = RwSignal::new("Choose a fault");
     let run = Callback::new(move |title: String| {
         if run.run(title) {
+            faults_heading.set("Choose the next fault");
             // The entry may not be in the next list.
             focus_in_place(FAULT_LIST);
             on_run.run(());
@@ -88,7 +89,7 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     });
     let has_cards = use_context::<Focus>().is_none_or(|focus| !focus.shows_anatomy);
     let is_listed = move |it: &Experiment| !(it.is_on_card && has_cards);
-    let group = move |heading: &'static str,
+    let group = move |heading: Signal<&'static str>,
                       class: &'static str,
                       of: fn(&FaultList) -> &[Experiment]| {
         let entries = move || {
@@ -97,8 +98,8 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             all
         };
         view! {
-            <div class=class role="group" aria-label=heading hidden=move || entries().is_empty()>
-                <div class="eyebrow" aria-hidden="true">{heading}</div>
+            <div class=class role="group" aria-label=move || heading.get() hidden=move || entries().is_empty()>
+                <div class="eyebrow" aria-hidden="true">{move || heading.get()}</div>
                 <For each=entries key=|entry| (entry.title.clone(), entry.description.clone()) let:entry>
                     {fault_button(entry.title, &entry.description, is_busy, run)}
                 </For>
@@ -107,8 +108,8 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
     };
     view! {
         <div class="fault-list" id=FAULT_LIST data-testid="faults" tabindex="-1" aria-busy=move || is_busy.get().to_string()>
-            {group("What comes next", "follow-ups", |list| &list.follow_ups)}
-            {group("Choose a fault", "faults", |list| &list.faults)}
+            {group(Signal::stored("What comes next"), "follow-ups", |list| &list.follow_ups)}
+            {group(faults_heading.into(), "faults", |list| &list.faults)}
             <p class="soft" hidden=!has_cards>"To pause, crash or restart a node, use its button in the diagram."</p>
             <p class="soft" hidden=move || list.read().faults.iter().any(is_listed)>
                 {move || match *list.read() == FaultList::default() {

@@ -84,7 +84,7 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
         && (text.trim().is_empty() || script::parse_timed(&text).is_err())
     {
         return Err(
-            "This file is not a script: it has no `clients` line, such as `clients A B`. The \
+            "This file is not a script: it has no “clients” line, such as “clients A B”. The \
              sandbox opens scripts, recordings and images exported from Fencepost."
                 .to_owned(),
         );

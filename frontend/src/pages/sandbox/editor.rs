@@ -115,7 +115,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
                 "Step through"
             </button>
-            <button class="button" type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>
+            <button class="button" class:primary=move || draft.read().is_some() type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>
             <Show when=move || draft.read().is_some()>
                 <button class="button" type="button" on:click=move |_| drop(sandbox.take_draft())>
                     "Discard changes"

@@ -51,13 +51,14 @@ pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl In
             <Icon name="next" />
         </button>
         <div class="library" hidden=move || !is_open.get()>
+            <p class="library-import">
+                {file_button("Import a file", None, import)}
+                <span class="small soft">"A script, an exported image or a recording. You can also drop it on this page."</span>
+            </p>
             <h2>"Examples"</h2>
             <div class="card-buttons" data-testid="scenes">{examples.collect_view()}</div>
             // The list parses every saved script, so it waits until it is seen.
             {move || is_open.get().then(|| saved_scenarios(sandbox, on_open))}
-            <h2>"Import"</h2>
-            <p class="soft">"Choose a script, an exported image or a recording, or drop it on this page."</p>
-            <p class="actions">{file_button("Import a file", None, import)}</p>
         </div>
     }
 }
