@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
-import { LessonPage, baseURL, browserForTests } from "./pages.mjs";
+import { LessonPage, baseURL, browserForTests, chunksLoaded } from "./pages.mjs";
 import { PROJECTOR, button, followCues, inView, openRemote, present, sees } from "./presenting.mjs";
 import { ROOM_HOLDER, roomLesson } from "./published.mjs";
 
@@ -54,6 +54,7 @@ async function checkLongestQuestions(phone, projector) {
     for (const state of ["open", "running"]) {
       const pixels = await Promise.all([phone, projector].map((page) => overflow(page, { html, state })));
       if (Math.max(...pixels) > 0) problems.push(`${state}, over by ${pixels.join(" and ")} px: ${html}`);
+      await chunksLoaded(projector);
       problems.push(...(await projector.evaluate(unreadableText)).map((flaw) => `${state}, ${flaw}: ${html}`));
       if (state === "open") host.send("close");
     }
