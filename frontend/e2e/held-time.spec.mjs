@@ -79,9 +79,11 @@ test("a skip by hand stops for the watchdog, and the card agrees with the next r
     const lab = labs.at(-1);
     const { held_at_ms } = await (await page.request.get(`${lab}/leases/job-lock`)).json();
     await page.request.put(`${lab}/objects/lease/job-lock/time`, { data: { at_ms: held_at_ms + 12_000 } });
+    // After the rejection, the card reports that instead.
+    await drawn(lesson.diagram, "18 s left");
     const refusal = await page.request.post(`${lab}/leases/job-lock/acquire`, { data: { holder: "C", ttl_ms: 1_000 } });
     assert.equal((await refusal.json()).remaining_ms, 18_000);
-    await drawn(lesson.diagram, "18 s left");
+    await lesson.diagram.getByText("A holds it for another 18 s").waitFor();
     await page.goto(lab.replace("/api", ""));
     await drawn(page, "18 s left");
   }));
