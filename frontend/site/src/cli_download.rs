@@ -20,8 +20,22 @@ pub(crate) fn mark_commands(html: String) -> String {
          CLI as a download. First <a href=\"/docs/cli#get-the-archive-elsewhere\">get \
          <code>{ARCHIVE}</code></a> and put it in the current folder.</p>"
     );
-    format!("{before}{note}{after}")
-        .replace(CLI, &format!("<span class=\"cli-command\">{CLI}</span>"))
+    let page = format!("{before}{note}{after}");
+    let mut parts = page.split(CLI);
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |html, rest| {
+        let (arguments, rest) = rest.split_at(rest.find(['\n', '<']).unwrap_or(rest.len()));
+        html + &format!("<span class=\"cli-command\">{CLI}</span>{}{rest}", mark_flags(arguments))
+    })
+}
+
+/// A command wraps, and a browser would break a flag after either hyphen.
+fn mark_flags(arguments: &str) -> String {
+    let mark = |word: &str| match word.starts_with('-') {
+        true => format!("<span class=\"cli-flag\">{word}</span>"),
+        false => word.to_owned(),
+    };
+    arguments.split(' ').map(mark).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -36,5 +50,13 @@ mod tests {
         assert!(first.contains("cli-command") && second.contains("cli-command"));
         assert!(!second.contains("cli-download"));
         assert_eq!(mark_commands("<div>npx tsc</div>".to_owned()), "<div>npx tsc</div>");
+    }
+
+    #[test]
+    fn only_a_commands_own_flags_are_kept_on_one_line() {
+        let html = mark_commands(format!("<pre>{CLI} trial count -- sh a-b.sh\nls -l</pre>"));
+        let expected =
+            "</span> trial count <span class=\"cli-flag\">--</span> sh a-b.sh\nls -l</pre>";
+        assert!(html.contains(expected), "{html}");
     }
 }
