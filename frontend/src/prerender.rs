@@ -67,7 +67,9 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
         let mut snapshot = log.snapshot_at(n_events);
         snapshot.emphasis.names.set_story(&names);
         let n_begun = log.steps().iter().filter(|step| step.start < n_events).count();
-        snapshot.emphasis.picture = focus[n_begun.saturating_sub(1)].picture.clone();
+        let step = &focus[n_begun.saturating_sub(1)];
+        snapshot.emphasis.picture = step.picture.clone();
+        snapshot.emphasis.hides_frames = step.hides_frames;
         if slug == FIRST_LESSON {
             anatomy_still(log, n_events)
         } else {

@@ -26,7 +26,7 @@ pub struct Emphasis {
     /// The held time that the cards' clocks show as noon, if the lesson is about clocks.
     pub(crate) noon_ms: Option<u64>,
     /// Whether a map draws a frame only once something in it has crashed.
-    pub(crate) hides_frames: bool,
+    pub hides_frames: bool,
     /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
     /// and the time between two rows means nothing.
     pub is_paced: bool,
