@@ -29,6 +29,8 @@ pub struct Badge {
 pub struct Names {
     /// The objects that can be named by role, in the order in which they are numbered.
     cast: Arc<Vec<NodeId>>,
+    /// Whether a script has declared the cast, which may be empty.
+    has_script: bool,
     uses_roles: bool,
     /// What an author calls some objects, in mid-sentence form.
     story: Vec<(NodeId, String)>,
@@ -38,6 +40,7 @@ pub struct Names {
 impl Names {
     /// A script that declares any ID of its own keeps all of its IDs.
     pub(super) fn declare(&mut self, objects: &[NodeId]) {
+        self.has_script = true;
         self.uses_roles = objects.iter().all(is_stock);
         self.cast = objects.to_vec().into();
     }
@@ -46,7 +49,7 @@ impl Names {
         if node.is_client() && self.badge(node.name()).is_none() {
             let badge = Badge { letter: self.letter(node), color: self.badges.len() % N_COLORS };
             Arc::make_mut(&mut self.badges).push((node.clone(), badge));
-        } else if !self.cast.is_empty() && is_stock(node) && !self.cast.contains(node) {
+        } else if self.has_script && is_stock(node) && !self.cast.contains(node) {
             Arc::make_mut(&mut self.cast).push(node.clone());
         }
     }
@@ -148,6 +151,14 @@ mod tests {
         );
         assert_eq!(titles("lease orders\nresource invoices"), "orders, invoices");
         assert_eq!(Playback::default().names().title(&node("lease/orders")), "orders");
+    }
+
+    #[test]
+    fn an_object_added_to_an_empty_scenario_has_the_name_that_a_reload_gives_it() {
+        let empty = Playback::for_script(&parse_timed("clients A").unwrap(), "");
+        let (mut names, added) = (empty.names().clone(), node("transaction/tx-1"));
+        names.add(&added);
+        assert_eq!(names.title(&added), titles("clients A\ntransaction tx-1"));
     }
 
     #[test]
