@@ -180,7 +180,7 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       const { slides } = await (await request.get("/presenter-guide.json")).json();
       const tasks = [
         ...["A job that must not run twice", "Break"].map((title) => [title, slides[title].split("\n").at(-1)]),
-        ["Lost replies (short version)", "But networks lose messages"],
+        ["Lost responses (short version)", "But networks lose messages"],
         ["Strand a reservation", "Leave both Alice and Bob in doubt"],
       ];
       for (const [title, task] of tasks) {

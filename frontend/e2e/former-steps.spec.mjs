@@ -16,7 +16,7 @@ const KEPT = (await roomLesson("lost-replies")).step("lost-write");
 /** The same step's position before the others were removed. */
 const FORMER_POSITION = KEPT.position + REMOVED.length;
 
-/** Serves "Lost replies" with the two steps that it used to start with. */
+/** Serves "Lost responses" with the two steps that it used to start with. */
 function serveFormerLesson(page) {
   return page.route(LESSON, async (route) => {
     const json = await (await route.fetch()).json();
@@ -68,7 +68,7 @@ test("a stored room keeps its step after earlier steps are removed", () =>
       socket.on("framesent", ({ payload }) => payload.includes("bookmark") && (report = payload)),
     );
     await page.goto(`/room/${code}#${key}`);
-    await page.getByRole("button", { name: /Lost replies/ }).click();
+    await page.getByRole("button", { name: /Lost responses/ }).click();
     const atRest = new RegExp(`"step":${FORMER_POSITION}.*"is_running":false`);
     await assertKeepsItsStep(page, () => until(() => atRest.test(report)));
   }));

@@ -123,7 +123,7 @@ test("a slow download for the previous stop does not blank the remote", () =>
     const held = Promise.withResolvers();
     await remote.route("**/lessons/the-fence.json", (route) => held.promise.then(() => route.continue()));
     const [request] = await Promise.all([remote.waitForRequest(/the-fence\.json/), remote.goto(`${page.url()}/lead`)]);
-    await remote.getByRole("button", { name: /Lost replies/ }).click();
+    await remote.getByRole("button", { name: /Lost responses/ }).click();
     await remote.getByRole("heading", { name: "Introduction" }).waitFor();
     held.resolve();
     await (await request.response()).finished();

@@ -82,10 +82,11 @@ const REMOVED_STEPS: &[(&str, &str, &str)] = &[
 const FORMER_STEPS: &str = include_str!("former_steps.txt");
 
 /// Titles that released plan files can use to name a lesson, with its slug.
-const FORMER_TITLES: [(&str, &str); 3] = [
+const FORMER_TITLES: [(&str, &str); 4] = [
     ("before-the-first-write", "Fence the old holder before you read"),
     ("lost-replies", "Lost replies: idempotency keys"),
     ("lost-replies", "Lost replies: deleting the lock"),
+    ("lost-replies", "Lost replies: retries without a lock"),
 ];
 
 /// The titles that a lesson had in earlier releases, oldest first.

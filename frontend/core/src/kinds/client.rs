@@ -145,7 +145,7 @@ fn without_belief(
         }
         true => {
             let mut card =
-                plain(if snapshot.emphasis.hides_tokens { "no reply" } else { "no token" });
+                plain(if snapshot.emphasis.hides_tokens { "no response" } else { "no token" });
             card.add_either("unaware of its grant", "unaware", Tone::Warning);
             card
         }
