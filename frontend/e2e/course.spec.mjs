@@ -34,6 +34,17 @@ test("a claim is one click from the step in which it can be tried", () =>
     assert.equal(await page.getByText("This step tests a claim").count(), 0);
   }));
 
+test("a question about one node's view shows no invariant, and offers deliveries only as faults", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt((await publishedLesson("the-fence-of-a-coordinator")).step("old"));
+    await lesson.diagram.getByText("This is all that Alice knows").first().waitFor();
+    const deliver = lesson.diagram.getByRole("button", { name: /^Deliver/ });
+    assert.deepEqual([await lesson.broken.count(), await deliver.count()], [0, 0]);
+    await page.getByRole("button", { name: "Inject faults" }).click();
+    await deliver.first().waitFor();
+  }));
+
 test("a lesson says in words which cases it is about, and each can be looked up", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);

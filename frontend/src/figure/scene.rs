@@ -36,6 +36,7 @@ pub(crate) struct SessionStage {
 impl SessionStage {
     /// The cards have controls while the user `is_injecting` faults, or has a card's menu open. If the
     /// user `has_clicker`, Next delivers the held messages, which then have controls only for faults.
+    /// The same holds while a question is open, so that answering it is the only action.
     pub(crate) fn new(
         session: Session,
         newest: Memo<Snapshot>,
@@ -47,8 +48,10 @@ impl SessionStage {
         let (listings, board) = (listings(session, focus.clone()), session.board());
         let goal = goal(session, board);
         let followed = use_context::<InRoom>().filter(|_| untrack(|| session.is_viewer()));
-        let has_manual_delivery =
-            move || !session.is_viewer() && (is_injecting.get() || !has_clicker.get());
+        let is_asked = move || session.open_question().is_some() && !session.is_off_script();
+        let has_manual_delivery = move || {
+            !session.is_viewer() && (is_injecting.get() || !has_clicker.get() && !is_asked())
+        };
         let commands = Memo::new(move |_| match followed {
             Some(room) => Vec::from_iter(attendee_command(room, &newest.read())),
             None => {

@@ -185,6 +185,10 @@ pub fn stake(
     snapshot: &Snapshot,
     featured: &[Invariant],
 ) -> Option<(Tone, String)> {
+    // One node can't know whether an invariant of the whole system holds.
+    if snapshot.emphasis.seen_by.is_some() {
+        return None;
+    }
     let money = snapshot.money().map(|money| money_line(&money));
     let is_featured = |standing: &&Standing| featured.contains(&standing.invariant);
     let worst = |tone: Tone| {
