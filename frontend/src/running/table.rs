@@ -90,7 +90,7 @@ pub(super) fn bounds(running: Running, tried: Memo<Tried>) -> AnyView {
     };
     view! {
         <p class="running-bounds" hidden=is_hidden>
-            "“Holds” means that a search found no way to break it, within "
+            "A cell says “holds” only if a search found no way to break it, within "
             <a href="/docs/faults#what-holds-means">"these bounds"</a>
             ": one update per client, one such fault (lost storage comes with a pause), and timeouts within the TTL."
         </p>

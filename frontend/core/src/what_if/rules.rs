@@ -65,7 +65,8 @@ pub async fn advice(
     }
     if baseline.log.violations().is_empty() {
         between_runs().await;
-        return Some(Advice { offers: vec![baseline.reverse()?], ..Advice::new("") });
+        let text = "A safeguard has stopped a request. What would happen without it?";
+        return Some(Advice { offers: vec![baseline.reverse()?], ..Advice::new(text) });
     }
     let mut offers = Vec::new();
     for change in baseline.disabled_rules() {
