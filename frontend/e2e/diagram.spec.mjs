@@ -116,7 +116,7 @@ test("a paused holder keeps its lease while the learner reads, and loses it in a
     assert.ok(await caption.isVisible());
     assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 1, paused/).count(), 1);
 
-    await openAllControls(page);
+    await openAllControls(page, "Lock service");
     await page.getByTestId("tray").getByRole("button", { name: "Skip 1 min" }).click();
     await stage.getByLabel(/^client A, wrongly believes/).waitFor();
     await caption.waitFor({ state: "detached" });

@@ -16,10 +16,10 @@ const notice = (page) => page.getByTestId("trouble");
 const rerunFrom = (page, step) => page.getByRole("button", { name: `Rerun from step ${step.number}` });
 const grades = (page) => page.locator(".option:is([data-state=right], [data-state=wrong])");
 
-/** Calls `act` with the controls of one node in the "Inject faults" tray. */
+/** Calls `act` with the "Inject faults" tray, which shows one node's controls. */
 async function inject(page, node, act) {
-  const tray = await openAllControls(page);
-  await act(tray.getByRole("group", { name: node }));
+  const tray = await openAllControls(page, node);
+  await act(tray);
   await tray.getByRole("button", { name: "Close" }).click();
 }
 
@@ -142,11 +142,11 @@ test("a manual request after a step does not change its grade", () =>
     await lesson.answer(/./);
     const right = page.locator(".option[data-state=right]");
     const before = await right.innerText();
-    await inject(page, /Ledger/, async (row) => {
+    await inject(page, "Ledger", async (row) => {
       await row.getByRole("button", { name: "No check" }).click();
       await row.getByRole("button", { name: "No check", pressed: true }).waitFor();
     });
-    await inject(page, /^A$/, (row) => row.getByRole("button", { name: /^Write/ }).click());
+    await inject(page, "Client A", (row) => row.getByRole("button", { name: /^Write/ }).click());
     await lesson.broken.waitFor();
     await lesson.settled();
     assert.equal(await right.innerText(), before);

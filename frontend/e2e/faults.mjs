@@ -13,13 +13,24 @@ export function entries(page, title = "") {
 }
 
 /**
- * Opens a lesson's "Inject faults" panel with every node's controls, and returns it.
+ * Opens a lesson's "Inject faults" panel at one node's controls, and returns it.
  * @param {Page} page
+ * @param {string} node
  */
-export async function openAllControls(page) {
+export async function openAllControls(page, node) {
   await page.getByRole("button", { name: "Inject faults" }).click();
   await page.getByRole("button", { name: "All controls" }).click();
+  await chooseNode(page, node);
   return page.getByTestId("tray");
+}
+
+/**
+ * Shows a node's controls under "All controls".
+ * @param {Page} page
+ * @param {string} name
+ */
+export function chooseNode(page, name) {
+  return page.getByRole("group", { name: "Node", exact: true }).getByRole("button", { name, exact: true }).click();
 }
 
 /**

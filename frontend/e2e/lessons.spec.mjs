@@ -126,7 +126,7 @@ test("a fault by hand reaches the real object", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt(HOLDER.step("works"));
-    await openAllControls(page);
+    await openAllControls(page, "Client A");
     const tray = page.getByTestId("tray");
     await lesson.diagram.getByRole("button", { name: "Pause A", exact: true }).click();
     await lesson.diagram.getByRole("button", { name: "Resume A", exact: true }).waitFor();

@@ -4,7 +4,7 @@
 
 /** @param {Page} page */
 export function toggleLibrary(page) {
-  return page.getByRole("button", { name: "Examples, saved scenarios and import" }).click();
+  return page.getByRole("button", { name: "Examples and saved" }).click();
 }
 
 /**
@@ -26,6 +26,7 @@ export async function openExample(page, title = "A lease with a ledger") {
  * @param {string} command
  */
 export async function enterCommand(page, command) {
-  await page.getByLabel(/^Command/).fill(command);
+  await page.getByRole("tab", { name: "Commands" }).click();
+  await page.getByRole("textbox", { name: /^Command/ }).fill(command);
   await page.keyboard.press("Enter");
 }

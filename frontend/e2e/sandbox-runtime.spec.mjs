@@ -64,9 +64,11 @@ for (const [cause, error, respond, explanation] of [
 
 test("added accounts are funded, so a coordinator can be crashed from an empty scenario", () =>
   browser.visit({}, async (page) => {
-    await openExample(page, "Empty scenario");
+    await page.goto("/lab#scripts");
+    await press(page, "New scenario");
     await press(page, /^Account /);
     await press(page, /^Account /);
+    await page.getByRole("tab", { name: "Faults" }).click();
     await run(page, "Crash the coordinator before Bob");
     await caption(page, /Bob voted yes/);
     await run(page, "Restart");
@@ -160,8 +162,7 @@ for (const [limit, count, message] of [
       assert.deepEqual(await saved(page), list);
 
       const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
-      await toggleLibrary(page);
-      await press(page, "Empty scenario");
+      await press(page, "New scenario");
       await dismissed;
       await toggleLibrary(page);
       await press(page, /^Delete Old 0$/);

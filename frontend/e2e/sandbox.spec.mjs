@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
+import { inView } from "./presenting.mjs";
 import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
@@ -65,7 +66,8 @@ test("what is done by hand is a script, a link and a picture that play it again"
     await page.getByRole("button", { name: "Simulate", exact: true }).click();
     await bench.act("A acquire orders ttl=10min", /with token 1/);
     await bench.act("A claim ledger", /claims the ledger/);
-    await page.locator("[data-add=client]").click();
+    await page.getByRole("tab", { name: "Add a node" }).click();
+    await page.getByRole("button", { name: "Client Sends requests" }).click();
     await page.getByRole("button", { name: /^client C/ }).waitFor();
     await bench.act("pause A", /A pauses/);
     await page.getByRole("button", { name: /^Lock service:/ }).click();
@@ -315,18 +317,27 @@ test("a newcomer finds help, a long enough lease, Share, and the page for their 
     await page.getByRole("heading", { level: 1, name: "Sandbox" }).waitFor();
   }));
 
-test("a coordinator added to an empty scenario can be selected, and its menu stays open", () =>
-  browser.visit({}, async (page) => {
+test("a new scenario opens at Add a node, and a coordinator that is added there can be broken and healed", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     const bench = new Workbench(page);
-    await openExample(page, "Empty scenario");
-    for (const [label, node] of [["Account", /^\w+ alice/], ["Account", /^\w+ bob/], ["Coordinator", /^\w+ tx-1/]]) {
-      await page.getByRole("button", { name: new RegExp(`^${label} `) }).click();
-      await bench.stage.getByRole("button", { name: node }).waitFor();
+    await page.goto("/lab#scripts");
+    await page.getByRole("button", { name: "New scenario" }).click();
+    await page.getByTestId("next").getByText("Add a node").waitFor();
+    await inView(page.getByRole("button", { name: /^Lock service Grants/ }));
+    for (const [label, node] of [["Account", /^\w* ?alice/i], ["Account", /^\w* ?bob/i], ["Coordinator", /^coordinator/i]]) {
+      await page.getByRole("tabpanel").getByRole("button", { name: new RegExp(`^${label} `) }).click();
+      await bench.stage.getByRole("button", { name: node, expanded: false }).waitFor();
     }
-    await bench.stage.getByRole("button", { name: /^\w+ tx-1/ }).click();
+    await page.getByRole("button", { name: "Choose a fault" }).click();
+    await page.getByRole("tabpanel", { name: "Faults" }).locator("button:focus").waitFor();
+
+    await bench.stage.getByRole("button", { name: /^coordinator/i, expanded: false }).click();
     const menu = page.getByTestId("menu");
+    await menu.getByRole("button", { name: "Heal", disabled: true }).waitFor();
     await menu.getByRole("button", { name: "Partition" }).click();
     await menu.getByText("faults active").waitFor();
-    await bench.stage.getByRole("button", { name: /^Crash .*(coordinator|tx-1)/ }).click();
+    await bench.stage.getByRole("button", { name: "Crash the coordinator" }).click();
     await menu.getByText("down · faults active").waitFor();
+    await menu.getByRole("button", { name: "Heal" }).click();
+    await menu.getByRole("button", { name: "Heal", disabled: true }).waitFor();
   }));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { openAllControls } from "./faults.mjs";
+import { chooseNode, openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
 
@@ -86,11 +86,12 @@ test("from the tray: the next letter of an account is held, waits in sight, and 
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-coordinator-dies");
-    await openAllControls(page);
+    await openAllControls(page, "Alice");
     const alice = page.getByTestId("tray").getByRole("group", { name: /^Alice/ });
     await alice.getByRole("group", { name: "next message" }).getByRole("button", { name: "Hold" }).click();
     await alice.getByText("faults active").waitFor();
-    await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).first().click();
+    await chooseNode(page, "Coordinator");
+    await page.getByTestId("tray").getByRole("button", { name: /^Run tx-1/ }).click();
     await page.keyboard.press("Escape");
     const deliver = lesson.diagram.getByRole("button", { name: "Deliver: YES from Alice to Coordinator" });
     await deliver.click();

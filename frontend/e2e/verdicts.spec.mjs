@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { entries } from "./faults.mjs";
+import { chooseNode, entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { openExample } from "./sandbox-page.mjs";
 
@@ -54,9 +54,11 @@ test("a fence that is turned on after damage gets its credit, also after a reloa
   browser.visit({}, async (page) => {
     await open(page, "/lab");
     const setFencing = async (name) => {
-      await page.getByRole("group", { name: "fencing" }).getByRole("button", { name }).click();
+      await page.getByRole("tab", { name: "All controls" }).click();
+      await chooseNode(page, "Ledger");
+      await page.getByRole("group", { name: "Fencing" }).getByRole("button", { name }).click();
+      await page.getByRole("tab", { name: "Faults" }).click();
     };
-    await page.getByRole("button", { name: "All controls" }).click();
     // The command takes its turn before its code has loaded, so the next press cannot overtake it.
     const download = Promise.withResolvers();
     await page.route("**/*.wasm*", (route) => download.promise.then(() => route.continue()));

@@ -2,7 +2,7 @@
 //!
 //! Most take values and signals as props and report user actions through callbacks. Some do more:
 //!
-//! - `playback_bar` and `fault_tray` control the page's `Session`.
+//! - `playback_bar`, `fault_tray` and `node_controls` control the page's `Session`.
 //! - `badge`, `notice` and `share_dialog` use the page's `LabView`.
 //! - `measured_run` starts a run in its own `Session`, and `experiment` builds on it.
 //! - `source` fetches the source file that it displays.
@@ -32,6 +32,7 @@ pub(crate) mod off_script_notice;
 pub(crate) mod icon;
 pub(crate) mod file_button;
 pub(crate) mod keys;
+pub(crate) mod node_controls;
 pub(crate) mod notice;
 pub(crate) mod polling_notice;
 pub(crate) mod prediction;

@@ -25,6 +25,12 @@ pub(crate) fn focus(id: &str) {
     let _ = element.and_then(|element| Some(element.dyn_ref::<web_sys::HtmlElement>()?.focus()));
 }
 
+/// Moves the focus to the first button inside the element with this id.
+pub(crate) fn focus_first_button(id: &str) {
+    let button = document().query_selector(&format!("#{id} button")).ok().flatten();
+    let _ = button.and_then(|button| Some(button.dyn_ref::<web_sys::HtmlElement>()?.focus()));
+}
+
 /// Whether no control has the focus.
 pub(crate) fn is_lost() -> bool {
     document().active_element().is_none_or(|element| element.tag_name() == "BODY")

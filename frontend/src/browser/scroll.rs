@@ -95,7 +95,7 @@ pub(crate) fn page_to(id: &str) {
 }
 
 /// After the next paint, scrolls as little as is needed to show the element with this ID.
-pub(crate) fn reveal(id: &'static str) {
+pub(crate) fn reveal(id: &str) {
     align(id, ScrollLogicalPosition::Nearest);
 }
 

@@ -5,24 +5,13 @@ use std::sync::Arc;
 use frontend_core::faults::{self, Experiment, FaultList};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use wasm_bindgen::JsCast as _;
 
 use super::fault_button::fault_button;
 use crate::browser::focus::focus_in_place;
-use crate::browser::scroll;
 use crate::session::Session;
 
 /// The list's element ID. A page shows one list at a time.
-pub(crate) const FAULT_LIST: &str = "fault-list";
-
-/// Focuses the list's first entry. Scrolls as little as possible, so that the script stays in view.
-pub(crate) fn focus_first_entry() {
-    let entry = document().query_selector(&format!("#{FAULT_LIST} button")).ok().flatten();
-    if let Some(entry) = entry.and_then(|entry| entry.dyn_into::<web_sys::HtmlElement>().ok()) {
-        let _ = entry.focus();
-        scroll::reveal(FAULT_LIST);
-    }
-}
+const FAULT_LIST: &str = "fault-list";
 
 /// The experiments that fit a session's lab.
 #[derive(Clone, Copy)]

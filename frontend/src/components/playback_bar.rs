@@ -45,8 +45,8 @@ pub(crate) fn PlaybackBar(
     #[prop(into)]
     ask_label: Signal<&'static str>,
     /// The Next button's label after the last step.
-    #[prop(default = "Next")]
-    end_label: &'static str,
+    #[prop(into, default = Signal::stored("Next"))]
+    end_label: Signal<&'static str>,
     /// The page's own items for the More menu, made with [`menu_item`].
     #[prop(optional)]
     children: Option<Children>,
@@ -88,7 +88,7 @@ pub(crate) fn PlaybackBar(
         Press::Skip | Press::ShowAttack => "Skip to the result",
         Press::Ask | Press::Answer if can_submit() => "Submit",
         Press::Ask | Press::Answer => ask_label.get(),
-        Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label,
+        Press::Show(step) | Press::Restore(step) if step > session.n_steps() => end_label.get(),
         _ if session.step.get() == 0 => "Start",
         _ => "Next",
     };

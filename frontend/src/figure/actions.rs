@@ -1,4 +1,4 @@
-//! The action menus of a lesson's diagram. A node's menu is its row from the fault tray.
+//! The action menus of a lesson's diagram. A card's menu has its node's controls.
 
 use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
@@ -6,7 +6,7 @@ use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::selection::Selection;
-use crate::components::fault_tray;
+use crate::components::node_controls;
 use crate::session::Session;
 
 /// Makes every node that the script declares selectable.
@@ -41,8 +41,8 @@ pub(super) fn selection(
             });
             move || {
                 let (scenario, can_skip_time) =
-                    (fault_tray::scenario(session), fault_tray::can_skip_time(session));
-                fault_tray::row(node.clone(), &scenario, can_skip_time, newest, on_command)
+                    (node_controls::scenario(session), node_controls::can_skip_time(session));
+                node_controls::row(node.clone(), &scenario, can_skip_time, newest, on_command)
             }
         })
     });

@@ -5,6 +5,7 @@
 
 mod advice;
 mod builder;
+mod command_line;
 mod editor;
 mod library;
 mod opening;
@@ -13,6 +14,7 @@ mod reference;
 mod runtime;
 mod saved;
 mod state;
+mod tools;
 
 use frontend_core::links;
 use frontend_core::session::machine::Press;
@@ -24,7 +26,6 @@ use web_sys::File;
 
 use crate::browser::history;
 use crate::browser::tab_title::set_title;
-use crate::components::fault_list::focus_first_entry;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::session_notices;
@@ -41,10 +42,10 @@ use crate::sharing::link::{self, Carrier};
 use crate::sharing::recording::Recording;
 
 use crate::sharing::initial_scenario::{self, InitialScenario};
-use builder::Builder;
 use editor::Editor;
 use library::Library;
 use state::SandboxState;
+use tools::Tools;
 
 /// `/lab`
 #[component]
@@ -139,20 +140,20 @@ fn Sandbox(
         let SharedScenario { script, variant, step, .. } = shared.get();
         spawn_local(async move { initial_scenario::save_in_url(&script, &variant, step).await });
     });
-    let pane = initial_pane();
+    let (pane, tools) = (initial_pane(), Tools::new(sandbox));
     let keys_open = RwSignal::new(false);
 
     let on_next = Callback::new(move |()| {
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
-            Press::Show(step) if step > end => focus_first_entry(),
+            Press::Show(step) if step > end => tools.show_suggested(),
             Press::Continue => session.show_step(end),
             _ => session.next(),
         }
     });
     keys::listen(move |action| match action {
         KeyAction::Next => on_next.run(()),
-        KeyAction::InjectFaults => focus_first_entry(),
+        KeyAction::InjectFaults => tools.show_suggested(),
         KeyAction::ShowShortcuts => keys_open.set(true),
         action => handle_playback_key(session, action),
     });
@@ -181,13 +182,11 @@ fn Sandbox(
             <main id="main" class="lesson" data-pane=move || pane.get() tabindex="-1">
                 <section class="prose" aria-label="Scenario" tabindex="0">
                     {opening::tabs(opening::SCRIPTS)}
-                    <h1 class="serif" id="scenario-title" data-testid="scene-title">{title}</h1>
+                    <Library sandbox title on_file />
                     <div>
-                        {library::lead(sandbox)}
-                        <Library sandbox on_file />
                         <Editor sandbox />
                         {own::controls(sandbox)}
-                        <Builder sandbox newest />
+                        {tools.view(newest)}
                     </div>
                 </section>
                 <Figure session stage=SessionStage::new(session, newest, true.into(), false.into()) pane />
@@ -198,7 +197,7 @@ fn Sandbox(
                 {move || runtime.notice()}
                 {session_notices(session)}
             </div>
-            <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label="Choose a fault" />
+            <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label=Signal::derive(move || tools.suggestion()) />
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["B", "C", "P"] />
         </div>

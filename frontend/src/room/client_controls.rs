@@ -6,7 +6,7 @@ use protocol::ids::{Label, NodeId};
 use protocol::room::ClientMessage;
 
 use super::connection::RoomConnection;
-use crate::components::fault_tray;
+use crate::components::node_controls;
 use crate::session::Session;
 
 /// The client's buttons. Hiding the page, for example by locking the phone, pauses the client.
@@ -30,9 +30,9 @@ pub(super) fn ClientControls(
             log.events().rev().find(|event| event.node == node).map(narration::sentence)
         })
     };
-    let row = fault_tray::row(
+    let row = node_controls::row(
         NodeId::Client(client.clone()),
-        &fault_tray::scenario(session),
+        &node_controls::scenario(session),
         false.into(),
         newest,
         act,

@@ -35,6 +35,7 @@ pub(super) const APP: &[&str] = &[
     "31-lesson-question.css",
     "31-lesson-transport.css",
     "31-lesson-tray.css",
+    "31-node-controls.css",
     "33-model-checker.css",
     "34-labs.css",
     "35-reading.css",

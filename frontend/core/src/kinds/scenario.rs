@@ -46,11 +46,12 @@ step pay "Pay"
   [large] App run gift carol-90 alice+40 bob+50
 "#;
 
-    fn last_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
+    /// The menu's button that runs a transaction or opens an account.
+    fn main_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
         let scenario = Scenario::new(&parse_timed(SCRIPT).expect("a script"), variant);
-        let Some(MenuAction::Button { label, command }) =
-            kinds::menu_actions(kind, "App", name, &scenario).pop()
-        else {
+        let mut actions = kinds::menu_actions(kind, "App", name, &scenario).into_iter();
+        let action = if kind == Transaction { actions.next() } else { actions.last() };
+        let Some(MenuAction::Button { label, command }) = action else {
             panic!("no button for {name}")
         };
         parse_command(&scenario.cast, &command).expect("a valid command");
@@ -59,19 +60,19 @@ step pay "Pay"
 
     #[test]
     fn menus_offer_the_accounts_amounts_and_protocol_of_the_script() {
-        let (label, command) = last_button("small", Transaction, "gift");
+        let (label, command) = main_button("small", Transaction, "gift");
         assert_eq!(label, "Run gift: bob +$60, carol -$60");
         assert_eq!(command, "start App run gift bob+60 carol-60 three-phase");
         assert_eq!(
-            last_button("large", Transaction, "gift").0,
+            main_button("large", Transaction, "gift").0,
             "Run gift: carol -$90, alice +$40, bob +$50"
         );
-        assert_eq!(last_button("small", Account, "carol").0, "Open carol with $250");
+        assert_eq!(main_button("small", Account, "carol").0, "Open carol with $250");
     }
 
     #[test]
     fn objects_that_the_script_does_not_use_get_defaults() {
-        assert_eq!(last_button("small", Transaction, "spare").0, "Run spare: alice -$30, bob +$30");
-        assert_eq!(last_button("small", Account, "bob").0, "Open bob with $100");
+        assert_eq!(main_button("small", Transaction, "spare").0, "Run spare: alice -$30, bob +$30");
+        assert_eq!(main_button("small", Account, "bob").0, "Open bob with $100");
     }
 }

@@ -141,7 +141,7 @@ pub(super) fn menu_actions(
 ) -> Vec<MenuAction> {
     let recover =
         button(format!("Recover {transaction}"), format!("{client} recover {transaction}"));
-    [recover].into_iter().chain(run_button(client, transaction, scenario)).collect()
+    run_button(client, transaction, scenario).into_iter().chain([recover]).collect()
 }
 
 /// Starts the script's transfer, or $30 between the first two accounts if the script has none.

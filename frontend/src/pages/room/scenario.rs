@@ -116,7 +116,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
             </div>
             {match is_attendee {
                 true => view! { <AttendeeBar room session /> }.into_any(),
-                false => view! { <PlaybackBar session chapters tray on_next ask_label=Signal::stored("Next") end_label /> }.into_any(),
+                false => view! { <PlaybackBar session chapters tray on_next ask_label=Signal::stored("Next") end_label=Signal::stored(end_label) /> }.into_any(),
             }}
             <LiveSentence playback=session.playback cursor=session.cursor />
         </div>

@@ -6,8 +6,8 @@ use lessons::script::parse_timed;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
+use super::SandboxState;
 use super::saved::confirm_unload;
-use super::{SandboxState, reference};
 use crate::browser::scroll::after_paint;
 use crate::browser::storage::scenarios;
 use crate::sharing::initial_scenario::without_predictions;
@@ -109,7 +109,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             </p>
         </Show>
         <p class="soft editor-note" hidden=move || !has_no_steps()>
-            "This script has no steps yet. Choose a fault below, or open an example."
+            "This script has no steps yet. Type them, or use the tabs below."
         </p>
         <div class="actions editor-actions" hidden=has_no_steps>
             <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
@@ -122,11 +122,6 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 </button>
             </Show>
         </div>
-        <details class="reference">
-            <summary>"Script reference"</summary>
-            <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
-            {reference::entries(|_| true)}
-        </details>
     }
 }
 

@@ -1,4 +1,4 @@
-//! Opens the sandbox's saved scenarios, examples and files.
+//! The open scenario's title, and the ways to open another: a new one, an example, a saved one or a file.
 
 use leptos::prelude::*;
 use lessons::scenarios::described_scenarios;
@@ -14,9 +14,8 @@ use crate::sharing::initial_scenario::InitialScenario;
 const TOGGLE: &str = "library";
 
 /// Describes the open example, until the user changes it.
-pub(super) fn lead(sandbox: SandboxState) -> AnyView {
-    const OWN: &str =
-        "Each fault that you choose is added to this script. Edit, replay or share it.";
+fn lead(sandbox: SandboxState) -> AnyView {
+    const OWN: &str = "Everything that you do is added to this script. Edit, replay or share it.";
     let examples: Vec<_> = described_scenarios().collect();
     let text = move || {
         let script = sandbox.script.read();
@@ -26,7 +25,11 @@ pub(super) fn lead(sandbox: SandboxState) -> AnyView {
 }
 
 #[component]
-pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl IntoView {
+pub(super) fn Library(
+    sandbox: SandboxState,
+    title: Signal<String>,
+    on_file: Callback<File>,
+) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let close = move || {
         is_open.set(false);
@@ -40,16 +43,31 @@ pub(super) fn Library(sandbox: SandboxState, on_file: Callback<File>) -> impl In
         close();
         on_file.run(file);
     };
-    let examples = described_scenarios().map(|(script, description)| {
+    // The example without any objects is the start of a new scenario.
+    let (mut empty, examples): (Vec<_>, Vec<_>) =
+        described_scenarios().partition(|(script, _)| script.cast.objects.is_empty());
+    let new = empty.pop().map(|(script, _)| {
+        let open = move |_| {
+            is_open.set(false);
+            sandbox.open(InitialScenario::at_end(script.clone()));
+        };
+        view! { <button class="button small" type="button" aria-label="New scenario" on:click=open>"New"</button> }
+    });
+    let examples = examples.into_iter().map(|(script, description)| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
         view! { <button class="card-button" type="button" on:click=open><b>{title}</b> " " <span>{description}</span></button> }
     });
     view! {
-        <button class="button library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
-            "Examples, saved scenarios and import"
-            <Icon name="next" />
-        </button>
+        <div class="scenario-header">
+            <h1 class="serif" id="scenario-title" data-testid="scene-title">{title}</h1>
+            {new}
+            <button class="button small library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
+                "Examples and saved"
+                <Icon name="next" />
+            </button>
+            {lead(sandbox)}
+        </div>
         <div class="library" hidden=move || !is_open.get()>
             <p class="library-import">
                 {file_button("Import a file", None, import)}

@@ -15,7 +15,7 @@ pub(super) struct Tab {
 }
 
 const SYSTEM: Tab = Tab { label: "Running system", start: "#" };
-pub(super) const SCRIPTS: Tab = Tab { label: "Scripts", start: "#scripts" };
+pub(super) const SCRIPTS: Tab = Tab { label: "Your own scenario", start: "#scripts" };
 
 pub(super) fn page() -> AnyView {
     view! {

@@ -1,4 +1,4 @@
-//! The controls of a scenario that the user builds: the list of faults, and the rules to replay it with.
+//! The controls of a scenario that the user builds: where to continue it, and the rules to replay it with.
 
 use frontend_core::playback::Tone;
 use frontend_core::session::machine::Intent;
@@ -12,17 +12,12 @@ use wasm_bindgen_futures::spawn_local;
 use super::SandboxState;
 use super::advice::{self, Ending};
 use super::state::Version;
-use crate::browser::scroll;
-use crate::components::fault_list::fault_list;
 use crate::sharing::initial_scenario::InitialScenario;
 
 pub(super) fn controls(sandbox: SandboxState) -> AnyView {
-    // On a phone the diagram is above the script.
-    let show_diagram = Callback::new(|()| scroll::page_to("stage"));
     view! {
         {move || fork_prompt(sandbox)}
         {replays(sandbox)}
-        {fault_list(sandbox.session, show_diagram)}
         <VariantSwitch sandbox />
     }
     .into_any()

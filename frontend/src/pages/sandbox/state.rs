@@ -51,6 +51,8 @@ pub(super) struct SandboxState {
     pub(super) draft: RwSignal<Option<String>>,
     /// Why the draft was rejected.
     pub(super) problem: RwSignal<Option<ScriptError>>,
+    /// Notifies when the user opens another scenario.
+    pub(super) opened: Trigger,
     /// The earlier versions, oldest first, each with the draft that the next one replaced.
     history: RwSignal<Vec<(Version, Option<String>)>>,
 }
@@ -68,6 +70,7 @@ impl SandboxState {
             runtime: RuntimeChoice::new(session),
             draft: RwSignal::new(scenarios::draft(&script.read_untracked().to_string())),
             problem: RwSignal::new(None),
+            opened: Trigger::new(),
             history: RwSignal::default(),
         };
         sandbox.show(version.get_untracked(), Intent::Look);
@@ -133,6 +136,7 @@ impl SandboxState {
     /// Opens another scenario.
     pub(super) fn open(self, opening: InitialScenario) {
         self.switch_to(Version::of(opening));
+        self.opened.notify();
         scroll::by_id("scenario-title").inspect(scroll::to_top);
         // On a phone the diagram is above the script.
         scroll::scroll_up();

@@ -1,0 +1,123 @@
+//! The tabs below the sandbox's editor. Each is one way to add to the script.
+
+use frontend_core::playback::Snapshot;
+use leptos::prelude::*;
+
+use super::builder::Builder;
+use super::command_line::CommandLine;
+use super::{SandboxState, reference};
+use crate::browser::focus::focus_first_button;
+use crate::browser::scroll;
+use crate::components::fault_list::fault_list;
+use crate::components::node_controls::all_controls;
+use crate::components::tabs::{Tab, Tabs};
+use crate::pages::model_checker;
+
+const FAULTS: &str = "faults";
+const CONTROLS: &str = "controls";
+const NODES: &str = "nodes";
+const COMMANDS: &str = "commands";
+const TABS: &[Tab] = &[
+    (FAULTS, "Faults"),
+    (CONTROLS, "All controls"),
+    (NODES, "Add a node"),
+    (COMMANDS, "Commands"),
+];
+
+#[derive(Clone, Copy)]
+pub(super) struct Tools {
+    sandbox: SandboxState,
+    open: RwSignal<&'static str>,
+    /// The tab to continue with: a scenario has no faults until it has a Durable Object.
+    suggested: Memo<&'static str>,
+}
+
+impl Tools {
+    pub(super) fn new(sandbox: SandboxState) -> Self {
+        let is_empty = move || sandbox.script.read().cast.objects.is_empty();
+        let suggested = Memo::new(move |_| if is_empty() { NODES } else { FAULTS });
+        let open = RwSignal::new(suggested.get_untracked());
+        // An edit keeps the tab, so that several nodes can be added in a row.
+        Effect::new(move |_| {
+            sandbox.opened.track();
+            open.set(suggested.get_untracked());
+        });
+        Self { sandbox, open, suggested }
+    }
+
+    /// The label of a button that calls [`Self::show_suggested`].
+    pub(super) fn suggestion(self) -> &'static str {
+        if self.suggested.get() == NODES { "Add a node" } else { "Choose a fault" }
+    }
+
+    pub(super) fn show_suggested(self) {
+        let tab = self.suggested.get_untracked();
+        self.open.set(tab);
+        scroll::after_paint(move || {
+            let panel = format!("panel-{tab}");
+            focus_first_button(&panel);
+            scroll::reveal(&panel);
+        });
+    }
+
+    /// `newest` is the lab's latest state.
+    pub(super) fn view(self, newest: Memo<Snapshot>) -> AnyView {
+        let Self { sandbox, open, .. } = self;
+        let session = sandbox.session;
+        // On a phone the diagram is above the script.
+        let show_diagram = Callback::new(|()| scroll::page_to("stage"));
+        let panel = move |tab: &'static str, content: AnyView| {
+            view! {
+                <div role="tabpanel" id=format!("panel-{tab}") aria-labelledby=format!("tab-{tab}") tabindex="-1" hidden=move || open.get() != tab>
+                    {content}
+                </div>
+            }
+        };
+        let is_open = Memo::new(move |_| open.get() == CONTROLS);
+        let controls = move || is_open.get().then(|| all_controls(session, newest));
+        view! {
+            <div class="sandbox-tools">
+                <Tabs label="Add to the script" tabs=TABS selected=open />
+                {panel(FAULTS, fault_list(session, show_diagram))}
+                {panel(CONTROLS, controls.into_any())}
+                {panel(NODES, view! { <Builder session /> }.into_any())}
+                {panel(COMMANDS, commands(sandbox))}
+            </div>
+            {model_checker_link(sandbox)}
+        }
+        .into_any()
+    }
+}
+
+fn commands(sandbox: SandboxState) -> AnyView {
+    view! {
+        <CommandLine sandbox />
+        <details class="reference">
+            <summary>"Script reference"</summary>
+            <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
+            {reference::entries(|_| true)}
+        </details>
+        <p class="soft">"To run your own code instead, " <a href="/labs">"connect your client"</a> "."</p>
+    }
+    .into_any()
+}
+
+fn model_checker_link(sandbox: SandboxState) -> impl IntoView {
+    let session = sandbox.session;
+    let open_model_checker = move |_| {
+        let url = model_checker::from_scenario::search_url(
+            &sandbox.script.read_untracked(),
+            &session.variant.get_untracked(),
+        );
+        crate::browser::history::go_to(&url);
+    };
+    view! {
+        <h2>"Check these rules"</h2>
+        <p class="soft">"A script is one order of events. The model checker tries every order, within its bounds."</p>
+        <p class="actions">
+            <button class="button" type="button" data-testid="search-scene" on:click=open_model_checker>
+                "Open in the model checker"
+            </button>
+        </p>
+    }
+}
