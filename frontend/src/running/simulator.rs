@@ -37,8 +37,7 @@ pub(super) fn simulate(
         }
     };
     let system = run.system().clone();
-    let drawn = if system.record.is_new() { Run::healthy_round(&system.record) } else { run };
-    Ok(Position { system, player, log: drawn.playback() })
+    Ok(Position { system, player, log: run.into_drawn().playback() })
 }
 
 pub(super) fn share_panel(lab_view: LabView, record: Memo<Record>) -> AnyView {

@@ -109,7 +109,7 @@ fn generated_script(fragment: &str) -> Option<Result<TimedScript, String>> {
 }
 
 fn script_of_run(record: &str) -> Result<TimedScript, String> {
-    Ok(Run::simulate(&record.parse()?)?.script())
+    Ok(Run::simulate(&record.parse()?)?.into_drawn().script())
 }
 
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
@@ -121,6 +121,14 @@ pub(crate) fn without_predictions(mut script: TimedScript) -> TimedScript {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_run_without_moves_becomes_the_round_that_its_page_shows() {
+        for record in ["1.lock.100", "1.transfer.100"] {
+            let script = script_of_run(record).expect("a record");
+            assert!(script.steps.iter().all(|step| !step.lines.is_empty()), "{script}");
+        }
+    }
 
     #[test]
     fn unknown_variant_is_ignored_and_step_is_clamped() {

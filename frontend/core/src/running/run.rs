@@ -142,8 +142,13 @@ impl Run<SimDriver> {
         block_on(Self::start(record, Rc::new(SimDriver::new(1_000_000, Preset::Repaired))))
     }
 
+    /// What the page draws for this run: the run itself, or a healthy round before its first move.
+    pub fn into_drawn(self) -> Self {
+        if self.system.record.is_new() { Self::healthy_round(&self.system.record) } else { self }
+    }
+
     /// A round without faults or contention, which ends with the balances that a new run opens with.
-    pub fn healthy_round(record: &Record) -> Self {
+    pub(super) fn healthy_round(record: &Record) -> Self {
         let (gain, actors): (_, &[Actor]) = match record.design {
             Design::Deposits { .. } => (record.settings.amounts.iter().sum(), &CLIENTS),
             Design::Transfers => (transfers::AMOUNT, &[Actor::Coordinator]),
