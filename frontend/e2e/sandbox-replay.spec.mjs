@@ -94,12 +94,21 @@ test("a script that is too long for a link says so, reloads, and opens from its 
 
 test("a scenario opens at its title and its first step, and a fault keeps the script in view", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    const startsAtFirstStep = () =>
+      page.waitForFunction(() => {
+        const [frame, step] = [".editor", ".script-step"].map((it) =>
+          document.querySelector(it)?.getBoundingClientRect(),
+        );
+        return step?.top >= frame?.top && step.top < frame.top + step.height;
+      });
+    await page.goto("/lab#scripts");
+    await startsAtFirstStep();
+    await page.getByRole("tab", { name: "All controls" }).click();
+    await page.waitForFunction(isUncovered, await page.getByRole("group", { name: "Next response" }).elementHandle());
+
     await openExample(page, "An overdraft");
     await page.waitForFunction(isUncovered, await page.getByRole("heading", { level: 1 }).elementHandle());
-    await page.waitForFunction(() => {
-      const [frame, step] = [".editor", ".script-step"].map((it) => document.querySelector(it).getBoundingClientRect());
-      return step.top >= frame.top && step.top < frame.top + step.height;
-    });
+    await startsAtFirstStep();
 
     await openExample(page, "A deposit");
     await press(page, "Choose a fault");

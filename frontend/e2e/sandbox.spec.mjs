@@ -302,9 +302,10 @@ test("a newcomer finds help, a long enough lease, Share, and the page for their 
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await openExample(page);
-    await enterCommand(page, "help");
-    await page.getByTestId("help").getByText("A claim ledger").waitFor();
-    assert.doesNotMatch(await page.getByTestId("help").innerText(), /clients A B/);
+    await page.getByRole("tab", { name: "Commands" }).click();
+    const help = page.getByRole("region", { name: "Example commands" });
+    await help.getByText("A claim ledger").waitFor();
+    assert.doesNotMatch(await help.innerText(), /clients A B/);
     await assertAccessible(page, "help");
     await bench.stage.getByRole("button", { name: /^client A/ }).click();
     await page.getByRole("button", { name: /^Acquire/ }).first().click();

@@ -21,8 +21,8 @@ pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/tra
 const EXAMPLES: &[(&str, &str)] = &[
     (
         include_str!("../scenes/deposit.txt"),
-        "Two clients take turns. Edit a request and select Run all, or choose a fault to add it \
-         to the script.",
+        "Two clients take turns, as the script says. Choose a fault to add it, or edit a request \
+         and select Run all.",
     ),
     (SCENARIOS[2], "A's lease expires during a pause, so its late write erases B's deposit."),
     (SCENARIOS[1], "B has taken over. Select Resume on A's card, and the fence rejects A's write."),

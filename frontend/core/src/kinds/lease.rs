@@ -120,9 +120,9 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
 /// The requests that `client` can send from the action menu.
 pub(super) fn menu_actions(client: &str, lease: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![
-        button(format!("Acquire {lease} for 1 min"), format!("{client} acquire {lease} ttl=1min")),
-        button(format!("Acquire {lease} for 15 s"), format!("{client} acquire {lease} ttl=15s")),
-        button(format!("Renew {lease} for 1 min"), format!("{client} renew {lease} ttl=1min")),
-        button(format!("Release {lease}"), format!("{client} release {lease}")),
+        button("Acquire for 1 min", format!("{client} acquire {lease} ttl=1min")),
+        button("Acquire for 15 s", format!("{client} acquire {lease} ttl=15s")),
+        button("Renew", format!("{client} renew {lease} ttl=1min")),
+        button("Release", format!("{client} release {lease}")),
     ]
 }

@@ -95,11 +95,11 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
 pub(super) fn menu_actions(client: &str, resource: &str, scenario: &Scenario) -> Vec<MenuAction> {
     // A claim needs a token, which only a lease can give.
     let claim = (scenario.cast.leases().next().is_some())
-        .then(|| button(format!("Claim {resource}"), format!("{client} claim {resource}")));
-    let read = button(format!("Read {resource}"), format!("{client} read {resource} balance"));
+        .then(|| button("Claim", format!("{client} claim {resource}")));
+    let read = button("Read the balance", format!("{client} read {resource} balance"));
     let write = MenuAction::Number {
-        label: format!("Write to {resource}"),
-        field: format!("Value for {client} to write"),
+        label: "Write this balance:".to_owned(),
+        field: format!("Balance for {client} to write"),
         command: format!("{client} write {resource} balance="),
     };
     claim.into_iter().chain([read, write]).collect()

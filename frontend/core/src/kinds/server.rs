@@ -49,7 +49,7 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
 /// The requests that `client` can send from the action menu.
 pub(super) fn menu_actions(client: &str, server: &str, _: &Scenario) -> Vec<MenuAction> {
     vec![
-        button(format!("Lock {server}"), format!("{client} lock {server} ttl=30s")),
-        button(format!("Unlock {server}"), format!("{client} unlock {server}")),
+        button("Lock", format!("{client} lock {server} ttl=30s")),
+        button("Unlock", format!("{client} unlock {server}")),
     ]
 }

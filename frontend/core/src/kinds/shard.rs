@@ -96,8 +96,5 @@ pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
 
 /// The requests that `client` can send from the action menu.
 pub(super) fn menu_actions(client: &str, shard: &str, _: &Scenario) -> Vec<MenuAction> {
-    vec![button(
-        format!("Add 1 apple to {shard}"),
-        format!("{client} apply {shard} apples+=1 epoch=1"),
-    )]
+    vec![button("Add 1 apple", format!("{client} apply {shard} apples+=1 epoch=1"))]
 }

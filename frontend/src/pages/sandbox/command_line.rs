@@ -4,25 +4,18 @@ use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use lessons::script::parse_command;
 
-use super::{SandboxState, reference};
+use super::SandboxState;
 
 #[component]
 pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
     let text = RwSignal::new(String::new());
     let problem = RwSignal::new(None::<String>);
-    let shows_help = RwSignal::new(false);
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
         let input = text.get_untracked();
         match parse_command(&sandbox.session.declarations(), &input) {
             Ok(command) => {
                 sandbox.session.perform(command);
-                shows_help.set(false);
-                text.set(String::new());
-                problem.set(None);
-            }
-            Err(_) if reference::is_help(&input) => {
-                shows_help.set(true);
                 text.set(String::new());
                 problem.set(None);
             }
@@ -32,7 +25,7 @@ pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
     view! {
         <form class="scene-line" on:submit=on_submit>
             <label>
-                <span class="small">"Command (type help for a list)"</span>
+                <span class="small">"Command to run and add to the script"</span>
                 <input
                     type="text"
                     class="mono"
@@ -49,11 +42,5 @@ pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
             <button class="button small" type="submit">"Run"</button>
             {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{problem}</p> })}
         </form>
-        <div class="reference" aria-live="polite" data-testid="help">
-            <Show when=move || shows_help.get()>
-                <p class="small soft">"Example commands. The script reference has them all."</p>
-                {reference::entries(reference::is_command)}
-            </Show>
-        </div>
     }
 }

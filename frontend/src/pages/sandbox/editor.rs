@@ -8,6 +8,7 @@ use web_sys::HtmlElement;
 
 use super::SandboxState;
 use super::saved::confirm_unload;
+use crate::browser::screen::watch_size;
 use crate::browser::scroll::after_paint;
 use crate::browser::storage::scenarios;
 use crate::sharing::initial_scenario::without_predictions;
@@ -46,10 +47,21 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         }
     });
     let frame = NodeRef::<Div>::new();
+    // The page is mounted behind its prerendered text, where the frame has no size and can't scroll.
+    let is_shown = RwSignal::new(false);
+    Effect::new(move |_| {
+        frame.get().inspect(|frame| watch_size(frame, move |_, height| is_shown.set(height > 0.0)));
+    });
+    let shown = Memo::new(move |_| {
+        is_shown.get().then(|| (current_text.get(), sandbox.script.read().title.clone()))
+    });
     // A recorded action adds its lines at the end. Another scenario opens below its declarations.
     Effect::watch(
-        move || (current_text.get(), sandbox.script.read().title.clone()),
-        move |(text, title), before, _| {
+        move || shown.get(),
+        move |now, before, _| {
+            let (Some((text, title)), before) = (now, before.and_then(Option::as_ref)) else {
+                return;
+            };
             let has_grown = before.is_some_and(|(before, _)| text.starts_with(before.as_str()));
             let is_new = before.is_none_or(|(_, before)| title != before);
             after_paint(move || match frame.try_get_untracked().flatten() {
@@ -109,7 +121,8 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             </p>
         </Show>
         <p class="soft editor-note" hidden=move || !has_no_steps()>
-            "This script has no steps yet. Type them, or use the tabs below."
+            "No steps yet. Type them, or use the tabs below."
+            {reference_link()}
         </p>
         <div class="actions editor-actions" hidden=has_no_steps>
             <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
@@ -121,8 +134,13 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                     "Discard changes"
                 </button>
             </Show>
+            {reference_link()}
         </div>
     }
+}
+
+fn reference_link() -> impl IntoView {
+    view! { <a class="editor-reference" href="/docs/script-language" target="_blank">"Script language"</a> }
 }
 
 /// The scroll position that puts the first step where the first line was.
@@ -141,10 +159,10 @@ fn note(words: &[&str]) -> Option<&'static str> {
         ["resource", _] => "a store that can check tokens",
         ["account", _] => "a 2PC participant",
         ["transaction", _] => "a 2PC coordinator",
-        ["rules", _, "repaired"] => "with our fixes",
+        ["rules", _, "repaired"] => "all safeguards on",
         ["rules", _, "published"] => "as in the paper",
-        ["rules", .., "guard=none"] => "no fence",
-        ["rules", .., "guard=at_least"] => "fenced",
+        ["rules", .., "guard=none"] => "accepts any token",
+        ["rules", .., "guard=at_least"] => "rejects old tokens",
         _ => return None,
     })
 }

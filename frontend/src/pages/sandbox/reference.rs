@@ -1,12 +1,15 @@
-//! The script language reference, shown below the editor and by the `help` command.
+//! Lists the commands that the command line accepts, from the script language's reference.
 
 use leptos::prelude::*;
 use lessons::script::{REFERENCE, parse_command, parse_timed};
 
-/// Renders the entries whose example passes `include`, grouped by section.
-pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
+/// Renders an example of each command, grouped by section.
+pub(super) fn commands() -> AnyView {
+    const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
+    let cast = parse_timed(DECLARATIONS).expect("valid declarations").cast.clone();
     let sections = REFERENCE.iter().filter_map(|(heading, lines)| {
-        let lines = lines.iter().filter(|(line, _)| include(line));
+        // Declarations are valid only in scripts.
+        let lines = lines.iter().filter(|(line, _)| parse_command(&cast, line).is_ok());
         let rows = lines.map(|(line, meaning)| {
             view! {
                 <dt><code>{*line}</code></dt>
@@ -14,19 +17,12 @@ pub(super) fn entries(include: impl Fn(&str) -> bool) -> AnyView {
             }
         });
         let rows: Vec<_> = rows.collect();
-        (!rows.is_empty()).then(|| view! { <h2>{*heading}</h2> <dl>{rows}</dl> })
+        (!rows.is_empty()).then(|| view! { <h2 class="eyebrow">{*heading}</h2> <dl>{rows}</dl> })
     });
-    sections.collect_view().into_any()
-}
-
-/// Whether the command line accepts this example. Declarations are valid only in scripts.
-pub(super) fn is_command(example: &str) -> bool {
-    const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
-    parse_timed(DECLARATIONS).is_ok_and(|script| parse_command(&script.cast, example).is_ok())
-}
-
-/// Whether the input asks for help.
-pub(super) fn is_help(input: &str) -> bool {
-    let word = input.split_whitespace().next().unwrap_or_default();
-    ["help", "?", "--help", "-h"].iter().any(|known| word.eq_ignore_ascii_case(known))
+    view! {
+        <div class="command-examples" role="region" aria-label="Example commands" tabindex="0">
+            {sections.collect_view()}
+        </div>
+    }
+    .into_any()
 }

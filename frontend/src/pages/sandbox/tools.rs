@@ -13,6 +13,8 @@ use crate::components::node_controls::all_controls;
 use crate::components::tabs::{Tab, Tabs};
 use crate::pages::model_checker;
 
+const TOOLS: &str = "sandbox-tools";
+
 const FAULTS: &str = "faults";
 const CONTROLS: &str = "controls";
 const NODES: &str = "nodes";
@@ -76,8 +78,8 @@ impl Tools {
         let is_open = Memo::new(move |_| open.get() == CONTROLS);
         let controls = move || is_open.get().then(|| all_controls(session, newest));
         view! {
-            <div class="sandbox-tools">
-                <Tabs label="Add to the script" tabs=TABS selected=open />
+            <div class="sandbox-tools" id=TOOLS>
+                <Tabs label="Add to the script" tabs=TABS selected=open on:click=|_| scroll::reveal(TOOLS) />
                 {panel(FAULTS, fault_list(session, show_diagram))}
                 {panel(CONTROLS, controls.into_any())}
                 {panel(NODES, view! { <Builder session /> }.into_any())}
@@ -92,11 +94,7 @@ impl Tools {
 fn commands(sandbox: SandboxState) -> AnyView {
     view! {
         <CommandLine sandbox />
-        <details class="reference">
-            <summary>"Script reference"</summary>
-            <p class="small soft">"Running a script reformats it, and removes its comments and "<code>"predict"</code>" lines."</p>
-            {reference::entries(|_| true)}
-        </details>
+        {reference::commands()}
         <p class="soft">"To run your own code instead, " <a href="/labs">"connect your client"</a> "."</p>
     }
     .into_any()
