@@ -13,15 +13,17 @@ use crate::wording::{capitalize, named};
 const STOCK_IDS: &str = "orders lock job-lock ledger-lock jobs redis ledger database wallet \
     alice bob carol dave payer payee tx t u north south west";
 
-/// The style sheet has this many colors for clients.
-const N_COLORS: usize = 3;
-
 /// Identifies a client wherever its name does not fit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Badge {
     pub letter: char,
     /// The number of its color, from 0.
     pub color: usize,
+}
+
+impl Badge {
+    /// The style sheet has this many colors for clients.
+    pub const N_COLORS: usize = 3;
 }
 
 /// The names in one lab. By default, every object is called by its ID.
@@ -47,7 +49,8 @@ impl Names {
 
     pub(super) fn add(&mut self, node: &NodeId) {
         if node.is_client() && self.badge(node.name()).is_none() {
-            let badge = Badge { letter: self.letter(node), color: self.badges.len() % N_COLORS };
+            let badge =
+                Badge { letter: self.letter(node), color: self.badges.len() % Badge::N_COLORS };
             Arc::make_mut(&mut self.badges).push((node.clone(), badge));
         } else if self.has_script && is_stock(node) && !self.cast.contains(node) {
             Arc::make_mut(&mut self.cast).push(node.clone());

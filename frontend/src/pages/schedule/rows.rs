@@ -9,8 +9,13 @@ use super::format::{Event, Kind, Schedule};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum Fate {
+    /// It is still in flight when the schedule ends.
     Pending,
+    /// It continues in a later row.
+    Departed,
     Arrived,
+    /// It completes the arrow of an earlier row.
+    Landed,
     Lost,
 }
 
@@ -29,6 +34,8 @@ pub(super) struct Row {
     pub(super) label: String,
     /// The columns of the nodes that are crashed or paused.
     pub(super) stopped: BTreeSet<usize>,
+    /// The sender's and recipient's columns of each message that is on its way from an earlier row.
+    pub(super) in_flight: Vec<(usize, usize)>,
 }
 
 pub(super) fn rows(schedule: &Schedule) -> Vec<Row> {
@@ -52,13 +59,17 @@ pub(super) fn rows(schedule: &Schedule) -> Vec<Row> {
             kind: event.kind,
             label: event.label.clone(),
             stopped: stopped.clone(),
+            in_flight: Vec::new(),
         };
         match event.kind {
             Kind::Request | Kind::Response => row.shape = arrow(event, Fate::Pending),
             Kind::Deliver | Kind::Drop if let Some(send) = schedule.send_before(index) => {
                 let is_direct = std::ptr::eq(send, &schedule.events[index - 1]);
+                let leg = if is_direct { None } else { connect(&mut rows, schedule, send) };
+                row.in_flight.extend(leg);
                 let (fate, suffix) = match event.kind {
                     Kind::Drop => (Fate::Lost, " is lost"),
+                    _ if leg.is_some() => (Fate::Landed, " arrives"),
                     _ => (Fate::Arrived, if is_direct { "" } else { " arrives" }),
                 };
                 if is_direct {
@@ -75,6 +86,29 @@ pub(super) fn rows(schedule: &Schedule) -> Vec<Row> {
         rows.push(row);
     }
     rows
+}
+
+/// Continues the arrow of `send` through the later rows, and returns its columns. Returns `None` for a
+/// duplicate, whose arrow has already ended.
+fn connect(rows: &mut [Row], schedule: &Schedule, send: &Event) -> Option<(usize, usize)> {
+    let is_send = |row: &Row| std::ptr::eq(&schedule.events[*row.events.start()], send);
+    let (first, later) = rows.split_at_mut(rows.iter().rposition(is_send)? + 1);
+    let Shape::Arrow { from, to, fate: fate @ Fate::Pending } = &mut first.last_mut()?.shape else {
+        return None;
+    };
+    *fate = Fate::Departed;
+    later.iter_mut().for_each(|row| row.in_flight.push((*from, *to)));
+    Some((*from, *to))
+}
+
+/// The nodes that send requests and receive none, in the order of their columns.
+pub(super) fn clients(schedule: &Schedule) -> Vec<&str> {
+    let requests = || schedule.events.iter().filter(|event| event.kind == Kind::Request);
+    let mut nodes = schedule.nodes();
+    nodes.retain(|node| {
+        requests().any(|it| it.node == *node) && requests().all(|it| it.to.as_deref() != Some(node))
+    });
+    nodes
 }
 
 /// The CSS class that colors an event.

@@ -1,7 +1,7 @@
 use serde_json::{Value, json};
 
 use super::format::Schedule;
-use super::rows::{Fate, Shape, rows};
+use super::rows::{Fate, Shape, clients, rows};
 use super::storage::{Change, diff};
 
 /// A request is delivered twice. One response is lost, and the other is still in flight.
@@ -43,6 +43,21 @@ fn every_event_is_in_one_row_and_every_message_shows_its_fate() {
         ]
     );
     assert!(rows.iter().filter(|row| row.stopped.contains(&1)).map(|row| &row.label).eq(["crash"]));
+}
+
+#[test]
+fn a_delayed_message_is_connected_to_its_arrival() {
+    let schedule = Schedule::parse(include_str!("sample.json")).unwrap();
+    assert_eq!(clients(&schedule), ["Client A"]);
+    let rows = rows(&schedule);
+    let last = |fate| {
+        let shape = Shape::Arrow { from: 0, to: 1, fate };
+        rows.iter().rposition(|row| row.shape == shape).unwrap()
+    };
+    let (sent, arrived) = (last(Fate::Departed), last(Fate::Landed));
+    assert_eq!([&rows[sent].label, &rows[arrived].label], ["write", "write arrives"]);
+    let in_flight = (sent..rows.len()).filter(|index| rows[*index].in_flight == [(0, 1)]);
+    assert!(in_flight.eq(sent + 1..=arrived));
 }
 
 #[test]
