@@ -5,83 +5,135 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
     (
         "Declarations",
         &[
-            ("title \"Two at once\"", "the scenario's title"),
-            ("clients A B", "declares the clients"),
+            ("title \"Two at once\"", "Sets the scenario's title."),
+            ("clients A B", "Declares the clients."),
             (
                 "lease orders",
-                "also resource, shard, account, transaction, server, acceptor, apiserver",
+                "Declares a lock service named orders. The kinds that this table omits are \
+                 shard, acceptor and apiserver.",
             ),
-            ("server redis", "a lock server, like Redis with SET NX"),
-            ("resource ledger", "a fenced resource"),
-            ("account alice bob", "2PC participants"),
-            ("transaction rent", "a 2PC coordinator for one transfer"),
+            ("server redis", "Declares a lock server, like Redis with SET NX."),
+            ("resource ledger", "Declares a fenced resource."),
+            ("account alice bob", "Declares two participants for two-phase commit."),
+            ("transaction rent", "Declares the coordinator of one transfer."),
             (
                 "rules ledger repaired guard=at_least",
-                "starts from our fixed rules (repaired) or the paper's (published), then \
-                 changes single ones: this guard rejects older tokens",
+                "Starts from the fixed rules (repaired) or the paper's (published), and then \
+                 changes one. This guard rejects older tokens.",
             ),
-            ("step one \"A acquires\"", "starts a step, which runs on one press of Next"),
+            ("step one \"A acquires\"", "Starts a step, which runs on one press of Next."),
         ],
     ),
     (
         "Client requests",
         &[
-            ("A acquire orders ttl=2s", "also renew, release; await polls while queued"),
-            ("A lock redis ttl=30s", "a lock server's lock, with no token; also unlock"),
-            ("A claim ledger", "fences all older tokens"),
-            ("A read ledger balance", "reads a key into A.balance"),
-            ("A write ledger balance=A.balance+20", "the value that A read, plus 20"),
-            ("A write ledger balance=5 id=w1 if=read", "idempotency key and compare-and-swap"),
-            ("A open alice balance=100", "opens an account"),
-            ("start A run rent alice-30 bob+30", "sends without waiting for the response"),
-            ("finish A", "waits for that response"),
+            (
+                "A acquire orders ttl=2s",
+                "Client A asks the lock service orders for a 2-second lease. It can then renew \
+                 or release it, or await its turn in the queue.",
+            ),
+            (
+                "A read ledger balance",
+                "A reads the ledger's balance, and remembers it as A.balance.",
+            ),
+            ("A write ledger balance=A.balance+20", "A writes the balance that it read, plus 20."),
+            (
+                "A claim ledger",
+                "A shows the ledger its fencing token, so the ledger rejects older ones.",
+            ),
+            (
+                "A write ledger balance=5 id=w1 if=read",
+                "A writes with an idempotency key, and only if the balance is unchanged since \
+                 its read.",
+            ),
+            (
+                "A lock redis ttl=30s",
+                "A takes a lock server's lock, which has no token. To release it, use unlock.",
+            ),
+            ("A open alice balance=100", "A opens Alice's account with $100."),
+            (
+                "start A run rent alice-30 bob+30",
+                "A starts a $30 transfer from Alice to Bob, and doesn't wait for the response.",
+            ),
+            ("finish A", "A waits for that response."),
         ],
     ),
     (
         "Client faults",
         &[
-            ("pause A", "a process pause"),
-            ("resume A", "ends the pause"),
-            ("clock A -1h", "skews the clock; 0 resets it"),
-            ("drop request from A", "drops the next request; also delay … 2s, duplicate"),
-            ("drop reply to A", "the request runs, but its response is lost"),
+            ("pause A", "Pauses A's process, as a long garbage collection would."),
+            ("resume A", "Ends the pause."),
+            ("clock A -1h", "Sets A's clock back by an hour. An offset of 0 resets it."),
+            (
+                "drop request from A",
+                "Loses A's next request. You can also duplicate it, or delay it by a duration.",
+            ),
+            ("drop reply to A", "Runs A's next request, but loses its response."),
         ],
     ),
     (
         "Object faults",
         &[
-            ("crash orders at now", "also before_persist, after_persist, after_send"),
-            ("crash rent at after_decision and stay down", "coordinators have extra crash points"),
-            ("restart rent", "restarts a crashed object"),
-            ("unreachable ledger times=1", "fails the next call; heal ledger clears faults"),
-            ("clock orders +10s", "skews the object's clock"),
-            ("alarm orders suppress", "or fire, resume"),
+            (
+                "crash orders at now",
+                "Crashes a Durable Object at once. Other crash points are before_persist, \
+                 after_persist and after_send.",
+            ),
+            (
+                "crash rent at after_decision and stay down",
+                "Crashes a coordinator after it decides, and keeps it down.",
+            ),
+            ("restart rent", "Restarts a crashed object."),
+            (
+                "unreachable ledger times=1",
+                "Fails the next call to the ledger. To clear its faults, use heal ledger.",
+            ),
+            ("clock orders +10s", "Sets the object's clock ahead by 10 seconds."),
+            (
+                "alarm orders suppress",
+                "Suspends the object's alarm. You can also resume or fire it.",
+            ),
         ],
     ),
     (
         "Messages between objects",
         &[
-            ("delivery manual", "holds every message until delivery auto"),
-            ("hold rent prepare to=alice", "also drop, delay … 2s, duplicate"),
-            ("deliver rent prepare to=alice", "also drop waiting, duplicate waiting"),
+            ("delivery manual", "Holds every message until you deliver it, or run delivery auto."),
+            (
+                "hold rent prepare to=alice",
+                "Holds the coordinator's PREPARE to Alice. You can also drop, duplicate or \
+                 delay it.",
+            ),
+            (
+                "deliver rent prepare to=alice",
+                "Delivers that held message. The alternatives are drop waiting and duplicate \
+                 waiting.",
+            ),
         ],
     ),
     (
         "Time",
         &[
-            ("wait 500ms", "units: ms, s, min, h; declare time held to skip waits"),
-            ("wait until orders expires", "waits for the lease to expire"),
-            ("wait until rent.phase=done_commit", "waits for a stored value"),
+            (
+                "wait 500ms",
+                "Waits for a duration in ms, s, min or h. With time held, the wait is skipped.",
+            ),
+            ("wait until orders expires", "Waits for the lease to expire."),
+            ("wait until rent.phase=done_commit", "Waits until an object has stored this value."),
         ],
     ),
     (
         "Assertions",
         &[
-            ("A acquire orders ttl=2s", "any request"),
-            ("-> granted token=1", "checks the response to the line above"),
-            ("expect ledger.balance=120", "checks a stored value"),
-            ("expect broken no_lost_update", "also expect holds, expect all invariants hold"),
-            ("note \"B takes over\"", "adds a note to the event log"),
+            ("A acquire orders ttl=2s", "Any request can be followed by a check of its response."),
+            ("-> granted token=1", "Checks the response to the line above."),
+            ("expect ledger.balance=120", "Checks a stored value."),
+            (
+                "expect broken no_lost_update",
+                "Checks that an invariant is violated. The opposites are expect holds and \
+                 expect all invariants hold.",
+            ),
+            ("note \"B takes over\"", "Adds a note to the event log."),
         ],
     ),
 ];

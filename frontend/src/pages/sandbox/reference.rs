@@ -7,8 +7,9 @@ use lessons::script::{REFERENCE, parse_command, parse_timed};
 pub(super) fn commands() -> AnyView {
     const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
     let cast = parse_timed(DECLARATIONS).expect("valid declarations").cast.clone();
-    let sections = REFERENCE.iter().filter_map(|(heading, lines)| {
-        // Declarations are valid only in scripts.
+    let [_declarations, sections @ ..] = &REFERENCE;
+    let sections = sections.iter().filter_map(|(heading, lines)| {
+        // The check of a response is valid only in a script.
         let lines = lines.iter().filter(|(line, _)| parse_command(&cast, line).is_ok());
         let rows = lines.map(|(line, meaning)| {
             view! {
