@@ -85,6 +85,8 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
     await button(page, "Inject faults").click();
     await entries(page, "Crash the ledger").dblclick();
     await entries(page, "Restart the ledger").waitFor();
+    // A reload during an experiment discards its lab.
+    await lesson.settled();
     await page.reload();
     await caption(page, /crashes and stays down/).waitFor();
     assert.equal(await lesson.prediction.innerText(), graded);
