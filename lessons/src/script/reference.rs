@@ -8,8 +8,8 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("title \"Two at once\"", "Sets the scenario's title."),
             ("clients A B", "Declares the clients."),
             (
-                "lease orders",
-                "Declares a lock service named orders. The kinds that this table omits are \
+                "lease lock",
+                "Declares a lock service named lock. The kinds that this table omits are \
                  shard, acceptor and apiserver.",
             ),
             ("server redis", "Declares a lock server, like Redis with SET NX."),
@@ -28,8 +28,8 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
         "Client requests",
         &[
             (
-                "A acquire orders ttl=2s",
-                "Client A asks the lock service orders for a 2-second lease. It can then renew \
+                "A acquire lock ttl=2s",
+                "Client A asks the lock service for a 2-second lease. It can then renew \
                  or release it, or await its turn in the queue.",
             ),
             (
@@ -75,7 +75,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
         "Object faults",
         &[
             (
-                "crash orders at now",
+                "crash lock at now",
                 "Crashes a Durable Object at once. Other crash points are before_persist, \
                  after_persist and after_send.",
             ),
@@ -88,11 +88,8 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "unreachable ledger times=1",
                 "Fails the next call to the ledger. To clear its faults, use heal ledger.",
             ),
-            ("clock orders +10s", "Sets the object's clock ahead by 10 seconds."),
-            (
-                "alarm orders suppress",
-                "Suspends the object's alarm. You can also resume or fire it.",
-            ),
+            ("clock lock +10s", "Sets the object's clock ahead by 10 seconds."),
+            ("alarm lock suppress", "Suspends the object's alarm. You can also resume or fire it."),
         ],
     ),
     (
@@ -118,14 +115,14 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "wait 500ms",
                 "Waits for a duration in ms, s, min or h. With time held, the wait is skipped.",
             ),
-            ("wait until orders expires", "Waits for the lease to expire."),
+            ("wait until lock expires", "Waits for the lease to expire."),
             ("wait until rent.phase=done_commit", "Waits until an object has stored this value."),
         ],
     ),
     (
         "Assertions",
         &[
-            ("A acquire orders ttl=2s", "Any request can be followed by a check of its response."),
+            ("A acquire lock ttl=2s", "Any request can be followed by a check of its response."),
             ("-> granted token=1", "Checks the response to the line above."),
             ("expect ledger.balance=120", "Checks a stored value."),
             (

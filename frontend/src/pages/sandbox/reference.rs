@@ -5,7 +5,7 @@ use lessons::script::{REFERENCE, parse_command, parse_timed};
 
 /// Renders an example of each command, grouped by section.
 pub(super) fn commands() -> AnyView {
-    const DECLARATIONS: &str = "clients A B\nlease orders\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
+    const DECLARATIONS: &str = "clients A B\nlease lock\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
     let cast = parse_timed(DECLARATIONS).expect("valid declarations").cast.clone();
     let [_declarations, sections @ ..] = &REFERENCE;
     let sections = sections.iter().filter_map(|(heading, lines)| {
