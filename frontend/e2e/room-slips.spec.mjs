@@ -127,7 +127,7 @@ test("a slow download for the previous stop does not blank the remote", () =>
     await remote.getByRole("heading", { name: "Introduction" }).waitFor();
     held.resolve();
     await (await request.response()).finished();
-    await button(remote, "Watch a lost reply").click();
+    await button(remote, "Watch a lost response").click();
     await remote.getByTestId("script").getByRole("heading").filter({ hasNotText: "Introduction" }).waitFor();
   }));
 

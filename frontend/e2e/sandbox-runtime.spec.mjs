@@ -129,7 +129,7 @@ test("a typed script survives a reload until it is discarded", () =>
     assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
     await press(page, "Discard changes");
     await page.reload();
-    assert.match(await page.getByTestId("script").inputValue(), /lease orders/);
+    assert.match(await page.getByTestId("script").inputValue(), /lease lock/);
   }));
 
 /** Runs in the page. */
