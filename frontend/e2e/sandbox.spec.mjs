@@ -342,3 +342,20 @@ test("a new scenario opens at Add a node, and a coordinator that is added there 
     await menu.getByRole("button", { name: "Heal" }).click();
     await menu.getByRole("button", { name: "Heal", disabled: true }).waitFor();
   }));
+
+test("a field that is focused right after its tab keeps the focus", () =>
+  browser.visit({}, async (page) => {
+    await openExample(page);
+    const tab = page.getByRole("tab", { name: "Commands" });
+    // Both happen before the next paint, as they can on a busy page.
+    await tab.evaluate(async (element) => {
+      const frame = () => new Promise(requestAnimationFrame);
+      await frame();
+      element.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 1 }));
+      await frame();
+      document.querySelector("#panel-commands input").focus();
+      await frame().then(frame).then(frame);
+    });
+    await page.keyboard.type("pause A\n");
+    await new Workbench(page).says(/A pauses/);
+  }));

@@ -3,6 +3,8 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
+use super::scroll::after_paint;
+
 /// Focuses the element with this id without scrolling.
 pub(crate) fn focus_in_place(id: &str) {
     let element = document().get_element_by_id(id);
@@ -29,6 +31,19 @@ pub(crate) fn focus(id: &str) {
 pub(crate) fn focus_first_button(id: &str) {
     let button = document().query_selector(&format!("#{id} button")).ok().flatten();
     let _ = button.and_then(|button| Some(button.dyn_ref::<web_sys::HtmlElement>()?.focus()));
+}
+
+/// Calls `move_focus` after the next paint, when its target exists.
+///
+/// A busy page can paint late. If the user has focused another control by then, it keeps the focus,
+/// because their next keys are meant for it.
+pub(crate) fn when_painted(move_focus: impl FnOnce() + 'static) {
+    let before = document().active_element();
+    after_paint(move || {
+        if is_lost() || document().active_element() == before {
+            move_focus();
+        }
+    });
 }
 
 /// Whether no control has the focus.

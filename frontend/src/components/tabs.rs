@@ -2,8 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::browser::focus::{focus, focus_in_place};
-use crate::browser::scroll;
+use crate::browser::focus::{focus, focus_in_place, when_painted};
 
 /// A tab's ID and label.
 pub(crate) type Tab = (&'static str, &'static str);
@@ -52,7 +51,7 @@ pub(crate) fn Tabs(
                                 // After a pointer click, focus the panel so that the arrow keys
                                 // control the page instead of the tab list.
                                 if event.detail() > 0 {
-                                    scroll::after_paint(move || focus_in_place(&format!("panel-{id}")));
+                                    when_painted(move || focus_in_place(&format!("panel-{id}")));
                                 }
                             }
                         >

@@ -14,7 +14,7 @@ use super::latest_request::LatestRequest;
 use super::panes::{self, PaneInputs};
 use super::saved;
 use super::state::LazyInspector;
-use crate::browser::focus::{focus, focus_in_place, is_lost, without_scrolling};
+use crate::browser::focus::{focus, focus_in_place, is_lost, when_painted, without_scrolling};
 use crate::browser::screen::{narrow_screen, watch_size};
 use crate::browser::scroll;
 use crate::chunks::{lazy_view, load};
@@ -129,12 +129,12 @@ pub(crate) fn Dock(
     let collapse = move |_| {
         is_maximized.set(false);
         pane.set(COLLAPSED);
-        scroll::after_paint(|| focus(OPEN_BUTTON_ID));
+        when_painted(|| focus(OPEN_BUTTON_ID));
     };
     let expand = move |_| {
         is_single.set(false);
         pane.set("requests");
-        scroll::after_paint(|| focus("tab-requests"));
+        when_painted(|| focus("tab-requests"));
         // Below a debrief, the panel would otherwise open off screen.
         scroll::reveal(DOCK_ID);
     };
@@ -219,7 +219,7 @@ fn return_focus_to_row() {
 fn open_call(inspector: LazyInspector, id: &str) {
     if let Some(inspector) = inspector.get() {
         inspector.select_message(id);
-        scroll::after_paint(|| focus_in_place(DETAILS_ID));
+        when_painted(|| focus_in_place(DETAILS_ID));
     }
 }
 

@@ -12,8 +12,7 @@ use wasm_bindgen_futures::spawn_local;
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID};
 use super::known_request::KnownRequest;
 use super::state::Inspector;
-use crate::browser::focus::focus;
-use crate::browser::scroll::after_paint;
+use crate::browser::focus::{focus, when_painted};
 use crate::components::inline_code::with_code;
 
 /// The client that sends edited requests. The original client may be paused, and a response to it
@@ -46,7 +45,7 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
     };
     let cancel = move |_| {
         draft.set(None);
-        after_paint(|| focus(EDIT_BUTTON_ID));
+        when_painted(|| focus(EDIT_BUTTON_ID));
     };
     view! {
         <div class="request-editor">
@@ -104,5 +103,5 @@ fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
     lab_view.follow();
     inspector.selected.set(Some(id));
     inspector.draft.set(None);
-    after_paint(|| focus(DETAILS_ID));
+    when_painted(|| focus(DETAILS_ID));
 }

@@ -17,8 +17,7 @@ use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID, row_id};
 use super::known_request::KnownRequest;
 use super::state::{Access, Inspector, LAB_PLACEHOLDER};
 use crate::browser::clipboard;
-use crate::browser::focus::focus;
-use crate::browser::scroll::after_paint;
+use crate::browser::focus::{focus, when_painted};
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::components::source::Source;
@@ -39,7 +38,7 @@ pub(super) fn RequestDetails(inspector: Inspector, call_key: String) -> impl Int
     let close = move || {
         let id = row_id(&key.get_value());
         inspector.selected.set(None);
-        after_paint(move || focus(&id));
+        when_painted(move || focus(&id));
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -86,7 +85,7 @@ fn actions(inspector: Inspector, key: String, request: &KnownRequest) -> AnyView
     let draft = (key, body::indent(&request.body));
     let edit = move |_| {
         inspector.draft.set(Some(draft.clone()));
-        after_paint(|| focus(EDITOR_ID));
+        when_painted(|| focus(EDITOR_ID));
     };
     view! {
         <button class="button small" type="button" id=EDIT_BUTTON_ID on:click=edit>"Edit and resend"</button>

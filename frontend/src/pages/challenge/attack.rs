@@ -9,8 +9,8 @@ use super::game::{Game, Hint};
 use super::lab::LiveRun;
 use super::share;
 use super::widgets::{action, count_moves, reveal};
-use crate::browser::focus::{focus, focus_in_place};
-use crate::browser::scroll::{self, after_paint};
+use crate::browser::focus::{focus, focus_in_place, when_painted};
+use crate::browser::scroll;
 use crate::components::access::access_code_button;
 use crate::components::inline_code::with_code;
 use crate::components::stage::Stage;
@@ -98,7 +98,7 @@ fn live_run(game: Game) -> AnyView {
     let inspect = move || {
         action("Inspect the requests", "link-button", move || {
             lab.pane.set("requests");
-            after_paint(|| focus("tab-requests"));
+            when_painted(|| focus("tab-requests"));
         })
     };
     let simulated = |reason: String| format!("This run stays simulated. {reason}");

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::browser::focus::focus_in_place;
+use crate::browser::focus::{focus_in_place, when_painted};
 use crate::browser::scroll;
 use crate::room::widgets::count;
 
@@ -14,7 +14,7 @@ pub(super) fn action(label: &str, class: &'static str, on_click: impl Fn() + 'st
 
 /// Focuses an element, and scrolls to it within its `scroll-margin`.
 pub(super) fn reveal(id: &'static str) {
-    scroll::after_paint(|| focus_in_place(id));
+    when_painted(|| focus_in_place(id));
     scroll::reveal(id);
 }
 

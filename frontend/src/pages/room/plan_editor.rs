@@ -10,7 +10,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use super::course::Course;
 use super::schedule::{contents, summary};
 use super::stop_form::{Planning, StopForm, discard_draft};
-use crate::browser::focus::{focus, is_lost};
+use crate::browser::focus::{focus, is_lost, when_painted};
 use crate::browser::scroll::after_paint;
 use crate::components::file_button::file_button;
 use crate::room::connection::RoomConnection;
@@ -78,7 +78,7 @@ impl Editor {
         self.form.set(None);
         self.unconfirmed.set(None);
         self.problem.set(None);
-        after_paint(|| focus("add-stop"));
+        when_painted(|| focus("add-stop"));
     }
 
     fn load(self, chosen: web_sys::File) {

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::builder::Builder;
 use super::command_line::CommandLine;
 use super::{SandboxState, reference};
-use crate::browser::focus::focus_first_button;
+use crate::browser::focus::{focus_first_button, when_painted};
 use crate::browser::scroll;
 use crate::components::fault_list::fault_list;
 use crate::components::node_controls::all_controls;
@@ -55,7 +55,7 @@ impl Tools {
     pub(super) fn show_suggested(self) {
         let tab = self.suggested.get_untracked();
         self.open.set(tab);
-        scroll::after_paint(move || {
+        when_painted(move || {
             let panel = format!("panel-{tab}");
             focus_first_button(&panel);
             scroll::reveal(&panel);
