@@ -4,7 +4,7 @@ use frontend_core::playback::Tone;
 use frontend_core::stage::{Line, Place};
 use leptos::prelude::*;
 
-use crate::browser::focus::focus_in_place;
+use crate::browser::focus::{focus_in_place, when_painted};
 use crate::browser::scroll;
 use crate::components::stage::Stage;
 use crate::components::stage::report::{REPORT_ID, report};
@@ -25,10 +25,8 @@ pub(super) fn card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> An
 /// The report of an attack on a repair, which takes the place and the focus of the question.
 pub(super) fn attack_card(session: Session, stage: Stage, narrow: RwSignal<bool>) -> AnyView {
     if session.is_at_goal() {
-        scroll::after_paint(|| {
-            scroll::scroll_up();
-            focus_in_place(REPORT_ID);
-        });
+        scroll::after_paint(scroll::scroll_up);
+        when_painted(|| focus_in_place(REPORT_ID));
     }
     let is_shown = Signal::derive(move || session.n_attack_moves().is_none());
     followed_report(session, stage, narrow, Some(is_shown), ().into_any())
