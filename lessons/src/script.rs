@@ -146,6 +146,11 @@ pub struct Declarations {
 }
 
 impl Declarations {
+    /// The clients, and then the objects.
+    pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.clients.iter().cloned().map(NodeId::Client).chain(self.objects.iter().cloned())
+    }
+
     /// The names of the objects of one kind.
     pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &Name> {
         self.objects.iter().filter_map(move |node| match node {

@@ -22,10 +22,7 @@ pub(crate) fn all_controls(session: Session, snapshot: Memo<Snapshot>) -> AnyVie
         snapshot.track();
         scenario(session)
     });
-    let nodes = Memo::new(move |_| {
-        let cast = scenario.read().cast.clone();
-        cast.clients.into_iter().map(NodeId::Client).chain(cast.objects).collect::<Vec<_>>()
-    });
+    let nodes = Memo::new(move |_| scenario.read().cast.nodes().collect::<Vec<_>>());
     let chosen = RwSignal::new(None::<NodeId>);
     // Undo or another scenario can remove the chosen node.
     let shown = Memo::new(move |_| {

@@ -57,8 +57,7 @@ fn add(map: &mut Map, directive: &Directive, script: &Script) -> Result<(), Stri
 }
 
 fn node(name: &str, script: &Script) -> Result<NodeId, String> {
-    let clients = script.cast.clients.iter().cloned().map(NodeId::Client);
-    let declared = clients.chain(script.cast.objects.clone()).find(|node| node.name() == name);
+    let declared = script.cast.nodes().find(|node| node.name() == name);
     let platform = (name == "platform").then_some(NodeId::Lab);
     declared.or(platform).ok_or_else(|| format!("the script does not declare {name}"))
 }
