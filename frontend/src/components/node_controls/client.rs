@@ -39,7 +39,7 @@ pub(super) fn row(
     view! {
         <fieldset class="node-row">
             <legend>
-                <span class="who">{names.title(&node)}</span>
+                <span class="node-name">{names.title(&node)}</span>
             </legend>
             {section(Section::Requests, requests.collect())}
             {section(Section::Faults, faults)}

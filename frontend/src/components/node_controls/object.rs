@@ -41,7 +41,7 @@ pub(super) fn row(
     view! {
         <fieldset class="node-row">
             <legend>
-                <span class="who">{heading}</span>
+                <span class="node-name">{heading}</span>
                 <span class="node-state">{state}</span>
             </legend>
             {section(Section::Requests, Vec::from_iter(requests))}
