@@ -65,11 +65,10 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     let names: Vec<_> = focus.iter().flat_map(|step| step.names.clone()).collect();
     let still = |log: &Playback, n_events: usize, sizes: Sizes| {
         let mut snapshot = log.snapshot_at(n_events);
-        snapshot.emphasis.names.set_story(&names);
         let n_begun = log.steps().iter().filter(|step| step.start < n_events).count();
-        let step = &focus[n_begun.saturating_sub(1)];
-        snapshot.emphasis.picture = step.picture.clone();
-        snapshot.emphasis.hides_frames = step.hides_frames;
+        snapshot.emphasis.draw_as(&focus[n_begun.saturating_sub(1)]);
+        // A still also draws the objects that later steps introduce.
+        snapshot.emphasis.names.set_story(&names);
         if slug == FIRST_LESSON {
             anatomy_still(log, n_events)
         } else {

@@ -56,6 +56,14 @@ pub struct Emphasis {
 }
 
 impl Emphasis {
+    /// Applies the directives of `step` that don't depend on the run.
+    pub fn draw_as(&mut self, step: &StepFocus) {
+        self.hides_tokens = step.hides_tokens;
+        self.hides_frames = step.hides_frames;
+        self.picture.clone_from(&step.picture);
+        self.names.set_story(&step.names);
+    }
+
     /// Whether the diagram hides this node's state, because it shows another node's view.
     pub(crate) fn masks(&self, node: &NodeId) -> bool {
         self.seen_by.as_ref().is_some_and(|viewer| viewer != node)

@@ -54,12 +54,9 @@ impl Playback {
         }
         emphasis.hides_epochs = scripted.first().is_some_and(|step| step.hides_epochs);
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
-            emphasis.hides_tokens = open.hides_tokens;
+            emphasis.draw_as(open);
             emphasis.is_paced |= open.is_paced && experiment.is_none();
-            emphasis.hides_frames = open.hides_frames;
             emphasis.noon_ms = start_ms.filter(|_| open.shows_clocks);
-            emphasis.picture.clone_from(&open.picture);
-            emphasis.names.set_story(&open.names);
         }
         emphasis.step_start = span.map(|span| span.start).filter(|start| *start < snapshot.cursor);
         emphasis.involved = involved;
