@@ -359,3 +359,13 @@ test("a field that is focused right after its tab keeps the focus", () =>
     await page.keyboard.type("pause A\n");
     await new Workbench(page).says(/A pauses/);
   }));
+
+test("an example command uses the open scenario's names, and fills the field", () =>
+  browser.visit({}, async (page) => {
+    const bench = new Workbench(page);
+    await bench.open();
+    await page.getByRole("tab", { name: "Commands" }).click();
+    await page.getByRole("button", { name: /^A acquire lock ttl=2s Asks/ }).click();
+    await page.keyboard.press("Enter");
+    await bench.says(/with token 3/);
+  }));

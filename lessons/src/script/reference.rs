@@ -1,6 +1,8 @@
 //! An example of each kind of script line, for the sandbox's help and the manual.
 
 /// Sections of example lines with descriptions. In this order, the lines parse as one script.
+///
+/// A command's description names no node, because the sandbox uses the open scenario's names.
 pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
     (
         "Declarations",
@@ -8,8 +10,8 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("title \"Two at once\"", "Sets the scenario's title."),
             ("clients A B", "Declares the clients."),
             (
-                "lease lock",
-                "Declares a lock service named lock. The kinds that this table omits are \
+                "lease orders",
+                "Declares a lock service named orders. The kinds that this table omits are \
                  shard, acceptor and apiserver.",
             ),
             ("server redis", "Declares a lock server, like Redis with SET NX."),
@@ -28,54 +30,51 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
         "Client requests",
         &[
             (
-                "A acquire lock ttl=2s",
-                "Client A asks the lock service for a 2-second lease. It can then renew \
+                "A acquire orders ttl=2s",
+                "Asks the lock service for a 2-second lease. The client can then renew \
                  or release it, or await its turn in the queue.",
             ),
-            (
-                "A read ledger balance",
-                "A reads the ledger's balance, and remembers it as A.balance.",
-            ),
-            ("A write ledger balance=A.balance+20", "A writes the balance that it read, plus 20."),
+            ("A read ledger balance", "Reads the key balance. The client remembers the value."),
+            ("A write ledger balance=A.balance+20", "Writes the value that it read, plus 20."),
             (
                 "A claim ledger",
-                "A shows the ledger its fencing token, so the ledger rejects older ones.",
+                "Shows the client's fencing token to the resource, which then rejects older ones.",
             ),
             (
                 "A write ledger balance=5 id=w1 if=read",
-                "A writes with an idempotency key, and only if the balance is unchanged since \
-                 its read.",
+                "Writes with an idempotency key, and only if the value is unchanged since \
+                 the client's read.",
             ),
             (
                 "A lock redis ttl=30s",
-                "A takes a lock server's lock, which has no token. To release it, use unlock.",
+                "Takes a lock server's lock, which has no token. To release it, use unlock.",
             ),
-            ("A open alice balance=100", "A opens Alice's account with $100."),
+            ("A open alice balance=100", "Opens an account with $100."),
             (
                 "start A run rent alice-30 bob+30",
-                "A starts a $30 transfer from Alice to Bob, and doesn't wait for the response.",
+                "Starts a $30 transfer between two accounts, without waiting for its response.",
             ),
-            ("finish A", "A waits for that response."),
+            ("finish A", "Waits for the response to a request that began with start."),
         ],
     ),
     (
         "Client faults",
         &[
-            ("pause A", "Pauses A's process, as a long garbage collection would."),
+            ("pause A", "Pauses the client, as a long garbage collection would."),
             ("resume A", "Ends the pause."),
-            ("clock A -1h", "Sets A's clock back by an hour. An offset of 0 resets it."),
+            ("clock A -1h", "Sets its clock back by an hour. An offset of 0 resets it."),
             (
                 "drop request from A",
-                "Loses A's next request. You can also duplicate it, or delay it by a duration.",
+                "Loses its next request. You can also duplicate it, or delay it by a duration.",
             ),
-            ("drop reply to A", "Runs A's next request, but loses its response."),
+            ("drop reply to A", "Runs its next request, but loses its response."),
         ],
     ),
     (
         "Object faults",
         &[
             (
-                "crash lock at now",
+                "crash orders at now",
                 "Crashes a Durable Object at once. Other crash points are before_persist, \
                  after_persist and after_send.",
             ),
@@ -86,10 +85,13 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("restart rent", "Restarts a crashed object."),
             (
                 "unreachable ledger times=1",
-                "Fails the next call to the ledger. To clear its faults, use heal ledger.",
+                "Fails the next call to the object. To clear its faults, use heal.",
             ),
-            ("clock lock +10s", "Sets the object's clock ahead by 10 seconds."),
-            ("alarm lock suppress", "Suspends the object's alarm. You can also resume or fire it."),
+            ("clock orders +10s", "Sets the object's clock ahead by 10 seconds."),
+            (
+                "alarm orders suppress",
+                "Suspends the object's alarm. You can also resume or fire it.",
+            ),
         ],
     ),
     (
@@ -98,7 +100,7 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
             ("delivery manual", "Holds every message until you deliver it, or run delivery auto."),
             (
                 "hold rent prepare to=alice",
-                "Holds the coordinator's PREPARE to Alice. You can also drop, duplicate or \
+                "Holds the coordinator's PREPARE to one account. You can also drop, duplicate or \
                  delay it.",
             ),
             (
@@ -115,14 +117,14 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "wait 500ms",
                 "Waits for a duration in ms, s, min or h. With time held, the wait is skipped.",
             ),
-            ("wait until lock expires", "Waits for the lease to expire."),
+            ("wait until orders expires", "Waits for the lease to expire."),
             ("wait until rent.phase=done_commit", "Waits until an object has stored this value."),
         ],
     ),
     (
         "Assertions",
         &[
-            ("A acquire lock ttl=2s", "Any request can be followed by a check of its response."),
+            ("A acquire orders ttl=2s", "Any request can be followed by a check of its response."),
             ("-> granted token=1", "Checks the response to the line above."),
             ("expect ledger.balance=120", "Checks a stored value."),
             (

@@ -1,13 +1,15 @@
-//! An input that runs a single script command.
+//! An input that runs a single script command, and the examples that fill it.
 
 use leptos::ev::SubmitEvent;
+use leptos::html::Input;
 use leptos::prelude::*;
 use lessons::script::parse_command;
 
-use super::SandboxState;
+use super::{SandboxState, reference};
+use crate::components::inline_code::with_code;
 
 #[component]
-pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
+pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl IntoView {
     let text = RwSignal::new(String::new());
     let problem = RwSignal::new(None::<String>);
     let on_submit = move |event: SubmitEvent| {
@@ -22,6 +24,13 @@ pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
             Err(error) => problem.set(Some(error.problem)),
         }
     };
+    let field = NodeRef::<Input>::new();
+    let fill = Callback::new(move |command: String| {
+        text.set(command);
+        problem.set(None);
+        field.get_untracked().map(|field| field.focus());
+    });
+    let cast = Memo::new(move |_| sandbox.script.read().cast.clone());
     view! {
         <form class="scene-line" on:submit=on_submit>
             <label>
@@ -33,14 +42,16 @@ pub(super) fn CommandLine(sandbox: SandboxState) -> impl IntoView {
                     autocapitalize="off"
                     autocomplete="off"
                     spellcheck="false"
-                    placeholder="A read ledger balance"
+                    placeholder="Type one, or select an example"
+                    node_ref=field
                     aria-invalid=move || problem.read().is_some().to_string()
                     prop:value=move || text.get()
                     on:input=move |event| text.set(event_target_value(&event))
                 />
             </label>
             <button class="button small" type="submit">"Run"</button>
-            {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{problem}</p> })}
+            {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{with_code(&problem)}</p> })}
         </form>
+        {move || is_open.get().then(|| reference::commands(&cast.read(), fill))}
     }
 }

@@ -1,29 +1,100 @@
-//! Lists the commands that the command line accepts, from the script language's reference.
+//! Examples of the commands that the open scenario accepts, from the script language's reference.
 
 use leptos::prelude::*;
-use lessons::script::{REFERENCE, parse_command, parse_timed};
+use lessons::script::{Declarations, REFERENCE, parse_command, parse_timed};
+use protocol::ids::NodeId;
 
-/// Renders an example of each command, grouped by section.
-pub(super) fn commands() -> AnyView {
-    const DECLARATIONS: &str = "clients A B\nlease lock\nserver redis\nresource ledger\naccount alice bob\ntransaction rent";
-    let cast = parse_timed(DECLARATIONS).expect("valid declarations").cast.clone();
-    let [_declarations, sections @ ..] = &REFERENCE;
-    let sections = sections.iter().filter_map(|(heading, lines)| {
-        // The check of a response is valid only in a script.
-        let lines = lines.iter().filter(|(line, _)| parse_command(&cast, line).is_ok());
-        let rows = lines.map(|(line, meaning)| {
-            view! {
-                <dt><code>{*line}</code></dt>
-                <dd class="small soft">{*meaning}</dd>
-            }
-        });
-        let rows: Vec<_> = rows.collect();
-        (!rows.is_empty()).then(|| view! { <h2 class="eyebrow">{*heading}</h2> <dl>{rows}</dl> })
+/// A command, and what it does.
+type Example = (String, &'static str);
+
+/// Renders the examples as buttons, which pass their command to `on_choose`.
+pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyView {
+    let button = move |(command, meaning): Example| {
+        let text = command.clone();
+        view! {
+            <button class="command-example" type="button" on:click=move |_| on_choose.run(command.clone())>
+                <span class="mono" translate="no">{text}</span> " " <span class="small soft">{meaning}</span>
+            </button>
+        }
+    };
+    let sections = examples(cast).into_iter().map(|(heading, examples)| {
+        view! { <h2 class="eyebrow">{heading}</h2> {examples.into_iter().map(button).collect_view()} }
     });
     view! {
-        <div class="command-examples" role="region" aria-label="Example commands" tabindex="0">
+        <div class="command-examples" role="region" aria-label="Example commands">
             {sections.collect_view()}
         </div>
     }
     .into_any()
+}
+
+/// The reference's commands that `cast` can run, with its names, by section.
+fn examples(cast: &Declarations) -> Vec<(&'static str, Vec<Example>)> {
+    let [(_, declarations), sections @ ..] = &REFERENCE;
+    let declarations: Vec<_> = declarations.iter().map(|(line, _)| *line).collect();
+    let reference = parse_timed(&declarations.join("\n")).expect("a test parses the reference");
+    let names = counterparts(&reference.cast, cast);
+    let adapt = |(line, meaning): &(&str, &'static str)| {
+        let command = renamed(line, &names)?;
+        // The check of a response is valid only in a script.
+        parse_command(cast, &command).is_ok().then_some((command, *meaning))
+    };
+    let sections = sections
+        .iter()
+        .map(|(heading, lines)| (*heading, lines.iter().filter_map(adapt).collect()));
+    sections.filter(|(_, examples): &(_, Vec<_>)| !examples.is_empty()).collect()
+}
+
+/// Pairs the nth node of each kind in `reference` with the nth of that kind in `cast`, if it has one.
+fn counterparts(reference: &Declarations, cast: &Declarations) -> Vec<(NodeId, Option<NodeId>)> {
+    let mut unused: Vec<_> = cast.nodes().collect();
+    let pair = |node: NodeId| {
+        let position = unused.iter().position(|it| it.object_kind() == node.object_kind());
+        (node, position.map(|position| unused.remove(position)))
+    };
+    reference.nodes().map(pair).collect()
+}
+
+/// Replaces each node's name in `line`. Returns `None` if one has no counterpart.
+fn renamed(line: &str, names: &[(NodeId, Option<NodeId>)]) -> Option<String> {
+    let is_separator = |it: char| !it.is_alphanumeric();
+    let rename = |part: &str| {
+        let (word, separator) = part.split_at(part.trim_end_matches(is_separator).len());
+        match names.iter().find(|(node, _)| node.name() == word) {
+            Some((_, counterpart)) => Some(format!("{}{separator}", counterpart.as_ref()?.name())),
+            None => Some(part.to_owned()),
+        }
+    };
+    line.split_inclusive(is_separator).map(rename).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn listed(declarations: &str) -> Vec<String> {
+        let sections = examples(&parse_timed(declarations).unwrap().cast).into_iter();
+        sections.flat_map(|(_, examples)| examples).map(|(command, _)| command).collect()
+    }
+
+    #[test]
+    fn examples_use_the_names_of_the_scenario() {
+        let commands =
+            listed("clients Web\nlease lock\nresource db\naccount bob acct-2\ntransaction tx-1");
+        for expected in [
+            "Web acquire lock ttl=2s",
+            "Web write db balance=Web.balance+20",
+            "start Web run tx-1 bob-30 acct-2+30",
+            "hold tx-1 prepare to=bob",
+        ] {
+            assert!(commands.iter().any(|it| it == expected), "{expected}: {commands:?}");
+        }
+    }
+
+    #[test]
+    fn examples_omit_the_objects_that_the_scenario_lacks() {
+        let commands = listed("clients A\nresource orders");
+        assert!(commands.iter().any(|it| it == "A read orders balance"));
+        assert!(commands.iter().all(|it| !it.contains("acquire") && !it.contains("crash orders")));
+    }
 }

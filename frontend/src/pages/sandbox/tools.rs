@@ -3,9 +3,9 @@
 use frontend_core::playback::Snapshot;
 use leptos::prelude::*;
 
+use super::SandboxState;
 use super::builder::Builder;
 use super::command_line::CommandLine;
-use super::{SandboxState, reference};
 use crate::browser::focus::{focus_first_button, when_painted};
 use crate::browser::scroll;
 use crate::components::fault_list::fault_list;
@@ -75,15 +75,16 @@ impl Tools {
                 </div>
             }
         };
-        let is_open = Memo::new(move |_| open.get() == CONTROLS);
-        let controls = move || is_open.get().then(|| all_controls(session, newest));
+        let is_open = move |tab: &'static str| Memo::new(move |_| open.get() == tab);
+        let (shows_controls, shows_commands) = (is_open(CONTROLS), is_open(COMMANDS));
+        let controls = move || shows_controls.get().then(|| all_controls(session, newest));
         view! {
             <div class="sandbox-tools" id=TOOLS>
                 <Tabs label="Add to the script" tabs=TABS selected=open on:click=|_| scroll::reveal(TOOLS) />
                 {panel(FAULTS, fault_list(session, show_diagram))}
                 {panel(CONTROLS, controls.into_any())}
                 {panel(NODES, view! { <Builder session /> }.into_any())}
-                {panel(COMMANDS, commands(sandbox))}
+                {panel(COMMANDS, commands(sandbox, shows_commands))}
             </div>
             {model_checker_link(sandbox)}
         }
@@ -91,10 +92,9 @@ impl Tools {
     }
 }
 
-fn commands(sandbox: SandboxState) -> AnyView {
+fn commands(sandbox: SandboxState, is_open: Memo<bool>) -> AnyView {
     view! {
-        <CommandLine sandbox />
-        {reference::commands()}
+        <CommandLine sandbox is_open />
         <p class="soft">"To run your own code instead, " <a href="/labs">"connect your client"</a> "."</p>
     }
     .into_any()
