@@ -16,6 +16,9 @@ pub const SCENARIOS: [&str; 7] = [
 /// The two examples that have objects but no steps: a lease with a ledger, and a transfer.
 pub const READY_SCENARIOS: &[&str] = &[SCENARIOS[0], include_str!("../scenes/transfer.txt")];
 
+/// The start of a new scenario, which has clients but no objects.
+const NEW_SCENARIO: &str = SCENARIOS[6];
+
 /// Every example's script and description. [`SCENARIOS`] cannot grow, because its length is part of
 /// its public type.
 const EXAMPLES: &[(&str, &str)] = &[
@@ -48,7 +51,7 @@ const EXAMPLES: &[(&str, &str)] = &[
         "Alice spends money that she has promised to a transfer, which then commits.",
     ),
     (SCENARIOS[0], "Two clients, a lock service and a fenced ledger. You write the steps."),
-    (SCENARIOS[6], "Only two clients. You add the Durable Objects and the steps."),
+    (NEW_SCENARIO, "Only two clients. You add the Durable Objects and the steps."),
 ];
 
 /// Every example, in menu order.
@@ -58,7 +61,16 @@ pub fn all_scenarios() -> impl Iterator<Item = &'static str> {
 
 /// [`all_scenarios`] as the site runs them.
 pub fn timed_scenarios() -> impl Iterator<Item = TimedScript> {
-    all_scenarios().map(|text| parse_timed(text).expect("a test parses it").with_leases_held())
+    all_scenarios().map(timed)
+}
+
+/// The one of [`timed_scenarios`] that starts a new scenario.
+pub fn new_scenario() -> TimedScript {
+    timed(NEW_SCENARIO)
+}
+
+fn timed(text: &str) -> TimedScript {
+    parse_timed(text).expect("a test parses it").with_leases_held()
 }
 
 /// [`timed_scenarios`], each with what it shows or what to do next.

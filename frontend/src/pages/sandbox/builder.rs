@@ -12,17 +12,27 @@ use crate::session::Session;
 
 /// The kinds of object that can be added, each with its label, description and default names.
 const KINDS: [(ObjectKind, &str, &str, &[&str]); 8] = [
-    (ObjectKind::Lease, "Lock service", "Grants leases", &["job-lock", "mail-lock", "sync-lock"]),
+    (
+        ObjectKind::Lease,
+        "Lock service",
+        "Grants leases with fencing tokens",
+        &["job-lock", "mail-lock", "sync-lock"],
+    ),
     (
         ObjectKind::Resource,
         "Fenced resource",
-        "Rejects stale tokens",
+        "Is a ledger that rejects stale tokens",
         &["ledger", "files", "stock"],
     ),
     (ObjectKind::Account, "Account", "Votes in a transfer", &["alice", "bob", "carol", "dave"]),
     (ObjectKind::Transaction, "Coordinator", "Runs two-phase commit", &["tx-1", "tx-2", "tx-3"]),
     (ObjectKind::Shard, "Shard", "Is the only writer of its keys", &["fruit"]),
-    (ObjectKind::Server, "Lock server", "Is one vote in Redlock", &["north", "south", "west"]),
+    (
+        ObjectKind::Server,
+        "Lock server",
+        "Is one Redis-style server of Redlock",
+        &["north", "south", "west"],
+    ),
     (
         ObjectKind::Acceptor,
         "Acceptor",

@@ -121,7 +121,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
             </p>
         </Show>
         <p class="soft editor-note" hidden=move || !has_no_steps()>
-            "No steps yet. Type them, or use the tabs below."
+            "This script is only a setup. Type its steps, or use the tabs below."
             {reference_link()}
         </p>
         <div class="actions editor-actions" hidden=has_no_steps>

@@ -1,7 +1,9 @@
 //! The open scenario's title, and the ways to open another: a new one, an example, a saved one or a file.
 
 use leptos::prelude::*;
-use lessons::scenarios::described_scenarios;
+use lessons::scenarios::{described_scenarios, new_scenario};
+use lessons::script::TimedScript;
+use protocol::ids::ObjectKind;
 use web_sys::File;
 
 use super::saved::saved_scenarios;
@@ -43,25 +45,26 @@ pub(super) fn Library(
         close();
         on_file.run(file);
     };
-    // The example without any objects is the start of a new scenario.
-    let (mut empty, examples): (Vec<_>, Vec<_>) =
-        described_scenarios().partition(|(script, _)| script.cast.objects.is_empty());
-    let new = empty.pop().map(|(script, _)| {
-        let open = move |_| {
-            is_open.set(false);
-            sandbox.open(InitialScenario::at_end(script.clone()));
-        };
-        view! { <button class="button small" type="button" aria-label="New scenario" on:click=open>"New"</button> }
-    });
-    let examples = examples.into_iter().map(|(script, description)| {
+    let open_new = move |_| {
+        is_open.set(false);
+        sandbox.open(InitialScenario::at_end(new_scenario()));
+    };
+    let new = new_scenario();
+    let (transfers, leases): (Vec<_>, Vec<_>) = described_scenarios()
+        .filter(|(script, _)| *script != new)
+        .partition(|(script, _)| script.cast.of_kind(ObjectKind::Account).next().is_some());
+    let card = move |(script, description): (TimedScript, &'static str)| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
         view! { <button class="card-button" type="button" on:click=open><b>{title}</b> " " <span>{description}</span></button> }
+    };
+    let groups = [("Leases and fencing", leases), ("Two-phase commit", transfers)].map(|(heading, examples)| {
+        view! { <h2>{heading}</h2> <div class="card-buttons">{examples.into_iter().map(card).collect_view()}</div> }
     });
     view! {
         <div class="scenario-header">
             <h1 class="serif" id="scenario-title" data-testid="scene-title">{title}</h1>
-            {new}
+            <button class="button small" type="button" aria-label="New scenario" on:click=open_new>"New"</button>
             <button class="button small library-toggle" id=TOGGLE type="button" aria-expanded=move || is_open.get().to_string() on:click=move |_| is_open.update(|it| *it = !*it)>
                 "Examples and saved"
                 <Icon name="next" />
@@ -73,8 +76,7 @@ pub(super) fn Library(
                 {file_button("Import a file", None, import)}
                 <span class="small soft">"A script, an exported image or a recording. You can also drop it on this page."</span>
             </p>
-            <h2>"Examples"</h2>
-            <div class="card-buttons" data-testid="scenes">{examples.collect_view()}</div>
+            <div data-testid="scenes">{groups.into_iter().collect_view()}</div>
             // The list parses every saved script, so it waits until it is seen.
             {move || is_open.get().then(|| saved_scenarios(sandbox, on_open))}
         </div>
