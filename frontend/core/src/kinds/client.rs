@@ -135,9 +135,10 @@ fn without_belief(
         return card;
     }
     let has = |kind| snapshot.objects.iter().any(|object| object.kind == kind);
+    let has_open_request = snapshot.open_trips_from(&client.node).next().is_some();
     match snapshot.objects.iter().any(|lease| snapshot.holds(&client.node, &lease.node, now_ms)) {
-        // The card must not deny what the lease's card shows.
-        true if snapshot.emphasis.is_paced && client.activity != Activity::Idle => plain("waiting"),
+        // The grant is on its way, and the card must not deny what the lease's card shows.
+        true if client.has_new_grant || has_open_request => plain("waiting"),
         true if client.has_given_up => {
             let mut card = plain("backs off");
             card.add_either("still the lease's holder", "still holder", Tone::Warning);

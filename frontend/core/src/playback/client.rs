@@ -81,6 +81,8 @@ pub struct Client {
     pub beliefs: Vec<Belief>,
     /// Whether it has dropped a belief since it last asked for a lease.
     pub has_given_up: bool,
+    /// Whether its latest event is the response with a grant. The belief is the next event.
+    pub(crate) has_new_grant: bool,
     /// The token in the client's latest request that had one, since it last gained a belief.
     pub sent_token: Option<FencingToken>,
     /// Set while the client believes that it holds a majority of the locks.
@@ -143,6 +145,7 @@ impl Client {
             clock_offset_ms: 0,
             beliefs: Vec::new(),
             has_given_up: false,
+            has_new_grant: false,
             sent_token: None,
             majority: None,
             reads: Vec::new(),

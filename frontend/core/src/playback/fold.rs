@@ -94,6 +94,8 @@ impl Snapshot {
         let node = &event.node;
         let at_ms = event.at_ms;
         let client = self.client_mut(node);
+        client.has_new_grant = matches!(event.kind, TraceKind::ReplyReceived { .. })
+            && Code::of(&event.kind) == Code::Granted;
         match &event.kind {
             TraceKind::RequestSent { to, asked, operation, .. } => {
                 // Under its next lease, the client would seem to have read these values again.
@@ -177,7 +179,7 @@ impl Snapshot {
         }
     }
 
-    fn open_trips_from(&self, node: &NodeId) -> impl Iterator<Item = &Trip> {
+    pub(crate) fn open_trips_from(&self, node: &NodeId) -> impl Iterator<Item = &Trip> {
         self.open_trips.iter().filter(move |trip| trip.message.from.as_ref() == Some(node))
     }
 

@@ -138,6 +138,21 @@ fn a_stale_holder_without_a_token_is_described_in_words() {
 }
 
 #[test]
+fn a_client_is_unaware_of_its_grant_only_if_the_response_is_lost() {
+    for (fault, expected) in [("", false), ("drop reply to A", true)] {
+        let script = format!("clients A\nlease l\n{fault}\nA acquire l ttl=1h");
+        let log = play(parse_timed(&script).unwrap(), "");
+        let is_ever_unaware = (0..=log.len()).any(|cursor| {
+            let snapshot = log.snapshot_at(cursor);
+            let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
+            let card = kinds::card(&node("client/A"), moment, &[]);
+            card.details.iter().any(|it| it.text == "unaware of its grant")
+        });
+        assert_eq!(is_ever_unaware, expected, "{script}");
+    }
+}
+
+#[test]
 fn a_stale_write_that_passes_the_fence_is_marked() {
     let grid = grid_of("before-the-first-write strict", "lands", FRAMES[0]);
     let write = grid.visible().iter().find(|it| it.text.contains("write $40 · token 1 (stale)"));
