@@ -152,6 +152,23 @@ mod tests {
     }
 
     #[test]
+    fn only_a_lasting_fault_on_every_operation_is_called_a_partition() {
+        let describe = |command: &str| {
+            let script = format!("clients A\nresource db\nstep s S\n{command}");
+            let log = crate::test_logs::play(lessons::script::parse_timed(&script).unwrap(), "");
+            sentence(log.events().find(|it| it.kind.faults_in_force().is_some()).unwrap())
+        };
+        assert_eq!(
+            describe("unreachable db from=A"),
+            "A network partition cuts resource db off from A."
+        );
+        assert!(describe("unreachable db").ends_with("off from every other node."));
+        for command in ["unreachable db times=1", "unreachable db write"] {
+            assert!(describe(command).starts_with("Faults injected"), "{command}");
+        }
+    }
+
+    #[test]
     fn user_text_is_never_read_as_markup() {
         let text = "one ` two `three` ``";
         let script = format!(

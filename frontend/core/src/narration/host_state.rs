@@ -5,6 +5,7 @@ use protocol::rules::RuleValue;
 use protocol::trace::{CrashPoint, Storage, TraceKind};
 
 use crate::kinds;
+use crate::playback::is_partition;
 use crate::wording::{capitalize, span};
 
 /// The event's sentence. `object` is the object's name in mid-sentence form.
@@ -46,6 +47,9 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
         TraceKind::FaultsSet { faults, .. } if faults.is_empty() => {
             format!("All faults on {object} are cleared.")
         }
+        TraceKind::FaultsSet { .. } if let Some(senders) = partitioned_senders(kind) => {
+            format!("A network partition cuts {object} off from {senders}.")
+        }
         TraceKind::FaultsSet { faults, .. } => {
             format!("Faults injected on {object}: {}.", faults.join("; "))
         }
@@ -58,6 +62,17 @@ pub(super) fn sentence(object: &str, kind: &TraceKind) -> Option<String> {
         _ => return None,
     };
     Some(text)
+}
+
+/// The senders that can't reach the object at all, if it has no other kind of fault.
+fn partitioned_senders(event: &TraceKind) -> Option<String> {
+    let faults = event.faults_in_force()?;
+    if !faults.iter().all(|fault| is_partition(fault) && fault.message == "*") {
+        return None;
+    }
+    let senders: Option<Vec<_>> =
+        faults.iter().map(|fault| Some(format!("`{}`", fault.from.as_ref()?))).collect();
+    Some(senders.map_or_else(|| "every other node".to_owned(), |senders| senders.join(" and ")))
 }
 
 /// The sentence for a change of rules, whose names depend on the kind of object.
