@@ -189,7 +189,10 @@ pub fn stake(
     if snapshot.emphasis.seen_by.is_some() {
         return None;
     }
-    let money = snapshot.money().map(|money| money_line(&money));
+    // A ledger's card shows dollars too, which the total leaves out.
+    let has_ledger = snapshot.objects.iter().any(|it| it.kind == ObjectKind::Resource);
+    let label = if has_ledger { "Accounts total" } else { "Total" };
+    let money = snapshot.money().map(|money| money_line(label, &money));
     let is_featured = |standing: &&Standing| featured.contains(&standing.invariant);
     let worst = |tone: Tone| {
         let own = money.clone().filter(|(other, _)| *other == tone);
@@ -229,8 +232,8 @@ pub fn result_tone(snapshot: &Snapshot) -> Tone {
 }
 
 /// An unchanged total gets no praise, because a double payment conserves money too.
-fn money_line(money: &Money) -> (Tone, String) {
-    let (total, surplus) = (format!("Total {}", dollars(money.total())), money.surplus());
+fn money_line(label: &str, money: &Money) -> (Tone, String) {
+    let (total, surplus) = (format!("{label} {}", dollars(money.total())), money.surplus());
     let (amount, verb) = (dollars(surplus.abs()), lost_or_created(surplus));
     match (surplus, money.pending) {
         (0, 0) => (Tone::Plain, total),
