@@ -39,7 +39,7 @@ test("the five commands of the page are a round that is right", () =>
     }
     assert.deepEqual(outcomes, ["granted", "claimed", "value", "applied", "released"]);
     await page.getByRole("tab", { name: "Results" }).click();
-    await page.getByRole("heading", { name: "1 round", exact: true }).waitFor();
+    await page.getByRole("heading", { name: "1 round started", exact: true }).waitFor();
     await page.getByText("No mistakes found in your client's requests").waitFor();
   }));
 

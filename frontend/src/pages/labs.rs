@@ -361,7 +361,7 @@ fn Scrubber(lab_view: LabView) -> impl IntoView {
                 aria-label="Event"
                 on:input=on_input
             />
-            <span class="mono">{move || format!("{} of {}", lab_view.cursor.get(), n_events())}</span>
+            <span class="mono">{move || format!("Event {} of {}", lab_view.cursor.get(), n_events())}</span>
             <button class="button" type="button" data-testid="newest" on:click=move |_| lab_view.follow()>
                 "Latest"
             </button>

@@ -134,19 +134,21 @@ fn verdict_view(lab_view: LabView, verdict: Verdict) -> AnyView {
     .into_any()
 }
 
-/// Summarizes a run, such as `68 rounds, 3 written twice, 1 rejected`.
+/// Summarizes a run, such as `68 rounds started, 3 written twice, 1 rejected`.
 fn headline(tally: Tally) -> String {
     let Tally { n_rounds, n_transfers, n_doubled, n_refused } = tally;
     let pluralize =
         |n: u64, label: &str| if n == 1 { format!("1 {label}") } else { format!("{n} {label}s") };
-    let rounds = match (n_rounds, n_transfers) {
-        (_, 0) => pluralize(n_rounds, "round"),
+    // A round counts from its claim, so it may never have finished.
+    let rounds = format!("{} started", pluralize(n_rounds, "round"));
+    let work = match (n_rounds, n_transfers) {
+        (_, 0) => rounds,
         (0, _) => pluralize(n_transfers, "transfer"),
-        _ => format!("{}, {}", pluralize(n_rounds, "round"), pluralize(n_transfers, "transfer")),
+        _ => format!("{rounds}, {}", pluralize(n_transfers, "transfer")),
     };
     let more = [(n_doubled, "written twice"), (n_refused, "rejected")];
     let more = more.into_iter().filter(|(n, _)| *n > 0).map(|(n, label)| format!(", {n} {label}"));
-    format!("{rounds}{}", more.collect::<String>())
+    format!("{work}{}", more.collect::<String>())
 }
 
 fn mistake_row(lab_view: LabView, mistake: Mistake) -> AnyView {
@@ -181,8 +183,8 @@ mod tests {
         let tally = |n_rounds, n_doubled, n_refused| {
             headline(Tally { n_rounds, n_doubled, n_refused, n_transfers: 0 })
         };
-        assert_eq!(tally(68, 3, 1), "68 rounds, 3 written twice, 1 rejected");
-        assert_eq!(tally(1, 0, 0), "1 round");
+        assert_eq!(tally(68, 3, 1), "68 rounds started, 3 written twice, 1 rejected");
+        assert_eq!(tally(1, 0, 0), "1 round started");
         assert_eq!(headline(Tally { n_transfers: 12, ..Tally::default() }), "12 transfers");
     }
 }

@@ -79,8 +79,7 @@ fn hint(grid: &Grid, ground: &mut Group) {
         return;
     }
     let top = grid.metrics.head + height * 0.3;
-    let first =
-        if grid.columns.is_empty() { "No events yet." } else { "Requests will appear as arrows." };
+    let first = "Requests will appear as arrows.";
     let width = measure::sans(first, size).max(110.0) + 24.0;
     ground.path("backing", Rect::centered(x, top - size - 6.0, width, 2.0 * size + 76.0).path(8.0));
     ground.text("name", (x, top), size, first.to_owned());
