@@ -151,12 +151,15 @@ impl LeaseGame {
 
     fn expiry_note(&self, state: &State) -> String {
         match state.holder() {
-            _ if state.n_expiries == self.n_expiries => budget_note(0, self.n_expiries),
-            None => "no client holds it".to_owned(),
+            _ if state.n_expiries == self.n_expiries => "no pauses left".to_owned(),
+            None => "no client holds the lease".to_owned(),
             Some(holder) if !self.programs[holder].can_pause => {
                 format!("{} always finishes in time", CLIENTS[holder])
             }
-            Some(_) => budget_note(self.n_expiries - state.n_expiries, self.n_expiries),
+            Some(_) => match self.n_expiries - state.n_expiries {
+                1 => "1 pause left".to_owned(),
+                n_left => format!("{n_left} pauses left"),
+            },
         }
     }
 }

@@ -67,8 +67,9 @@ fn attack(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
 fn rules(game: Game) -> Report {
     let view = game.view.read();
     let pause = view.choices.iter().find(|it| matches!(it.kind, MoveKind::Pause(_)));
-    let text = match pause.and_then(|it| it.note.as_ref()) {
-        Some(limit) => format!("Step the clients, or pause the lease's holder ({limit})."),
+    let text = match pause.and_then(|it| Some((it.is_enabled, it.note.as_ref()?))) {
+        Some((true, limit)) => format!("Step the clients, or pause the lease's holder ({limit})."),
+        Some((false, reason)) => format!("Step the clients. You can't pause one now ({reason})."),
         None => "Deliver the messages in the diagram, in any order.".to_owned(),
     };
     Report { text, ..Report::default() }

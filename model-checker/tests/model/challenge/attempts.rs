@@ -21,7 +21,7 @@ fn a_view_shows_results_the_current_line_and_spent_budgets() {
     assert_eq!((&*a.status, a.tone), ("its lease has expired", Tone::Warning));
     assert_eq!(view.actors[1].status, "holds the lease");
     let expire = view.choices.last().unwrap();
-    assert_eq!((expire.is_enabled, expire.note.as_deref()), (false, Some("0 of 1 left")));
+    assert_eq!((expire.is_enabled, expire.note.as_deref()), (false, Some("no pauses left")));
 }
 
 #[test]
