@@ -34,12 +34,15 @@ test("a claim is one click from the step in which it can be tried", () =>
     assert.equal(await page.getByText("This step tests a claim").count(), 0);
   }));
 
-test("a question about one node's view shows no invariant, and offers deliveries only as faults", () =>
+test("one node's view shows no invariant, and offers deliveries only as faults", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("the-fence-of-a-coordinator")).step("old"));
-    await lesson.diagram.getByText("This is all that Alice knows").first().waitFor();
+    await lesson.diagram.getByText("Only Alice's messages are shown").first().waitFor();
     const deliver = lesson.diagram.getByRole("button", { name: /^Deliver/ });
+    assert.deepEqual([await lesson.broken.count(), await deliver.count()], [0, 0]);
+    await lesson.answer(/She aborts/);
+    await lesson.diagram.getByText("so she obeys the late ABORT").first().waitFor();
     assert.deepEqual([await lesson.broken.count(), await deliver.count()], [0, 0]);
     await page.getByRole("button", { name: "Inject faults" }).click();
     await deliver.first().waitFor();

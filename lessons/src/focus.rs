@@ -164,6 +164,9 @@ pub struct StepFocus {
     /// The only node whose view the diagram shows while the step's question is open, and the caption.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seen_by: Option<(NodeId, String)>,
+    /// Whether the diagram still shows only that node's view once the step has run.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub keeps_view: bool,
     /// Whether the script holds messages only to fix their order, so that none is drawn as delayed.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_paced: bool,
@@ -312,6 +315,7 @@ impl StepFocus {
                 caption: None,
                 result: None,
                 seen_by: None,
+                keeps_view: false,
                 is_paced: false,
                 row_labels: Vec::new(),
                 arrows: Vec::new(),

@@ -36,7 +36,7 @@ pub(crate) struct SessionStage {
 impl SessionStage {
     /// The cards have controls while the user `is_injecting` faults, or has a card's menu open. If the
     /// user `has_clicker`, Next delivers the held messages, which then have controls only for faults.
-    /// The same holds while a question is open, so that answering it is the only action.
+    /// The same holds while the lesson [`has_other_action`].
     pub(crate) fn new(
         session: Session,
         newest: Memo<Snapshot>,
@@ -48,9 +48,10 @@ impl SessionStage {
         let (listings, board) = (listings(session, focus.clone()), session.board());
         let goal = goal(session, board);
         let followed = use_context::<InRoom>().filter(|_| untrack(|| session.is_viewer()));
-        let is_asked = move || session.open_question().is_some() && !session.is_off_script();
+        let has_other_action = has_other_action(session, focus.clone());
         let has_manual_delivery = move || {
-            !session.is_viewer() && (is_injecting.get() || !has_clicker.get() && !is_asked())
+            let is_offered = || !has_clicker.get() && !has_other_action.get();
+            !session.is_viewer() && (is_injecting.get() || is_offered())
         };
         let commands = Memo::new(move |_| match followed {
             Some(room) => Vec::from_iter(attendee_command(room, &newest.read())),
@@ -97,6 +98,16 @@ impl SessionStage {
     }
 }
 
+/// Whether Deliver would compete with an open question, or with the step that follows one node's view.
+fn has_other_action(session: Session, focus: Focus) -> Memo<bool> {
+    Memo::new(move |_| {
+        let step = session.step.get();
+        let keeps_view = focus.step(&session.variant.read(), step).is_some_and(|it| it.keeps_view);
+        let is_asked = session.open_question().is_some();
+        (is_asked || keeps_view && session.has_run(step)) && !session.is_off_script()
+    })
+}
+
 /// An attendee can pause only the client that the presenter has assigned to them.
 fn attendee_command(room: InRoom, newest: &Snapshot) -> Option<Control<Press>> {
     let client = room.connection.assigned_client().filter(|_| !room.connection.is_voting_open())?;
@@ -119,9 +130,7 @@ fn commands(
     }
     if on_cards {
         session.track_script();
-        let cast = session.declarations();
-        let nodes = cast.clients.into_iter().map(NodeId::Client).chain(cast.objects);
-        all.extend(nodes.map(|node| on_card(node, newest)));
+        all.extend(session.declarations().nodes().map(|node| on_card(node, newest)));
     }
     if on_messages {
         let deliveries = controls::on_messages(&session.playback.read(), &newest.emphasis.names);

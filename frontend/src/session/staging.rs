@@ -68,8 +68,10 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         finished.filter(|step| cursor >= step.rests_at)
     });
     let seen_by = Memo::new(move |_| {
-        let own = focus.read_value().step(&session.variant.read(), step.get())?.seen_by.clone();
-        own.filter(|_| step_at_cursor.get() < step.get() && !session.is_off_script())
+        let focus = focus.read_value();
+        let open = focus.step(&session.variant.read(), step.get())?;
+        let applies = open.keeps_view || step_at_cursor.get() < step.get();
+        open.seen_by.clone().filter(|_| applies && !session.is_off_script())
     });
     let result = Memo::new(move |_| {
         at_rest.get().filter(|_| step_at_cursor.get() == step.get())?.scripted?.result
@@ -118,7 +120,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         {
             return Some("Your turn: select Deliver on the message.".to_owned());
         }
-        if let Some((_, caption)) = seen_by.get() {
+        if let Some((_, caption)) = seen_by.get().filter(|_| step_at_cursor.get() < step.get()) {
             return Some(caption);
         }
         let Finished { events, scripted, .. } = at_rest.get()?;

@@ -112,6 +112,10 @@ fn apply_to(
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,
         ("result", text) => set_once(&mut step.result, text, RESULT_CHARS_MAX)?,
         ("seen-by", _) => step.seen_by = Some(object_and_text(directive, nodes)?),
+        ("keep-view", "") if step.seen_by.is_none() => {
+            return Err("add @seen-by above it".to_owned());
+        }
+        ("keep-view", "") => step.keeps_view = true,
         ("paced", "") => (step.is_paced, step.hides_timers) = (true, true),
         ("action", text) => set_once(&mut step.action, text, ACTION_CHARS_MAX)?,
         ("code", _) => step.listings = directive.words(),
@@ -294,6 +298,7 @@ step first "A acquires"
         for (lines, problem) in [
             ("@captoin Text.", "a step's directives"),
             ("@map", "add `## map"),
+            ("@keep-view", "add @seen-by"),
             ("@scenario now", "a step's directives"),
             ("@caption [other] Text.", "variant other does not have this step"),
             ("@caption Text.\n@caption [only] Text.", "a variant has two"),

@@ -68,7 +68,7 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
         Damage::UnmatchedLeg(delta @ 1..) => (amount(delta, "never credited"), "never paid"),
         Damage::UnmatchedLeg(delta) => (amount(delta, "never debited"), "never debited"),
         Damage::TotalChanged => (None, "total changed"),
-        Damage::TwoOutcomes => (text("gave opposite outcomes"), "two outcomes"),
+        Damage::TwoOutcomes => (text("retry got another outcome"), "two outcomes"),
     }
 }
 
