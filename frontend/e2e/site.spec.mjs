@@ -100,7 +100,7 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
     const input = dialog.getByRole("searchbox");
     await input.fill("fencing token");
     await dialog.getByRole("button", { name: "Retry" }).tap();
-    await dialog.locator("a[href='/glossary#fencing-token']").waitFor();
+    await dialog.locator("li:first-child a[href='/glossary#fencing-token']").waitFor();
     await assertAccessible(page, "search results");
     await dialog.getByRole("button", { name: "Show more" }).tap();
     await dialog.locator("li:nth-child(9) :focus").waitFor();
@@ -120,6 +120,12 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
     await input.fill("deploy");
     await dialog.locator("a[href^='/docs/deployment']").tap();
     await page.waitForURL(/\/docs\/deployment/);
+  }));
+
+test("the API walkthrough calls the site that serves it", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/docs/http-api");
+    await page.getByText(`HOST=${new URL(page.url()).origin} LAB=`).waitFor();
   }));
 
 test("the lesson list and a search result leave the running lesson where it was", () =>

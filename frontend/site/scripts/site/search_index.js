@@ -36,7 +36,9 @@ export async function search(query, limit) {
     // Pagefind reports an index chunk that failed to load as having no matches.
     if (results.length === 0 && !navigator.onLine) throw new Error("The browser is offline.");
     const pages = await Promise.all(results.slice(0, limit).map((result) => result.data()));
-    return { total: results.length, matches: pages.map(bestMatch) };
+    // Pagefind ranks by frequency, so a page that often mentions a term would outrank its definition.
+    const isExact = (/** @type {Page} */ page) => Number(page.meta.title.toLowerCase() === query.toLowerCase());
+    return { total: results.length, matches: pages.toSorted((a, b) => isExact(b) - isExact(a)).map(bestMatch) };
   } catch (error) {
     // A new release renames the index files, so the next search starts from scratch.
     pagefind = undefined;

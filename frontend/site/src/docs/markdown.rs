@@ -9,6 +9,9 @@ const CODE_BLOCK_START: &str = "<div class=\"sql listing\">\
     <p class=\"copying\" data-pagefind-ignore>\
     <button class=\"button small\" type=\"button\">Copy</button><span role=\"status\"></span></p>\
     <pre tabindex=\"0\">";
+/// The examples' server, which `scripts/site/origin.js` replaces with the site that serves the page.
+const HOST: &str = "HOST=http://127.0.0.1:8787";
+const MARKED_HOST: &str = "HOST=<span class=\"site-origin\">http://127.0.0.1:8787</span>";
 
 pub(super) struct Document {
     pub(super) url: String,
@@ -78,6 +81,7 @@ impl Document {
             html: rendered
                 .replace("<pre>", CODE_BLOCK_START)
                 .replace("</pre>", "</pre></div>")
+                .replace(HOST, MARKED_HOST)
                 .replace("<table>", "<table tabindex=\"0\">"),
             headings,
             links,
