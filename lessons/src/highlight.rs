@@ -38,6 +38,8 @@ fn next_token(text: &str, keywords: &[&str]) -> Option<(Option<&'static str>, us
     Some(match first {
         _ if text.starts_with("//") => (Some("c"), text.len()),
         '"' => (Some("s"), text[1..].find('"').map_or(text.len(), |end| end + 2)),
+        // A lone backtick can also end a template string that began on an earlier line.
+        '`' if let Some(end) = text[1..].find('`') => (Some("s"), end + 2),
         _ if keywords.contains(&word) => (Some("k"), word.len()),
         '0'..='9' => (Some("n"), word.len()),
         'A'..='Z' => (Some("t"), word.len()),
@@ -56,5 +58,11 @@ mod tests {
             r#"<_ class="k">if</_> iffy &lt; <_ class="n">3</_> § <_ class="t">Err</_>(<_ class="s">"&lt;b&gt;"</_>) <_ class="c">// &amp;</_>"#
         );
         assert_eq!(line_html("\"open", RUST), "<span class=\"s\">\"open</span>");
+    }
+
+    #[test]
+    fn a_template_string_is_one_token_if_it_ends_on_its_line() {
+        assert_eq!(line_html("`Try ${id}`;", JAVASCRIPT), "<span class=\"s\">`Try ${id}`</span>;");
+        assert_eq!(line_html("now()`;", JAVASCRIPT), "now()`;");
     }
 }
