@@ -30,6 +30,7 @@ pub(super) fn report(origin: &'static str, schedule: Arc<Schedule>) -> AnyView {
         event.prevent_default();
     });
     on_cleanup(move || listener.remove());
+    let is_at = move |index: usize| move || (selected.get() == index).to_string();
     let tables = {
         let schedule = schedule.clone();
         move || storage(&schedule, selected.get())
@@ -43,10 +44,10 @@ pub(super) fn report(origin: &'static str, schedule: Arc<Schedule>) -> AnyView {
             <h2 class="serif">"Invariant violated: " {with_code(&schedule.invariant)}</h2>
             <p>{with_code(&schedule.violation)}</p>
             <div class="schedule-controls" role="group" aria-label="Playback">
-                <button class="button small" type="button" on:click=move |_| selected.set(0)>"First"</button>
-                <button class="button small" type="button" on:click=move |_| step(-1)>"Back"</button>
-                <button class="button small" type="button" on:click=move |_| step(1)>"Next"</button>
-                <button class="button small" type="button" on:click=move |_| selected.set(violation)>
+                <button class="button small" type="button" aria-disabled=is_at(0) on:click=move |_| selected.set(0)>"First"</button>
+                <button class="button small" type="button" aria-disabled=is_at(0) on:click=move |_| step(-1)>"Back"</button>
+                <button class="button small" type="button" aria-disabled=is_at(last) on:click=move |_| step(1)>"Next"</button>
+                <button class="button small" type="button" aria-disabled=is_at(violation) on:click=move |_| selected.set(violation)>
                     "Go to violation"
                 </button>
                 <span class="soft" aria-live="polite">
