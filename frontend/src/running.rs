@@ -175,7 +175,7 @@ fn layout(
                 {notices}
                 <section class="running-figure" id=reveal::FIGURE aria-label="Diagram">
                     {figure}
-                    <p class="running-sample">"A sample round. Your first press starts a lab."</p>
+                    <p class="running-sample">"A sample round. Select any button to run your own."</p>
                 </section>
             </div>
         </div>

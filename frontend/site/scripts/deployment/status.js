@@ -63,7 +63,7 @@ async function showUsage() {
   if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
   show("requests", format(requests));
   show("rows", format(rows_written));
-  show("active", `${format(Math.floor(awake_ms / 1000))} seconds`);
+  show("active", `${format(Math.floor(awake_ms / 1000))} s`);
   show("quota", `${format(share_of_free_day * 100)}%`);
   showBudget("budget", usage.budget, usage.budget_usage, "This deployment has reached its daily budget.");
   element("guests-row").hidden = !usage.guest_budget;

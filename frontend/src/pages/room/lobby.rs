@@ -34,7 +34,7 @@ fn waiting(connection: RoomConnection) -> AnyView {
 
 fn choices(connection: RoomConnection) -> AnyView {
     let title = move || match connection.plan.read().title.as_str() {
-        "" if connection.has_devices => "Join the workshop".to_owned(),
+        "" if connection.has_devices => "Your workshop is open".to_owned(),
         "" => "Give a talk".to_owned(),
         title => title.to_owned(),
     };
@@ -92,7 +92,8 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
     };
     let status = move || match has_plan() {
         true => {
-            format!("{}. Each press of Next continues the plan.", summary(&connection.plan.read()))
+            let summary = summary(&connection.plan.read());
+            format!("{summary}, with votes and discussion. After Start, Next continues the plan.")
         }
         false if !connection.has_devices => {
             "Each question is put to a show of hands. The plan is saved in this browser.".to_owned()
