@@ -48,7 +48,7 @@ test("a guest who uses up a lab and the guest budget continues in the simulator,
     await own.getByText("This guest lab is full").waitFor();
     await own.reload();
     await own.getByRole("link", { name: "Create a lab" }).waitFor();
-    await own.getByText(/^(\d{3}) of \1$/).waitFor();
+    await own.getByText(/^Event (\d{3}) of \1$/).waitFor();
     await own.close();
     await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
 

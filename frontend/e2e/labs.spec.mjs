@@ -133,7 +133,7 @@ test("a link leads to the event that it names", () =>
     for (const holder of ["A", "B", "C"]) await post("leases/job/acquire", { holder, ttl_ms: 60_000 });
     await page.goto(`${new URL(page.url()).pathname}#2`);
     await page.reload();
-    await page.getByText(/^2 of \d+$/).waitFor();
+    await page.getByText(/^Event 2 of \d+$/).waitFor();
   }));
 
 test("two electors lead at once, and the page says so at the write that proves it", () =>
