@@ -45,14 +45,14 @@ pub(super) fn Library(
         close();
         on_file.run(file);
     };
-    let open_new = move |_| {
-        is_open.set(false);
-        sandbox.open(InitialScenario::at_end(new_scenario()));
-    };
     let new = new_scenario();
     let (transfers, leases): (Vec<_>, Vec<_>) = described_scenarios()
         .filter(|(script, _)| *script != new)
         .partition(|(script, _)| script.cast.of_kind(ObjectKind::Account).next().is_some());
+    let open_new = move |_| {
+        is_open.set(false);
+        sandbox.open(InitialScenario::at_end(new.clone()));
+    };
     let card = move |(script, description): (TimedScript, &'static str)| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));

@@ -12,8 +12,8 @@ pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyV
     let button = move |(command, meaning): Example| {
         let text = command.clone();
         view! {
-            <button class="command-example" type="button" on:click=move |_| on_choose.run(command.clone())>
-                <span class="mono" translate="no">{text}</span> " " <span class="small soft">{meaning}</span>
+            <button class="card-button" type="button" on:click=move |_| on_choose.run(command.clone())>
+                <b class="mono" translate="no">{text}</b> " " <span>{meaning}</span>
             </button>
         }
     };
