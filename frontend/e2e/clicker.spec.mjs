@@ -173,7 +173,7 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
   browser.visit(PROJECTOR, async (page, { request }) => {
     await createRoom(page);
     await page.getByRole("button", { name: /^90 minutes/ }).click();
-    await sees(page, "Next continues the plan");
+    await sees(page, "After Start, Next continues the plan");
     await page.keyboard.press("p");
     await browser.visit(PHONE, async (phone) => {
       await phone.goto(page.url());

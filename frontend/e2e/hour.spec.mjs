@@ -73,7 +73,7 @@ test("the hour takes at most 80 presses and 10 votes, and everyone takes somethi
     await shareServer(projector, `http://${HOST}`);
     const url = await createRoom(projector);
     await projector.getByRole("button", { name: /^60 minutes/ }).click();
-    await sees(projector, "Next continues the plan");
+    await sees(projector, "After Start, Next continues the plan");
     await projector.keyboard.press("p");
     const remote = await openRemote(projector);
     await sees(remote, "The next press opens “A job");

@@ -151,7 +151,7 @@ test("Change lesson works in Present mode, the remote names the reveal, and a la
   browser.visit(PROJECTOR, async (page, context) => {
     const url = await createRoom(page);
     await page.getByRole("button", { name: /^20 minutes/ }).click();
-    await sees(page, "Next continues the plan");
+    await sees(page, "After Start, Next continues the plan");
     await page.keyboard.press("p");
     await choose(page, "Change lesson");
     await page.getByRole("button", { name: /The paused holder/ }).click();
