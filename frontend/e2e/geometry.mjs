@@ -55,6 +55,11 @@ export async function unreadableText() {
   await document.fonts.ready;
   // A diagram is laid out again once its size is known.
   for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  // A diagram that has only just appeared fits itself in a ResizeObserver, after the frame's callbacks and
+  // before it is painted. Observing a parent and then its child waits for all of this frame's observers.
+  for (const element of [document.documentElement, document.body]) {
+    await new Promise((done) => new ResizeObserver((_, own) => done(own.disconnect())).observe(element));
+  }
   const found = new Map();
   const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
