@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests, chunksLoaded } from "./pages.mjs";
-import { PROJECTOR, button, followCues, inView, openRemote, present, sees } from "./presenting.mjs";
+import { PROJECTOR, button, createRoom, followCues, inView, openRemote, present, sees } from "./presenting.mjs";
 import { ROOM_HOLDER, roomLesson } from "./published.mjs";
 
 const browser = browserForTests();
@@ -101,6 +101,20 @@ test("the notice about a missing diagram is readable in Present mode", (t) =>
     await page.goto(`/room/${code}`);
     await page.getByRole("button", { name: "Present" }).click();
     await sees(page.locator("[data-presents]"), "only on the presenter's screen");
+    assert.deepEqual(await page.evaluate(unreadableText), []);
+  }));
+
+test("a slow download and a failed one are readable in Present mode", () =>
+  browser.visit({ ...PROJECTOR, networkErrors: ["ERR_FAILED"] }, async (page) => {
+    await createRoom(page);
+    await page.keyboard.press("p");
+    const failure = Promise.withResolvers();
+    await page.route("**/plans.json", (route) => failure.promise.then(() => route.abort()));
+    await page.reload();
+    await sees(page.locator("[data-presents]"), "Loading the lessons…");
+    assert.deepEqual(await page.evaluate(unreadableText), []);
+    failure.resolve();
+    await button(page, "Try again").waitFor();
     assert.deepEqual(await page.evaluate(unreadableText), []);
   }));
 
