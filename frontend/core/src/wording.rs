@@ -49,6 +49,11 @@ pub fn plain(sentence: &str) -> String {
     code_spans(sentence).collect()
 }
 
+/// A number with a noun that has a regular plural: `1 attendee`, `23 attendees`.
+pub fn count(n: usize, noun: &str) -> String {
+    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+}
+
 /// An amount of money: `$30`, `-$10`.
 pub fn dollars(amount: i64) -> String {
     format!("{}${}", if amount < 0 { "-" } else { "" }, amount.unsigned_abs())

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
@@ -17,7 +18,6 @@ use serde::Serialize;
 
 use super::addresses::Addresses;
 use super::storage::Identity;
-use super::widgets::count;
 use crate::client::reconnect::ConnectionState;
 
 /// Why the connection was closed permanently.

@@ -1,12 +1,12 @@
 //! The room's buttons on a lesson page.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::room::Target;
 
 use super::addresses::for_typing;
 use super::connection::{Panel, RoomConnection};
 use super::context::{InRoom, Role};
-use super::widgets::count;
 
 /// Opens the Room menu. It shows counts only to moderators, who receive an update for every join.
 #[component]

@@ -1,6 +1,7 @@
 //! Notices for connection problems, an absent presenter, a diagram that attendees cannot see, and a
 //! vote that a solo attendee may miss.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::room::ROUNDS_MAX;
 
@@ -9,7 +10,7 @@ use super::connection::RoomConnection;
 use super::context::{InRoom, Role};
 use super::storage::Identity;
 use super::volunteers::take_back;
-use super::widgets::{button, count};
+use super::widgets::button;
 use crate::client::reconnect::ConnectionState;
 use crate::components::polling_notice::PollingNotice;
 

@@ -30,11 +30,6 @@ pub(crate) fn plain_text(text: &str) -> AnyView {
     view! { <p class="slide-text">{text.to_owned()}</p> }.into_any()
 }
 
-/// `1 attendee`, `23 attendees`.
-pub(crate) fn count(n: usize, noun: &str) -> String {
-    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
-}
-
 /// A presenter's text inside one of our sentences. Right-to-left text is isolated, so that it keeps
 /// its own word order.
 pub(crate) fn quoted(text: &str) -> String {

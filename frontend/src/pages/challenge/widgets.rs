@@ -1,10 +1,10 @@
 //! Small helpers that a challenge's screens share.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 
 use crate::browser::focus::{focus_in_place, when_painted};
 use crate::browser::scroll;
-use crate::room::widgets::count;
 
 pub(super) fn action(label: &str, class: &'static str, on_click: impl Fn() + 'static) -> AnyView {
     let on_click: Box<dyn Fn()> = Box::new(on_click);

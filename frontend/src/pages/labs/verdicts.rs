@@ -1,6 +1,7 @@
 //! The results of a client's run: a trial verdict, or a summary and a list of mistakes.
 
 use frontend_core::playback::Playback;
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::mistake::{Mistake, Mistakes, Tally};
 use protocol::trace::{TraceEvent, TraceKind};
@@ -137,14 +138,13 @@ fn verdict_view(lab_view: LabView, verdict: Verdict) -> AnyView {
 /// Summarizes a run, such as `68 rounds started, 3 written twice, 1 rejected`.
 fn headline(tally: Tally) -> String {
     let Tally { n_rounds, n_transfers, n_doubled, n_refused } = tally;
-    let pluralize =
-        |n: u64, label: &str| if n == 1 { format!("1 {label}") } else { format!("{n} {label}s") };
+    let transfers = count(n_transfers as usize, "transfer");
     // A round counts from its claim, so it may never have finished.
-    let rounds = format!("{} started", pluralize(n_rounds, "round"));
+    let rounds = format!("{} started", count(n_rounds as usize, "round"));
     let work = match (n_rounds, n_transfers) {
         (_, 0) => rounds,
-        (0, _) => pluralize(n_transfers, "transfer"),
-        _ => format!("{rounds}, {}", pluralize(n_transfers, "transfer")),
+        (0, _) => transfers,
+        _ => format!("{rounds}, {transfers}"),
     };
     let more = [(n_doubled, "written twice"), (n_refused, "rejected")];
     let more = more.into_iter().filter(|(n, _)| *n > 0).map(|(n, label)| format!(", {n} {label}"));

@@ -1,5 +1,6 @@
 //! The presenter's view of the plan: its length, and a list of stops to jump to.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::room::Target;
 use protocol::room::plan::{Plan, Stop};
@@ -7,7 +8,6 @@ use protocol::room::presentation::PresentationRequest;
 
 use crate::room::catalog;
 use crate::room::connection::RoomConnection;
-use crate::room::widgets::count;
 
 pub(super) fn summary(plan: &Plan) -> String {
     let minutes: u32 = plan.stops.iter().map(|stop| stop.minutes).sum();

@@ -7,6 +7,7 @@ use protocol::transaction::message::Vote;
 use crate::kinds::Place;
 use crate::kinds::card::{Card, Moment};
 use crate::playback::{Object, State, Tone};
+use crate::wording::count;
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
     let (Place::Response, TraceKind::BallotRefused { promised, .. }) = (place, event) else {
@@ -24,9 +25,7 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     let Some(votes) = entry.map(|entry| &entry.votes).filter(|votes| !votes.is_empty()) else {
         return Card::new("no votes", Tone::Plain);
     };
-    let n_votes = votes.len();
-    let mut card =
-        Card::new(format!("{n_votes} vote{}", if n_votes == 1 { "" } else { "s" }), Tone::Held);
+    let mut card = Card::new(count(votes.len(), "vote"), Tone::Held);
     let votes = votes.iter().map(|(account, accepted)| {
         format!("{account} {}", if accepted.vote == Vote::Yes { "yes" } else { "no" })
     });

@@ -1,5 +1,6 @@
 //! The presenter's side of a challenge: what Next and Back do, and what the room is told.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::room::{self, Bookmark, PresenterPosition, Press, Request, Target};
 
@@ -14,7 +15,7 @@ use crate::room::context::InRoom;
 use crate::room::projection::{FINISH_EFFECT, FINISH_LABEL, cue};
 use crate::room::storage::Scope;
 use crate::room::vote;
-use crate::room::widgets::{count, ticking_clock};
+use crate::room::widgets::ticking_clock;
 
 /// Resumes the attempt and keeps the room informed. Returns the text that replaces the score.
 pub(super) fn start(

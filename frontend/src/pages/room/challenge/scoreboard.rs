@@ -1,5 +1,6 @@
 //! The room's work on the projector: a timer and the winners, and then whose attack is replayed.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use lessons::estimate::Estimate;
 
@@ -8,7 +9,7 @@ use crate::pages::challenge::game::Game;
 use crate::pages::challenge::place::{Place, Screen};
 use crate::room::connection::RoomConnection;
 use crate::room::forecast::MINUTE_MS;
-use crate::room::widgets::{count, minutes_and_seconds, ticking_clock};
+use crate::room::widgets::{minutes_and_seconds, ticking_clock};
 
 /// How many winners are named.
 const PODIUM: usize = 3;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::room::name_of;
 use protocol::room::presentation::Win;
 use search::challenge::Attempt;
 
 use crate::room::connection::RoomConnection;
-use crate::room::widgets::count;
 
 fn moves(win: &Win) -> Vec<String> {
     win.move_ids().map(str::to_owned).collect()

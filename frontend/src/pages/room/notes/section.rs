@@ -1,5 +1,6 @@
 //! An attendee's notes on one stop.
 
+use frontend_core::wording::count;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
@@ -14,7 +15,7 @@ use crate::pages::room::challenge::solution::Solution;
 use crate::pages::room::key_diagram::key_diagram;
 use crate::pages::room::screens;
 use crate::room::material::{Material, slug_of};
-use crate::room::widgets::{count, plain_text, prose};
+use crate::room::widgets::{plain_text, prose};
 
 /// `is_current` says that the room is at this stop, and may have more votes on it.
 pub(super) fn section(
