@@ -369,3 +369,15 @@ test("an example command uses the open scenario's names, and fills the field", (
     await page.keyboard.press("Enter");
     await bench.says(/with token 3/);
   }));
+
+test("a double click on Run reports no error for the field that it has emptied", () =>
+  browser.visit({}, async (page) => {
+    const bench = new Workbench(page);
+    await bench.open();
+    await page.getByRole("tab", { name: "Commands" }).click();
+    const field = page.getByLabel("Command to run");
+    await field.fill("A acquire lock ttl=30s");
+    await page.getByRole("button", { name: "Run", exact: true }).dblclick();
+    await bench.says(/with token 3/);
+    assert.equal(await field.getAttribute("aria-invalid"), "false");
+  }));

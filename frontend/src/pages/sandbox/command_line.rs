@@ -49,7 +49,7 @@ pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl In
                     on:input=move |event| text.set(event_target_value(&event))
                 />
             </label>
-            <button class="button small" type="submit">"Run"</button>
+            <button class="button small" type="submit" data-single-press="">"Run"</button>
             {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{with_code(&problem)}</p> })}
         </form>
         {move || is_open.get().then(|| reference::commands(&cast.read(), fill))}
