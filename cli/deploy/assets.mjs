@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { createTemporaryFolder } from "../files.mjs";
 import { refuse } from "../refuse.mjs";
-import { listFiles } from "../site/archive.mjs";
+import { FORMER_NAMES, listFiles } from "../site/archive.mjs";
 import { prepareSite } from "../site/prepare.mjs";
 import { Account } from "./account.mjs";
 
@@ -14,8 +14,8 @@ const TEMPORARY_ASSETS_MAX = 1000;
 
 /** Ends the command if the site has too many files for a temporary account. */
 export function checkTemporaryLimit() {
-  // An upper bound: Wrangler leaves out `_headers` and `_redirects`, and the CLI's download adds at most two files.
-  const files = listFiles(join(import.meta.dirname, "../page")).length;
+  // Wrangler leaves out `_headers` and `_redirects`. The CLI's download adds its archive, and a checksum for each name.
+  const files = listFiles(join(import.meta.dirname, "../page")).length + FORMER_NAMES.length;
   if (files <= TEMPORARY_ASSETS_MAX) return;
   refuse(
     `The site has ${files} files, and a temporary account allows ${TEMPORARY_ASSETS_MAX}. Omit --temporary to use your own free account.`,

@@ -1,6 +1,6 @@
 // A Worker for the local runtime that serves what site/prepare.mjs writes for a deployment.
 
-import { checksumFile, completePage } from "../site/page.mjs";
+import { checksumFiles, completePage } from "../site/page.mjs";
 
 /** @typedef {{ origin?: string, download: import("../site/page.mjs").Download }} Site */
 
@@ -13,12 +13,13 @@ export default {
     if (request.method !== "GET" && request.method !== "HEAD") return BUILT.fetch(request);
     const { pathname } = new URL(request.url);
     const { download, origin = "" } = SITE;
+    const isArchive = [download.name, ...download.formerNames].includes(pathname.slice(1));
+    const checksum = checksumFiles(download).get(pathname);
 
     /** @type {Response} */
     let response;
-    if (pathname === `/${download.name}` || pathname.startsWith("/cli/")) response = file(ARCHIVE, "application/gzip");
-    else if (pathname === `/${download.name}.sha256`)
-      response = file(checksumFile(download), "text/plain; charset=utf-8");
+    if (isArchive || pathname.startsWith("/cli/")) response = file(ARCHIVE, "application/gzip");
+    else if (checksum) response = file(checksum, "text/plain; charset=utf-8");
     else response = await asset(await BUILT.fetch(request), SITE);
 
     const { headers, status } = response;

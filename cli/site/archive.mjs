@@ -9,7 +9,11 @@ import { join, relative, sep } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 
+import releases from "../releases.json" with { type: "json" };
 import { tar } from "./tar.mjs";
+
+/** A site also serves its archive under these names, so that a saved command survives an upgrade. */
+export const FORMER_NAMES = releases.map(({ version }) => `fencepost-${version}.tgz`);
 
 const RECORD = "contents.json";
 /** The Deploy to Cloudflare button's tree has other versions of these, which the button then edits. */
@@ -63,5 +67,6 @@ export async function pack(folder) {
   // With smaller chunks, compression would wait for the main thread after each one.
   const bytes = await promisify(gzip)(plain, { chunkSize: plain.length });
   const sha256 = createHash("sha256").update(bytes).digest("hex");
-  return { name: `${name}-${version}.tgz`, bytes, size: bytes.length, sha256, nodeRange: engines.node };
+  const archive = { name: `${name}-${version}.tgz`, formerNames: FORMER_NAMES };
+  return { ...archive, bytes, size: bytes.length, sha256, nodeRange: engines.node };
 }

@@ -7,7 +7,7 @@ const COMMAND = /(?<=<span class="cli-command">)[^<]*/g;
 const NOTE = /<p id="cli-download".*?<\/p>/s;
 const PREVIEW_URL = /(?<=<meta property="og:(?:image|url)" content=")(?=\/)/g;
 
-/** @typedef {{ name: string, size: number, sha256: string, nodeRange: string }} Download */
+/** @typedef {{ name: string, formerNames: string[], size: number, sha256: string, nodeRange: string }} Download */
 
 /**
  * Points a page's commands at this site. In a browser, cli.js then puts in the origin that the visitor used.
@@ -42,11 +42,12 @@ function withDownload(html, { name, size, sha256, nodeRange }, originHtml) {
 }
 
 /**
- * The contents of the archive's `.sha256` file, as `shasum` prints them.
+ * The `.sha256` file for each of the archive's names: its URL path, and its contents as `shasum` prints them.
  *
  * @param {Download} download
  */
-export const checksumFile = ({ sha256, name }) => `${sha256}  ${name}\n`;
+export const checksumFiles = ({ sha256, name, formerNames }) =>
+  new Map([name, ...formerNames].map((file) => [`/${file}.sha256`, `${sha256}  ${file}\n`]));
 
 /** @param {number} bytes */
 export const megabytes = (bytes) => `${(bytes / 1e6).toFixed(1)} MB`;

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 
 import { deletePath } from "../files.mjs";
 import { listFiles, pack } from "./archive.mjs";
-import { checksumFile, completePage, megabytes } from "./page.mjs";
+import { checksumFiles, completePage, megabytes } from "./page.mjs";
 
 const PACKAGE = join(import.meta.dirname, "..");
 const PAGES = join(PACKAGE, "page");
@@ -31,7 +31,7 @@ export async function prepareSite(folder, { origin, assetBytesMax = ASSET_BYTES_
   }
   if (isOffered) {
     writeFileSync(join(folder, download.name), bytes);
-    writeFileSync(join(folder, `${download.name}.sha256`), checksumFile(download));
+    for (const [path, checksum] of checksumFiles(download)) writeFileSync(join(folder, path), checksum);
   } else {
     const [size, limit] = [download.size, assetBytesMax].map(megabytes);
     console.log(`This site will not offer the CLI as a download: its archive is ${size}, and the limit is ${limit}.`);

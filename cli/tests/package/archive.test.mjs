@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -12,14 +11,13 @@ import { quote } from "../../shell.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
 import { NPM, SHELL, commitRelease, keepDependencies, reuseDependencies } from "./npm.mjs";
 import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING, VERDICT } from "./support.mjs";
-import { createLab, download, request, stop } from "./support.mjs";
+import { assertServesFormerNames, createLab, download, request, sha256, stop } from "./support.mjs";
 
 /** npm falls back to its cache after its retries. With this delay, a command that contacts a stopped site times out. */
 const NO_FALLBACK = { npm_config_fetch_retry_mintimeout: "600000", npm_config_fetch_retry_maxtimeout: "600000" };
 const REPOSITORY = "https://github.com/owner/fencepost-deploy";
 
 const browser = browserForTests();
-const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 const RELEASED = sha256(readFileSync(join(ROOT, ARCHIVE)));
 
 /** Returns a repository with what `cargo xtask package --branch release --repository URL` commits. */
@@ -44,6 +42,7 @@ async function assertOffersRelease(page, site) {
   const [url] = /http\S+/.exec(await copyCommand(page, `${site}/docs/cli`, "--help"));
   assert.equal(new URL(url).origin, site);
   assert.equal(sha256(await download(url)), RELEASED);
+  await assertServesFormerNames(site);
   await page.getByText(`SHA-256: ${RELEASED}`).waitFor();
   return url;
 }

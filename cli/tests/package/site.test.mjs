@@ -5,7 +5,7 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { ARCHIVE, Computer, LIMIT, PACKAGE, download, stop } from "./support.mjs";
+import { ARCHIVE, Computer, LIMIT, PACKAGE, assertServesFormerNames, download, stop } from "./support.mjs";
 
 const ORIGIN = "https://lab.example.test";
 /** Source files are shown unchanged. */
@@ -36,6 +36,7 @@ test("every page of a server has its origin in each command and link preview", L
   const preview = `<meta property="og:image" content="${ORIGIN}/pictures/lessons/the-fence.png"`;
   assert.ok((await text("lessons/the-fence")).includes(preview));
   assert.ok(archive.equals(await download(`${server.url}/cli/fencepost-0.0.1-00000000.tgz`)), "an older build's URL");
+  await assertServesFormerNames(server.url);
   const { headers, body } = await fetch(`${server.url}/cli/any.tgz`);
   assert.equal(headers.get("content-encoding"), null, "the archive is not compressed again");
   await body.cancel();

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +11,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 
 import { deletePath } from "../../files.mjs";
+import { FORMER_NAMES } from "../../site/archive.mjs";
 
 export const ROOT = resolve(import.meta.dirname, "../../..");
 export const PACKAGE = join(ROOT, ".fencepost/package");
@@ -125,6 +127,17 @@ export async function download(url) {
   assert.equal(response.status, 200, url);
   return Buffer.from(await response.arrayBuffer());
 }
+
+/** Asserts that a site serves its archive under the name of each release, with a checksum that `shasum -c` accepts. */
+export async function assertServesFormerNames(site) {
+  const archive = await download(`${site}/${ARCHIVE}`);
+  for (const name of new Set(["fencepost-0.2.0.tgz", ...FORMER_NAMES])) {
+    assert.ok(archive.equals(await download(`${site}/${name}`)), name);
+    assert.equal(String(await download(`${site}/${name}.sha256`)), `${sha256(archive)}  ${name}\n`);
+  }
+}
+
+export const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 
 export const createLab = (server, code) =>
   request(server, "/api/labs", { method: "POST", headers: code ? { "fencepost-access-token": code } : {} });

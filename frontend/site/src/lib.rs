@@ -17,6 +17,7 @@ mod lesson;
 mod navigation;
 mod pages;
 mod redirects;
+pub mod releases;
 mod service_worker;
 mod take_home;
 

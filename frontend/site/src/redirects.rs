@@ -3,6 +3,7 @@
 use lessons::former_names;
 
 use crate::cli_download::ARCHIVE;
+use crate::releases;
 
 /// Each suffix that a former lesson URL may have, with its current equivalent.
 const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
@@ -38,10 +39,12 @@ pub(crate) fn file(sources: Vec<(String, String)>) -> String {
         .chain(aliases)
         .chain(sources)
         .map(|(from, to)| format!("{from} {to} 302\n"));
-    // Each build has its own URL for the CLI, and a saved command must survive an upgrade.
-    let cli = format!("/cli/* /{ARCHIVE} 200\n");
+    // Each release and each build has its own URL for the CLI, and a saved command must survive an
+    // upgrade.
+    let released = releases::all().into_iter().map(|it| format!("/fencepost-{}.tgz", it.version));
+    let cli = released.chain(["/cli/*".to_owned()]).map(|from| format!("{from} /{ARCHIVE} 200\n"));
     // All labs share one page, and so do all rooms.
-    exact.chain([cli, "/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
+    exact.chain(cli).chain(["/labs/* /labs 200\n/room/* /room 200\n".to_owned()]).collect()
 }
 
 #[cfg(test)]
