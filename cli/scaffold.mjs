@@ -20,7 +20,7 @@ import { refuse } from "./refuse.mjs";
 /** @typedef {Record<string, string>} Files contents by relative path */
 
 /**
- * Reads the text files in a folder and its subfolders.
+ * Reads the text files in a folder and its subfolders, except the metadata that macOS adds.
  *
  * @param {string} folder
  * @param {string} [prefix] added to each path, such as `src/`
@@ -28,11 +28,13 @@ import { refuse } from "./refuse.mjs";
  */
 export function readFiles(folder, prefix = "") {
   return Object.fromEntries(
-    readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-      entry.isDirectory()
-        ? Object.entries(readFiles(join(folder, entry.name), `${prefix}${entry.name}/`))
-        : [[prefix + entry.name, readFileSync(join(folder, entry.name), "utf8")]],
-    ),
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.name !== ".DS_Store")
+      .flatMap((entry) =>
+        entry.isDirectory()
+          ? Object.entries(readFiles(join(folder, entry.name), `${prefix}${entry.name}/`))
+          : [[prefix + entry.name, readFileSync(join(folder, entry.name), "utf8")]],
+      ),
   );
 }
 

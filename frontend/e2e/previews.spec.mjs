@@ -1,7 +1,7 @@
 // Link previews, as an app that unfurls a link reads them.
 
 import assert from "node:assert/strict";
-import { readdirSync, statSync } from "node:fs";
+import { globSync, statSync } from "node:fs";
 import { parse } from "node:path";
 import { test } from "node:test";
 
@@ -10,7 +10,9 @@ import sharp from "sharp";
 import { baseURL } from "./pages.mjs";
 
 const pagesOf = (section, sources) =>
-  readdirSync(new URL(`../../lessons/${sources}`, import.meta.url)).map((file) => `/${section}/${parse(file).name}`);
+  globSync("*", { cwd: `${import.meta.dirname}/../../lessons/${sources}` }).map(
+    (file) => `/${section}/${parse(file).name}`,
+  );
 
 async function previewOf(path) {
   const html = await (await fetch(baseURL + path)).text();

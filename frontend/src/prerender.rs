@@ -32,8 +32,7 @@ fn stills_match_the_rendered_diagram() {
     _ = Executor::init_futures_executor();
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut stills = vec![("index".to_owned(), home_page())];
-    for file in fs::read_dir(root.join("../lessons/scripts")).expect("scripts") {
-        let path = file.expect("a script").path();
+    for path in test_support::files(root.join("../lessons/scripts"), "txt") {
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name").to_owned();
         let [beginning, answer] = lesson(&name, &fs::read_to_string(&path).expect("a script"));
         stills.push((format!("{name}-begins"), beginning));

@@ -31,8 +31,6 @@ pub mod stage;
 #[cfg(test)]
 mod stalls;
 #[cfg(test)]
-mod sweep;
-#[cfg(test)]
 mod golden;
 #[cfg(any(test, feature = "test-logs"))]
 pub mod test_logs;

@@ -21,8 +21,9 @@ use crate::kinds::card::{Card, Moment};
 use crate::playback::{Playback, Snapshot};
 use crate::program::TTL_MS;
 use crate::test_logs::{COURSE, play, played_lessons, random, shortest_win};
-use crate::{faults, kinds, sequence, sweep};
+use crate::{faults, kinds, sequence};
 use driver::StallingDriver;
+use test_support::sweep;
 
 /// The scripts with a lease that stay on real time, by the start of their names.
 const REAL: [(&str, &str); 2] = [

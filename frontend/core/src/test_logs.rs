@@ -341,8 +341,7 @@ fn parse_file(name: &str, text: &str) -> TimedScript {
 pub fn all_lessons() -> Vec<(String, Playback)> {
     let mut logs = Vec::new();
     let folders = [scripts(), scripts().join("../tests/scripts")];
-    for file in folders.into_iter().flat_map(|path| fs::read_dir(path).expect("scripts")) {
-        let path = file.expect("a lesson").path();
+    for path in folders.iter().flat_map(|folder| test_support::files(folder, "txt")) {
         let text = fs::read_to_string(&path).expect("a lesson");
         let script = parse_file(&path.file_stem().expect("a name").to_string_lossy(), &text);
         let mut variants: Vec<_> =

@@ -12,12 +12,11 @@ use lessons::sim_driver::{SimDriver, block_on};
 
 fn scripts() -> Vec<(String, Script)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
-    let files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
     let read = |path: std::path::PathBuf| {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         (name, parse(&fs::read_to_string(&path).unwrap()).unwrap())
     };
-    files.map(read).collect()
+    test_support::files(folder, "txt").into_iter().map(read).collect()
 }
 
 /// Runs a script with a pause of `pause_ms` after each step. For each question, returns its ID, its

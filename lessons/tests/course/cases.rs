@@ -14,14 +14,13 @@ const CASE_PREFIXES: &str = "ABCEFKNP";
 /// Recursively lists the files in `folder` that may cite cases.
 fn source_files(folder: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
+    for path in test_support::entries(folder) {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         if path.is_dir() {
             // Skip build output and recorded transcripts.
             let is_generated =
                 ["target", "node_modules", "dist", "build", "golden"].contains(&&*name);
-            if !is_generated && !name.starts_with('.') {
+            if !is_generated {
                 found.extend(source_files(&path));
             }
         // Skip the case list itself, and this file because of its example citations.

@@ -137,7 +137,7 @@ fn summaries_do_not_share_an_opening() {
 #[test]
 fn every_script_has_its_lesson() {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
-    assert_eq!(std::fs::read_dir(folder).unwrap().count(), publish::SOURCES.len());
+    assert_eq!(test_support::files(folder, "txt").len(), publish::SOURCES.len());
 }
 
 /// Links and bookmarks from earlier releases use the former slugs.

@@ -28,13 +28,7 @@ fn folder(name: &str) -> PathBuf {
 
 /// Loads the lesson scripts, and the test scripts for object kinds that no lesson covers.
 fn scripts() -> Vec<(String, TimedScript)> {
-    let mut found: Vec<_> = ["scripts", "tests/scripts"]
-        .into_iter()
-        .flat_map(|name| fs::read_dir(folder(name)).unwrap())
-        .map(|entry| entry.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
-        .collect();
-    found.sort();
+    let found = ["scripts", "tests/scripts"].map(|name| test_support::files(folder(name), "txt"));
     let read = |path: PathBuf| {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         let text = fs::read_to_string(&path).unwrap();
@@ -42,7 +36,7 @@ fn scripts() -> Vec<(String, TimedScript)> {
         let script = if is_lesson { parse_script(&name, &text) } else { parse_timed(&text) };
         (name.clone(), script.unwrap_or_else(|error| panic!("{name}: {error}")))
     };
-    found.into_iter().map(read).collect()
+    found.into_iter().flatten().map(read).collect()
 }
 
 fn variants(script: &Script) -> Vec<String> {

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { KEEP, PAGE, ROOT, codeBlocks, download, readSource } from "./harness/files.mjs";
+import { FILES, PAGE, ROOT, codeBlocks, download, readSource } from "./harness/files.mjs";
 import { startStores } from "./harness/services.mjs";
 
 const { postgres, redis } = await startStores();
@@ -55,7 +55,7 @@ test("the page's program runs, and then the example at the top of each file", as
 
 test("the page offers every file as a download, and prints no untested code", () => {
   const headers = readFileSync(join(ROOT, "frontend/site/headers.txt"), "utf8");
-  for (const file of readdirSync(KEEP)) {
+  for (const file of FILES) {
     assert.ok(PAGE.includes(`](/${file})`) || PAGE.includes(`recipe ${file}#`), file);
     assert.ok(headers.includes(`/${file}\n  Content-Disposition: attachment`), file);
   }
@@ -67,16 +67,14 @@ test("the page quotes every declaration that has SQL, and none twice", () => {
   const quotes = [...PAGE.matchAll(/^```recipe (.+)#(.+)$/gm)];
   const quoted = quotes.flatMap(([, file, names]) => names.split(" ").map((name) => `${file}#${name}`));
   assert.equal(new Set(quoted).size, quoted.length);
-  const withSql = readdirSync(KEEP)
-    .filter((file) => !file.includes(".test."))
-    .flatMap((file) => {
-      const declarations = readSource(file)
-        .split(/^(?:export )?(?:async function|function|class|const) /m)
-        .slice(1);
-      return declarations
-        .filter((text) => /\.query\(|CREATE TABLE/.test(text))
-        .map((text) => `${file}#${/\w+/.exec(text)}`);
-    });
+  const withSql = FILES.filter((file) => !file.includes(".test.")).flatMap((file) => {
+    const declarations = readSource(file)
+      .split(/^(?:export )?(?:async function|function|class|const) /m)
+      .slice(1);
+    return declarations
+      .filter((text) => /\.query\(|CREATE TABLE/.test(text))
+      .map((text) => `${file}#${/\w+/.exec(text)}`);
+  });
   assert.ok(withSql.length > 20);
   assert.deepEqual(
     withSql.filter((name) => !quoted.includes(name)),

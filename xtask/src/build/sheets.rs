@@ -90,10 +90,10 @@ mod tests {
 
     #[test]
     fn every_sheet_is_in_exactly_one_list() {
-        let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/styles"));
-        let mut files: Vec<_> = folder.unwrap().map(|file| file.unwrap().file_name()).collect();
+        let paths =
+            test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/styles"), "css");
+        let files: Vec<_> = paths.iter().map(|path| path.file_name().unwrap()).collect();
         let mut listed = [FONTS, HOME, APP, ROOMS_AND_CHALLENGES].concat();
-        files.sort();
         listed.sort_unstable();
         assert_eq!(files, listed);
     }

@@ -2,7 +2,7 @@
 //
 // A name is the slug of a lesson or challenge, or `readme`. FENCEPOST_URL is the site, and CHROMIUM the browser.
 
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 
 import { chromium } from "playwright-core";
@@ -23,7 +23,7 @@ const DEFAULT_LESSON = "the-paused-holder";
  * @returns {Image[]}
  */
 function previews(section, sources, draw) {
-  return readdirSync(join(ROOT, sources)).map((source) => {
+  return globSync("*", { cwd: join(ROOT, sources) }).map((source) => {
     const name = basename(source, extname(source));
     return { name, file: `assets/pictures/${section}/${name}.png`, draw: (page) => draw(page, name) };
   });

@@ -24,7 +24,7 @@ for (const { path } of modules) cpSync(join(build, path), join(folder, "worker",
 cpSync(programs, join(folder, "player"), { recursive: true, filter: (path) => !/(searcher\.\w+|app\.js)$/.test(path) });
 // The package gets the compiled checker, below, instead of its source.
 const unshipped = ["cli/checker", "cli/tests"].map((path) => join(root, path));
-cpSync(join(root, "cli"), folder, { recursive: true, filter: (path) => !unshipped.includes(path) });
+cpSync(join(root, "cli"), folder, { recursive: true, filter: (path) => !unshipped.includes(path) && !basename(path).startsWith(".") });
 for (const name of ["LICENSE", "LICENSE-APACHE", "LICENSE-MIT"]) cpSync(join(root, name), join(folder, name));
 // Skips local secrets and build output, in case a project was run in place.
 const isSource = (path) => !/^(\..*|build|node_modules|target)$/.test(basename(path));

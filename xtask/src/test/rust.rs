@@ -25,7 +25,7 @@ struct Selection {
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
 const LIGHT: Selection = Selection {
     profile: &["--profile=dev"],
-    packages: &["checker", "lessons", "protocol", "site", "xtask"],
+    packages: &["checker", "lessons", "protocol", "site", "test-support", "xtask"],
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.
@@ -55,6 +55,7 @@ const CRATES: &[&str] = &[
     "worker/protocol",
     "model-checker",
     "xtask",
+    "xtask/test-support",
 ];
 
 impl Selection {

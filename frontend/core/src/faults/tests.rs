@@ -6,7 +6,6 @@ use lessons::sim_driver::block_on;
 
 use crate::playback::Playback;
 use crate::session::end_of_step;
-use crate::sweep;
 use crate::test_logs::{COURSE, START_MS, random, scenarios_on_both_times};
 
 mod books;
@@ -23,6 +22,7 @@ mod verdicts;
 mod witness;
 
 use run::Run;
+use test_support::sweep;
 
 /// Returns from the experiments in `log` as the page does, and finishes the lesson.
 fn return_and_finish(

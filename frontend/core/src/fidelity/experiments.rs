@@ -5,6 +5,7 @@ use lessons::focus::StepFocus;
 use lessons::picture::Picture;
 use lessons::sim_driver::block_on;
 use protocol::ids::{NodeId, ObjectKind};
+use test_support::sweep;
 
 use super::exemptions::{LISTINGS, is_exempt};
 use super::listings::{deviations, transcript};
@@ -14,7 +15,6 @@ use crate::faults::{self, Experiment};
 use crate::layout::grid::tests::visible_rows;
 use crate::layout::picture::tests::check_picture;
 use crate::map::Scene;
-use crate::sweep;
 use crate::test_logs::random;
 
 fn entries(run: &Run<'_>, step: &StepFocus) -> Vec<Experiment> {

@@ -1,8 +1,8 @@
 use lessons::picture::Picture;
+use test_support::sweep;
 
 use super::*;
 use crate::layout::grid::tests::end_of;
-use crate::sweep;
 use crate::test_logs::{COURSE, lesson};
 
 #[test]

@@ -167,8 +167,8 @@ mod tests {
     #[test]
     fn every_example_and_challenge_is_named_by_role() {
         let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons/scenes");
-        for file in fs::read_dir(examples).unwrap() {
-            let script = parse_timed(&fs::read_to_string(file.unwrap().path()).unwrap()).unwrap();
+        for file in test_support::files(examples, "txt") {
+            let script = parse_timed(&fs::read_to_string(file).unwrap()).unwrap();
             assert!(Playback::for_script(&script, "").names().uses_roles, "{}", script.title);
         }
         for (name, log, _) in shortest_wins() {

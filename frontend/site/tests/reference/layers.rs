@@ -2,13 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+
+use test_support::entries;
 
 const MANUAL: &str = include_str!("../../../../docs/frontend.md");
 
 /// Crate roots, and modules that only tests compile.
-const UNLISTED: [&str; 9] =
-    ["bin", "fidelity", "golden", "lib", "main", "prerender", "stalls", "sweep", "test_logs"];
+const UNLISTED: [&str; 8] =
+    ["bin", "fidelity", "golden", "lib", "main", "prerender", "stalls", "test_logs"];
 
 /// The row of each module in `folder`.
 fn rows(folder: &str) -> BTreeMap<&'static str, usize> {
@@ -25,17 +27,13 @@ fn identifier(text: &str) -> &str {
     text.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default()
 }
 
-fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> {
-    fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path())
-}
-
 /// The top-level modules that a file or folder names, outside its comments and tests.
 fn imports(path: &Path) -> BTreeSet<String> {
     if path.file_stem().is_some_and(|stem| stem == "tests") {
         return BTreeSet::new();
     }
     if path.is_dir() {
-        return entries(path).flat_map(|entry| imports(&entry)).collect();
+        return entries(path).iter().flat_map(|entry| imports(entry)).collect();
     }
     let source = fs::read_to_string(path).unwrap();
     let lines = source.lines().take_while(|line| *line != "mod tests {");

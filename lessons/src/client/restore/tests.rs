@@ -42,8 +42,7 @@ fn assert_restored_after_each(commands: &[&str]) {
 
 #[test]
 fn clients_are_restored_after_every_step_of_every_lesson() {
-    for entry in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scripts")).unwrap() {
-        let path = entry.unwrap().path();
+    for path in test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/scripts"), "txt") {
         let script = parse(&fs::read_to_string(&path).unwrap()).unwrap();
         for variant in &script.variants {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));

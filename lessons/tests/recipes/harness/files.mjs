@@ -1,12 +1,13 @@
 // Copies the recipes out of the repository, as a reader does, optionally with edits.
 
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "../../../..");
 export const KEEP = join(ROOT, "lessons/keep");
+export const FILES = globSync("*", { cwd: KEEP });
 export const PAGE = readFileSync(join(ROOT, "lessons/articles/in-our-system.md"), "utf8");
 
 const scratch = mkdtempSync(join(tmpdir(), "fencepost-recipes-"));
@@ -31,7 +32,7 @@ export function readSource(file, edits = []) {
 }
 
 /** Returns a folder with only these files and packages. `edits` has a list for each edited file. */
-export function download({ files = readdirSync(KEEP), packages = ["pg", "ioredis"], edits = {} } = {}) {
+export function download({ files = FILES, packages = ["pg", "ioredis"], edits = {} } = {}) {
   const folder = temporaryFolder();
   mkdirSync(join(folder, "node_modules"));
   for (const name of packages) symlinkSync(join(ROOT, "node_modules", name), join(folder, "node_modules", name));

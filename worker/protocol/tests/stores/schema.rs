@@ -33,8 +33,7 @@ fn pages_with_sql() -> Vec<(String, String)> {
     let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
     let pages: Vec<_> = ["content", "articles"]
         .into_iter()
-        .flat_map(|folder| fs::read_dir(lessons.join(folder)).expect("the folder exists"))
-        .map(|entry| entry.expect("the folder is readable").path())
+        .flat_map(|folder| test_support::files(lessons.join(folder), "md"))
         .map(|path| (path.display().to_string(), fs::read_to_string(path).expect("a text file")))
         .filter(|(_, markdown)| !sql_blocks(markdown).is_empty())
         .collect();

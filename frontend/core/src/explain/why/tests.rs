@@ -1,10 +1,10 @@
 use lessons::script::parse_timed;
 use protocol::trace::TraceKind;
+use test_support::sweep;
 
 use super::*;
 use crate::goal::attack::{Attack, Run};
 use crate::playback::Tone;
-use crate::sweep;
 use crate::test_logs::{COURSE, node, play, scripted_lessons, shortest_win, shortest_wins};
 
 /// Checks what holds for every answer.

@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use lessons::script::parse_timed;
 use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
+use test_support::sweep;
 
 use super::claims::Claims;
 use super::run::Run;
 use crate::explain::caption;
 use crate::playback::{Playback, Tone};
-use crate::sweep;
 use crate::test_logs::random;
 
 const N_UPDATES: u32 = 6;

@@ -9,6 +9,7 @@ use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
 use protocol::sim::World;
 use protocol::trace::{TraceEvent, TraceKind};
+use test_support::sweep;
 
 use super::books::{Books, stores_money};
 use super::captions;
@@ -17,7 +18,6 @@ use super::run::{Run, Screen};
 use crate::faults::Experiment;
 use crate::layout::grid::tests::all_rows;
 use crate::playback::Tone;
-use crate::sweep;
 use crate::test_logs::{COURSE, random, scenarios_on_both_times};
 
 const CHAIN_LENGTH: usize = 6;

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use lessons::focus::{Attempts, Focus};
 use lessons::sim_driver::block_on;
+use test_support::sweep;
 
 use super::scene::Verdict;
 use super::*;
 use crate::fidelity::plays::ATTACKS;
 use crate::goal::{Game, Kind, Lab, race};
 use crate::playback::Tone;
-use crate::sweep;
 use crate::test_logs::{COURSE, random};
 
 impl Game {

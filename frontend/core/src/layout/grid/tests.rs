@@ -4,6 +4,8 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use test_support::sweep;
+
 use super::*;
 use crate::kinds::{self, card::Moment};
 use crate::layout::measure;
@@ -13,7 +15,6 @@ use crate::playback::Tone;
 use crate::playback::intervals::IntervalKind;
 use crate::playback::rejection::rejection_outcome;
 use crate::sequence::{End, Leg};
-use crate::sweep;
 use crate::test_logs::{all_lessons, lesson, node, scripted_lessons, shortest_wins, transfers};
 
 mod counterexamples;

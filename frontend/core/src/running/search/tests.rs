@@ -1,10 +1,11 @@
 //! Writes the findings, and checks that the search can fail.
 
 use strum::IntoEnumIterator as _;
+use test_support::sweep;
 
 use super::*;
+use crate::golden;
 use crate::running::{Gap, Guard, findings};
-use crate::{golden, sweep};
 
 const FENCED: Design = Design::Deposits { guard: Guard::Fencing, has_keys: true };
 

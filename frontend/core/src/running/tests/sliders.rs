@@ -1,10 +1,11 @@
 //! Changes the TTL and the length of a pause.
 
+use test_support::sweep;
+
 use super::Page;
 use super::stories::lost_update;
 use crate::playback::Tone;
 use crate::running::{Design, Guard, Player, Press, Settings};
-use crate::sweep;
 
 #[test]
 fn sweep_a_pause_loses_a_deposit_exactly_if_it_reaches_the_ttl_of_an_unguarded_lock() {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lessons::driver::Driver as _;
+use test_support::sweep;
 
 use super::{Page, oracle};
 use crate::playback::Tone;
@@ -10,7 +11,7 @@ use crate::running::scene::Rating;
 use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Scene, Settings};
 use crate::stalls::Screen;
 use crate::test_logs::random;
-use crate::{sequence, sweep, what_if};
+use crate::{sequence, what_if};
 
 const N_TURNS: usize = 70;
 const WALKS_PER_DESIGN: u64 = 8;

@@ -9,9 +9,9 @@ use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 use search::report::{Replayable, Report, advance, explorer};
 use search::{Bounds, ExtraRequest, Transfer};
+use test_support::sweep;
 
 use super::check;
-use crate::sweep;
 use crate::what_if::simulate;
 
 /// Gives up on a design that has no short counterexample.

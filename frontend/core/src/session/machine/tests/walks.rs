@@ -1,11 +1,12 @@
 //! Seeded random walks through every lesson, in two tabs, on a network that fails at any point.
 
+use test_support::sweep;
+
 use super::super::*;
 use super::lesson_plans;
 use super::world::{Ending, MISSING, WINNING, World};
 use crate::goal::{Choice, attack};
 use crate::session::outline::Page;
-use crate::sweep;
 use crate::test_logs::{played_lessons, random};
 
 const N_WALKS: u64 = 4_000;

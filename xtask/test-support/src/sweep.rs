@@ -1,12 +1,13 @@
 //! Sizes the tests that try thousands of cases. They take a fixed sample, unless
-//! `FENCEPOST_SWEEPS` is `full`, as it is in the extended tier.
+//! `FENCEPOST_SWEEPS` is `full`, as it is in the weekly tier. `sweep.mjs` does the same for Node.
 
 use std::env;
 
 /// A prime, so that the sample does not follow a period in the cases.
 const STRIDE: usize = 13;
 
-pub(crate) fn is_full() -> bool {
+/// Whether every case runs.
+pub fn is_full() -> bool {
     let value = env::var("FENCEPOST_SWEEPS").unwrap_or_default();
     assert!(
         matches!(&*value, "" | "full"),
@@ -15,6 +16,7 @@ pub(crate) fn is_full() -> bool {
     !value.is_empty()
 }
 
-pub(crate) fn cases<I: IntoIterator>(all: I) -> impl Iterator<Item = I::Item> {
+/// The cases to run. The sample includes the first.
+pub fn cases<I: IntoIterator>(all: I) -> impl Iterator<Item = I::Item> {
     all.into_iter().step_by(if is_full() { 1 } else { STRIDE })
 }

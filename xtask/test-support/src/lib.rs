@@ -1,0 +1,46 @@
+//! What the tests of several crates share.
+
+pub mod sweep;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The files and subfolders in a folder, sorted. It skips hidden ones, which macOS and editors leave
+/// in any folder.
+pub fn entries(folder: &Path) -> Vec<PathBuf> {
+    let mut paths: Vec<PathBuf> = fs::read_dir(folder)
+        .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+        .unwrap_or_else(|error| panic!("cannot list {}: {error}", folder.display()))
+        .into_iter()
+        .filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'))
+        .map(|entry| entry.path())
+        .collect();
+    paths.sort();
+    paths
+}
+
+/// The [`entries`] that have this extension. It panics if there are none, because a test that loops
+/// over them would check nothing.
+pub fn files(folder: impl AsRef<Path>, extension: &str) -> Vec<PathBuf> {
+    let folder = folder.as_ref();
+    let mut files = entries(folder);
+    files.retain(|path| path.extension().is_some_and(|found| found == extension));
+    assert!(!files.is_empty(), "{} has no .{extension} file", folder.display());
+    files
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hidden_files_and_other_extensions_are_skipped() {
+        let folder = std::env::temp_dir().join(format!("fencepost-files-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        for name in ["b.txt", "a.txt", ".DS_Store", "._a.txt", "a.txt~"] {
+            fs::write(folder.join(name), "").unwrap();
+        }
+        assert_eq!(files(&folder, "txt"), ["a.txt", "b.txt"].map(|name| folder.join(name)));
+        fs::remove_dir_all(&folder).unwrap();
+    }
+}
