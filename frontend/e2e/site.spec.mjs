@@ -125,7 +125,7 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
 test("the API walkthrough calls the site that serves it", () =>
   browser.visit({}, async (page) => {
     await page.goto("/docs/http-api");
-    await page.getByText(`HOST=${new URL(page.url()).origin} LAB=`).waitFor();
+    await page.getByText(`HOST=${new URL(page.url()).origin} post()`).waitFor();
   }));
 
 test("the lesson list and a search result leave the running lesson where it was", () =>

@@ -13,6 +13,7 @@ mod limits;
 mod markdown;
 mod rules;
 mod script;
+mod shell;
 mod source;
 
 /// Compares the named sections of a page in `docs/` with their generated Markdown.

@@ -29,7 +29,20 @@ pub(super) fn render(operation: &Json, status: &str) -> String {
         _ => text(&operation["x-outcomes"][0]),
     };
     let result = format!("# {status} {outcome}");
-    format!("```sh\n{}{command}\n{}\n```", setup(id).trim_start(), result.trim_end())
+    let (introduction, setup) = (introduction(id), setup(id).trim_start());
+    format!("{introduction}```sh\n{setup}{command}\n{}\n```", result.trim_end())
+}
+
+/// Explains a [`setup`] whose purpose is not obvious.
+fn introduction(id: &str) -> &'static str {
+    match id {
+        "resolve-hold" => {
+            "The example first crashes a coordinator before it decides, which leaves both accounts \
+             in doubt.\n\n"
+        }
+        "read-outbox" => "The example first holds a transaction's COMMIT messages.\n\n",
+        _ => "",
+    }
 }
 
 /// Commands that prepare the state for an example, using the page's `post` function.
@@ -42,7 +55,6 @@ post leases/reports/acquire '{"holder":"B","ttl_ms":600000}'
         }
         "resolve-hold" => {
             r#"
-# Crash a coordinator before it decides, which leaves both accounts in doubt.
 post accounts/b/open '{"balance":100}'
 post objects/transaction/stuck/crash '{"at":"before_decision","stay_down":true}'
 post transactions/stuck/run '{"legs":[{"account":"a","delta":-5},{"account":"b","delta":5}],"vote_within_ms":60000}'
@@ -57,7 +69,6 @@ post accounts/b/open '{"balance":100}'
         }
         "read-outbox" => {
             r#"
-# Hold a transaction's COMMIT messages.
 post objects/transaction/t2/fault '{"message":"commit","action":"hold"}'
 post transactions/t2/run '{"legs":[{"account":"a","delta":-5},{"account":"b","delta":5}],"vote_within_ms":60000}'
 # 200 committed
