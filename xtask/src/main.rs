@@ -9,6 +9,7 @@ mod build;
 mod cli;
 mod dev;
 mod differential;
+mod environment;
 mod fingerprint;
 mod images;
 mod install;

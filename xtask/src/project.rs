@@ -11,6 +11,8 @@ use std::sync::OnceLock;
 
 use anyhow::{Context as _, Result, bail};
 
+use crate::environment;
+
 /// Names the [`Profile`] to test. The local server and the JavaScript tests read it too.
 pub(crate) const PROFILE_VARIABLE: &str = "FENCEPOST_PROFILE";
 
@@ -121,17 +123,29 @@ impl Project {
         self.path("node_modules/.bin").join(name)
     }
 
+    /// The `PATH` of child processes.
+    pub(crate) fn tool_path(&self) -> OsString {
+        self.path.get().cloned().or_else(|| std::env::var_os("PATH")).unwrap_or_default()
+    }
+
     /// Prepends a folder to `PATH` for later child processes.
     pub(crate) fn prepend_to_path(&self, folder: &Path) {
-        let path = std::env::var_os("PATH").unwrap_or_default();
+        let path = self.tool_path();
         let folders = [folder.to_owned()].into_iter().chain(std::env::split_paths(&path));
         if let Ok(path) = std::env::join_paths(folders) {
             _ = self.path.set(path);
         }
     }
 
-    /// A command that runs in the repository root, with no standard input.
+    /// A tool that runs in the repository root, with no standard input.
     pub(crate) fn command(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = self.command_with_shell_settings(program);
+        environment::set_for_tool(&mut command);
+        command
+    }
+
+    /// Like [`Self::command`], for a program that runs the user's own code.
+    pub(crate) fn command_with_shell_settings(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(&self.root).stdin(std::process::Stdio::null());
         // Saves a second of parsing each time Node loads Wrangler or Miniflare.
@@ -140,22 +154,6 @@ impl Project {
             command.env("PATH", path);
         }
         command
-    }
-
-    /// The environment for compiling wasm.
-    ///
-    /// Incremental compilation slows down the first build, and only pays off after an edit. It
-    /// starts with the second build, or with `--watch`.
-    pub(crate) fn wasm_env(&self, profile: Profile) -> Vec<(&'static str, String)> {
-        let mut variables = Vec::new();
-        if self.edit.is_none() && !self.dist(profile).exists() {
-            variables.push(("CARGO_INCREMENTAL", "0".to_owned()));
-        }
-        if let (Profile::Release, Some(flags)) = (profile, registry_remapping()) {
-            // Cargo appends these to the flags in `.cargo/config.toml`.
-            variables.push(("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags));
-        }
-        variables
     }
 
     pub(crate) fn cargo(&self) -> Command {
@@ -211,15 +209,4 @@ impl Project {
             .map(PathBuf::from)
             .context("`cargo metadata` names no target directory")
     }
-}
-
-/// Removes the registry's folder from panic locations. Otherwise the wasm names the builder's home
-/// folder, and its size depends on that path.
-fn registry_remapping() -> Option<String> {
-    let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
-    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")))?;
-    let registries = std::fs::read_dir(home.join("registry/src")).ok()?.flatten();
-    let flags = registries.map(|entry| format!("--remap-path-prefix={}=", entry.path().display()));
-    // Cargo splits the variable at whitespace.
-    Some(flags.filter(|flag| !flag.contains(char::is_whitespace)).collect::<Vec<_>>().join(" "))
 }

@@ -14,6 +14,7 @@ pub(crate) mod servers;
 pub(crate) mod tools;
 
 use std::env;
+use std::ffi::OsStr;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
@@ -21,7 +22,7 @@ use std::process::Command;
 use anyhow::{Context as _, Result, bail};
 use nix::sys::statvfs::statvfs;
 
-use crate::fingerprint::{self, Stamp};
+use crate::fingerprint::{self, Fingerprint, Stamp};
 use crate::progress;
 use crate::project::Project;
 use crate::report;
@@ -31,6 +32,10 @@ const WASM_TARGET: &str = "wasm32-unknown-unknown";
 const FIRST_BUILD_GB: u64 = 10;
 /// Stored in `node_modules`, so that deleting the folder invalidates it.
 const PACKAGES_STAMP: &str = "node_modules/.fencepost-stamp";
+/// These flags override a user's `.npmrc`. Every tool is a development dependency, and their native
+/// executables are optional ones.
+const NPM_CI: [&str; 6] =
+    ["ci", "--include=dev", "--include=optional", "--bin-links", "--no-audit", "--no-fund"];
 
 /// Checks or installs everything that a build needs.
 pub(crate) fn ensure(project: &Project) -> Result<()> {
@@ -40,9 +45,9 @@ pub(crate) fn ensure(project: &Project) -> Result<()> {
 /// Checks all prerequisites, and installs what cargo needs. The rest can install while it compiles.
 pub(crate) fn ensure_rust(project: &Project) -> Result<JavaScriptTools> {
     let node_version = check(project)?;
-    let lockfile = fs::read(project.path("package-lock.json"))
+    let lockfile = fs::read_to_string(project.path("package-lock.json"))
         .context("package-lock.json is missing: the clone is not complete")?;
-    let digest = fingerprint::of_bytes(&lockfile);
+    let digest = Fingerprint::new(&NPM_CI.join(" ")).text(&lockfile).finish();
     let stamp = fs::read_to_string(project.path(PACKAGES_STAMP));
     let new_stamp = stamp.ok().is_none_or(|stored| stored != digest).then_some(digest);
     if new_stamp.is_some() || node::needs_install(&node_version) {
@@ -57,7 +62,7 @@ pub(crate) fn ensure_rust(project: &Project) -> Result<JavaScriptTools> {
 #[must_use]
 pub(crate) struct JavaScriptTools {
     node_version: String,
-    /// The lockfile's hash, or `None` if the installed packages match it.
+    /// The hash of the lockfile and npm's flags, or `None` if the installed packages match it.
     new_stamp: Option<String>,
 }
 
@@ -66,7 +71,7 @@ impl JavaScriptTools {
         node::ensure(project, &self.node_version)?;
         let Some(digest) = self.new_stamp else { return Ok(()) };
         let mut command = project.command("npm");
-        command.args(["ci", "--no-audit", "--no-fund"]);
+        command.args(NPM_CI);
         progress::run(project, "install the npm packages", &mut command)?;
         fs::write(project.path(PACKAGES_STAMP), digest)
             .with_context(|| format!("cannot write {PACKAGES_STAMP}"))
@@ -75,8 +80,12 @@ impl JavaScriptTools {
 
 /// Finds a program in the folders of `PATH`.
 fn find_in_path(program: &str) -> Option<PathBuf> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path).map(|folder| folder.join(program)).find(|file| file.is_file())
+    find_in(&env::var_os("PATH")?, program)
+}
+
+/// `path` has the format of `PATH`.
+fn find_in(path: &OsStr, program: &str) -> Option<PathBuf> {
+    env::split_paths(path).map(|folder| folder.join(program)).find(|file| file.is_file())
 }
 
 /// Reports all missing prerequisites at once. Returns the system's Node version.

@@ -46,7 +46,7 @@ pub(crate) fn run_from_source(project: &Project, name: &str, args: &[String]) ->
 }
 
 fn run_cli(project: &Project, folder: &Path, name: &str, args: &[String]) -> Result<()> {
-    let mut command = project.command("node");
+    let mut command = project.command_with_shell_settings("node");
     command.arg(folder.join("fencepost.mjs")).arg(name).args(args);
     command.env("FENCEPOST_CALLED_AS", "cargo xtask");
     let status = command.current_dir(std::env::current_dir()?).status();

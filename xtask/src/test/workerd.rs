@@ -72,8 +72,8 @@ pub(super) fn worker(context: &Context<'_>) -> Result<Report> {
 
 pub(super) fn recipes(context: &Context<'_>) -> Result<Report> {
     let postgres = postgres::ensure(context.project)?;
-    servers::ensure(context.project)?;
-    let env = &[("POSTGRES_BIN", postgres.as_os_str())];
+    let path = servers::ensure(context.project)?;
+    let env = &[("POSTGRES_BIN", postgres.as_os_str()), ("PATH", &path)];
     let tests = NodeTests { env, ..node_tests(context, "lessons/tests/recipes") };
     tests.run("recipe tests", context.filter)
 }

@@ -20,9 +20,7 @@ export async function startPgBouncer(postgres, role, settings) {
     settings,
   ];
   writeFileSync(join(folder, "pgbouncer.ini"), lines.join("\n"));
-  // Debian installs it outside an ordinary user's path.
-  const env = { PATH: `${process.env.PATH}:/usr/sbin` };
-  const child = spawn("pgbouncer", ["pgbouncer.ini"], { cwd: folder, env, ...user });
+  const child = spawn("pgbouncer", ["pgbouncer.ini"], { cwd: folder, ...user });
   const exited = once(child, "exit");
   await waitForOutput(child, /process up/);
   return {
