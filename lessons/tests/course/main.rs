@@ -17,3 +17,8 @@ mod shortcuts;
 mod track_style;
 mod tracks;
 mod watchdog;
+
+/// The published course. Loading it plays every lesson, so the tests share one.
+#[cfg(feature = "publish")]
+static COURSE: std::sync::LazyLock<lessons::publish::Course> =
+    std::sync::LazyLock::new(|| lessons::publish::Course::load().unwrap());

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use lessons::focus::Focus;
 use lessons::goal::adapt_for_learner;
 use lessons::lesson::Lesson;
-use lessons::publish::Course;
 use lessons::script::parse;
+
+use crate::COURSE;
 
 /// HTML that the reader sees at once, and whether every reader sees it.
 type Block = (String, bool);
@@ -77,7 +78,7 @@ fn early_uses(blocks: &[Block], terms: &[&str]) -> Vec<String> {
 
 #[test]
 fn path_defines_every_term_before_using_it() {
-    let course = Course::load().unwrap();
+    let course = &*COURSE;
     let path = course.lessons.iter().zip(&course.focus).filter(|pair| pair.0.entry.in_an_hour);
     let terms: Vec<_> = course.glossary.iter().map(|term| term.name.as_str()).collect();
     for is_played in [false, true] {

@@ -5,6 +5,8 @@ use lessons::estimate::Estimate;
 use lessons::short::full_slug;
 use lessons::{former_names, publish};
 
+use crate::COURSE;
+
 fn source(slug: &str) -> publish::Source {
     *publish::SOURCES.iter().find(|source| source.slug == slug).unwrap()
 }
@@ -63,7 +65,7 @@ fn every_published_file_deserializes() {
 /// The path covers a pause, a stale token, a lost response, a commit, a crash, then reviews.
 #[test]
 fn one_hour_path_fits_in_an_hour() {
-    let lessons = publish::lessons().unwrap();
+    let lessons = &COURSE.lessons;
     let path: Vec<_> =
         lessons.iter().map(|lesson| &lesson.entry).filter(|entry| entry.in_an_hour).collect();
     let slugs: Vec<_> = path.iter().map(|entry| entry.slug.as_str()).collect();
@@ -78,13 +80,13 @@ fn one_hour_path_fits_in_an_hour() {
     assert_eq!(slugs, expected);
     assert_eq!(slugs[0], lessons::catalogue::PATH_START);
     assert!(lessons::path::lessons().eq(expected));
-    let minutes = lessons::catalogue::minutes_of_the_hour(&publish::catalogue(&lessons));
+    let minutes = lessons::catalogue::minutes_of_the_hour(&publish::catalogue(lessons));
     assert!((45..=60).contains(&minutes), "{minutes} minutes");
 }
 
 #[test]
 fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
-    let course = publish::Course::load().unwrap();
+    let course = &*COURSE;
     let plan = course.plans.iter().find(|plan| plan.minutes == 60).unwrap();
     let slugs = plan.stops.iter().filter_map(|stop| stop.lesson.as_deref());
     let taught = slugs.clone().map(|slug| {
@@ -102,7 +104,7 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
 
 #[test]
 fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
-    let publish::Course { plans, presenter_guide: guide, .. } = publish::Course::load().unwrap();
+    let publish::Course { plans, presenter_guide: guide, .. } = &*COURSE;
     for (plan, stop) in plans.iter().flat_map(|plan| plan.stops.iter().map(move |it| (plan, it))) {
         let estimate = match &stop.lesson {
             Some(slug) => guide.estimates[slug],
@@ -126,7 +128,7 @@ fn bob_stays_in_doubt_however_late_the_coordinator_loses_its_log() {
 
 #[test]
 fn summaries_do_not_share_an_opening() {
-    let lessons = publish::lessons().unwrap();
+    let lessons = &COURSE.lessons;
     let opening = |summary: &str| summary.split(' ').take(2).collect::<Vec<_>>().join(" ");
     let openings: Vec<_> = lessons.iter().map(|lesson| opening(&lesson.entry.summary)).collect();
     for one in &openings {
@@ -210,7 +212,7 @@ fn invalid_lesson_is_rejected_with_all_its_errors() {
 
 #[test]
 fn no_claim_links_to_a_step_that_learners_skip() {
-    let course = publish::Course::load().unwrap();
+    let course = &*COURSE;
     for place in course.findings.claims.iter().filter_map(|claim| claim.at.as_ref()) {
         let index = course.lessons.iter().position(|it| it.entry.slug == place.lesson).unwrap();
         let mut skipped = course.focus[index].skipped.iter();
@@ -220,7 +222,7 @@ fn no_claim_links_to_a_step_that_learners_skip() {
 
 #[test]
 fn demonstrated_claim_requires_a_step_with_assertions() {
-    let mut lessons = publish::lessons().unwrap();
+    let mut lessons = COURSE.lessons.clone();
     assert!(publish::claims(&lessons).is_ok());
     let is_fencepost = |lesson: &lessons::lesson::Lesson| lesson.entry.slug == "the-fencepost";
     let fencepost = lessons.iter_mut().find(|lesson| is_fencepost(lesson)).unwrap();
@@ -258,7 +260,7 @@ fn the_redis_recipe_opens_with_the_fenced_function() {
 
 #[test]
 fn what_ifs_have_unique_ids_and_spoil_only_stops_that_exist() {
-    let course = publish::Course::load().unwrap();
+    let course = &*COURSE;
     let all: Vec<_> = course.focus.iter().flat_map(|it| &it.what_ifs).collect();
     for what_if in &all {
         assert_eq!(all.iter().filter(|it| it.id == what_if.id).count(), 1, "{}", what_if.id);

@@ -1,15 +1,12 @@
 //! Checks the IDs that links, saved answers and stored rooms contain, from release `ac394cdc` on.
 #![cfg(feature = "publish")]
 
-use std::sync::LazyLock;
-
 use lessons::former_names::{current_step, lesson_with};
 use lessons::lesson::Lesson;
-use lessons::publish::Course;
 use lessons::script::parse;
 use lessons::short::full_slug;
 
-static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().unwrap());
+use crate::COURSE;
 
 /// The words of each line that is not a comment.
 fn records(fixture: &str) -> impl Iterator<Item = Vec<&str>> {

@@ -1,20 +1,18 @@
 //! Checks the text of the code reviews.
 #![cfg(feature = "publish")]
 
+use lessons::checklist;
 use lessons::lesson::Lesson;
-use lessons::{checklist, publish};
 
-fn reviews() -> Lesson {
-    publish::lessons()
-        .unwrap()
-        .into_iter()
-        .find(|it| it.entry.slug == "do-you-need-a-lock")
-        .unwrap()
+use crate::COURSE;
+
+fn reviews() -> &'static Lesson {
+    COURSE.lessons.iter().find(|it| it.entry.slug == "do-you-need-a-lock").unwrap()
 }
 
 #[test]
 fn a_review_ends_with_its_code_and_marks_the_lines_that_decide_it() {
-    for step in reviews().steps {
+    for step in &reviews().steps {
         let right = step.predictions[0].options.iter().find(|option| option.right).unwrap();
         let is_approved = right.text_html.contains("Approve");
         let has_mark = |mark| step.html.contains(&format!("data-mark=\"{mark}\""));
@@ -31,9 +29,8 @@ fn the_takeaways_list_the_checklist() {
 
 #[test]
 fn the_right_comment_is_not_usually_in_one_position() {
-    let course = publish::Course::load().unwrap();
     let mut counts = [0; 4];
-    for step in course.focus.iter().flat_map(|it| &it.steps).filter(|it| it.is_review) {
+    for step in COURSE.focus.iter().flat_map(|it| &it.steps).filter(|it| it.is_review) {
         let options = reviews().step(&step.step).unwrap().predictions[0].options.clone();
         let order = step.pull_request.as_ref().unwrap().shown_order();
         counts[order.iter().position(|it| options[*it].right).unwrap()] += 1;

@@ -2,7 +2,8 @@
 #![cfg(feature = "publish")]
 
 use lessons::lesson::Prediction;
-use lessons::publish;
+
+use crate::COURSE;
 
 /// The most percentage points by which a shortcut may beat guessing.
 const ADVANTAGE_MAX: f64 = 10.0;
@@ -106,8 +107,7 @@ fn shortcuts(questions: &[Question], points: f64) -> Vec<String> {
 
 #[test]
 fn no_shortcut_beats_guessing_by_more_than_ten_points() {
-    let lessons = publish::lessons().unwrap();
-    let steps = lessons.iter().flat_map(|lesson| &lesson.steps);
+    let steps = COURSE.lessons.iter().flat_map(|lesson| &lesson.steps);
     let questions: Vec<_> = steps.flat_map(|step| &step.predictions).map(Question::new).collect();
     assert!(questions.len() > 90, "{}", questions.len());
     assert_eq!(shortcuts(&questions, ADVANTAGE_MAX), Vec::<String>::new());
@@ -130,7 +130,7 @@ fn planted_shortcuts_are_found() {
 #[test]
 fn the_paths_right_answers_are_spread_over_the_positions() {
     let mut questions = Vec::new();
-    for lesson in publish::lessons().unwrap().iter().filter(|lesson| lesson.entry.in_an_hour) {
+    for lesson in COURSE.lessons.iter().filter(|lesson| lesson.entry.in_an_hour) {
         let script = lesson.timed_script().unwrap();
         let part_two = lesson.then.as_ref().map(|then| then.variant.as_str());
         for variant in [script.default_variant()].into_iter().chain(part_two) {
@@ -146,8 +146,8 @@ fn the_paths_right_answers_are_spread_over_the_positions() {
 
 #[test]
 fn rewording_an_answer_does_not_move_it() {
-    let steps = publish::lessons().unwrap().into_iter().flat_map(|lesson| lesson.steps);
-    for mut question in steps.flat_map(|step| step.predictions) {
+    let steps = COURSE.lessons.iter().flat_map(|lesson| &lesson.steps);
+    for mut question in steps.flat_map(|step| step.predictions.clone()) {
         let order = question.shown_order();
         question.options[0].text_html.clear();
         assert_eq!(question.shown_order(), order);

@@ -2,19 +2,17 @@
 #![cfg(feature = "publish")]
 
 use std::collections::BTreeSet;
-use std::sync::LazyLock;
 
 use lessons::focus::Focus;
 use lessons::goal;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
-use lessons::publish::Course;
 use lessons::script::{self, Script, Step};
 use serde_json::Value;
 
-const STEPS_MAX: usize = 7;
+use crate::COURSE;
 
-static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().unwrap());
+const STEPS_MAX: usize = 7;
 
 /// A lesson as a learner plays it, in which each goal is one step.
 struct Played {

@@ -5,6 +5,8 @@ use lessons::publish::{self, SOURCES};
 use lessons::track::{self, Place};
 use lessons::{catalogue, path};
 
+use crate::COURSE;
+
 #[test]
 fn every_lesson_is_listed_exactly_once() {
     let in_tracks = track::all().flat_map(|track| track.lessons).copied();
@@ -17,7 +19,7 @@ fn every_lesson_is_listed_exactly_once() {
 
 #[test]
 fn a_lesson_shows_its_place_and_keeps_its_released_number() {
-    let course = publish::catalogue(&publish::lessons().unwrap());
+    let course = publish::catalogue(&COURSE.lessons);
     for (slug, number, name, place) in [
         ("lost-replies", 8, "One-hour path", "3 of 6"),
         ("redlock", 12, "Your lock", "1 of 4"),
