@@ -18,9 +18,11 @@
 // prints `listening on http://127.0.0.1:PORT` and runs until it is ended.
 
 import { fork } from "node:child_process";
+import { hash } from "node:crypto";
 import { subscribe } from "node:diagnostics_channel";
 import { on, once } from "node:events";
 import { createWriteStream, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -258,7 +260,7 @@ async function runAsChild() {
   process.env.WRANGLER_SEND_METRICS = "false";
   process.env.WRANGLER_HIDE_BANNER = "true";
   try {
-    const workerOptions = settings.workerOptions ?? (await readConfig(settings));
+    const workerOptions = settings.workerOptions ?? (await readSharedConfig(settings));
     const { Miniflare, Log, LogLevel, convertV4MiniflareOptions } = await import("miniflare");
     mkdirSync(settings.persist, { recursive: true });
     const log = createWriteStream(logFile(settings.persist), { flags: "a" });
@@ -329,6 +331,22 @@ export async function readConfig({ config = CONFIG, dist }) {
   if (dist === null) delete workerOptions.assets;
   delete workerOptions.modulesRules;
   return workerOptions;
+}
+
+/**
+ * Like `readConfig`, but shares the result between the processes of one test run, so that only the
+ * first loads Wrangler. `cargo xtask test` names an empty folder in FENCEPOST_CONFIG_CACHE.
+ */
+async function readSharedConfig({ config, dist }) {
+  const folder = process.env.FENCEPOST_CONFIG_CACHE;
+  if (!folder) return readConfig({ config, dist });
+  const file = join(folder, hash("sha256", JSON.stringify([config, dist])));
+  if (!existsSync(file)) {
+    const partial = `${file}.${process.pid}`;
+    await writeFile(partial, JSON.stringify(await readConfig({ config, dist })));
+    await rename(partial, file);
+  }
+  return JSON.parse(readFileSync(file, "utf8"));
 }
 
 /** The scripts and the program of a build, as Miniflare takes them: the first is the Worker. */

@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use serde::Deserialize;
 
+use crate::install;
 use crate::progress;
 use crate::project::{PROFILE_VARIABLE, Profile, Project};
 use crate::report::{Failure, Report, Timing};
@@ -115,8 +116,13 @@ impl NodeTests<'_> {
         let lines = progress::log_path(self.project, label)?.with_extension("jsonl");
         // Clear the previous run's results.
         fs::write(&lines, "")?;
+        // worker/server.mjs fills this folder, and an earlier run may have read another config.
+        let configs = self.project.scratch("config-cache");
+        install::remove(&configs)?;
+        fs::create_dir_all(&configs)?;
         let mut command = self.project.command("node");
         command
+            .env("FENCEPOST_CONFIG_CACHE", configs)
             .env(PROFILE_VARIABLE, self.profile.name())
             .envs(self.env.iter().copied())
             .args(["--test", &format!("--test-concurrency={}", self.concurrency())])
