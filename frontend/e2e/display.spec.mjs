@@ -8,7 +8,7 @@ import { PREDICTED_WRITE } from "./published.mjs";
 import { RunningPage } from "./running-page.mjs";
 import { roomAtQuestion, serverAt } from "./scripted-room.mjs";
 
-const browser = browserForTests();
+const browser = browserForTests({ screenshots: true });
 
 test("the stylesheets have no nested rules, which Safari 16 would drop", () =>
   browser.visit({}, async (page) => {

@@ -10,7 +10,6 @@ import { test } from "node:test";
 import { flaws, smallText } from "./geometry.mjs";
 import { LessonPage, browserForTests, openTab } from "./pages.mjs";
 
-const browser = browserForTests();
 /** `textMin` is the smallest font size that the diagram may use, in CSS pixels. */
 const SCREENS = [
   { name: "laptop", width: 1366, height: 680, textMin: 13, isSaved: true },
@@ -22,6 +21,7 @@ const DOCK_SCREENS = [
   { name: "phone with the dock", width: 390, height: 844, textMin: 12 },
 ];
 const SCREENSHOTS = process.env.FENCEPOST_SCREENSHOTS;
+const browser = browserForTests({ screenshots: Boolean(SCREENSHOTS) });
 /** So many lessons are played side by side: most of their time they wait for a lease to run out. */
 const PAGES = 4;
 

@@ -59,9 +59,10 @@ async function describePage(page) {
  * A browser for the tests of one file. Each `visit` gets a new context.
  *
  * Prefers Chromium's headless shell, because the full browser renders its own toolbar for every context.
- * Set `full` to test a feature that the shell lacks, and `optimizeWasm` for tests that compute a lot.
+ * Set `full` to test a feature that the shell lacks, `optimizeWasm` for tests that compute a lot, and
+ * `screenshots` to take any.
  */
-export function browserForTests({ full = false, optimizeWasm = false } = {}) {
+export function browserForTests({ full = false, optimizeWasm = false, screenshots = false } = {}) {
   const holder = {};
   before(async () => {
     const browser = process.env.CHROMIUM ?? BROWSERS.find((path) => existsSync(path));
@@ -78,6 +79,8 @@ export function browserForTests({ full = false, optimizeWasm = false } = {}) {
         // With fewer processes, a page load spends less CPU time on IPC. The first two features are Playwright's own.
         "--in-process-gpu",
         "--enable-features=CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies,NetworkServiceInProcess2",
+        // Without memory for tiles, Chromium lays out every frame but rasterizes none.
+        ...(screenshots ? [] : ["--force-gpu-mem-available-mb=0"]),
         // A test's page closes before optimized wasm pays off, so optimize only very hot functions.
         ...(optimizeWasm ? [] : ["--js-flags=--wasm-tiering-budget=1000000000 --no-wasm-inlining --wasm-lazy-validation"]),
       ],
