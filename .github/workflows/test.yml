@@ -105,6 +105,8 @@ jobs:
         shell: bash
         run: mkdir .fencepost && tar -xzf fencepost-*.tgz -C .fencepost && cd .fencepost/package && npm install
       - run: node --test cli/tests/package/download.test.mjs
+        env:
+          FENCEPOST_SWEEPS: full
 
   semver:
     runs-on: ubuntu-24.04

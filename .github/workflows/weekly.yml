@@ -9,17 +9,23 @@ permissions:
   contents: read
 
 jobs:
-  checker:
+  weekly-tier:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - uses: ./.github/actions/stages
+      # The runner image already has PostgreSQL and Chrome.
+      - run: sudo apt-get update && sudo apt-get install --yes pgbouncer redis-server
+      - run: cargo xtask test --weekly
+      - if: failure()
+        uses: actions/upload-artifact@v6
         with:
-          stages: checker
+          name: logs
+          path: .fencepost/logs
+          include-hidden-files: true
 
   # The Test workflow runs the quick tier on the release build.
   development-build:
@@ -31,16 +37,6 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: cargo xtask test
-
-  differential:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: ./.github/actions/setup
-      - run: cargo xtask differential --seed 16 --scripts 200
 
   audit:
     runs-on: ubuntu-24.04

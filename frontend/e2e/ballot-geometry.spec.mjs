@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
+import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests, chunksLoaded } from "./pages.mjs";
 import { PROJECTOR, button, createRoom, followCues, inView, openRemote, present, sees } from "./presenting.mjs";
@@ -70,7 +71,8 @@ async function checkLongestQuestions(phone, projector) {
     await Promise.all((await json("/lessons/index.json")).map(({ slug }) => questionsOf(slug)))
   ).flat();
   assert.ok(questions.length > 40, `found ${questions.length} questions`);
-  for (const { slug, html, place } of questions.toSorted((a, b) => b.nLines - a.nLines).slice(0, N_LONGEST)) {
+  const longest = questions.toSorted((a, b) => b.nLines - a.nLines).slice(0, N_LONGEST);
+  for (const { slug, html, place } of sweep(longest)) {
     const host = await connect();
     host.send({ show: { lesson: slug, view, ...place } });
     await check(host, html);
@@ -136,7 +138,7 @@ async function checkVote(page, checkBeforeAnswer) {
   await assertReadable(page);
 }
 
-test("a projected lesson is readable in its steps and through a revote", () =>
+test("a projected lesson is readable in its steps and through a revote", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     await present(page, "lesson: half-a-step");
     const lesson = new LessonPage(page);
@@ -146,7 +148,8 @@ test("a projected lesson is readable in its steps and through a revote", () =>
       else await assertReadable(page);
       await lesson.goOn();
     }
-  }));
+  }),
+);
 
 test("a review shows its code beside the ballot, and keeps it beside the answer and the diagram", () =>
   browser.visit(PROJECTOR, async (page) => {
@@ -170,7 +173,7 @@ test("a review shows its code beside the ballot, and keeps it beside the answer 
   }));
 
 // talk.spec.mjs and hour.spec.mjs check the screens of the demo and the hour.
-test("every screen of the other built-in plans fits a projector, with a vote for each answer", (t) =>
+test("every screen of the other built-in plans fits a projector, with a vote for each answer", WEEKLY, (t) =>
   browser.visit(PROJECTOR, async (page) => {
     const plans = await json("/plans.json");
     const slugs = (some) => new Set(some.flatMap((plan) => plan.stop.flatMap((stop) => stop.lesson ?? [])));
@@ -189,4 +192,5 @@ test("every screen of the other built-in plans fits a projector, with a vote for
       voters.forEach((voter, index) => voter.send({ vote: { question: id, answer: index % nAnswers } }));
       await sees(page, "4 of 4 have voted");
     }
-  }));
+  }),
+);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 import { PREDICTED_WRITE } from "./published.mjs";
 
@@ -82,7 +83,7 @@ async function play(page, slug, check) {
   await check();
 }
 
-for (const { fitsTogether, slug, ...viewport } of SCREENS) {
+for (const { fitsTogether, slug, ...viewport } of sweep(SCREENS)) {
   test(`a win and a dead end of ${slug} are playable at ${viewport.width}×${viewport.height}`, () =>
     browser.visit({ viewport, networkErrors: ["ERR_FAILED"] }, async (page) => {
       await page.route("**/api/**", (route) => route.abort());

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { until } from "../../worker/tests/support.mjs";
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, assertAccessible, browserForTests, chunksLoaded } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, createRoom, present, sees } from "./presenting.mjs";
 
@@ -121,7 +122,7 @@ test("scrolling a long text does not measure its blocks again", () =>
       .waitFor();
   }));
 
-test("Back reopens a closed vote with its votes, and Next pages through the takeaways", () =>
+test("Back reopens a closed vote with its votes, and Next pages through the takeaways", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     const plan = "question: Which?\nanswer: A lease\nanswer: A token\ncorrect: A token\nlesson: somebody-elses-store";
     assert.match(await present(page, plan), /A lease\s+Correct: A token\s/);
@@ -167,9 +168,10 @@ test("Back reopens a closed vote with its votes, and Next pages through the take
     await readAllPages(page, "[data-testid=debrief] :is(h2, p, pre, li)");
     await page.keyboard.press("PageDown");
     await sees(page, "The workshop has ended");
-  }));
+  }),
+);
 
-test("each kind of built-in stop puts its task on the projector and on phones", () =>
+test("each kind of built-in stop puts its task on the projector and on phones", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page, { request }) => {
     await createRoom(page);
     await page.getByRole("button", { name: /^90 minutes/ }).click();
@@ -190,7 +192,8 @@ test("each kind of built-in stop puts its task on the projector and on phones", 
       }
       await sees(page, "Your turn: play on your device");
     });
-  }));
+  }),
+);
 
 test("a question about a listing shows all of it, and a scenario without steps sets a task", () =>
   browser.visit(PROJECTOR, async (page) => {

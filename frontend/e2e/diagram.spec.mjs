@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
@@ -139,7 +140,7 @@ test("Compare shows the damage of Part 1, and reuses each part's lab", () =>
     await assertAccessibleInBothThemes(page, "compare");
   }));
 
-test("Compare says what Part 2 has changed if both parts end in damage", () =>
+test("Compare says what Part 2 has changed if both parts end in damage", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt((await publishedLesson("a-transfer-under-a-lease")).steps().at(-1));
@@ -150,7 +151,8 @@ test("Compare says what Part 2 has changed if both parts end in damage", () =>
       ["IDs from the payment", "a day's pay is missing"],
     ])
       await page.getByRole("region", { name }).locator(".event[data-tone=harm]").getByText(label).waitFor();
-  }));
+  }),
+);
 
 test("a code review shows nothing of the one before it, and a Redis lock has no token", () =>
   browser.visit({}, async (page) => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls, watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { FENCE, PREDICTED_WRITE, STALE_WRITE, publishedLesson } from "./published.mjs";
@@ -152,7 +153,7 @@ test("a manual request after a step does not change its grade", () =>
     assert.equal(await right.innerText(), before);
   }));
 
-test("attendees are told when the presenter's run diverges, and their votes are not graded", () =>
+test("attendees are told when the presenter's run diverges, and their votes are not graded", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const control = outsider(page);
@@ -186,4 +187,5 @@ test("attendees are told when the presenter's run diverges, and their votes are 
       await voteAndRun();
       await grades(attendee).first().waitFor();
     });
-  }));
+  }),
+);

@@ -5,6 +5,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { until } from "../../worker/tests/support.mjs";
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { ENGINES } from "./engines.mjs";
 import { flaws } from "./geometry.mjs";
 import { baseURL } from "./pages.mjs";
@@ -89,7 +90,7 @@ async function checkLegend(page) {
   assert.ok(inset >= 12, `the legend is ${inset} px inside its card`);
 }
 
-for (const { name, launch, skip } of ENGINES) {
+for (const { name, launch, skip } of sweep(ENGINES)) {
   test(`${name} plays a lesson and votes in a room`, { skip, timeout: 240_000 }, async (t) => {
     const page = await launch(t);
     await visit(page, "/lessons/the-paused-holder", playLesson);

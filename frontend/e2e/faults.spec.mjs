@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { entries } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { PREDICTED_WRITE, STALE_WRITE } from "./published.mjs";
@@ -47,7 +48,7 @@ const INPUTS = {
   keyboard: [{}, (control) => tabTo(control).then(() => control.page().keyboard.press("Enter"))],
 };
 
-for (const [index, [input, [options, press]]] of Object.entries(INPUTS).entries()) {
+for (const [index, [input, [options, press]]] of sweep(Object.entries(INPUTS)).entries()) {
   const { title, slug, result } = FAULTS[index];
   test(`"${title}" runs live after two clicks (${input})`, (t) =>
     browser.visit(options, async (page) => {
@@ -99,7 +100,7 @@ test("Next undoes a manual command first, and Back to step N keeps the answer af
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
 
-test("a presenter's experiment reaches the phones, and costs no vote", () =>
+test("a presenter's experiment reaches the phones, and costs no vote", WEEKLY, () =>
   browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
     const lesson = new LessonPage(page);
     await page.goto("/room");
@@ -124,4 +125,5 @@ test("a presenter's experiment reaches the phones, and costs no vote", () =>
       await button(page, "Show the answer").click();
       await attendee.locator(".option[data-state=right]").waitFor();
     });
-  }));
+  }),
+);

@@ -7,6 +7,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { flaws, smallText } from "./geometry.mjs";
 import { LessonPage, browserForTests, openTab } from "./pages.mjs";
 
@@ -27,7 +28,7 @@ const PAGES = 4;
 
 /** A quorum, the most columns, and the longest labels. */
 const CROWDED = ["redlock", "a-transfer-under-a-lease", "where-consensus-is-the-answer"];
-const slugs = process.env.FENCEPOST_LESSONS?.split(",") ?? CROWDED;
+const slugs = process.env.FENCEPOST_LESSONS?.split(",") ?? sweep(CROWDED);
 
 /** Opens the given steps and checks each. Runs in the page, which saves thousands of round trips. */
 async function flawsByStep(chapters, { steps, textMin, check, captions }) {

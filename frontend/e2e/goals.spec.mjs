@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { GOALS, play, playLesson } from "./goals.mjs";
 import { LessonPage, assertAccessible, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
@@ -25,7 +26,7 @@ async function waitUntilReadable(locator) {
   await locator.page().waitForFunction(isUncovered, await locator.elementHandle());
 }
 
-for (const slug of SLUGS) {
+for (const slug of sweep(SLUGS)) {
   test(`${slug} stays on its script after each goal is missed and won`, () =>
     browser.visit({}, async (page) => {
       const { goals } = (await publishedLesson(slug)).json.focus;

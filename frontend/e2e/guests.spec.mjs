@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { serverForTests, until } from "../../worker/tests/support.mjs";
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 
@@ -25,50 +26,54 @@ test("an outdated access code is forgotten, and its owner continues as a guest",
     assert.equal(await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.access"))), null);
   }));
 
-test("a guest who uses up a lab and the guest budget continues in the simulator, and the owner opens a room", () =>
-  visit(async (guest) => {
-    const [lesson, labs] = [new LessonPage(guest), watchLabs(guest)];
-    await lesson.open("the-fence");
-    await lesson.run();
-    await badge(guest, "live");
-    const own = await guest.context().newPage();
-    await own.goto(labs[0].replace("/api", ""));
-    await own.getByText(/at most [\d,]+ more requests/).waitFor();
-    let status = 200;
-    while (status === 200) {
-      const response = await holder.server.fetch(`${labs[0]}/leases/own/acquire`, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify({ holder: "me", ttl_ms: 60_000 }),
-      });
-      await response.arrayBuffer();
-      status = response.status;
-    }
-    assert.equal(status, 429);
-    await own.getByText("This guest lab is full").waitFor();
-    await own.reload();
-    await own.getByRole("link", { name: "Create a lab" }).waitFor();
-    await own.getByText(/^Event (\d{3}) of \1$/).waitFor();
-    await own.close();
-    await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
-
-    // An object learns of the limit from its next report, so one more step can succeed.
-    const notice = guest.getByTestId("trouble");
-    while (!(await notice.isVisible())) await lesson.run();
-    await badge(guest, "simulated");
-    assert.match(await notice.innerText(), /Visitors without an access code have reached today's budget/);
-    await notice.getByRole("button", { name: "Enter access code" }).waitFor();
-    await guest.goto("/status");
-    await guest.getByText(/of 500 used\. New labs need the access code/).waitFor();
-
-    await visit(async (owner) => {
-      await owner.goto(`/room#access=${CODE}`);
-      await owner.getByRole("button", { name: "Create a room" }).click();
-      await owner.waitForURL(/\/room\/[a-z]{6}$/);
-      await guest.goto(owner.url());
-      await guest.getByTestId("waiting").waitFor();
-      await lesson.open("the-lease");
+test(
+  "a guest who uses up a lab and the guest budget continues in the simulator, and the owner opens a room",
+  WEEKLY,
+  () =>
+    visit(async (guest) => {
+      const [lesson, labs] = [new LessonPage(guest), watchLabs(guest)];
+      await lesson.open("the-fence");
       await lesson.run();
       await badge(guest, "live");
-    });
-  }));
+      const own = await guest.context().newPage();
+      await own.goto(labs[0].replace("/api", ""));
+      await own.getByText(/at most [\d,]+ more requests/).waitFor();
+      let status = 200;
+      while (status === 200) {
+        const response = await holder.server.fetch(`${labs[0]}/leases/own/acquire`, {
+          method: "POST",
+          headers: { "content-type": "application/json" },
+          body: JSON.stringify({ holder: "me", ttl_ms: 60_000 }),
+        });
+        await response.arrayBuffer();
+        status = response.status;
+      }
+      assert.equal(status, 429);
+      await own.getByText("This guest lab is full").waitFor();
+      await own.reload();
+      await own.getByRole("link", { name: "Create a lab" }).waitFor();
+      await own.getByText(/^Event (\d{3}) of \1$/).waitFor();
+      await own.close();
+      await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
+
+      // An object learns of the limit from its next report, so one more step can succeed.
+      const notice = guest.getByTestId("trouble");
+      while (!(await notice.isVisible())) await lesson.run();
+      await badge(guest, "simulated");
+      assert.match(await notice.innerText(), /Visitors without an access code have reached today's budget/);
+      await notice.getByRole("button", { name: "Enter access code" }).waitFor();
+      await guest.goto("/status");
+      await guest.getByText(/of 500 used\. New labs need the access code/).waitFor();
+
+      await visit(async (owner) => {
+        await owner.goto(`/room#access=${CODE}`);
+        await owner.getByRole("button", { name: "Create a room" }).click();
+        await owner.waitForURL(/\/room\/[a-z]{6}$/);
+        await guest.goto(owner.url());
+        await guest.getByTestId("waiting").waitFor();
+        await lesson.open("the-lease");
+        await lesson.run();
+        await badge(guest, "live");
+      });
+    }),
+);

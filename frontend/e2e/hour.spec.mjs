@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { unreadableText } from "./geometry.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import {
@@ -68,7 +69,7 @@ async function checkNotes(phone, hasVoted) {
   }
 }
 
-test("the hour takes at most 80 presses and 10 votes, and everyone takes something home", (t) =>
+test("the hour takes at most 80 presses and 10 votes, and everyone takes something home", WEEKLY, (t) =>
   browser.visit(PROJECTOR, async (projector) => {
     await shareServer(projector, `http://${HOST}`);
     const url = await createRoom(projector);
@@ -94,4 +95,5 @@ test("the hour takes at most 80 presses and 10 votes, and everyone takes somethi
     );
     await sees(remote.getByTestId("hardest"), "0 of 1 correct");
     await assertAccessible(remote, "the remote's results");
-  }));
+  }),
+);

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, browserForTests, openTab } from "./pages.mjs";
 import { FENCE, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
@@ -44,7 +45,7 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     await lesson.runToEnd();
   }));
 
-test("the token survives a crash, and the stale write is refused twice", () =>
+test("the token survives a crash, and the stale write is refused twice", WEEKLY, () =>
   browser.visit({}, async (page) => {
     await page.clock.install();
     const lesson = new LessonPage(page);
@@ -139,7 +140,7 @@ test("a fault by hand reaches the real object", () =>
     assert.ok(lines.some((line) => /lease job-lock.*crash/i.test(line)), lines.join("\n"));
   }));
 
-test("compare runs the other setting in a lab of its own", () =>
+test("compare runs the other setting in a lab of its own", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.openAt(LOST_DEPOSIT);
@@ -180,7 +181,7 @@ test("Part 2 follows Part 1 directly and leads to the takeaways, and only then i
     assert.equal(labs.length, 2, "going back reuses each part's lab");
   }));
 
-test("before a room, two keys lead through a whole lesson, its questions and its cure", () =>
+test("before a room, two keys lead through a whole lesson, its questions and its cure", WEEKLY, () =>
   browser.visit({ viewport: { width: 1280, height: 720 } }, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("the-paused-holder");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { BreakPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
@@ -89,7 +90,7 @@ async function messagesThatWait(page) {
 /** Waits until this many messages can be delivered. */
 const areHeld = (page, n) => page.waitForFunction((n) => document.querySelectorAll(".held-controls").length === n, n);
 
-test("a waiting message is delivered, doubled and dropped by hand", () =>
+test("a waiting message is delivered, doubled and dropped by hand", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const { lesson, tray } = await messagesThatWait(page);
     await tray.getByRole("button", { name: /^More actions: Coordinator to Bob/ }).click();
@@ -121,7 +122,7 @@ test("whatever moment a button is pressed at, it does what it says", () =>
     await areHeld(page, 10);
   }));
 
-test("what else is asked breaks the rules about money and legs", () =>
+test("what else is asked breaks the rules about money and legs", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open("?off=reserve_holds&crashes=0&callers=1");
@@ -146,7 +147,7 @@ test("a lease's counterexample is drawn, and survives a reload", () =>
     await drawn(search, /renew/);
   }));
 
-test("three-phase commit outlives its coordinator, and no late message", () =>
+test("three-phase commit outlives its coordinator, and no late message", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const search = new BreakPage(page);
     await search.open();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { start } from "../../worker/server.mjs";
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE, SERVER_DOWN } from "./errors.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
@@ -48,7 +49,7 @@ test("a lost response is read from the log, and a throttled request is sent agai
     assert.equal(log.filter((event) => event.kind === "write_applied").length, nSent, "no write was sent twice");
   }));
 
-for (const operation of ["rules", "acquire", "read", "write", "release", "events"]) {
+for (const operation of sweep(["write", "rules", "acquire", "read", "release", "events"])) {
   test(`a late ${operation} request does not take effect twice`, () =>
     browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {
       const [lesson, labs, late] = [new LessonPage(page), watchLabs(page), []];

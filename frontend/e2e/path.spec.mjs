@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { play } from "./goals.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
@@ -84,7 +85,7 @@ test("Continue leads through a challenge, which can be skipped or solved", () =>
     await page.waitForURL(`/lessons/${EARLIER[2]}`);
   }));
 
-test("the path ends with the score of both parts, and a revisited answer updates it", () =>
+test("the path ends with the score of both parts, and a revisited answer updates it", WEEKLY, () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     // Release 0.2 saved answers only in the position.
     const place = { lab: "gone", variant: "unguarded", step: 5, answers: { wakes: 0, "stale-write": 0 } };
@@ -147,7 +148,8 @@ test("the path ends with the score of both parts, and a revisited answer updates
     await page.reload();
     await page.getByLabel("Import progress").setInputFiles(file);
     await results.getByText("Code reviews: 5 of 6 correct").waitFor();
-  }));
+  }),
+);
 
 test("results recover from a failed download, and lead back to a skipped lesson", () =>
   browser.visit({ networkErrors: ["ERR_FAILED"] }, async (page) => {

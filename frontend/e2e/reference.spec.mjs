@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
 
@@ -48,7 +49,7 @@ const RELEASED_ANCHORS = {
   ],
 };
 
-for (const path of ["/build", "/glossary", "/docs", "/docs/cli", "/in-our-system", "/trial", "/claims"]) {
+for (const path of sweep(["/in-our-system", "/build", "/glossary", "/docs", "/docs/cli", "/trial", "/claims"])) {
   test(`${path} is accessible, fits a phone and requests no wasm`, () =>
     browser.visit({}, async (page) => {
       const wasmRequests = [];

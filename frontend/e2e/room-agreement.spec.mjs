@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { joinRoom } from "../../worker/tests/room-client.mjs";
 import { Lab, call, serverForTests, until } from "../../worker/tests/support.mjs";
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { GONE } from "./errors.mjs";
 import { officeProxy } from "./office-proxy.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
@@ -47,69 +48,73 @@ async function presentPausedHolder(projector) {
   return lesson;
 }
 
-test("a workshop stays live beyond the budget, and phones drop the old diagram when it is simulated", async (t) => {
-  const { server } = budgeted;
-  const { code, key } = await openRoom(server);
-  await until(async () => (await call(server, "GET", "/api/usage")).body.requests >= 1);
-  const office = await proxyFor(t, server.url, "reject");
-  const screens = [
-    [`${server.url}/room/${code}#${key}`, PROJECTOR],
-    [`${server.url}/room/${code}`, PHONE],
-    [`${office.url}/room/${code}`, PHONE],
-  ];
-  await devices(screens, ["WebSocket", 429], async (projector, ...phones) => {
-    const lesson = await presentPausedHolder(projector);
-    await projector.locator("[data-testid=badge][data-state=live]").waitFor();
-    const remote = await projector.context().newPage();
-    await remote.goto(`${server.url}/room/${code}/lead`);
-    /** Presses the remote's button, which must have the projector's label. */
-    const press = async (label) => {
-      await lesson.next.getByText(label, { exact: true }).waitFor();
-      await button(remote, label).click();
-    };
-    await press("Start");
-    await lesson.shows(ROOM_HOLDER.first);
-    await lesson.runTo(STALE_WRITE);
-    const answers = (await lesson.prediction.locator(".option > span").allInnerTexts()).map((text) => text.trim());
-    await press("Close voting");
-    await press("Show the answer");
-    for (const phone of phones) await sees(diagram(phone), "B's $20 is lost");
-    await lesson.ask();
-    await press("Close voting");
-    await press("Show the answer");
-    await sees(remote, "starts the story again");
+test(
+  "a workshop stays live beyond the budget, and phones drop the old diagram when it is simulated",
+  WEEKLY,
+  async (t) => {
+    const { server } = budgeted;
+    const { code, key } = await openRoom(server);
+    await until(async () => (await call(server, "GET", "/api/usage")).body.requests >= 1);
+    const office = await proxyFor(t, server.url, "reject");
+    const screens = [
+      [`${server.url}/room/${code}#${key}`, PROJECTOR],
+      [`${server.url}/room/${code}`, PHONE],
+      [`${office.url}/room/${code}`, PHONE],
+    ];
+    await devices(screens, ["WebSocket", 429], async (projector, ...phones) => {
+      const lesson = await presentPausedHolder(projector);
+      await projector.locator("[data-testid=badge][data-state=live]").waitFor();
+      const remote = await projector.context().newPage();
+      await remote.goto(`${server.url}/room/${code}/lead`);
+      /** Presses the remote's button, which must have the projector's label. */
+      const press = async (label) => {
+        await lesson.next.getByText(label, { exact: true }).waitFor();
+        await button(remote, label).click();
+      };
+      await press("Start");
+      await lesson.shows(ROOM_HOLDER.first);
+      await lesson.runTo(STALE_WRITE);
+      const answers = (await lesson.prediction.locator(".option > span").allInnerTexts()).map((text) => text.trim());
+      await press("Close voting");
+      await press("Show the answer");
+      for (const phone of phones) await sees(diagram(phone), "B's $20 is lost");
+      await lesson.ask();
+      await press("Close voting");
+      await press("Show the answer");
+      await sees(remote, "starts the story again");
 
-    const secret = await projector.evaluate((slot) => localStorage.getItem(slot), `fencepost.presenter.${code}`);
-    const headers = { "fencepost-presenter-token": `${code}:${secret}` };
-    await until(async () => (await call(server, "POST", "/api/labs", undefined, headers)).status === 429);
-    await press("Replay with tokens");
-    await sees(remote.getByTestId("script"), "half of the fix is a");
-    await sees(projector, "Attendees can't see this run's diagram");
-    await lesson.runTo(ROOM_HOLDER.last);
-    await sees(diagram(projector), /token 2 < 3/);
-    for (const phone of phones) {
-      await sees(phone, ROOM_HOLDER.last.label);
-      await watchProjector(phone).waitFor();
-      assert.equal(await phone.getByText(/B's \$20 is lost|Violated:/).count(), 0);
-      assert.equal(await diagram(phone).locator("svg:visible").count(), 0);
-    }
-    await assertAccessible(phones[0], "a phone without the diagram");
+      const secret = await projector.evaluate((slot) => localStorage.getItem(slot), `fencepost.presenter.${code}`);
+      const headers = { "fencepost-presenter-token": `${code}:${secret}` };
+      await until(async () => (await call(server, "POST", "/api/labs", undefined, headers)).status === 429);
+      await press("Replay with tokens");
+      await sees(remote.getByTestId("script"), "half of the fix is a");
+      await sees(projector, "Attendees can't see this run's diagram");
+      await lesson.runTo(ROOM_HOLDER.last);
+      await sees(diagram(projector), /token 2 < 3/);
+      for (const phone of phones) {
+        await sees(phone, ROOM_HOLDER.last.label);
+        await watchProjector(phone).waitFor();
+        assert.equal(await phone.getByText(/B's \$20 is lost|Violated:/).count(), 0);
+        assert.equal(await diagram(phone).locator("svg:visible").count(), 0);
+      }
+      await assertAccessible(phones[0], "a phone without the diagram");
 
-    await lesson.goOn();
-    await sees(remote.getByTestId("script"), "Key takeaways");
+      await lesson.goOn();
+      await sees(remote.getByTestId("script"), "Key takeaways");
 
-    await remote.getByTestId("room").click();
-    const [file] = await Promise.all([
-      remote.waitForEvent("download"),
-      button(remote, "Export results as CSV").click(),
-    ]);
-    const rows = readFileSync(await file.path(), "utf8").matchAll(/^1,.*,closed,"(.*)",(?:yes|no),0\r$/gm);
-    assert.deepEqual(
-      Array.from(rows, ([, answer]) => answer),
-      answers,
-    );
-  });
-});
+      await remote.getByTestId("room").click();
+      const [file] = await Promise.all([
+        remote.waitForEvent("download"),
+        button(remote, "Export results as CSV").click(),
+      ]);
+      const rows = readFileSync(await file.path(), "utf8").matchAll(/^1,.*,closed,"(.*)",(?:yes|no),0\r$/gm);
+      assert.deepEqual(
+        Array.from(rows, ([, answer]) => answer),
+        answers,
+      );
+    });
+  },
+);
 
 test("a phone leaves a replaced lab, and says when the new one is unreachable or has expired", async (t) => {
   const server = serverAt(baseURL);

@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import WebSocket from "ws";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { GONE } from "./errors.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { ROOM_HOLDER, STALE_WRITE, roomLesson } from "./published.mjs";
@@ -136,7 +137,7 @@ test("driving is handed over in two clicks, and led from another page", () =>
     });
   }));
 
-test("whoever leads from a phone gets through both halves and on to the next lesson", () =>
+test("whoever leads from a phone gets through both halves and on to the next lesson", WEEKLY, () =>
   withRoom(async ({ page, lesson, drive, address }) => {
     await drive();
     const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
@@ -173,7 +174,7 @@ test("somebody acts as a client from another page, and nobody else does", () =>
     });
   }));
 
-test("the plan of whoever leads follows the room, and a seat takes home what it has said", () =>
+test("the plan of whoever leads follows the room, and a seat takes home what it has said", WEEKLY, () =>
   withRoom(async ({ page, lesson, address }) => {
     const key = await page.evaluate(() => JSON.parse(localStorage.getItem("fencepost.rooms"))[0].key);
     await sit(`${address}/lead#${key}`, async (leader) => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { play } from "./goals.mjs";
 import { LessonPage, assertAccessibleInBothThemes, browserForTests, chunksLoaded } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
@@ -34,7 +35,7 @@ function flaws() {
   return visible.filter((it) => isSmall(it) || isMisplaced(it)).map((it) => it.textContent);
 }
 
-for (const viewport of [LAPTOP, PHONE]) {
+for (const viewport of sweep([PHONE, LAPTOP])) {
   test(`at ${viewport.width} px, each act is on the thing that it affects, and no text is under 12 px`, () =>
     browser.visit({ viewport }, async (page) => {
       for (const url of PAGES) {

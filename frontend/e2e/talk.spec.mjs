@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { unreadableText } from "./geometry.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
@@ -87,7 +88,7 @@ const FAILURES = {
   "goes offline": (page) => page.context().setOffline(true),
   "drops all traffic": (page) => page.route("**/*", () => {}),
 };
-for (const [failure, cut] of Object.entries(FAILURES)) {
+for (const [failure, cut] of sweep(Object.entries(FAILURES))) {
   test(`the demo continues in the simulator when the network ${failure}`, () =>
     browser.visit({ ...PROJECTOR, networkErrors: OFFLINE }, async (page) => {
       await startDemo(page);
@@ -133,7 +134,7 @@ test("any plan runs without devices, and every clicker key works behind a menu o
     assert.match(await script.getByRole("group", { name: "Question" }).first().innerText(), /Correct: A token/);
   }));
 
-test("the hour's script has every stop's time, every answer and the key diagrams", () =>
+test("the hour's script has every stop's time, every answer and the key diagrams", WEEKLY, () =>
   browser.visit(PHONE, async (page) => {
     await page.goto("/room");
     await page.getByRole("link", { name: "Read the 60-minute script" }).click();
@@ -158,4 +159,5 @@ test("the hour's script has every stop's time, every answer and the key diagrams
 
     await page.goto("/room/talk/script#plan=%7B%22title");
     await sees(page, "was cut short");
-  }));
+  }),
+);

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { HomePage, LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { ROOM_HOLDER, STALE_WRITE, roomLesson } from "./published.mjs";
 
@@ -77,7 +78,7 @@ test("every address answers with its text", async () => {
   }
 });
 
-for (const [size, viewport] of Object.entries(SIZES)) {
+for (const [size, viewport] of sweep(Object.entries(SIZES))) {
   test(`the program draws the same words at the same place: ${size}`, () =>
     browser.visit({ viewport }, async (page) => {
       const lesson = "/lessons/the-paused-holder";

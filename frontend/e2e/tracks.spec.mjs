@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, assertAccessibleInBothThemes, baseURL, browserForTests } from "./pages.mjs";
 import { button, createRoom, sees } from "./presenting.mjs";
 import { seed } from "./progress.mjs";
@@ -38,7 +39,7 @@ test("the home page, the header and the results continue a started track", () =>
     await sees(page, "Your store · 2 of 3");
   }));
 
-test("Continue follows a track, whose end offers an unfinished one", () =>
+test("Continue follows a track, whose end offers an unfinished one", WEEKLY, () =>
   browser.visit({}, async (page) => {
     await seed(page, [...PATH, STORE[0]]);
     const lesson = await finish(page, STORE[1]);
@@ -51,7 +52,8 @@ test("Continue follows a track, whose end offers an unfinished one", () =>
     await page.waitForURL("/lessons/redlock");
     await page.goto("/glossary");
     assert.equal(await target(page, "Continue"), "/lessons/redlock");
-  }));
+  }),
+);
 
 test("a track with a skipped lesson is not finished", () =>
   browser.visit({}, async (page) => {

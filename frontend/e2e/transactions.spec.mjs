@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { chooseNode, openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { publishedLesson } from "./published.mjs";
@@ -61,7 +62,7 @@ function countVerdictsTakenBack() {
   }).observe(document.body, { subtree: true, attributeFilter: ["data-state"] });
 }
 
-test("the moment of the crash is a variant, and decides who is in doubt", () =>
+test("the moment of the crash is a variant, and decides who is in doubt", WEEKLY, () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const stage = page.getByRole("region", { name: "Diagram" });
@@ -114,7 +115,7 @@ test("delivering a message early does not disturb the next step", () =>
     assert.equal(await page.getByTestId("trouble").count(), 0);
   }));
 
-test("prepare, vote and commit are seen on their way, and who is told hears it between two steps", () =>
+test("prepare, vote and commit are seen on their way, and who is told hears it between two steps", WEEKLY, () =>
   browser.visit({ reducedMotion: "no-preference" }, async (page) => {
     const lesson = new LessonPage(page);
     const stage = page.getByRole("region", { name: "Diagram" });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { sweep } from "../../xtask/test-support/sweep.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -46,10 +47,10 @@ async function play(path, { isTranslated }) {
   return texts;
 }
 
-for (const [name, path] of [
+for (const [name, path] of sweep([
   ["lesson", "/lessons/the-paused-holder"],
   ["sandbox", "/lab#lesson=the-paused-holder"],
-]) {
+])) {
   test(`a translated ${name} shows the same text as an untranslated one`, async () => {
     const expected = await play(path, { isTranslated: false });
     assert.notDeepEqual(expected[0], expected.at(-1));

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { PHONE, PROJECTOR, button, choose, createRoom, download, inView, sees, vote } from "./presenting.mjs";
@@ -69,7 +70,7 @@ async function buildPlan(page) {
   await button(page, "Close").click();
 }
 
-test("a presenter builds a plan and reloads at every stop, and the CSV matches the votes", () =>
+test("a presenter builds a plan and reloads at every stop, and the CSV matches the votes", WEEKLY, () =>
   browser.visit(PROJECTOR, async (page) => {
     const url = await createRoom(page);
     await buildPlan(page);
@@ -145,7 +146,8 @@ test("a presenter builds a plan and reloads at every stop, and the CSV matches t
     assert.deepEqual([first, second, rest], [`${asked},1,closed,"Yes",no,1`, `${asked},2,closed,"No",yes,1`, []]);
     assert.ok(third.startsWith('2,"the-paused-holder",'), third);
     assert.ok(third.endsWith(`,1,open,"${STALE_WRITE.question.right}",yes,1`), third);
-  }));
+  }),
+);
 
 test("Change lesson works in Present mode, the remote names the reveal, and a late vote's notice clears", () =>
   browser.visit(PROJECTOR, async (page, context) => {

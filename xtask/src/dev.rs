@@ -9,12 +9,13 @@ pub(crate) mod server;
 
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
 use anyhow::{Result, bail};
 
 use crate::build;
 use crate::fingerprint;
+use crate::launch::Launch;
 use crate::process;
 use crate::progress;
 use crate::project::{Edit, Profile, Project};
@@ -42,8 +43,8 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     if watch && profile == Profile::Release {
         bail!("--watch is for development builds: a release build takes minutes each time");
     }
+    let launch = Launch::read();
     let project = &project.after(watch.then_some(Edit::Anything));
-    let started_at = Instant::now();
     server::check_port(port)?;
     // Snapshot first, so that edits made during the build trigger another one.
     let mut seen = snapshot(project)?;
@@ -51,7 +52,7 @@ pub(crate) fn dev(project: &Project, profile: Profile, port: u16, watch: bool) -
     let mut server = server::start(project, profile, port)?;
     progress::line(&format!(
         "\n  serving on http://127.0.0.1:{port} after {} (Ctrl-C to stop{})\n",
-        progress::seconds(started_at.elapsed()),
+        progress::seconds(launch.elapsed()),
         if watch { "; watching for changes" } else { "" }
     ));
 

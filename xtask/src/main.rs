@@ -13,6 +13,7 @@ mod environment;
 mod fingerprint;
 mod images;
 mod install;
+mod launch;
 mod parallel;
 mod process;
 mod progress;

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: the project's checks, in two tiers. CI runs both.
+//! `cargo xtask test`: the project's checks, in three tiers. CI runs the first two.
 //!
 //! All stages run even if one fails. The last line is `N passed, N failed`. No test is rerun,
 //! because a second attempt could hide a race.
@@ -8,15 +8,16 @@ mod node;
 mod rust;
 mod schedule;
 mod stages;
+mod summary;
 mod web_lint;
 mod workerd;
 
 use std::env;
 use std::sync::OnceLock;
-use std::time::Instant;
 
 use anyhow::{Result, bail};
 
+use crate::launch::Launch;
 use crate::progress;
 use crate::project::{PROFILE_VARIABLE, Priority, Profile, Project};
 use crate::report::{Report, Timing};
@@ -29,12 +30,18 @@ use crate::test::stages::{STAGES, Stage};
 #[derive(clap::Args, Default)]
 pub(crate) struct Options {
     /// Run the extended tier instead, on the release build
-    #[arg(long)]
+    #[arg(long, group = "tier")]
     extended: bool,
-    /// Run only these stages, with both tiers' tests, on the release build
+    /// Run the quick and the extended tier together, on the release build
+    #[arg(long, group = "tier")]
+    ci: bool,
+    /// Like --ci, and add the weekly tier: every case of every test
+    #[arg(long, group = "tier")]
+    weekly: bool,
+    /// Run only these stages, with their quick and extended tests, on the release build
     #[arg(long, value_name = "STAGE[,STAGE]")]
     only: Option<String>,
-    /// Run only the tests of either tier whose names contain this text, on the release build
+    /// Run only the tests whose names contain this text, on the release build
     #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
     test: Option<String>,
     /// Use the development build where the release build is the default
@@ -48,10 +55,14 @@ impl Options {
     }
 
     fn tiers(&self) -> &'static [Tier] {
-        match (self.extended, self.is_selective()) {
-            (true, _) => &[Tier::Extended],
-            (false, true) => &[Tier::Quick, Tier::Extended],
-            (false, false) => &[Tier::Quick],
+        if self.weekly {
+            &[Tier::Quick, Tier::Extended, Tier::Weekly]
+        } else if self.extended {
+            &[Tier::Extended]
+        } else if self.ci || self.is_selective() {
+            &[Tier::Quick, Tier::Extended]
+        } else {
+            &[Tier::Quick]
         }
     }
 
@@ -94,7 +105,7 @@ pub(crate) fn stages_help() -> String {
         let tier = match tiers {
             [Tier::Quick] => "quick",
             [Tier::Extended] => "extended",
-            [] => "neither",
+            [Tier::Weekly] => "weekly",
             _ => "both",
         };
         format!("\n  {name:<10}{tier:<10}{description}")
@@ -103,7 +114,7 @@ pub(crate) fn stages_help() -> String {
 }
 
 pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
-    let started_at = Instant::now();
+    let launch = Launch::read();
     let stages = options.stages()?;
     let profile = options.profile(env::var(PROFILE_VARIABLE).ok().as_deref())?;
     let needs_browser = stages.iter().any(|stage| matches!(stage.name, "browser" | "deploy"));
@@ -121,36 +132,40 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
         built: &OnceLock::new(),
     };
     if stages.iter().any(|stage| stage.name == "browser") {
-        browsers::install_in_background(project, context.includes(Tier::Extended));
+        let engines = match context.tiers {
+            [.., Tier::Weekly] => browsers::FIREFOX_AND_WEBKIT,
+            [.., Tier::Extended] => &[browsers::FIREFOX],
+            _ => &[],
+        };
+        browsers::install_in_background(project, engines);
     }
     let finished = if options.is_selective() {
         schedule::in_order(&context, &stages)
     } else {
         schedule::overlapped(&context, &stages)
     };
-    let mut total = Report::default();
-    let (mut recap, mut times) = (String::new(), Vec::new());
-    for Finished { name, report, took } in finished {
-        times.push(format!("{name} {took}"));
+    let table = summary::table(launch.compilation, &finished, launch.elapsed());
+    let (mut total, mut recap) = (Report::default(), String::new());
+    for Finished { name, report, .. } in finished {
         recap += &report.recap(name);
         total += report;
     }
     print_slowest(&total);
-    let all = progress::seconds(started_at.elapsed());
-    progress::line(&format!("\n{all} total: {}", times.join(" · ")));
     if !recap.is_empty() {
         progress::line(&format!("\n{}", recap.trim_end()));
     }
     if !total.failures.is_empty() {
         let dev = if context.profile == Profile::Dev { " --dev" } else { "" };
+        let weekly = if options.weekly { " --weekly" } else { "" };
         progress::line(&format!(
-            "\nto run one test: cargo xtask test{dev} --only STAGE --test 'PART OF ITS NAME'"
+            "\nto run one test: cargo xtask test{dev}{weekly} --only STAGE --test 'PART OF ITS NAME'"
         ));
     }
     if total.passed == 0 && total.failures.is_empty() && total.skipped.is_empty() {
-        bail!("no test has `{}` in its name", context.filter.unwrap_or_default());
+        let hint = if options.weekly { "" } else { "; add --weekly to include the weekly tier" };
+        bail!("no test has `{}` in its name{hint}", context.filter.unwrap_or_default());
     }
-    progress::line(&total.to_string());
+    progress::line(&format!("\n{table}\n\n{total}"));
     if !total.failures.is_empty() {
         // Exit without an error message, so that the summary stays the last line.
         std::process::exit(1);
@@ -177,30 +192,38 @@ mod tests {
     }
 
     #[test]
-    fn the_two_tiers_cover_every_stage_but_the_weekly_one() {
+    fn ci_runs_both_tiers_and_the_weekly_tier_runs_every_stage() {
         let (quick, extended) =
             (Options::default(), Options { extended: true, ..Options::default() });
+        let (ci, weekly) = (
+            Options { ci: true, ..Options::default() },
+            Options { weekly: true, ..Options::default() },
+        );
         assert_eq!(quick.profile(None).unwrap(), Profile::Dev);
-        assert_eq!(extended.profile(None).unwrap(), Profile::Release);
+        for options in [&extended, &ci, &weekly] {
+            assert_eq!(options.profile(None).unwrap(), Profile::Release);
+        }
+        let mut all: Vec<_> = STAGES.iter().map(|stage| stage.name).collect();
+        assert_eq!(names(&weekly), all);
+        assert_eq!(all.pop(), Some("checker"));
+        assert_eq!(names(&ci), all);
         let covered = [names(&quick), names(&extended)].concat();
-        let all = STAGES.iter().map(|stage| stage.name);
-        assert_eq!(all.filter(|name| !covered.contains(name)).collect::<Vec<_>>(), ["checker"]);
+        assert!(all.iter().all(|name| covered.contains(name)));
     }
 
     #[test]
-    fn the_workflows_run_every_stage_once() {
-        let workflows = concat!(
-            include_str!("../../.github/workflows/test.yml"),
-            include_str!("../../.github/workflows/weekly.yml")
-        );
-        let lists = workflows.lines().filter_map(|line| line.trim().strip_prefix("stages: "));
+    fn the_workflows_run_every_stage() {
+        let workflow = include_str!("../../.github/workflows/test.yml");
+        let lists = workflow.lines().filter_map(|line| line.trim().strip_prefix("stages: "));
         let lists = lists.filter(|list| !list.starts_with("${{"));
         let words = lists.flat_map(|list| list.split(|c: char| !c.is_alphabetic()));
         let mut listed: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-        let mut all: Vec<_> = STAGES.iter().map(|stage| stage.name).collect();
+        let mut all = names(&Options { ci: true, ..Options::default() });
         listed.sort_unstable();
         all.sort_unstable();
         assert_eq!(listed, all);
+        let weekly = include_str!("../../.github/workflows/weekly.yml");
+        assert!(weekly.contains("run: cargo xtask test --weekly\n"));
     }
 
     #[test]

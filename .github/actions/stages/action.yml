@@ -1,5 +1,5 @@
 name: Run stages
-description: Run stages of `cargo xtask test` with both tiers' tests, and upload the logs if one fails.
+description: Run stages of `cargo xtask test` with their quick and extended tests, and upload the logs if one fails.
 
 inputs:
   stages:

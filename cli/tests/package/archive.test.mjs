@@ -10,7 +10,7 @@ import { LessonPage, browserForTests } from "../../../frontend/e2e/pages.mjs";
 import { quote } from "../../shell.mjs";
 import { Cloudflare } from "../cloudflare.mjs";
 import { NPM, SHELL, commitRelease, keepDependencies, reuseDependencies } from "./npm.mjs";
-import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING, VERDICT } from "./support.mjs";
+import { ARCHIVE, CODE, Computer, LIMIT, PACKAGE, ROOT, SERVING, VERDICT, WEEKLY_LIMIT } from "./support.mjs";
 import { assertServesFormerNames, createLab, download, request, sha256, stop } from "./support.mjs";
 
 /** npm falls back to its cache after its retries. With this delay, a command that contacts a stopped site times out. */
@@ -56,43 +56,47 @@ const assertLessonIsLive = (baseURL) =>
   });
 
 // This test is first, so that the others can reuse what its `npm ci` installs.
-test("the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes", LIMIT, async (t) => {
-  const cloudflare = await Cloudflare.start(t);
-  const builder = new Computer(t, { ...NPM, ...cloudflare.env, CI: "true" }, SHELL);
-  await builder.run([`git clone --quiet ${quote(prebuiltRepository())} clone`]);
-  const path = (name) => join(builder.home, "clone", name);
-  const read = (name) => readFileSync(path(name), "utf8");
+test(
+  "the Deploy to Cloudflare button's steps deploy a clone, which the CLI upgrades and removes",
+  WEEKLY_LIMIT,
+  async (t) => {
+    const cloudflare = await Cloudflare.start(t);
+    const builder = new Computer(t, { ...NPM, ...cloudflare.env, CI: "true" }, SHELL);
+    await builder.run([`git clone --quiet ${quote(prebuiltRepository())} clone`]);
+    const path = (name) => join(builder.home, "clone", name);
+    const read = (name) => readFileSync(path(name), "utf8");
 
-  assert(read("README.md").includes(`(https://deploy.workers.cloudflare.com/?url=${REPOSITORY})`));
-  const config = JSON.parse(read("wrangler.json"));
-  // The button's form has a field for each of these.
-  assert.deepEqual([read(".dev.vars.example"), config.vars], ["ACCESS_CODE=\n", undefined]);
+    assert(read("README.md").includes(`(https://deploy.workers.cloudflare.com/?url=${REPOSITORY})`));
+    const config = JSON.parse(read("wrangler.json"));
+    // The button's form has a field for each of these.
+    assert.deepEqual([read(".dev.vars.example"), config.vars], ["ACCESS_CODE=\n", undefined]);
 
-  // The button creates the database, and writes its ID and the chosen name into the clone.
-  const { name, uuid } = cloudflare.addDatabase("class");
-  const database = { ...config.d1_databases[0], database_name: name, database_id: uuid };
-  writeFileSync(path("wrangler.json"), JSON.stringify({ ...config, name, d1_databases: [database] }));
-  writeFileSync(path("package.json"), JSON.stringify({ ...JSON.parse(read("package.json")), name }));
-  writeFileSync(path("secrets.json"), JSON.stringify({ ACCESS_CODE: CODE }));
-  await builder.run(["cd clone && npm ci && npm run build && npm run deploy -- --secrets-file secrets.json"]);
-  keepDependencies(join(builder.home, "clone"));
+    // The button creates the database, and writes its ID and the chosen name into the clone.
+    const { name, uuid } = cloudflare.addDatabase("class");
+    const database = { ...config.d1_databases[0], database_name: name, database_id: uuid };
+    writeFileSync(path("wrangler.json"), JSON.stringify({ ...config, name, d1_databases: [database] }));
+    writeFileSync(path("package.json"), JSON.stringify({ ...JSON.parse(read("package.json")), name }));
+    writeFileSync(path("secrets.json"), JSON.stringify({ ACCESS_CODE: CODE }));
+    await builder.run(["cd clone && npm ci && npm run build && npm run deploy -- --secrets-file secrets.json"]);
+    keepDependencies(join(builder.home, "clone"));
 
-  assert.equal((await createLab(await cloudflare.runtime(name))).status, 401);
-  const { lab } = await createLab(await cloudflare.runtime(name), CODE);
-  // The same checksum shows that the archive has none of the clone's edits or secrets.
-  await browser.visit({}, async (page) => assertOffersRelease(page, await cloudflare.site(t, name)));
+    assert.equal((await createLab(await cloudflare.runtime(name))).status, 401);
+    const { lab } = await createLab(await cloudflare.runtime(name), CODE);
+    // The same checksum shows that the archive has none of the clone's edits or secrets.
+    await browser.visit({}, async (page) => assertOffersRelease(page, await cloudflare.site(t, name)));
 
-  const owner = new Computer(t, cloudflare.env);
-  const { stdout } = await owner.run("deploy");
-  assert.match(
-    stdout,
-    /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000 \(requests per lab\)\n/,
-  );
-  assert.doesNotMatch(stdout, / -> /, "no setting changes");
-  assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
-  await owner.run(`remove --name ${name}`);
-  assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
-});
+    const owner = new Computer(t, cloudflare.env);
+    const { stdout } = await owner.run("deploy");
+    assert.match(
+      stdout,
+      /Upgrading deployment "class"[^]*Access code +set\n[^]*Hourly limit +10,?000 \(requests per lab\)\n/,
+    );
+    assert.doesNotMatch(stdout, / -> /, "no setting changes");
+    assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
+    await owner.run(`remove --name ${name}`);
+    assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
+  },
+);
 
 test("commands copied from a site solve an exercise, start a second site, and deploy from that", LIMIT, async (t) => {
   const cloudflare = await Cloudflare.start(t);
@@ -138,7 +142,7 @@ test("commands copied from a site solve an exercise, start a second site, and de
   });
 });
 
-test("the package serves a live lesson from a Git branch", LIMIT, async (t) => {
+test("the package serves a live lesson from a Git branch", WEEKLY_LIMIT, async (t) => {
   const computer = new Computer(t, { ...NPM, npm_config_prefer_offline: "true" }, ["npx"]);
   const url = `git+file://${prebuiltRepository()}#release`;
   reuseDependencies(url);

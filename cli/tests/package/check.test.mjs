@@ -10,10 +10,11 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { sweep } from "../../../xtask/test-support/sweep.mjs";
 import { exercises } from "../../check/exercises.mjs";
 import { edited } from "../exercises/variants.mjs";
 import sample from "../../../frontend/src/pages/schedule/sample.json" with { type: "json" };
-import { Computer, LIMIT, PACKAGE, VERDICT } from "./support.mjs";
+import { Computer, LIMIT, PACKAGE, VERDICT, WEEKLY_LIMIT } from "./support.mjs";
 
 /** The invariant that each starter violates, and a value that its storage must show. */
 const FAILURES = {
@@ -62,7 +63,7 @@ async function processesGone(t, child) {
   }
 }
 
-for (const { name } of exercises) {
+for (const { name } of sweep(exercises, ({ name }) => name === sample.exercise)) {
   test(`exercise ${name}: the starter fails and the solution survives`, LIMIT, async (t) => {
     const [invariant, stored] = FAILURES[name];
     const learner = await Learner.of(t, name);
@@ -85,7 +86,7 @@ for (const { name } of exercises) {
 
 const program = (path) => readFileSync(new URL(`../exercises/programs/${path}.ts`, import.meta.url), "utf8");
 
-test("a random workload finds a cleanup after a long idle period, and says what it erased", LIMIT, async (t) => {
+test("a random workload finds a cleanup after a long idle period, and says what it erased", WEEKLY_LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
   learner.save(program("renewal/wrong-idle-cleanup"));
   const { stdout } = await learner.run("check work --thorough --junit report.xml", { code: 1 });
@@ -177,7 +178,7 @@ test("running out of memory is reported with the limit", LIMIT, async (t) => {
   assert.match(stderr, /^Your code ran out of memory: the checker allows \d+ MB.*\n$/);
 });
 
-test("a check that stalls below the memory limit names its memory use", LIMIT, async (t) => {
+test("a check that stalls below the memory limit names its memory use", WEEKLY_LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
   learner.save(withAcquire("for (const all = []; ; ) if (all.length < 25) all.push(new Uint8Array(2 ** 24).fill(1))"));
   const { stderr } = await learner.run("check work", { code: 3 });

@@ -7,6 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
+import { WEEKLY } from "../../../xtask/test-support/sweep.mjs";
 import { NPX } from "../../shell.mjs";
 import { NPM, OLDEST_NPM, SHELL, reuseDependencies, withTools } from "./npm.mjs";
 import { ARCHIVE, Computer, MANIFEST, ROOT, SERVING, VERDICT, createLab, download, request, stop } from "./support.mjs";
@@ -15,7 +16,7 @@ const OLDEST_NODE = `node-linux-${process.arch}@${MANIFEST.engines.node.replace(
 
 test(
   "a downloaded archive solves an exercise, replays a trial and starts a server",
-  { timeout: 900_000 },
+  { ...WEEKLY, timeout: 900_000 },
   async (t) => {
     const tools = process.platform === "linux" ? withTools(OLDEST_NODE, OLDEST_NPM) : NPM;
     const user = new Computer(t, { ...tools, GITHUB_ACTIONS: "" }, SHELL);

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
+import { sweep } from "../../../xtask/test-support/sweep.mjs";
 import { quote } from "../../shell.mjs";
 import { NEWEST_NPM, NPM, OLDEST_NPM, SHELL, commitRelease, withTools } from "./npm.mjs";
 import { Computer, LIMIT, MANIFEST, PACKAGE, ROOT, stop } from "./support.mjs";
@@ -36,9 +37,9 @@ const SOURCES = {
   "a global install": "npm install --global --prefix ../global ./cli.tgz && rm cli.tgz && ../global/bin/fencepost",
 };
 
-for (const npm of [OLDEST_NPM, NEWEST_NPM]) {
+for (const npm of sweep([NEWEST_NPM, OLDEST_NPM])) {
   const tools = withTools(npm);
-  for (const [source, cli] of Object.entries(SOURCES)) {
+  for (const [source, cli] of sweep(Object.entries(SOURCES))) {
     test(`with ${npm} and ${source}, the printed commands run`, LIMIT, async (t) => {
       const user = new Computer(t, tools, SHELL);
       user.env.npm_config_cache = join(user.home, "cache");

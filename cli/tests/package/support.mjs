@@ -10,6 +10,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 
+import { WEEKLY } from "../../../xtask/test-support/sweep.mjs";
 import { deletePath } from "../../files.mjs";
 import { FORMER_NAMES } from "../../site/archive.mjs";
 
@@ -21,6 +22,7 @@ export const SERVING = /^Fencepost is on (\S+)/;
 export const VERDICT = /survived|FAILED|inconclusive/;
 export const IS_WINDOWS = process.platform === "win32";
 export const LIMIT = { timeout: 300_000 };
+export const WEEKLY_LIMIT = { ...LIMIT, ...WEEKLY };
 /** Includes characters that a shell, a URL or a dotenv file would interpret. */
 export const CODE = 'sesame$HOME#"&\\n';
 

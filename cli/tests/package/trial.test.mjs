@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
+import { sweep } from "../../../xtask/test-support/sweep.mjs";
 import { createStorageFolder } from "../../check/storage.mjs";
 import { CODE, Computer, LIMIT, PACKAGE } from "./support.mjs";
 
@@ -32,7 +33,7 @@ test("each starter client fails a case that its fixed version passes", LIMIT, as
     ([, program]) => !spawnSync(program, ["-c", ""]).error,
   );
   assert.ok(interpreters.length >= 2);
-  for (const [task, only] of Object.entries(CASES)) {
+  for (const [task, only] of sweep(Object.entries(CASES))) {
     const trial = (code, ...client) =>
       computer.run(["trial", task, "--only", only, "--at", url, "--", ...client], { code });
     const comparePair = ([extension, program]) =>
@@ -45,7 +46,7 @@ test("each starter client fails a case that its fixed version passes", LIMIT, as
         }),
       ]);
     if (task !== "lead") {
-      await Promise.all(interpreters.map(comparePair));
+      await Promise.all(sweep(interpreters).map(comparePair));
       continue;
     }
     // One pair at a time. If too many clients start at once, a 2 s lease expires before its first renewal.

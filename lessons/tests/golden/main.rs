@@ -19,6 +19,7 @@ use lessons::script::{Command, Script, TimedScript, parse, parse_timed};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::{DeltaEncoder, Records, TraceEvent};
+use test_support::sweep;
 
 const START_MS: u64 = 1_700_000_000_000;
 
@@ -166,11 +167,11 @@ fn jitter(seed: u64, max_ms: u64) -> impl Fn() -> u64 {
 }
 
 #[test]
-fn no_script_depends_on_message_order_or_latency() {
+fn sweep_no_script_depends_on_message_order_or_latency() {
     let mut problems = BTreeMap::new();
     for (name, script) in scripts() {
         for variant in variants(&script) {
-            for (seed, max_ms) in (0..60).zip([10, 50, 150].into_iter().cycle()) {
+            for (seed, max_ms) in sweep::cases((0..60).zip([10, 50, 150].into_iter().cycle())) {
                 let driver = SimDriver::new(START_MS, script.preset(&variant));
                 let driver = Rc::new(driver.with_jitter(jitter(seed, max_ms)));
                 let mut runner = Runner::timed(script.clone(), &variant, driver);

@@ -13,13 +13,15 @@ use crate::project::Project;
 use crate::setup::{apt, chromium, find_in_path};
 
 /// A Debian package, and the programs that make it unnecessary.
-type Package = (&'static str, &'static [&'static str]);
+pub(crate) type Package = (&'static str, &'static [&'static str]);
 
 /// The tests use about a quarter less CPU time with it than with the full browser.
 const HEADLESS_SHELL: Package = ("chromium-headless-shell", &["chromium-headless-shell"]);
 
-const OTHER_ENGINES: &[Package] = &[
-    ("firefox-esr", &["firefox-esr", "firefox"]),
+pub(crate) const FIREFOX: Package = ("firefox-esr", &["firefox-esr", "firefox"]);
+
+pub(crate) const FIREFOX_AND_WEBKIT: &[Package] = &[
+    FIREFOX,
     ("webkit2gtk-driver", &["WebKitWebDriver"]),
     // WebKitGTK has no headless mode.
     ("xvfb", &["Xvfb"]),
@@ -32,10 +34,11 @@ pub(crate) fn check(project: &Project) -> Result<()> {
     if apt::is_available() { Ok(()) } else { chromium::ensure(project).map(drop) }
 }
 
-pub(crate) fn install_in_background(project: &Project, needs_all_engines: bool) {
+/// Installs Chromium, and these other engines.
+pub(crate) fn install_in_background(project: &Project, engines: &'static [Package]) {
     let project = project.clone();
     if let (true, Ok(mut installing)) = (apt::is_available(), INSTALLING.lock()) {
-        *installing = Some(thread::spawn(move || install(&project, needs_all_engines)));
+        *installing = Some(thread::spawn(move || install(&project, engines)));
     }
 }
 
@@ -47,10 +50,9 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
     chromium::ensure(project)
 }
 
-fn install(project: &Project, needs_all_engines: bool) {
+fn install(project: &Project, engines: &[Package]) {
     // `ensure` tries again and reports the error.
     _ = chromium::ensure(project);
-    let engines = if needs_all_engines { OTHER_ENGINES } else { &[] };
     for (package, programs) in [HEADLESS_SHELL].iter().chain(engines) {
         if !programs.iter().any(|program| find_in_path(program).is_some())
             && let Err(error) = apt::install(project, package, "PATH")

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::PathBuf;
+use std::sync::Mutex;
 
 use anyhow::{Context as _, Result};
 
@@ -17,6 +18,9 @@ pub(crate) fn ensure(project: &Project) -> Result<PathBuf> {
     if let Some(chosen) = std::env::var_os("POSTGRES_BIN") {
         return Ok(chosen.into());
     }
+    // Two stages can ask at once, and neither may find a half-installed server.
+    static INSTALLING: Mutex<()> = Mutex::new(());
+    let _turn = INSTALLING.lock();
     if let Some(found) = find() {
         return Ok(found);
     }

@@ -17,6 +17,8 @@ pub(super) enum Tier {
     Quick,
     /// Everything else that CI runs.
     Extended,
+    /// The exhaustive cases, of which the other tiers run a sample.
+    Weekly,
 }
 
 pub(super) struct Context<'a> {
@@ -45,8 +47,18 @@ impl Context<'_> {
         built.clone().map_err(Error::msg)
     }
 
+    pub(super) fn node(&self) -> Command {
+        self.with_sweeps(self.project.command("node"))
+    }
+
     pub(super) fn cargo(&self) -> Command {
-        self.project.cargo_at(self.priority)
+        self.with_sweeps(self.project.cargo_at(self.priority))
+    }
+
+    /// `xtask/test-support` reads this variable.
+    fn with_sweeps(&self, mut command: Command) -> Command {
+        command.envs(self.includes(Tier::Weekly).then_some(("FENCEPOST_SWEEPS", "full")));
+        command
     }
 
     /// Runs a command that counts as one test.

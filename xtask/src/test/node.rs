@@ -10,8 +10,9 @@ use serde::Deserialize;
 
 use crate::install;
 use crate::progress;
-use crate::project::{PROFILE_VARIABLE, Profile, Project};
+use crate::project::PROFILE_VARIABLE;
 use crate::report::{Failure, Report, Timing};
+use crate::test::context::Context;
 
 /// These files start first, so that a stage does not end with one of them running alone.
 const SLOWEST: &[&str] = &[
@@ -22,15 +23,17 @@ const SLOWEST: &[&str] = &[
     "interleavings.test.mjs",
 ];
 
+/// The reason that `sweep.mjs` gives for a test that is not part of this run's tiers.
+const WEEKLY: &str = "weekly";
+
 /// The tests in one folder.
-pub(crate) struct NodeTests<'a> {
-    pub(crate) project: &'a Project,
-    pub(crate) profile: Profile,
-    pub(crate) folder: &'a str,
+pub(super) struct NodeTests<'a> {
+    pub(super) context: &'a Context<'a>,
+    pub(super) folder: &'a str,
     /// The file name suffix.
-    pub(crate) ending: &'a str,
+    pub(super) ending: &'a str,
     /// Further environment variables.
-    pub(crate) env: &'a [(&'a str, &'a OsStr)],
+    pub(super) env: &'a [(&'a str, &'a OsStr)],
 }
 
 /// One line of output from `reporter.mjs`.
@@ -56,7 +59,7 @@ enum Titles<'a> {
 }
 
 /// A test's file name and its title.
-pub(crate) type Listed<'a> = (&'a str, &'a str);
+pub(super) type Listed<'a> = (&'a str, &'a str);
 
 impl Titles<'_> {
     /// The options for `node --test`.
@@ -81,12 +84,12 @@ impl Titles<'_> {
 
 impl NodeTests<'_> {
     /// Runs all tests, or those whose names contain `filter`.
-    pub(crate) fn run(&self, label: &str, filter: Option<&str>) -> Result<Report> {
+    pub(super) fn run(&self, label: &str, filter: Option<&str>) -> Result<Report> {
         self.run_files(label, filter, |_| true)
     }
 
     /// Like [`Self::run`], in the files whose names `is_wanted` accepts.
-    pub(crate) fn run_files(
+    pub(super) fn run_files(
         &self,
         label: &str,
         filter: Option<&str>,
@@ -98,13 +101,13 @@ impl NodeTests<'_> {
     }
 
     /// Runs all tests but these.
-    pub(crate) fn run_unlisted(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
+    pub(super) fn run_unlisted(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
         self.start(label, Titles::Except(tests), &self.files()?)
     }
 
     /// Runs exactly these tests.
-    pub(crate) fn run_listed(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
-        let folder = self.project.path(self.folder);
+    pub(super) fn run_listed(&self, label: &str, tests: &[Listed<'_>]) -> Result<Report> {
+        let folder = self.context.project.path(self.folder);
         let mut files: Vec<_> = tests.iter().map(|(file, _)| folder.join(file)).collect();
         files.dedup();
         let report = self.start(label, Titles::Only(tests), &files)?;
@@ -113,33 +116,34 @@ impl NodeTests<'_> {
     }
 
     fn start(&self, label: &str, titles: Titles<'_>, files: &[PathBuf]) -> Result<Report> {
-        let lines = progress::log_path(self.project, label)?.with_extension("jsonl");
+        let Context { project, profile, .. } = *self.context;
+        let lines = progress::log_path(project, label)?.with_extension("jsonl");
         // Clear the previous run's results.
         fs::write(&lines, "")?;
         // worker/server.mjs fills this folder, and an earlier run may have read another config.
-        let configs = self.project.scratch("config-cache");
+        let configs = project.scratch("config-cache");
         install::remove(&configs)?;
         fs::create_dir_all(&configs)?;
-        let mut command = self.project.command("node");
+        let mut command = self.context.node();
         command
             .env("FENCEPOST_CONFIG_CACHE", configs)
-            .env(PROFILE_VARIABLE, self.profile.name())
+            .env(PROFILE_VARIABLE, profile.name())
             .envs(self.env.iter().copied())
             .args(["--test", &format!("--test-concurrency={}", self.concurrency())])
             .args(["--test-reporter=spec", "--test-reporter-destination=stdout"])
             .arg(format!(
                 "--test-reporter={}",
-                self.project.path("xtask/src/test/reporter.mjs").display()
+                project.path("xtask/src/test/reporter.mjs").display()
             ))
             .arg(format!("--test-reporter-destination={}", lines.display()))
             .args(titles.options());
         // Node sorts its arguments, and an absolute path sorts before a relative one.
         for file in files {
-            let relative = file.strip_prefix(self.project.path("")).unwrap_or(file);
+            let relative = file.strip_prefix(project.path("")).unwrap_or(file);
             let is_slow = SLOWEST.iter().any(|name| file.ends_with(name));
             command.arg(if is_slow { file.as_path() } else { relative });
         }
-        let outcome = progress::attempt_and_show(self.project, label, &mut command)?;
+        let outcome = progress::attempt_and_show(project, label, &mut command)?;
         let report = read(&fs::read_to_string(&lines)?)?;
         Ok(report.or_failed(label, outcome.success, &outcome.output))
     }
@@ -150,7 +154,7 @@ impl NodeTests<'_> {
     }
 
     fn files(&self) -> Result<Vec<PathBuf>> {
-        let path = self.project.path(self.folder);
+        let path = self.context.project.path(self.folder);
         let entries =
             fs::read_dir(&path).with_context(|| format!("there is no {}", self.folder))?;
         let mut files: Vec<PathBuf> = Vec::new();
@@ -175,7 +179,9 @@ fn read(lines: &str) -> Result<Report> {
             serde_json::from_str(line)
                 .with_context(|| format!("reporter.mjs wrote a line that is no test: {line}"))?;
         if let Some(reason) = skipped {
-            report.skipped.push(format!("{name} ({reason})"));
+            if reason != WEEKLY {
+                report.skipped.push(format!("{name} ({reason})"));
+            }
             continue;
         }
         // A file with no matching test is reported as a pass. Do not count it.
@@ -211,6 +217,12 @@ mod tests {
         let report = read(line).unwrap();
         assert_eq!(report.to_string(), "0 passed, 0 failed, 1 skipped");
         assert_eq!(report.recap("browser"), "skipped: browser: a (no Firefox)\n");
+    }
+
+    #[test]
+    fn a_weekly_test_is_not_reported_as_skipped() {
+        let line = r#"{"name":"a","passed":true,"message":"","skipped":"weekly","duration_ms":0}"#;
+        assert_eq!(read(line).unwrap(), Report::default());
     }
 
     #[test]

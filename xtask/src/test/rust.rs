@@ -10,37 +10,36 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 
 use crate::fingerprint;
-use crate::project::{Profile, Project};
+use crate::project::{Priority, Profile, Project};
 use crate::report::{Failure, Report, Timing};
 use crate::setup::postgres;
 use crate::test::context::{Context, Tier};
 
 /// Packages that compile together.
 struct Selection {
-    /// The arguments that choose the profile.
-    profile: &'static [&'static str],
+    /// The argument that chooses the profile.
+    profile: &'static str,
     packages: &'static [&'static str],
 }
 
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
 const LIGHT: Selection = Selection {
-    profile: &["--profile=dev"],
+    profile: "--profile=dev",
     packages: &["checker", "lessons", "protocol", "site", "test-support", "xtask"],
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.
-const HEAVY: Selection = Selection {
-    profile: &[
-        "--profile=test",
-        // For the full sweeps. In Cargo.toml, these would slow down `cargo test` after each edit.
-        "--config=profile.test.package.frontend-core.opt-level=2",
-        "--config=profile.test.package.frontend-core.debug-assertions=false",
-    ],
-    packages: &["fencepost-worker", "frontend", "search"],
-};
+const HEAVY: Selection =
+    Selection { profile: "--profile=test", packages: &["fencepost-worker", "frontend", "search"] };
 
-/// Joins [`HEAVY`] for its full sweeps, and [`LIGHT`] for a quick run on the development build.
+/// Joins [`HEAVY`] in the extended tier, and [`LIGHT`] for a quick run on the development build.
 const CORE: &str = "frontend-core";
+
+/// For the full sweeps. For a sample, optimizing takes longer than it saves.
+const OPTIMIZED_CORE: [&str; 2] = [
+    "--config=profile.test.package.frontend-core.opt-level=2",
+    "--config=profile.test.package.frontend-core.debug-assertions=false",
+];
 
 /// The integration tests of the `unit` stage. The others have their own stages.
 const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
@@ -64,7 +63,10 @@ impl Selection {
         let mut command = context.cargo();
         // The model tests spend a quarter of their time in malloc. This enlarges its thread caches.
         command.env("GLIBC_TUNABLES", "glibc.malloc.tcache_count=65535");
-        command.args(["test", "--no-fail-fast"]).args(self.profile);
+        command.args(["test", "--no-fail-fast", self.profile]);
+        if context.includes(Tier::Weekly) {
+            command.args(OPTIMIZED_CORE);
+        }
         command.args(self.packages.iter().flat_map(|package| ["--package", package]));
         command.args(tests.iter().flat_map(|test| ["--test", test]));
         command
@@ -84,9 +86,11 @@ pub(super) fn unit(context: &Context<'_>) -> Result<Report> {
     }
     if is_extended {
         let mut command = HEAVY.command(context, &[]);
-        command.args(["--package", CORE, "--lib"]).env("FENCEPOST_SWEEPS", "full");
+        command.args(["--package", CORE, "--lib"]);
         report += run(context, "front end and Worker tests", &mut command)?;
-        let mut command = LIGHT.command(context, &["stores"]);
+        // These wait for PostgreSQL with a timeout, so they must not be starved.
+        let normal = Context { priority: Priority::Normal, ..*context };
+        let mut command = LIGHT.command(&normal, &["stores"]);
         command.env("POSTGRES_BIN", postgres::ensure(context.project)?);
         report += run(context, "store tests", &mut command)?;
     }
@@ -152,6 +156,9 @@ fn packages_with_examples(project: &Project) -> Result<Vec<String>> {
 fn rustdoc(context: &Context<'_>) -> Command {
     let mut command = context.cargo();
     command.args(["doc", "--workspace", "--no-deps", "--document-private-items", "--keep-going"]);
+    // Examples enable the features of the tests' dependencies, so this reuses clippy's crates. The
+    // front end's binaries are only entry points, and would check its library once more.
+    command.args(["--lib", "--examples", "--bin", "xtask"]);
     command.env("RUSTDOCFLAGS", "--deny warnings");
     command
 }

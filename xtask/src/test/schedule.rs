@@ -1,23 +1,23 @@
 //! Decides when each stage runs.
 //!
-//! Clippy, the test compilation and the release build each have long single-threaded steps, so the
-//! release build starts beside the first stages. Tests on workerd often wait for timers. The
-//! background stages fill that idle time, at the lowest CPU priority.
+//! The release build has long single-threaded steps, and tests on a server often wait for timers.
+//! The background stages fill that idle time, at the lowest CPU priority.
 
 use std::panic::resume_unwind;
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::progress;
-use crate::project::{Priority, Profile};
+use crate::project::Priority;
 use crate::report::Report;
 use crate::test::context::Context;
-use crate::test::stages::{Phase, Stage};
+use crate::test::stages::{Lane, Stage};
 
 pub(super) struct Finished {
     pub(super) name: &'static str,
+    pub(super) priority: Priority,
     pub(super) report: Report,
-    pub(super) took: String,
+    pub(super) took: Duration,
 }
 
 pub(super) fn in_order(context: &Context<'_>, stages: &[&Stage]) -> Vec<Finished> {
@@ -25,20 +25,12 @@ pub(super) fn in_order(context: &Context<'_>, stages: &[&Stage]) -> Vec<Finished
 }
 
 pub(super) fn overlapped(context: &Context<'_>, stages: &[&Stage]) -> Vec<Finished> {
-    let run_phase = |context: &Context<'_>, phase: Phase| -> Vec<Finished> {
-        let stages = stages.iter().filter(|stage| stage.phase == phase);
-        stages.map(|stage| run_stage(context, stage)).collect()
-    };
+    let (background, foreground): (Vec<_>, Vec<_>) =
+        stages.iter().partition(|stage| stage.lane == Lane::Background);
+    let idle = Context { priority: Priority::Idle, ..*context };
     thread::scope(|scope| {
-        // A development build would only wait for the first stages' lock on cargo's `debug` folder.
-        if context.profile == Profile::Release {
-            // The stages that need the build report its error.
-            scope.spawn(|| context.ensure_build());
-        }
-        let mut finished = run_phase(context, Phase::First);
-        let idle = Context { priority: Priority::Idle, ..*context };
-        let background = scope.spawn(move || run_phase(&idle, Phase::Background));
-        finished.extend(run_phase(context, Phase::Foreground));
+        let background = scope.spawn(|| in_order(&idle, &background));
+        let mut finished = in_order(context, &foreground);
         finished.extend(background.join().unwrap_or_else(|panic| resume_unwind(panic)));
         finished
     })
@@ -52,7 +44,7 @@ fn run_stage(context: &Context<'_>, stage: &Stage) -> Finished {
         progress::line(&format!("    {error:#}"));
         Report::failed(name, &format!("{error:#}"))
     });
-    let took = progress::seconds(started_at.elapsed());
-    progress::line(&format!("{name}: {report} in {took}"));
-    Finished { name, report, took }
+    let took = started_at.elapsed();
+    progress::line(&format!("{name}: {report} in {}", progress::seconds(took)));
+    Finished { name, priority: context.priority, report, took }
 }

@@ -7,26 +7,24 @@ use crate::report::Report;
 use crate::setup::tools;
 use crate::test::context::{Context, Tier};
 use crate::test::{rust, web_lint, workerd};
-use Phase::{Background, First, Foreground};
+use Lane::{Background, Foreground};
 
 type Run = fn(&Context<'_>) -> Result<Report>;
 
-/// When a stage runs in a whole tier.
+/// A whole tier runs its two lanes side by side, and each lane runs one stage at a time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Phase {
-    /// Before the other stages, because it finds the most common mistakes.
-    First,
-    /// After those, one at a time.
+pub(super) enum Lane {
+    /// The checks that find the most common mistakes, the build, and the tests that start a server.
     Foreground,
-    /// Beside the foreground stages, so its result must not depend on timing.
+    /// Gets only the CPU time that the foreground leaves, so no result may depend on timing.
     Background,
 }
 
 pub(super) struct Stage {
     pub(super) name: &'static str,
-    /// The tiers in which it has tests. A stage in neither runs only if `--only` names it.
+    /// The tiers that run it. The weekly tier also runs the stages of the other two.
     pub(super) tiers: &'static [Tier],
-    pub(super) phase: Phase,
+    pub(super) lane: Lane,
     pub(super) description: &'static str,
     /// Whether `--test` can select individual tests in this stage.
     pub(super) has_names: bool,
@@ -35,46 +33,47 @@ pub(super) struct Stage {
 
 const QUICK: &[Tier] = &[Tier::Quick];
 const EXTENDED: &[Tier] = &[Tier::Extended];
+const WEEKLY: &[Tier] = &[Tier::Weekly];
 const BOTH: &[Tier] = &[Tier::Quick, Tier::Extended];
 
 const fn check(
     name: &'static str,
     tiers: &'static [Tier],
-    phase: Phase,
+    lane: Lane,
     description: &'static str,
     run: Run,
 ) -> Stage {
-    Stage { name, tiers, phase, description, has_names: false, run }
+    Stage { name, tiers, lane, description, has_names: false, run }
 }
 
 const fn tests(
     name: &'static str,
     tiers: &'static [Tier],
-    phase: Phase,
+    lane: Lane,
     description: &'static str,
     run: Run,
 ) -> Stage {
-    Stage { name, tiers, phase, description, has_names: true, run }
+    Stage { name, tiers, lane, description, has_names: true, run }
 }
 
-/// The stages, in the order that `--only` runs them.
+/// The stages, in the order that they run.
 pub(super) const STAGES: &[Stage] = &[
-    check("format", QUICK, First, "the code is formatted", format),
-    check("lint", BOTH, First, "oxlint, stylelint, prettier, tsc and clippy", lint),
-    tests("unit", BOTH, First, "unit and integration tests", rust::unit),
-    tests("gate", QUICK, First, "what each crate may depend on", rust::gate),
-    tests("examples", EXTENDED, Background, "the reference Workers on workerd", workerd::examples),
+    check("format", QUICK, Foreground, "the code is formatted", format),
+    check("lint", BOTH, Foreground, "oxlint, stylelint, prettier, tsc and clippy", lint),
+    tests("unit", BOTH, Background, "unit and integration tests", rust::unit),
+    tests("gate", QUICK, Background, "what each crate may depend on", rust::gate),
     tests("golden", QUICK, Background, "every lesson's script in the simulator", rust::golden),
     tests("docs", EXTENDED, Background, "documentation examples, and rustdoc", rust::docs),
     tests("model", EXTENDED, Background, "model checks, and the challenges", rust::model),
     check("tools", EXTENDED, Background, "clippy on the build tools", lint_tools),
-    tests("recipes", EXTENDED, Foreground, "the recipes on PostgreSQL and Redis", workerd::recipes),
     check("build", EXTENDED, Foreground, "release build and size budgets", workerd::build),
+    tests("examples", EXTENDED, Foreground, "the reference Workers on workerd", workerd::examples),
+    tests("recipes", EXTENDED, Foreground, "the recipes on PostgreSQL and Redis", workerd::recipes),
     tests("live", BOTH, Foreground, "lessons and other scripts on workerd", workerd::live),
     tests("worker", BOTH, Foreground, "the Worker on workerd", workerd::worker),
     tests("deploy", EXTENDED, Foreground, "the npm package, and mock deploys", workerd::deploy),
     tests("browser", BOTH, Foreground, "the site in a browser", workerd::browser),
-    check("checker", &[], Foreground, "the exercise checker's programs and mutants", checker),
+    check("checker", WEEKLY, Foreground, "the exercise checker's programs and mutants", checker),
 ];
 
 fn format(context: &Context<'_>) -> Result<Report> {

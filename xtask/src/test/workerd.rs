@@ -49,9 +49,8 @@ const JOURNEYS: &[Listed<'_>] = &[
     ),
 ];
 
-fn node_tests<'a>(context: &Context<'a>, folder: &'a str) -> NodeTests<'a> {
-    let Context { project, profile, .. } = *context;
-    NodeTests { project, profile, folder, ending: ".test.mjs", env: &[] }
+fn node_tests<'a>(context: &'a Context<'a>, folder: &'a str) -> NodeTests<'a> {
+    NodeTests { context, folder, ending: ".test.mjs", env: &[] }
 }
 
 pub(super) fn build(context: &Context<'_>) -> Result<Report> {
@@ -95,13 +94,16 @@ pub(super) fn live(context: &Context<'_>) -> Result<Report> {
     if !context.includes(Tier::Extended) {
         return Ok(report);
     }
+    let is_weekly = context.includes(Tier::Weekly);
     if context.filter.is_none() {
-        report += run("differential test", &["differential", server.url()], None)?;
+        let mut args = vec!["differential", server.url()];
+        args.extend(is_weekly.then_some("--scripts=216"));
+        report += run("differential test", &args, None)?;
     }
     drop(server);
-    // The golden stage covers reordering for every lesson. One lesson here tests the option itself.
-    let one_lesson = context.filter.or(Some("the-decision-you-make-twice"));
-    for (mode, lesson) in [("--evict", context.filter), ("--latency", one_lesson)] {
+    // The golden stage covers reordering for every lesson, but not separate isolates.
+    let sample = context.filter.or((!is_weekly).then_some("the-decision-you-make-twice"));
+    for (mode, lesson) in [("--evict", context.filter), ("--latency", sample)] {
         let mut args = vec!["smoke", mode];
         args.extend((context.profile == Profile::Dev).then_some("--dev"));
         report += run(&format!("lesson scripts with {mode}"), &args, lesson)?;
