@@ -152,17 +152,23 @@ impl Intervals {
     }
 
     fn begin(&mut self, start: usize, node: &NodeId, kind: IntervalKind) {
-        let is_same = |open: &Interval| open.node == *node && open.kind == kind;
-        if !self.open.iter().any(|position| is_same(&self.all[*position])) {
-            self.open.push(self.all.len());
-            self.all.push(Interval {
-                node: node.clone(),
-                kind,
-                start,
-                end: None,
-                has_expired_silently: false,
-            });
+        let is_same = |other: &Interval| other.node == *node && other.kind == kind;
+        if self.open.iter().any(|position| is_same(&self.all[*position])) {
+            return;
         }
+        // Healing clears all of an object's faults, so a partition that is to last is set again at once.
+        let is_continued = |other: &Interval| {
+            matches!(kind, IntervalKind::Partition(_))
+                && is_same(other)
+                && other.end.is_some_and(|end| end + 1 == start)
+        };
+        if let Some(position) = self.all.iter().rposition(is_continued) {
+            self.all[position].end = None;
+            return self.open.push(position);
+        }
+        self.open.push(self.all.len());
+        let node = node.clone();
+        self.all.push(Interval { node, kind, start, end: None, has_expired_silently: false });
     }
 
     fn open_tenure(&mut self, node: &NodeId, lease: &str, token: u64) -> Option<&mut Tenure> {

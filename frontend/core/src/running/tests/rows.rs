@@ -80,3 +80,10 @@ fn a_lost_rejection_does_not_look_like_an_applied_write() {
     let page = Page::after("1.fencing.100.A.A.A.halt-A.expire.B.B.lose-A.recover-A.A");
     assert_eq!(rows(&page, "rejection is lost").len(), 1);
 }
+
+#[test]
+fn healing_one_of_two_partitions_draws_one_heal() {
+    let page = Page::after("2.lock.100.-5.20.30.40.cut-A.A.B.B.B.B.cut-B.B.heal-B.B.A.end");
+    assert_eq!(rows(&page, "partitioned from").len(), 2);
+    assert_eq!(rows(&page, "partition heals").len(), 1);
+}
