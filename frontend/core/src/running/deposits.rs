@@ -55,6 +55,8 @@ pub(super) struct Client {
     pub call: Call,
     pub n_finished: usize,
     read: Option<Read>,
+    /// Whether this call's token is no higher than an earlier grant's.
+    pub has_reused_token: bool,
     /// Whether a fault has affected this call.
     is_disturbed: bool,
     /// Stands for a backoff: the client does not retry while that would fail again.
@@ -113,7 +115,14 @@ impl Client {
         };
         let key = format!("{}{}", actor.id().to_ascii_lowercase(), n_finished + 1);
         let call = Call::new(program.clone(), target, actor.id(), settings.amount(actor), &key);
-        Self { call, n_finished, read: None, is_disturbed: false, obstacle: None }
+        Self {
+            call,
+            n_finished,
+            read: None,
+            has_reused_token: false,
+            is_disturbed: false,
+            obstacle: None,
+        }
     }
 
     pub(super) fn line(&self) -> Line {

@@ -32,8 +32,8 @@ pub struct Scene {
     /// Whether the gaps' ratings apply to this run. They are about a pause, and no other fault.
     pub shows_ratings: bool,
     pub verdict: Option<Report>,
-    /// Explains what the run could be mistaken to show.
-    pub note: Option<String>,
+    /// They explain what the run could be mistaken to show.
+    pub(super) notes: Vec<String>,
 }
 
 pub type Control = stage::Control<Press>;
@@ -98,7 +98,7 @@ impl Scene {
         let gaps = self.gaps.iter().filter(|gap| !is_announced && player.is_pending(&gap.press));
         let gaps =
             gaps.map(|gap| format!("Coming up, when the run next gets there: {}.", gap.label));
-        restart.into_iter().chain(gaps).chain(self.note.clone()).collect::<Vec<_>>().join(" ")
+        restart.into_iter().chain(gaps).chain(self.notes.clone()).collect::<Vec<_>>().join(" ")
     }
 }
 
@@ -140,7 +140,7 @@ impl System {
             if let Move::LoseResponse(actor) = *fault {
                 // A result keeps its shape, and an armed fault is not one of its causes.
                 match scene.verdict.is_some() || !scene.activity.headline.is_empty() {
-                    true => scene.note = Some(coming_loss(actor)),
+                    true => scene.notes.push(coming_loss(actor)),
                     false => scene.activity = scene.activity.announce(&coming_loss(actor)),
                 }
             }

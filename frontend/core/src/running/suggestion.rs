@@ -35,29 +35,35 @@ impl System {
     }
 
     fn suggest_repair(&self, stuck: &[Actor], player: &Player) -> Suggestion {
-        let helps = |repairs: &[Move]| {
-            self.goes_on(stuck, player, repairs.iter().copied().map(Press::Make))
+        let helps = |actors: &[Actor], repairs: &[Move]| {
+            self.goes_on(actors, player, repairs.iter().copied().map(Press::Make))
         };
-        let mut needed: Vec<_> = self.model().conditions().repairs().collect();
+        let all: Vec<_> = self.model().conditions().repairs().collect();
         // The latest fault is the one that the learner has in mind.
-        if let Some(repair) = needed.iter().rfind(|repair| helps(&[**repair])) {
+        if let Some(repair) = all.iter().rfind(|repair| helps(stuck, &[**repair])) {
             let then_run = if player.is_stopped() { ", and then press Run," } else { "" };
             let text = format!("{}{then_run} to continue.", instruction(*repair));
             return Suggestion { text, control: Some(Control::of(*repair).primary_if(true)) };
         }
-        for repair in needed.clone() {
-            let others: Vec<_> = needed.iter().copied().filter(|it| *it != repair).collect();
-            if others.len() > 1 && helps(&others) {
-                needed = others;
+        let needed = reduced(all.clone(), |repairs| helps(stuck, repairs));
+        // These repairs may free only one of two clients, and then the other has its own.
+        let own = |actor: Actor| {
+            let frees = |repairs: &[Move]| helps(&[actor], repairs);
+            let own = |repairs: &[Move]| {
+                Vec::from_iter(repairs.iter().copied().filter(|it| blocks(actor, it)))
+            };
+            match own(&all) {
+                _ if frees(&needed) => own(&needed),
+                repairs if frees(&repairs) => reduced(repairs, frees),
+                _ => Vec::new(),
             }
-        }
-        // These repairs may free only one of two clients.
-        let presses = || needed.iter().copied().map(Press::Make);
-        let freed = stuck.iter().copied().filter(|it| self.goes_on(&[*it], player, presses()));
-        let text = waits(&freed.collect::<Vec<_>>(), &needed);
+        };
+        let mut waits: Vec<_> = stuck.iter().map(|it| (Some(*it), own(*it))).collect();
+        let rest = needed.iter().filter(|repair| waits.iter().all(|it| !it.1.contains(repair)));
+        waits.push((None, rest.copied().collect()));
         let first = needed.iter().find(|repair| stuck.iter().any(|it| blocks(*it, repair)));
         let control = first.or(needed.first()).map(|repair| Control::of(*repair).primary_if(true));
-        Suggestion { text, control }
+        Suggestion { text: describe_waits(waits), control }
     }
 
     /// Whether the run gets the `stuck` actors past their wait, after these presses.
@@ -112,12 +118,19 @@ fn blocks(actor: Actor, repair: &Move) -> bool {
     repair.actor() != Some(actor.peer())
 }
 
-/// Says what each stuck actor is waiting for, if only all of the `needed` repairs help.
-fn waits(stuck: &[Actor], needed: &[Move]) -> String {
-    let own = |actor| Vec::from_iter(needed.iter().copied().filter(|it| blocks(actor, it)));
-    let mut waits: Vec<_> = stuck.iter().map(|it| (Some(*it), own(*it))).collect();
-    let rest = needed.iter().filter(|repair| stuck.iter().all(|it| !blocks(*it, repair)));
-    waits.push((None, rest.copied().collect()));
+/// Leaves out each repair without which the others still help. No single repair helps.
+fn reduced(mut repairs: Vec<Move>, helps: impl Fn(&[Move]) -> bool) -> Vec<Move> {
+    for repair in repairs.clone() {
+        let others: Vec<_> = repairs.iter().copied().filter(|it| *it != repair).collect();
+        if others.len() > 1 && helps(&others) {
+            repairs = others;
+        }
+    }
+    repairs
+}
+
+/// `None` stands for the rest of the run.
+fn describe_waits(waits: Vec<(Option<Actor>, Vec<Move>)>) -> String {
     let sentence = |(waiter, repairs): (Option<Actor>, Vec<Move>)| {
         let awaited: Vec<_> = repairs.iter().map(|repair| awaited(*repair, waiter)).collect();
         let waiter = waiter.map_or("the rest of the run".to_owned(), |actor| actor.to_string());

@@ -58,6 +58,7 @@ impl Deposits {
             TraceKind::LeaseGranted { token, .. } if has_tokens => {
                 let is_reused = token.get() <= self.highest_token;
                 self.highest_token = self.highest_token.max(token.get());
+                self.clients[client.index()].has_reused_token = is_reused;
                 is_reused.then_some(Luck::ReusedToken(token.get()))
             }
             TraceKind::ReleaseRepeated { .. } if has_tokens => Some(Luck::MistakenRelease(client)),

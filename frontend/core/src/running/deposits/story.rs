@@ -56,6 +56,13 @@ impl Story {
     pub(in crate::running) fn has(&self, done: Move) -> bool {
         self.cues.contains(&Cue::Move(done))
     }
+
+    pub(in crate::running) fn latest_fault(&self) -> Option<Move> {
+        self.cues.iter().rev().find_map(|cue| match *cue {
+            Cue::Move(done) => Some(done).filter(|it| it.is_fault()),
+            _ => None,
+        })
+    }
 }
 
 impl Deposits {

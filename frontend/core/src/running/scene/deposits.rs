@@ -30,7 +30,7 @@ impl Deposits {
             show_me: self.story.faults.is_empty().then(|| Press::Replay(self.trial(Fault::Pause))),
             shows_ratings: self.faults().is_empty() || self.only_pause().is_some(),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
-            note: self.note(),
+            notes: self.notes(),
         }
     }
 
@@ -42,27 +42,43 @@ impl Deposits {
         format!("A {a} and B {b}")
     }
 
-    fn note(&self) -> Option<String> {
-        if let Some(client) = self.story.false_owner {
-            return Some(format!(
-                "The lock service reused {client}'s token, so it also let {client} release the \
-                 other client's lock."
-            ));
+    fn notes(&self) -> Vec<String> {
+        let false_release = self.story.false_owner.map(|client| {
+            format!(
+                "The lock service issued {client}'s token again, so {client}'s late release freed \
+                 {}'s lock.",
+                client.peer()
+            )
+        });
+        let lapse = self.story.lapse.map(|client| {
+            format!(
+                "{client}'s lock expired in the middle of its call, which has the same effect as a \
+                 pause."
+            )
+        });
+        [false_release, self.storage_note(), lapse].into_iter().flatten().collect()
+    }
+
+    /// Says that a fault has erased less than the learner may expect.
+    fn storage_note(&self) -> Option<String> {
+        if self.story.has(Move::LoseStorage) {
+            let text = "This design has no lock service, so no storage was lost.";
+            return (!self.design().has_lock()).then(|| text.to_owned());
         }
-        let has_lost_storage = self.story.has(Move::LoseStorage);
-        if has_lost_storage && !self.design().has_lock() {
-            return Some("This design has no lock service, so no storage was lost.".to_owned());
-        }
-        if self.story.has(Move::Halt(Actor::Lock)) && !has_lost_storage {
+        (self.story.latest_fault() == Some(Move::Halt(Actor::Lock))).then(|| {
             let hint = match self.is_damaged() {
                 true => "",
                 false => " To erase its storage, use its “…” menu while it is up.",
             };
-            return Some(format!("The lock service's crash erased no lock.{hint}"));
-        }
+            format!("The lock service's crash erased no lock.{hint}")
+        })
+    }
+
+    /// Names a lock that has outlasted its holder's call.
+    fn leftover_lock(&self) -> Option<String> {
+        let holder = self.lock.holder.filter(|it| self.client(*it).call.position() == 0)?;
         Some(format!(
-            "{}'s lock expired in the middle of its call, which has the same effect as a pause.",
-            self.story.lapse?
+            "{holder}'s release didn't free the lock, so no client can acquire it until it expires."
         ))
     }
 
@@ -94,10 +110,11 @@ impl Deposits {
     }
 
     fn activity(&self) -> Report {
-        self.with_storage_loss(match self.conditions.repairs().last() {
+        let report = match self.conditions.repairs().last() {
             Some(repair) => self.during_fault(repair),
             None => self.invitation(),
-        })
+        };
+        self.with_storage_loss(report).because_of(self.leftover_lock())
     }
 
     fn with_storage_loss(&self, report: Report) -> Report {

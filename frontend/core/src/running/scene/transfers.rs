@@ -55,12 +55,12 @@ impl Transfers {
                 .then(|| Entry::Outcome(Outcome::InDoubt).press(system.record.settings)),
             shows_ratings: false,
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
-            note: (is_healthy && self.transfer.number > 1).then(|| {
+            notes: Vec::from_iter((is_healthy && self.transfer.number > 1).then(|| {
                 format!(
                     "This is transfer {}. Alice and Bob take turns paying.",
                     self.transfer.number
                 )
-            }),
+            })),
         }
     }
 

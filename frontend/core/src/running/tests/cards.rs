@@ -91,7 +91,7 @@ fn a_crashed_participant_shows_its_hold_and_the_report_awaits_the_coordinator() 
 
 #[test]
 fn an_armed_fault_is_named_beside_another_fault() {
-    let note = |page: &Page| page.run.system().scene().note.unwrap();
+    let note = |page: &Page| page.run.system().scene().notes.join(" ");
     let paused = Page::after("1.lock.100.A.halt-A.halt-B.lose-B");
     assert_eq!(note(&paused), "The response to B's next write will be lost.");
     assert_eq!(note(in_doubt().click("Drop Bob's next")), "Bob's next response will be lost.");
@@ -123,7 +123,7 @@ fn a_stale_client_with_the_holders_token_is_not_called_the_holder() {
 #[test]
 fn a_finished_run_points_to_no_menu() {
     let crashed = "1.lock.100.A.A.halt-A.expire.B.B.B.halt-lock";
-    let note = |record: &str| Page::after(record).run.system().scene().note.unwrap();
+    let note = |record: &str| Page::after(record).run.system().scene().notes.join(" ");
     assert!(note(crashed).contains("menu"));
     assert!(!note(&format!("{crashed}.recover-A.A")).contains("menu"));
 }

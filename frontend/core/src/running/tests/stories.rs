@@ -146,7 +146,7 @@ fn stepping_slowly_spends_none_of_the_ttl() {
 #[test]
 fn an_expiry_in_the_middle_of_a_saved_call_counts_as_a_pause() {
     let mut page = Page::start(&"1.lock.100.A.expire".parse().unwrap(), Player::default());
-    assert!(page.run.system().scene().note.unwrap().contains("the same effect as a pause"));
+    assert!(page.run.system().scene().notes[0].contains("the same effect as a pause"));
     page.press(Press::Run);
     let log = page.settle().says("only by luck").run.playback();
     assert_eq!(Design::LOCK.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");

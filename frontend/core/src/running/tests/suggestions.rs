@@ -144,6 +144,17 @@ fn without_a_single_move_each_stuck_actor_names_its_wait() {
 }
 
 #[test]
+fn two_partitioned_clients_both_name_their_waits() {
+    let next = next_after("2.lock.100.-5.20.30.40.cut-A.A.B.B.B.B.cut-B.B.halt-ledger.end");
+    for client in ["A", "B"] {
+        assert!(
+            next.contains(&format!("{client} is waiting for the end of its partition")),
+            "{next}"
+        );
+    }
+}
+
+#[test]
 fn of_several_repairs_the_suggested_one_frees_the_participant_in_doubt() {
     let page = Page::after("2.transfer.100.lose-bob.cut-alice.tx.tx.tx.halt-tx.tx.tx.end");
     assert_eq!(page.suggestion().control.unwrap().label, "Restart the coordinator");

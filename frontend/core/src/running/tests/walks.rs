@@ -66,7 +66,7 @@ impl Page {
             let reloaded =
                 Screen::new(&calm, &record.design.snapshot(&calm, calm.len()), calm.end_ms());
             assert_eq!(Screen::new(&log, &snapshot, now_ms), reloaded, "{record}");
-            let has_lapse = system.scene().note.is_some_and(|it| it.contains("expired"));
+            let has_lapse = system.scene().notes.iter().any(|it| it.contains("expired"));
             assert!(!has_lapse || record.moves.contains(&Move::Halt(Actor::Ledger)), "{record}");
         }
         let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);

@@ -28,6 +28,7 @@ impl Deposits {
         let headline = format!("No {} can finish.", self.settings.common_noun());
         Report { need: Some(Need::Repair(CLIENTS.into())), ..Report::new(Tone::Fault, headline) }
             .because(format!("{}.", list(&faults)))
+            .because_of(self.leftover_lock())
             .because_of(self.luck())
             .because(format!("The balance stays at {} until a fault ends.", dollars(self.balance)))
     }
@@ -68,6 +69,7 @@ impl Deposits {
         let report = self
             .with_storage_loss(report.because_of(stale_write))
             .because_of(unlocked_write)
+            .because_of(self.leftover_lock())
             .because_of(read.map(|read| format!("{client} still remembers {}.", dollars(read))));
         let is_only_update = self.n_landed.iter().sum::<usize>() == 1;
         Report { need: Some(Need::Repair(vec![client])), ..report }
@@ -84,17 +86,13 @@ impl Deposits {
         let other = client.peer();
         let (headline, cause) = match safeguard {
             Safeguard::Fence { line, token, highest } if self.has_restarted_counter => {
-                let cause = match self.lock.holder == Some(client) {
-                    true => {
-                        "The restarted counter gave the rightful holder too low a token".to_owned()
-                    }
-                    false => format!("{client} no longer holds the lock"),
+                let origin = match self.client(client).has_reused_token {
+                    true => format!("The restarted counter gave {client} token {token}"),
+                    false => format!("{client} still has token {token}"),
                 };
                 (
                     format!("The ledger rejects {client}'s {}.", line.name()),
-                    format!(
-                        "{cause}: {client} has token {token}, and the ledger has seen {highest}."
-                    ),
+                    format!("{origin}, but the ledger has already seen token {highest}."),
                 )
             }
             Safeguard::Fence { line, token, highest } => (

@@ -86,14 +86,15 @@ impl Transfers {
     fn waiting(&self) -> Report {
         let (transfer, is_down) = (&self.transfer, self.is_coordinator_down());
         let stuck = transfer.with(Leg::InDoubt);
-        let unacked = PARTICIPANTS.into_iter().find(|it| !transfer.has_acked[it.index()]);
-        let headline = match (transfer.decision.filter(|_| !is_down).zip(stuck.or(unacked)), stuck)
-        {
-            (Some((decision, absent)), _) => {
-                format!(
-                    "The decision is {}, but {absent} hasn't confirmed it.",
-                    decision_name(decision)
-                )
+        let unconfirmed = match transfer.has_acked {
+            [false, false] => Some("neither participant has"),
+            [false, true] => Some("Alice hasn't"),
+            [true, false] => Some("Bob hasn't"),
+            [true, true] => None,
+        };
+        let headline = match (transfer.decision.filter(|_| !is_down).zip(unconfirmed), stuck) {
+            (Some((decision, who)), _) => {
+                format!("The decision is {}, but {who} confirmed it.", decision_name(decision))
             }
             _ if self.is_money_stuck() => format!("{} is stuck in doubt.", dollars(AMOUNT)),
             (None, Some(stuck)) => {

@@ -28,6 +28,7 @@ struct Client {
     n_lost_responses: usize,
     has_timed_out: bool,
     token: u64,
+    has_reused_token: bool,
     /// Whether its latest grant has expired, and whether it was paused then.
     expiry: Option<bool>,
     /// Whether any of its grants has expired, and whether one has since its last pause began.
@@ -135,6 +136,7 @@ impl<'a> Books<'a> {
                 (self.ttl_ms, self.expires_at_ms, client.is_stale) =
                     (*ttl_ms, now_ms + ttl_ms, false);
                 (client.token, client.expiry, client.has_renewed) = (token.get(), None, false);
+                client.has_reused_token = self.granted.contains(&token.get());
                 self.holder = Some(index);
                 self.granted.push(token.get());
             }
@@ -414,11 +416,12 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
              lock nor stop a write" if is_cause && client.taken_by == "crashed" && program.has_watchdog;
             "{name}'s check passed, and then the lock service forgot the lock"
                 if is_cause && client.taken_by == "crashed" && client.has_renewed;
-            "The restarted counter gave the rightful holder too low a token: {name} has token \
-             {token}, and the ledger has seen {highest}"
-                if has_bad_tokens && books.holder == Some(index) && token < highest;
-            "{name} no longer holds the lock: {name} has token \
-             {token}, and the ledger has seen {highest}" if client.is_stale && token < highest;
+            "The restarted counter gave {name} token {token}, but the ledger has already seen token \
+             {highest}" if client.has_reused_token && token < highest;
+            "{name} still has token {token}, but the ledger has already seen token {highest}"
+                if !client.has_reused_token && token < highest;
+            "{name}'s release didn't free the lock, so no client can acquire it until it expires"
+                if books.holder == Some(index) && client.position == 0;
             "{name}'s write was based on its read of ${read}, so it would have erased {other}'s {others}"
                 if is_outdated_read && last.ends_with("_refused");
             "{name} still remembers ${read}" if is_outdated_read;

@@ -137,6 +137,8 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         "A participant in doubt can't safely commit or abort alone" if is_in_doubt;
         "If the coordinator never returns, an operator has to step in" if is_in_doubt && is_tx_down;
         "The coordinator resends its decision until it is acknowledged" if decision.is_some() && !is_tx_down;
+        "The decision is {decided}, but neither participant has confirmed it"
+            if !has("tx", "ack_received") && !is_tx_down;
         "No money is stuck" if !is_in_doubt;
         "The coordinator is down, and its log has no decision" if is_tx_down && has_begun && decision.is_none();
         "The coordinator is down, so the next transfer can't begin" if is_tx_down && !has_begun;
