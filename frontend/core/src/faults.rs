@@ -20,12 +20,14 @@ mod redlock;
 mod schedule;
 mod shard;
 mod transfer;
+mod unavailable;
 
 use protocol::ids::NodeId;
 
 pub use experiment::Experiment;
 pub use lab::Lab;
 pub use transfer::open_account;
+pub use unavailable::{Unavailable, unavailable};
 
 const ENTRIES_MAX: usize = 6;
 /// Leaves room for new faults.
@@ -43,11 +45,15 @@ pub struct FaultList {
 pub fn list(lab: &Lab<'_>) -> FaultList {
     let mut follow_ups = offered(lab, recovery::follow_ups(lab));
     follow_ups.truncate(FOLLOW_UPS_MAX);
+    FaultList { faults: new_faults(lab, ENTRIES_MAX - follow_ups.len()), follow_ups }
+}
+
+fn new_faults(lab: &Lab<'_>, n_max: usize) -> Vec<Experiment> {
     let mut by_kind =
         [redlock::faults, election::faults, lease::faults, commit::faults, shard::faults]
             .map(|faults| offered(lab, faults(lab)));
     // Each kind lists its most typical faults first, and the longest list gives way.
-    while by_kind.iter().map(Vec::len).sum::<usize>() + follow_ups.len() > ENTRIES_MAX {
+    while by_kind.iter().map(Vec::len).sum::<usize>() > n_max {
         by_kind.iter_mut().rev().max_by_key(|faults| faults.len()).and_then(Vec::pop);
     }
     let mut faults: Vec<_> = by_kind.into_iter().flatten().collect();
@@ -56,9 +62,9 @@ pub fn list(lab: &Lab<'_>) -> FaultList {
         let running = lab.shown().filter(|object| !object.host.is_down());
         faults.extend(running.map(|object| lab.crash(object)));
         faults = offered(lab, faults);
-        faults.truncate(ENTRIES_MAX - follow_ups.len());
+        faults.truncate(n_max);
     }
-    FaultList { follow_ups, faults }
+    faults
 }
 
 /// What the button on a node's card runs. `None` if its one command is enough, as for a pause.

@@ -8,18 +8,18 @@ use super::inline_code::with_code;
 pub(crate) fn fault_button(
     title: String,
     description: &str,
-    is_busy: Memo<bool>,
+    is_disabled: Memo<bool>,
     run: Callback<String>,
 ) -> AnyView {
     let (label, description) = (with_code(&title), with_code(description));
     let on_click = move |event: web_sys::MouseEvent| {
         // The second click of a double click can land on the next list.
-        if !is_busy.get_untracked() && event.detail() < 2 {
+        if !is_disabled.get_untracked() && event.detail() < 2 {
             run.run(title.clone());
         }
     };
     view! {
-        <button class="card-button" type="button" aria-disabled=move || is_busy.get().to_string() on:click=on_click>
+        <button class="card-button" type="button" aria-disabled=move || is_disabled.get().to_string() on:click=on_click>
             <b>{label}</b>
             <span>{description}</span>
         </button>

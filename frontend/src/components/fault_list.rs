@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use frontend_core::faults::{self, Experiment, FaultList};
+use frontend_core::faults::{self, Experiment, FaultList, Unavailable};
 use leptos::prelude::*;
 use lessons::focus::Focus;
 
@@ -76,7 +76,15 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             on_run.run(());
         }
     });
-    let has_cards = use_context::<Focus>().is_none_or(|focus| !focus.shows_anatomy);
+    let focus = use_context::<Focus>().unwrap_or_default();
+    let has_cards = !focus.shows_anatomy;
+    let unavailable = Memo::new(move |shown: Option<&Vec<Unavailable>>| match shown {
+        Some(shown) if session.is_busy() => shown.clone(),
+        _ => {
+            let list = list.read();
+            session.plan(&focus, |lab| faults::unavailable(lab, &list.faults))
+        }
+    });
     let is_listed = move |it: &Experiment| !(it.is_on_card && has_cards);
     let group = move |heading: Signal<&'static str>,
                       class: &'static str,
@@ -99,11 +107,14 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
         <div class="fault-list" id=FAULT_LIST data-testid="faults" tabindex="-1" aria-busy=move || is_busy.get().to_string()>
             {group(Signal::stored("What comes next"), "follow-ups", |list| &list.follow_ups)}
             {group(faults_heading.into(), "faults", |list| &list.faults)}
+            <For each=move || unavailable.get() key=|entry| (entry.title.clone(), entry.reason.clone()) let:entry>
+                {fault_button(entry.title, &entry.reason, Memo::new(|_| true), run)}
+            </For>
             <p class="soft" hidden=!has_cards>"To pause, crash or restart a node, use its button in the diagram."</p>
-            <p class="soft" hidden=move || list.read().faults.iter().any(is_listed)>
+            <p class="soft" hidden=move || list.read().faults.iter().any(is_listed) || !unavailable.read().is_empty()>
                 {move || match *list.read() == FaultList::default() {
                     true => "This scenario has no Durable Object to break yet.",
-                    false => "No experiment fits the lab's current state. If a node is paused or down, resume or restart it.",
+                    false => "No other fault fits the lab's current state.",
                 }}
             </p>
         </div>

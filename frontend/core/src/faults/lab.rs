@@ -1,5 +1,7 @@
 //! The state from which experiments are planned.
 
+use std::sync::Arc;
+
 use lessons::focus::{Focus, StepFocus};
 use lessons::picture::{Map, Picture};
 use lessons::script::{ClientCommand, Command, Declarations, Machine, TimedScript};
@@ -9,10 +11,11 @@ use protocol::trace::{DeliveryMode, TraceKind};
 use super::experiment::SideEffect;
 use super::{Experiment, WAIT_MAX_MS};
 use crate::playback::verdict::Promise;
-use crate::playback::{Client, Code, Object, Playback, Snapshot};
+use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
 use crate::program::{Line, Program, Response, TTL_MS};
 
 /// A lab after its latest event.
+#[derive(Clone)]
 pub struct Lab<'a> {
     pub(super) log: &'a Playback,
     pub(super) script: &'a TimedScript,
@@ -59,6 +62,21 @@ impl<'a> Lab<'a> {
             listed,
             step,
         }
+    }
+
+    /// The lab as it would be if these nodes had no faults, and nothing else had changed.
+    pub(super) fn without_faults_of(&self, nodes: &[&NodeId]) -> Self {
+        let mut lab = self.clone();
+        for snapshot in [&mut lab.state, &mut lab.staged] {
+            for client in snapshot.clients.iter_mut().filter(|it| nodes.contains(&&it.node)) {
+                client.activity = Activity::Idle;
+            }
+            for object in snapshot.objects.iter_mut().filter(|it| nodes.contains(&&it.node)) {
+                let host = &mut Arc::make_mut(object).host;
+                (host.crashed, host.faults) = (None, Vec::new());
+            }
+        }
+        lab
     }
 
     pub(super) fn is_lesson(&self) -> bool {

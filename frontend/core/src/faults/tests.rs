@@ -18,6 +18,7 @@ mod programs;
 mod promises;
 mod reasons;
 mod run;
+mod unavailable;
 mod verdicts;
 mod witness;
 
