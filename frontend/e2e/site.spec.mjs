@@ -131,6 +131,21 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
     await page.waitForURL(/\/docs\/deployment/);
   }));
 
+test("search shows prose, keeps table cells apart, and puts an exact term first", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/docs");
+    await page.getByRole("button", { name: "Search the site" }).click();
+    for (const [query, id] of [
+      ["stale token", "fence"],
+      ["idempotency", "idempotency-key"],
+      ["fencing token", "fencing-token"],
+    ]) {
+      await page.getByRole("searchbox").fill(query);
+      await page.locator(`#search li:first-child a[href='/glossary#${id}']`).waitFor();
+      assert.doesNotMatch(await page.locator("#search ol").innerText(), /[{}]|\$1|GuardMeaning/);
+    }
+  }));
+
 test("the API walkthrough calls the site that serves it", () =>
   browser.visit({}, async (page) => {
     await page.goto("/docs/http-api");

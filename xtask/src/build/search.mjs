@@ -8,10 +8,21 @@ import { close, createIndex } from "pagefind";
 /** The site has its own search dialog, searches on the main thread, and is in English only. */
 const UNUSED_FILES = /-ui\.|-highlight\.|-worker\.|wasm\.unknown/;
 /**
- * Controls, tables of contents, diagrams, and quizzes, whose wrong answers would mislead.
+ * Controls, tables of contents, diagrams, code, and quizzes, whose wrong answers would mislead.
  * Titles are searched as metadata, so that no excerpt repeats them.
  */
-const UNINDEXED = ["h1", ".button", ".plays", "nav", ".figure", ".asked", ".next-lesson", ".eyebrow"];
+const UNINDEXED = [
+  "h1",
+  ".button",
+  ".plays",
+  "nav",
+  ".figure",
+  "pre",
+  ".code-card",
+  ".asked",
+  ".next-lesson",
+  ".eyebrow",
+];
 
 /**
  * Pagefind returns errors instead of throwing them.
@@ -29,15 +40,20 @@ if (!index) throw new Error("Pagefind returned no index.");
 
 const pages = (await readdir(dist, { recursive: true })).filter((path) => path.endsWith(".html"));
 for (const path of pages.toSorted()) {
-  const content = await readFile(join(dist, path), "utf8");
-  if (!/<main [^>]*data-pagefind-body/.test(content)) continue;
+  const html = await readFile(join(dist, path), "utf8");
+  if (!/<main [^>]*data-pagefind-body/.test(html)) continue;
+  // Pagefind joins adjacent cells without even a space.
+  const content = html.replace(/<\/t[dh]>/g, " · $&");
   checked(await index.addHTMLFile({ url: `/${path.replace(/\.html$/, "")}`, content }));
 }
 
 // One record per term, so that a definition ranks above the pages that mention it.
 for (const { id, name, definition } of JSON.parse(await readFile(join(dist, "glossary.json"), "utf8"))) {
   const meta = { title: name, kind: "Glossary" };
-  checked(await index.addCustomRecord({ url: `/glossary#${id}`, content: definition, language: "en", meta }));
+  // A search for "idempotency" also means "idempotency key".
+  const term = name.toLowerCase();
+  const filters = { kind: [meta.kind], term: [term, term.split(" ")[0]] };
+  checked(await index.addCustomRecord({ url: `/glossary#${id}`, content: definition, language: "en", meta, filters }));
 }
 
 for (const { path, content } of checked(await index.getFiles()).files) {

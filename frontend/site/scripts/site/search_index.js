@@ -2,7 +2,8 @@
 
 /** @typedef {{url: string, title: string, excerpt: string, weighted_locations: {balanced_score: number}[]}} Section */
 /** @typedef {{url: string, excerpt: string, meta: {title: string, kind: string}, sub_results: Section[]}} Page */
-/** @typedef {{search(query: string): Promise<{results: {data(): Promise<Page>}[]}>}} Pagefind */
+/** @typedef {{id: string, data(): Promise<Page>}} Result */
+/** @typedef {{search(query: string | null, options?: {filters: object}): Promise<{results: Result[]}>}} Pagefind */
 /** @typedef {{url: string, title: string, context: string, excerptHtml: string}} Match */
 
 /** @type {Promise<Pagefind> | undefined} */
@@ -32,18 +33,36 @@ async function loadPagefind() {
 export async function search(query, limit) {
   try {
     pagefind ??= loadPagefind();
-    const { results } = await (await pagefind).search(query);
+    const index = await pagefind;
+    const { results } = await index.search(query);
     // Pagefind reports an index chunk that failed to load as having no matches.
     if (results.length === 0 && !navigator.onLine) throw new Error("The browser is offline.");
-    const pages = await Promise.all(results.slice(0, limit).map((result) => result.data()));
-    // Pagefind ranks by frequency, so a page that often mentions a term would outrank its definition.
-    const isExact = (/** @type {Page} */ page) => Number(page.meta.title.toLowerCase() === query.toLowerCase());
-    return { total: results.length, matches: pages.toSorted((a, b) => isExact(b) - isExact(a)).map(bestMatch) };
+    const term = query.replaceAll('"', "").toLowerCase();
+    const ranked = await exactFirst(index, term, results);
+    const pages = await Promise.all(ranked.slice(0, limit).map((result) => result.data()));
+    const isTitle = (/** @type {Page} */ page) => Number(page.meta.title.toLowerCase() === term);
+    return { total: results.length, matches: pages.toSorted((a, b) => isTitle(b) - isTitle(a)).map(bestMatch) };
   } catch (error) {
     // A new release renames the index files, so the next search starts from scratch.
     pagefind = undefined;
     throw error;
   }
+}
+
+/**
+ * Pagefind ranks by frequency, so a page that often uses a term's words would outrank its definition.
+ * This puts the term's own glossary entry first, and then the entries and pages that have it as a phrase.
+ * @param {Pagefind} index
+ * @param {string} term
+ * @param {Result[]} results
+ */
+async function exactFirst(index, term, results) {
+  const phrase = `"${term}"`;
+  const searches = [index.search(null, { filters: { term } })];
+  if (term.includes(" ")) searches.push(index.search(phrase, { filters: { kind: "Glossary" } }), index.search(phrase));
+  const tiers = (await Promise.all(searches)).map((found) => new Set(found.results.map(({ id }) => id)));
+  const tier = (/** @type {Result} */ { id }) => [...tiers, new Set([id])].findIndex((ids) => ids.has(id));
+  return results.toSorted((a, b) => tier(a) - tier(b));
 }
 
 /** @param {Section} section */
