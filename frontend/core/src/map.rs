@@ -91,7 +91,10 @@ impl Scene {
             tile.client = snapshot.emphasis.names.badge(tile.place.node.name());
         }
         for tile in scene.tiles.iter_mut().filter(|tile| is_down(&snapshot, &tile.place.node)) {
+            // A stored lock still counts toward its holder's quorum.
+            let stored = tile.client.map(|badge| format!("{}'s lock", badge.letter));
             *tile = Tile::new(&tile.place, Tone::Fault, "down");
+            tile.lines.extend(stored.filter(|_| map.subject == Subject::Quorum));
         }
         let crashes = || {
             log.slice(0..staged.cursor).filter(|it| matches!(it.kind, TraceKind::Crashed { .. }))

@@ -48,6 +48,7 @@ pub(super) enum SideEffect {
     /// The client runs the rest of its call, or releases its lease.
     EndsCall(NodeId),
     OpensLedger(NodeId),
+    TakesLock(NodeId),
 }
 
 impl SideEffect {
@@ -55,6 +56,7 @@ impl SideEffect {
         match self {
             Self::Resumes(client) => format!("{} resumes", client.name()),
             Self::EndsCall(client) => format!("{} ends its current call", client.name()),
+            Self::TakesLock(client) => format!("{} takes the lock", client.name()),
             Self::OpensLedger(client) => format!("{} stores a first value", client.name()),
         }
     }

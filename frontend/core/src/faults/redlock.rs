@@ -4,6 +4,7 @@ use lessons::script::duration_text;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::server::LockServer;
 
+use super::experiment::SideEffect;
 use super::lab::is_healthy;
 use super::{Experiment, Lab};
 use crate::playback::Object;
@@ -88,5 +89,6 @@ fn new_lock<'a>(lab: &'a Lab<'_>) -> Option<(Experiment, NodeId, &'a Object)> {
         setup.push(format!("wait {}ms", wait_ms.next_multiple_of(100) + 100));
     }
     setup.require(&holder, request(lab), "majority");
+    setup.side_effects.push(SideEffect::TakesLock(holder.clone()));
     Some((setup, holder, server))
 }

@@ -4,6 +4,7 @@ use protocol::ids::NodeId;
 
 use super::lab::has_lasting_fault;
 use super::{ENTRIES_MAX, Experiment, Lab, new_faults};
+use crate::playback::verdict::Promise;
 use crate::wording::{capitalize, list};
 
 /// An entry that the list would have if some faults ended.
@@ -23,6 +24,14 @@ struct Obstacle<'a> {
     remedy: String,
 }
 
+/// Identifies an entry across lists, in which it may have another node as its target.
+#[derive(Clone, Copy)]
+struct Place {
+    promise: Option<Promise>,
+    /// Its position among the entries with that promise.
+    nth: usize,
+}
+
 /// `listed` are the faults that the lab offers now.
 pub fn unavailable(lab: &Lab<'_>, listed: &[Experiment]) -> Vec<Unavailable> {
     let obstacles = obstacles(lab);
@@ -32,28 +41,34 @@ pub fn unavailable(lab: &Lab<'_>, listed: &[Experiment]) -> Vec<Unavailable> {
     };
     let all: Vec<_> = obstacles.iter().collect();
     let healthy = if all.is_empty() { Vec::new() } else { without(&all) };
-    let explain = |entry: &Experiment| {
-        let restores =
-            |ended: &[&Obstacle<'_>]| without(ended).iter().any(|it| it.title == entry.title);
-        let needed = all.chunks(1).find(|one| restores(one)).unwrap_or(&all);
+    let explain = |place: Place| {
+        let mut needed = all.clone();
+        for obstacle in &all {
+            let others: Vec<_> =
+                needed.iter().copied().filter(|it| it.node != obstacle.node).collect();
+            if find(&without(&others), place).is_some() {
+                needed = others;
+            }
+        }
         let states: Vec<_> = needed.iter().map(|it| it.state.clone()).collect();
         let remedies: Vec<_> = needed.iter().map(|it| it.remedy.clone()).collect();
-        let reason = format!(
-            "Not available while {}. {} first.",
-            list(&states),
-            capitalize(&list(&remedies))
-        );
-        Unavailable { title: entry.title.clone(), reason }
+        let (states, remedies) = (list(&states), capitalize(&list(&remedies)));
+        let title = find(&without(&needed), place)?.title.clone();
+        let reason = format!("Not available while {states}. {remedies} first.");
+        // Without any obstacle, only the list's length keeps an entry out.
+        let is_news = !needed.is_empty() && listed.iter().all(|it| it.title != title);
+        is_news.then_some(Unavailable { title, reason })
     };
-    healthy.iter().filter(|entry| is_missing(entry, &healthy, listed)).map(explain).collect()
+    let places =
+        healthy.iter().enumerate().filter(|(_, it)| !it.is_on_card).map(|(index, entry)| {
+            let nth = healthy[..index].iter().filter(|it| it.promise == entry.promise).count();
+            Place { promise: entry.promise, nth }
+        });
+    places.filter(|place| find(listed, *place).is_none()).filter_map(explain).collect()
 }
 
-/// A card keeps its own button, and the list may have the same fault for another node.
-fn is_missing(entry: &Experiment, healthy: &[Experiment], listed: &[Experiment]) -> bool {
-    let n_alike = |all: &[Experiment]| all.iter().filter(|it| it.promise == entry.promise).count();
-    !entry.is_on_card
-        && listed.iter().all(|it| it.title != entry.title)
-        && n_alike(listed) < n_alike(healthy)
+fn find(entries: &[Experiment], Place { promise, nth }: Place) -> Option<&Experiment> {
+    entries.iter().filter(|it| it.promise == promise).nth(nth)
 }
 
 fn obstacles<'a>(lab: &'a Lab<'_>) -> Vec<Obstacle<'a>> {

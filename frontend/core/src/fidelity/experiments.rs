@@ -40,7 +40,7 @@ fn inject(run: &mut Run<'_>, step: &StepFocus, entry: &Experiment) -> Vec<String
                 .snapshot_at(log.len())
                 .object(&tile.place.node)
                 .is_some_and(|it| it.host.is_down());
-            assert_eq!(tile.lines == ["down"], is_down);
+            assert_eq!(tile.lines[0] == "down", is_down);
         }
     }
     // Each transfer has a new coordinator, for which only a map has no room.

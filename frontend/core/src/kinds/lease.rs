@@ -52,10 +52,17 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
                 capitalize(subject)
             )
         }
-        TraceKind::ReleaseRefused { presented, current } => format!(
-            "{} release with token {presented} has no effect: the latest token is {current}.",
-            possessive(sender)
-        ),
+        TraceKind::ReleaseRefused { presented, current } => {
+            let reason = if presented == current {
+                "that grant has ended or belongs to another client".to_owned()
+            } else {
+                format!("the latest token is {current}")
+            };
+            format!(
+                "{} release with token {presented} has no effect: {reason}.",
+                possessive(sender)
+            )
+        }
         TraceKind::RenewalRefused { presented, current } => {
             let reason = if presented < current {
                 format!("token {current} has since been issued")

@@ -47,3 +47,11 @@ fn a_crashed_lock_service_disables_the_holders_faults() {
         );
     }
 }
+
+#[test]
+fn a_fault_that_another_server_can_take_needs_no_repair_of_this_one() {
+    let [.., paused] =
+        after_each("redlock", ["unreachable five from=A", "unreachable four from=A", "pause B"]);
+    assert_eq!(paused.len(), 2);
+    assert!(paused.iter().all(|it| it.reason.ends_with("paused. Resume B first.")), "{paused:?}");
+}
