@@ -80,7 +80,7 @@ test("with forced colors, a vote, its result, a chosen answer and the selected s
   browser.visit({ forcedColors: "active" }, async (page) => {
     const system = new RunningPage(page);
     await system.open();
-    await assertChanges(system.button("Lease"), () => system.press("Two-phase commit", "Crash a node"), "the system");
+    await assertChanges(system.button("Lease"), () => system.press("Two-phase commit", "Can you freeze"), "the system");
 
     const room = await roomAtQuestion(serverAt(baseURL));
     await page.goto(`/room/${room.code}`);

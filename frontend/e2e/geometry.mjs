@@ -88,7 +88,7 @@ export async function unreadableText() {
   const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
     const { parentElement: element, data } = texts.currentNode;
-    if (!data.trim() || !element.checkVisibility({ visibilityProperty: true }) || element.closest(".sr-only, .button, .pill, details")) continue;
+    if (!data.trim() || !element.checkVisibility({ visibilityProperty: true }) || element.closest(".sr-only, .button, details")) continue;
     const area = element.closest(".stage, .prose, .challenge-panel, main");
     const report = (problem, detail) =>
       found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { serverForTests } from "../../worker/tests/support.mjs";
 import { watchLabs } from "./faults.mjs";
 import { browserForTests } from "./pages.mjs";
-import { RunningPage } from "./running-page.mjs";
+import { RunningPage, THREE_FAULTS } from "./running-page.mjs";
 
 // Without an hourly limit, the Worker counts fewer calls.
 const holder = serverForTests({ LAB_REQUESTS_PER_HOUR: "10000" });
@@ -28,9 +28,7 @@ test("the cost of a two-minute visit, which sees the three results and then runs
     async (/** @type {import("playwright-core").Page} */ page) => {
       const [system, labs] = [new RunningPage(page), watchLabs(page)];
       await system.open();
-      await system.press("Show me", "B's $20 is lost");
-      await system.press("Fix it with a fencing token", "rejects A's stale write");
-      await system.press("Next: break two-phase commit", "$30 is stuck in doubt");
+      for (const [button, result] of THREE_FAULTS) await system.press(button, result);
       for (const name of ["Lease", "Fencing token", "Two-phase commit"]) {
         await system.button(name).click();
         await system.press("Run", "stopped by itself");

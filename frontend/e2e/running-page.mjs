@@ -5,6 +5,17 @@
 export const LAPTOP = { viewport: { width: 1366, height: 680 } };
 export const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 
+/** The home page's primary buttons in order, each with the report that it leads to. */
+export const THREE_FAULTS = [
+  ["Pause a client", "Press Resume"],
+  ["Resume A", "B's $20 is lost"],
+  ["Next: try a fencing token", "Can you sneak in"],
+  ["Pause a client", "B has finished a deposit"],
+  ["Send A's stale token", "rejects A's stale write"],
+  ["Next: break two-phase commit", "Can you freeze"],
+  ["Crash the coordinator mid-transfer", "$30 is stuck in doubt"],
+];
+
 /**
  * Waits until the whole element is in the window.
  * @param {import("playwright-core").Locator} locator

@@ -4,28 +4,54 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
-import { LAPTOP, PHONE, RunningPage, isOnScreen } from "./running-page.mjs";
+import { LAPTOP, PHONE, RunningPage, THREE_FAULTS, isOnScreen } from "./running-page.mjs";
 
 const browser = browserForTests();
 
-test("on a phone, each press from the first screen to the course is in view", () =>
-  browser.visit(PHONE, async (page) => {
+for (const [device, options] of Object.entries({ phone: PHONE, laptop: LAPTOP })) {
+  test(`on a ${device}, each press of the three faults is in view, and they lead to the course`, () =>
+    browser.visit(options, async (page) => {
+      const system = new RunningPage(page);
+      await system.open();
+      assert.equal(await system.button(/^(Step|Share|Start over|Inspect|More faults)/).count(), 0);
+      for (const [button, result] of [...THREE_FAULTS, ["Restart the coordinator", "Alice paid Bob $30"]]) {
+        await isOnScreen(system.button(button));
+        await system.press(button, result);
+      }
+      await isOnScreen(system.report);
+      await system.report.getByRole("button", { name: "Start the course" }).click();
+      await page.waitForURL(/the-paused-holder/);
+    }));
+}
+
+test("Run becomes Stop in place and keeps the focus, and nothing else moves", () =>
+  browser.visit(LAPTOP, async (page) => {
     const system = new RunningPage(page);
     await system.open();
-    assert.equal(await system.button(/^(Step|Share|Reset|Inspect|More faults)/).count(), 0);
-    await isOnScreen(system.button("Pause A"));
-    for (const [button, result] of [
-      ["Show me", "B's $20 is lost"],
-      ["Fix it with a fencing token", "rejects A's stale write"],
-      ["Next: break two-phase commit", "$30 is stuck in doubt"],
-      ["Restart the coordinator", "Alice paid Bob $30"],
-    ]) {
-      await isOnScreen(system.button(button));
-      await system.press(button, result);
-    }
-    await isOnScreen(system.report);
-    await system.button("Start the course").tap();
-    await page.waitForURL(/the-paused-holder/);
+    await page.evaluate(() => document.fonts.ready);
+    const toggle = system.button(/^(Run|Stop)$/);
+    const parts = [toggle, system.button("Show me"), page.getByText("each under a lease"), system.badge];
+    const boxes = () => Promise.all(parts.map((part) => part.boundingBox()));
+    const before = await boxes();
+    await toggle.press("Enter");
+    await page.waitForURL(/\.A\.B/);
+    await system.button("Stop").and(page.locator(":focus")).press("Enter");
+    await system.button("Run").and(page.locator(":focus")).waitFor();
+    assert.deepEqual(await boxes(), before);
+    assert.ok(await parts[2].isVisible());
+    await system.press("Show me", "is lost");
+    assert.ok(await toggle.isDisabled());
+    await system.press("Undo", "Can you make a deposit disappear?");
+    assert.match(page.url(), /\.A\.B/);
+  }));
+
+test("on a phone, Stop stays in view during a long run", () =>
+  browser.visit(PHONE, async (page) => {
+    const system = new RunningPage(page);
+    await system.open("/#run=2.lock.100.-5.20.30.40.A.B.A.halt-A.expire.B.B.B.B.end");
+    await system.button("Run").tap();
+    await page.waitForURL(/(\.B){6}/);
+    await isOnScreen(system.button(/^(Run|Stop)$/));
   }));
 
 test("a cell of the table fills in after its run, keeps the focus, and survives a reload", () =>

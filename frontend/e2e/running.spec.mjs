@@ -19,13 +19,14 @@ test("a pause loses a deposit, and fencing tokens reject the same stale write", 
     await system.press("Resume A", "B's $20 is lost: $95 instead of $115");
     assert.deepEqual((await rowsIn(system.diagram)).slice(-2), ["A to Ledger: write $95", "Ledger: B's $20 is lost"]);
     await page.getByRole("region", { name: "Code" }).getByText("loses money").waitFor();
+    await system.report.getByText("Details").click();
     await system.press("Fix it with a fencing token", "The ledger rejects A's stale write");
     assert.match(await system.report.innerText(), /Before:\s+B's \$20 is lost/);
     assert.match(await system.badge.innerText(), /LIVE/);
     await Promise.all([system.report, system.diagram].map(isOnScreen));
     await page.getByRole("button", { name: /^A to Ledger: write/ }).click();
     await page.getByRole("tabpanel", { name: "Requests" }).getByText("high_water_mark").first().waitFor();
-    await system.press("Undo", "Fix it with a fencing token");
+    await system.press("Undo", "Next: try a fencing token");
   }));
 
 test("a resent request is drawn at once, and moves no lane", () =>

@@ -21,6 +21,16 @@ export async function openExample(page, title = "A lease with a ledger") {
 }
 
 /**
+ * Selects an item of the More menu.
+ * @param {Page} page
+ * @param {string} name
+ */
+export async function selectFromMore(page, name) {
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("button", { name, exact: true }).click();
+}
+
+/**
  * Runs a single command.
  * @param {Page} page
  * @param {string} command

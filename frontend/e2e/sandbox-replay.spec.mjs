@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { entries } from "./faults.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 import { isUncovered } from "./rows.mjs";
-import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
+import { enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const SCRIPTS = "/lab#scripts";
@@ -52,7 +52,7 @@ test("a released slider link runs live with its own durations", () =>
   browser.visit({}, async (page) => {
     const links = readFileSync(new URL("../core/src/what_if/released_links.txt", import.meta.url), "utf8");
     await page.goto(links.match(/^\/lab#.*/m)[0]);
-    await press(page, "Run live");
+    await selectFromMore(page, "Run live");
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     await outcome(page, "B's $20 is lost");
     await page.locator("#stage svg").getByText("40 s skipped").first().waitFor();

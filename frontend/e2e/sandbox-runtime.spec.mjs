@@ -5,7 +5,8 @@ import { test } from "node:test";
 
 import { entries, watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
+import { LAPTOP } from "./running-page.mjs";
+import { enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -19,7 +20,7 @@ async function run(page, title) {
   await new LessonPage(page).ready();
 }
 
-test("a shared link creates no lab until the visitor acts, and the badge switches runtimes", () =>
+test("a shared link creates no lab until the visitor acts, and the More menu switches runtimes", () =>
   browser.visit({}, async (page) => {
     const labs = watchLabs(page);
     const requests = [];
@@ -34,11 +35,11 @@ test("a shared link creates no lab until the visitor acts, and the badge switche
     await page.getByTestId("next").click();
     await badge(page, "live");
     await caption(page, /is rejected/);
-    await press(page, /Simulate$/);
+    await selectFromMore(page, "Simulate");
     await badge(page, "simulated");
     await run(page, "Crash the ledger");
     assert.equal(labs.length, 1);
-    await press(page, /Run live$/);
+    await selectFromMore(page, "Run live");
     await badge(page, "live");
     await caption(page, /crashes and stays down/);
   }));
@@ -132,6 +133,51 @@ test("a typed script survives a reload until it is discarded", () =>
     assert.match(await page.getByTestId("script").inputValue(), /lease lock/);
   }));
 
+test("Undo brings back typed text after every action that replaces it", () =>
+  browser.visit({}, async (page) => {
+    const [editor, command] = [page.getByLabel("Scenario script"), page.getByRole("textbox", { name: /^Command/ })];
+    const shows = async (field, text) =>
+      page.waitForFunction(([it, value]) => it.value === value, [await field.elementHandle(), text]);
+    await page.goto("/lab#scripts");
+    await page.waitForURL(/step=2/);
+    for (const button of ["Discard changes", "Run all", "Step through", "New scenario"]) {
+      const text = `clients A # before ${button}`;
+      await editor.fill(text);
+      await press(page, button);
+      await page.getByText("Your changes haven't run yet").waitFor({ state: "hidden" });
+      await press(page, "Undo");
+      await shows(editor, text);
+    }
+    await press(page, "Discard changes");
+    await editor.fill("newer");
+    await press(page, "Undo");
+    await shows(editor, "clients A # before New scenario");
+    await press(page, "Undo");
+    await shows(editor, "newer");
+
+    await page.getByRole("tab", { name: "Commands" }).click();
+    await command.fill("A acquire lo");
+    await press(page, /^pause A/);
+    await shows(command, "pause A");
+    await press(page, "Undo");
+    await shows(command, "A acquire lo");
+  }));
+
+test("a laptop shows the faults beside an editor of whole lines", () =>
+  browser.visit(LAPTOP, async (page) => {
+    await page.goto("/lab#scripts");
+    await page.waitForURL(/step=2/);
+    const footer = await page.getByRole("button", { name: "Run all" }).boundingBox();
+    const last = await entries(page, "Lose a response").boundingBox();
+    assert.ok(last.y + last.height < footer.y);
+    await run(page, "Write with a stale token");
+    await page.waitForFunction(() => {
+      const editor = document.querySelector(".editor");
+      const line = parseFloat(getComputedStyle(editor).lineHeight);
+      return editor.scrollTop > 10 * line && editor.scrollTop % line === 0 && editor.clientHeight % line === 0;
+    });
+  }));
+
 /** Runs in the page. */
 function fillStorage() {
   for (let size = 2 ** 23; size >= 1; size /= 2) {
@@ -178,7 +224,7 @@ test("a fault that is pressed during a step says that it is queued, and then run
     const held = Promise.withResolvers();
     await page.route("**/write", held.resolve, { times: 1 });
     await openExample(page, "A paused holder, without fencing");
-    await press(page, "Step through");
+    await new LessonPage(page).startOver();
     await new LessonPage(page).ready();
     await page.getByTestId("next").click();
     const write = await held.promise;

@@ -8,7 +8,7 @@ import { test } from "node:test";
 
 import { LessonPage, assertAccessible, baseURL, browserForTests } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { enterCommand, openExample, toggleLibrary } from "./sandbox-page.mjs";
+import { enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
@@ -63,7 +63,7 @@ test("what is done by hand is a script, a link and a picture that play it again"
   browser.visit({}, async (page) => {
     const bench = new Workbench(page);
     await openExample(page);
-    await page.getByRole("button", { name: "Simulate", exact: true }).click();
+    await selectFromMore(page, "Simulate");
     await bench.act("A acquire orders ttl=10min", /with token 1/);
     await bench.act("A claim ledger", /claims the ledger/);
     await page.getByRole("tab", { name: "Add a node" }).click();
@@ -178,7 +178,7 @@ test("a mistake in a script is told at its line, and a script from a word proces
     const bench = new Workbench(page);
     await bench.open();
     await bench.script.fill("clients A\nlease orders\n\nstep one \"A asks\"\n  A acquire order ttl=2s\n");
-    await page.getByTestId("play-script").click();
+    await page.getByRole("button", { name: "Step through" }).click();
     const problem = page.getByTestId("script-problem");
     assert.match(await problem.innerText(), /Line 5: order is not a declared lease: use orders, or declare it above the first step with `lease order`/);
     const selected = await bench.script.evaluate((field) => field.value.slice(field.selectionStart, field.selectionEnd));
@@ -224,7 +224,7 @@ test("an example opens without a lab, can run live, and can be model checked", (
     await bench.says(/\$20 is lost/);
     assert.match(await page.getByTestId("badge").innerText(), /SIMULATED/);
     assert.deepEqual(labs, []);
-    await page.getByTestId("real").click();
+    await selectFromMore(page, "Run live");
     await page.locator("[data-testid=badge][data-state=live]").waitFor();
     assert.deepEqual(labs, ["POST"]);
     await bench.says(/\$20 is lost/);

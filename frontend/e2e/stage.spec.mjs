@@ -31,6 +31,8 @@ function flaws() {
   const isMisplaced = (it) =>
     it.matches("button") &&
     /^(Step|Pause|Resume|Crash|Restart|Deliver)/.test(it.textContent) &&
+    // A tab's obvious fault is a whole run up to a gap, which no card could show.
+    !it.matches("[data-opening] > .report .control") &&
     !it.closest(".card-controls, .map-controls, .code-gap, .held-controls");
   return visible.filter((it) => isSmall(it) || isMisplaced(it)).map((it) => it.textContent);
 }

@@ -3,6 +3,7 @@
 //! [`frontend_core::running`] has its logic and its text. Here, [`state`] takes the presses, [`engine`]
 //! runs the moves in real time, and [`scene`] puts the result on the stage.
 
+mod bar;
 mod engine;
 mod result;
 mod scene;
@@ -13,24 +14,18 @@ mod table;
 
 use frontend_core::links;
 use frontend_core::playback::Snapshot;
-use frontend_core::running::{Press, Record, Topic, Tried};
+use frontend_core::running::{Record, Topic, Tried};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use strum::IntoEnumIterator as _;
 
-use crate::browser::focus::focus_in_place;
 use crate::browser::history::{self, replace_url};
-use crate::chunks::lazy_view;
+use crate::client::lab_view::CursorTarget;
 use crate::client::lab_view::clock::diagram_clock;
-use crate::client::lab_view::{CursorTarget, LabView};
-use crate::components::badge::Badge;
 use crate::components::diagram::Diagram;
-use crate::components::icon::Icon;
 use crate::components::notice::Notices;
-use crate::components::share_dialog::share_button;
 use crate::components::stage::Stage;
 use crate::components::stage::code::code;
-use crate::components::stage::report::{REPORT_ID, report};
+use crate::components::stage::report::report;
 use crate::inspector::dock::{Dock, initial_pane};
 use state::Running;
 
@@ -61,9 +56,9 @@ pub(crate) fn sandbox() -> AnyView {
 fn home_column(running: Running, stage: Stage) -> AnyView {
     view! {
         <p class="running-intro">{move || Topic::of(running.record.read().design).description()}</p>
-        <Show when=move || !running.is_opening()>{sliders::sliders(running)}</Show>
         {code(stage.listings, stage)}
         {report(stage, countdown(running))}
+        <Show when=move || !running.is_opening()>{sliders::sliders(running)}</Show>
     }
     .into_any()
 }
@@ -165,76 +160,22 @@ fn layout(
     figure: AnyView,
     notices: AnyView,
 ) -> AnyView {
-    let tab = |topic: Topic| {
-        let is_open = move || (Topic::of(running.record.read().design) == topic).to_string();
-        let open = move |_| running.switch_to(&topic.start());
-        view! { <button type="button" aria-pressed=is_open on:click=open>{topic.title()}</button> }
+    let is_mid_run = move || {
+        !running.is_opening()
+            && (running.player.read().is_moving() || running.scene.read().verdict.is_none())
     };
     view! {
-        <div class="running" data-opening=move || running.is_opening()>
+        <div class="running" data-opening=move || running.is_opening() data-mid-run=is_mid_run>
             {column}
             <div class="running-stage">
-                <div class="tabs plays" role="group" aria-label="Topic">{Topic::iter().map(tab).collect_view()}</div>
-                {bar(running, stage)}
+                {bar::head(running, stage)}
+                {bar::tools(running)}
                 {notices}
                 <section class="running-figure" id="stage" aria-label="Diagram">
                     {figure}
                     <p class="running-sample">"A sample round. Select any button to run your own."</p>
                 </section>
             </div>
-        </div>
-    }
-    .into_any()
-}
-
-/// The tools appear once there is a run.
-fn bar(running: Running, stage: Stage) -> AnyView {
-    let Running { lab_view, record, .. } = running;
-    let has_run = move || !running.is_opening();
-    let is_running = Memo::new(move |_| running.player.read().is_running());
-    let is_primary = move || !stage.controls.read().iter().any(|it| it.is_primary);
-    let toggle =
-        move |_| running.press(if is_running.get_untracked() { Press::Stop } else { Press::Run });
-    let label = move || {
-        let starts_over = running.system.read().is_over() && !running.player.read().is_previewing();
-        let (icon, label) = match is_running.get() {
-            true => (Some("pause"), "Stop"),
-            false if starts_over => (None, "New run"),
-            false => (Some("play"), "Run"),
-        };
-        view! { {icon.map(|name| view! { <Icon name /> })} {label} }
-    };
-    let reset = move |_| {
-        running.switch_to(&Topic::of(record.get_untracked().design).start());
-        focus_in_place(REPORT_ID);
-    };
-    let undo = move |_| {
-        running.undo();
-        if !untrack(|| has_run() || running.can_undo()) {
-            focus_in_place(REPORT_ID);
-        }
-    };
-    let panel = Callback::new(move |()| {
-        lazy_view!(simulator, |lab_view: LabView, record: Memo<Record>| simulator::share_panel(
-            lab_view, record
-        ))
-    });
-    view! {
-        <div class="running-bar plays" role="group" aria-label="Run controls">
-            <Show when=has_run>
-                <button class="button" class:primary=is_primary type="button" on:click=toggle>{label}</button>
-            </Show>
-            <Badge lab_view />
-            <Show when=move || has_run() || running.can_undo()>
-                <button class="pill" type="button" aria-disabled=move || (!running.can_undo()).to_string() on:click=undo>
-                    <Icon name="undo" />
-                    <span>"Undo"</span>
-                </button>
-            </Show>
-            <Show when=has_run>
-                <button class="pill" type="button" on:click=reset><Icon name="again" /><span>"Reset"</span></button>
-                {share_button(panel)}
-            </Show>
         </div>
     }
     .into_any()

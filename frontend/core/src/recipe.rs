@@ -98,7 +98,8 @@ impl Guarantee {
             })
         } else if program.sends_token && program.position(Line::Claim).is_some() {
             Some(Self {
-                advice: "The fence stops every stale write, provided that no token is issued twice.",
+                advice: "The fence stops every write that would erase a newer holder's update, \
+                         provided that no token is issued twice.",
                 recipe: Recipe::FencedRedisLock,
             })
         } else {

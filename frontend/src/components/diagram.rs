@@ -130,7 +130,7 @@ pub(crate) fn Diagram(
         })
     });
     // While the learner makes moves, a frame that has grown keeps its height, so that the cards stay put.
-    let reached = StoredValue::new((0, 0.0));
+    let reached = StoredValue::new((0, None, 0.0));
     let grid = Memo::new(move |_| {
         let Frame { size: (width, mut height), can_grow, .. } = frame.get();
         let has_controls = stage.is_some_and(|it| it.has_manual_delivery.get());
@@ -140,13 +140,16 @@ pub(crate) fn Diagram(
         if is_whole {
             return Grid::whole(&log, &shown, width);
         }
-        let (cursor, grown) = reached.get_value();
-        if can_grow && has_moves.get() && cursor <= shown.cursor {
+        let last_event = |cursor: usize| log.event(cursor.checked_sub(1)?).cloned();
+        let (cursor, event, grown) = reached.get_value();
+        let is_same_run = cursor <= shown.cursor && last_event(cursor) == event;
+        if can_grow && has_moves.get() && is_same_run {
             height = height.max(grown);
         }
         let view = View { width, height, can_grow, has_controls, hosting, reading };
         let grid = Grid::new(&log, &shown, view);
-        reached.set_value((shown.cursor, if can_grow { grid.view.height } else { 0.0 }));
+        let grown = if can_grow { grid.view.height } else { 0.0 };
+        reached.set_value((shown.cursor, last_event(shown.cursor), grown));
         grid
     });
     let time = Signal::derive(move || {

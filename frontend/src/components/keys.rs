@@ -205,7 +205,7 @@ fn listen_if(
 #[component]
 pub(crate) fn KeysButton(open: RwSignal<bool>) -> impl IntoView {
     view! {
-        <button class="pill" type="button" data-testid="keys" on:click=move |_| open.set(true)>
+        <button class="button small tool" type="button" data-testid="keys" on:click=move |_| open.set(true)>
             <Icon name="key" />
             <span>"Shortcuts"</span>
             <kbd class="key">"?"</kbd>

@@ -47,6 +47,12 @@ pub(crate) fn PlaybackBar(
     /// The Next button's label after the last step.
     #[prop(into, default = Signal::stored("Next"))]
     end_label: Signal<&'static str>,
+    /// Replaces the Next button's label while the page handles that press itself.
+    #[prop(optional)]
+    own_label: Signal<Option<&'static str>>,
+    /// The page's own button, beside the More menu.
+    #[prop(optional)]
+    own_button: Option<AnyView>,
     /// The page's own items for the More menu, made with [`menu_item`].
     #[prop(optional)]
     children: Option<Children>,
@@ -92,7 +98,10 @@ pub(crate) fn PlaybackBar(
         _ if session.step.get() == 0 => "Start",
         _ => "Next",
     };
-    let label = move || action().unwrap_or_else(|| general_label().to_owned());
+    let label = move || {
+        let own = own_label.get().map(str::to_owned);
+        own.or_else(action).unwrap_or_else(|| general_label().to_owned())
+    };
     view! {
         <footer class="transport" aria-label="Playback">
             <div class="transport-buttons">
@@ -135,6 +144,7 @@ pub(crate) fn PlaybackBar(
                     <Icon name="pause" />
                     <span>"Stop"</span>
                 </button>
+                {own_button}
                 {undo_button(session)}
                 {tray.map(|tray| tray_button(session, tray))}
                 <MoreMenu session items=children.map(|children| children()) />

@@ -56,7 +56,7 @@ pub(crate) fn Share(
 pub(crate) fn share_button(panel: Callback<(), AnyView>) -> AnyView {
     let open = RwSignal::new(false);
     view! {
-        <button class="pill share-button" type="button" data-testid="share" on:click=move |_| open.set(true)>
+        <button class="button small tool share-button" type="button" data-testid="share" on:click=move |_| open.set(true)>
             <Icon name="share" />
             <span>"Share"</span>
         </button>

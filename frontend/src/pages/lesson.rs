@@ -305,7 +305,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
                     .map(|room| {
                         view! {
                             <button
-                                class="pill room-pill"
+                                class="button small room-button"
                                 type="button"
                                 on:click=move |_| room.solo.set(None)
                             >

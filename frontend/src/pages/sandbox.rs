@@ -7,6 +7,7 @@ mod advice;
 mod builder;
 mod command_line;
 mod editor;
+mod history;
 mod library;
 mod opening;
 mod own;
@@ -24,8 +25,9 @@ use lessons::script::TimedScript;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
-use crate::browser::history;
+use crate::browser;
 use crate::browser::tab_title::set_title;
+use crate::components::badge::Badge;
 use crate::components::icon::Icon;
 use crate::components::keys::{self, KeyAction, KeySheet, KeysButton};
 use crate::components::notice::session_notices;
@@ -44,7 +46,7 @@ use crate::sharing::recording::Recording;
 use crate::sharing::initial_scenario::{self, InitialScenario};
 use editor::Editor;
 use library::Library;
-use state::SandboxState;
+use state::{Extent, SandboxState};
 use tools::Tools;
 
 /// `/lab`
@@ -59,9 +61,9 @@ pub(crate) fn SandboxPage() -> impl IntoView {
         }
     });
     on_cleanup(move || handle.remove());
-    history::reload_on_traversal();
+    browser::history::reload_on_traversal();
     let dropped = dropped_file();
-    let fragment = history::fragment();
+    let fragment = browser::history::fragment();
     let opens_run = link::is_empty(&fragment) || links::run_in(&fragment).is_some();
     let shows_run = Memo::new(move |_| opens_run && dropped.read().is_none());
     move || if shows_run.get() { untrack(opening::page) } else { untrack(|| script_page(dropped)) }
@@ -116,7 +118,7 @@ fn error_view(problem: String) -> AnyView {
             <h1 class="serif">"This scenario can't be opened"</h1>
             <p class="serif" role="alert" data-testid="unreadable">{problem}</p>
             // A link to `/lab` would only change the URL fragment.
-            <button class="button primary large" type="button" on:click=|_| history::go_to("/lab?")>
+            <button class="button primary large" type="button" on:click=|_| browser::history::go_to("/lab?")>
                 "Start a new scenario"
             </button>
         </main>
@@ -143,7 +145,11 @@ fn Sandbox(
     let (pane, tools) = (initial_pane(), Tools::new(sandbox));
     let keys_open = RwSignal::new(false);
 
+    let has_draft = Memo::new(move |_| sandbox.draft.read().is_some());
     let on_next = Callback::new(move |()| {
+        if has_draft.get_untracked() {
+            return sandbox.run_text(Extent::Setup);
+        }
         let end = untrack(|| session.n_steps());
         match untrack(|| session.next_press()) {
             Press::Show(step) if step > end => tools.show_suggested(),
@@ -167,12 +173,18 @@ fn Sandbox(
         script.steps_of(&variant).map(|step| step.title.clone()).collect::<Vec<_>>()
     });
     let title = Signal::derive(move || title_of(&script.read()));
+    let run_all = view! {
+        <button class="button" type="button" data-testid="play-all" on:click=move |_| sandbox.run_text(Extent::AllSteps)>
+            <Icon name="play" />
+            "Run all"
+        </button>
+    };
     let crumb = view! { <p class="crumb"><b>"Sandbox"</b></p> }.into_any();
     view! {
         <div class="lesson-page lab-page workbench">
             <Toolbar crumb=crumb>
-                {runtime::badge(runtime)}
-                <button class="pill" type="button" aria-disabled=move || (!sandbox.can_undo()).to_string() on:click=move |_| sandbox.undo()>
+                <Badge lab_view=session />
+                <button class="button small tool" type="button" aria-disabled=move || (!sandbox.can_undo()).to_string() on:click=move |_| sandbox.undo()>
                     <Icon name="undo" />
                     <span>"Undo"</span>
                 </button>
@@ -197,7 +209,17 @@ fn Sandbox(
                 {move || runtime.notice()}
                 {session_notices(session)}
             </div>
-            <PlaybackBar session chapters=titles on_next ask_label=Signal::derive(|| "Next") end_label=Signal::derive(move || tools.suggestion()) />
+            <PlaybackBar
+                session
+                chapters=titles
+                on_next
+                ask_label=Signal::stored("Next")
+                end_label=Signal::derive(move || tools.suggestion())
+                own_label=Signal::derive(move || has_draft.get().then_some("Step through"))
+                own_button=run_all.into_any()
+            >
+                {move || runtime.menu_item()}
+            </PlaybackBar>
             <LiveSentence playback=session.playback cursor=session.cursor />
             <KeySheet open=keys_open without=&["B", "C", "P"] />
         </div>

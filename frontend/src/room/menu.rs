@@ -17,7 +17,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
         let offline = "The network failed, so this talk continues in the simulator.";
         return view! {
             <p class="offline-note" role="status">{move || connection.is_offline.get().then_some(offline)}</p>
-            <button class="pill room-pill" type="button" data-testid="room" on:click=open>"Talk menu"</button>
+            <button class="button small room-button" type="button" data-testid="room" on:click=open>"Talk menu"</button>
         }
         .into_any();
     }
@@ -39,7 +39,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
     view! {
         {join_url}
         <button
-            class="pill room-pill"
+            class="button small room-button"
             type="button"
             data-testid="room"
             on:click=open

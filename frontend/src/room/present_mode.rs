@@ -50,7 +50,7 @@ pub(crate) fn PresentButton(is_on: RwSignal<bool>) -> impl IntoView {
     }
     view! {
         <button
-            class="pill present"
+            class="button small tool present"
             type="button"
             on:click=move |_| is_on.update(|is_on| *is_on = !*is_on)
         >

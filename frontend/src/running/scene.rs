@@ -8,9 +8,10 @@ use leptos::prelude::*;
 use lessons::catalogue::PATH_START;
 
 use super::Running;
-use crate::browser::history;
+use crate::browser::{history, scroll};
 use crate::client::lab_view::Mode;
 use crate::components::stage::Stage;
+use crate::components::stage::view::{Subject, show};
 
 /// Only the sandbox keeps what has been `tried`.
 pub(super) fn stage(
@@ -57,6 +58,11 @@ pub(super) fn stage(
     };
     Stage::new(scene, move |choice| match choice {
         Choice::Press(press) => running.press(press),
+        Choice::Open(topic) => {
+            running.switch_to(&topic.start());
+            scroll::scroll_up();
+            show(Subject::Report);
+        }
         Choice::Course => history::go_to(&format!("/lessons/{PATH_START}")),
     })
 }

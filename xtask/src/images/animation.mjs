@@ -2,7 +2,7 @@
 
 import sharp from "sharp";
 
-import { RunningPage } from "../../../frontend/e2e/running-page.mjs";
+import { RunningPage, THREE_FAULTS } from "../../../frontend/e2e/running-page.mjs";
 
 /**
  * @import { Page } from "playwright-core"
@@ -12,13 +12,6 @@ import { RunningPage } from "../../../frontend/e2e/running-page.mjs";
 const MOVE_MS = 400;
 const READ_MS = 2200;
 const BYTES_MAX = 1_500_000;
-
-/** Each button, and the report that it leads to. */
-const PRESSES = [
-  ["Show me", "is lost"],
-  ["Fix it with a fencing token", "rejects A's stale write"],
-  ["Next: break two-phase commit", "stuck in doubt"],
-];
 
 /** A screenshot has no pointer, so a ring shows what is about to be pressed. */
 const STYLES = ".running button:hover { outline: 4px solid var(--amber); outline-offset: 2px; }";
@@ -34,7 +27,7 @@ export async function recordAnimation(page) {
   const frames = [];
   /** @param {number} delayMs */
   const capture = async (delayMs) => frames.push({ image: await page.screenshot(), delayMs });
-  for (const [name, result] of PRESSES) {
+  for (const [name, result] of THREE_FAULTS) {
     const button = page.getByRole("button", { name, exact: true }).first();
     await button.hover();
     await capture(READ_MS);
@@ -43,7 +36,8 @@ export async function recordAnimation(page) {
     await page.mouse.move(0, 0);
     // Each move changes the record in the URL, and gets one frame.
     while (!(await system.report.getByText(result).isVisible())) {
-      await page.waitForURL(({ href }) => href !== url);
+      const moved = page.waitForURL(({ href }) => href !== url);
+      await Promise.any([moved, system.says(result)]);
       url = page.url();
       await capture(MOVE_MS);
     }

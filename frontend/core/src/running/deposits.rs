@@ -192,6 +192,15 @@ impl Deposits {
             || has_released
     }
 
+    /// Whether the client has just resumed, and the ledger has rejected the token that it had kept.
+    pub(super) fn has_resumed_with_stale_token(&self, actor: Actor) -> bool {
+        let Some(Verdict::Blocked(client, Safeguard::Fence { line, .. })) = self.verdict else {
+            return false;
+        };
+        let cues = [Cue::Move(Move::Recover(actor)), Cue::Line(actor, line)];
+        client == actor && self.story.cues.ends_with(&cues) && !self.has_restarted_counter
+    }
+
     /// Takes the effect of a client's line.
     fn run_line(&mut self, actor: Actor, effect: Effect<'_>) -> Option<Verdict> {
         let line = self.client(actor).line();

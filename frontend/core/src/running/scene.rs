@@ -27,13 +27,21 @@ pub struct Scene {
     pub(super) gaps: Vec<Control>,
     /// What is going on, for as long as the run does not stop at a verdict.
     pub(super) activity: Report,
-    /// Answers the dare, while no fault has been injected.
-    pub(super) show_me: Option<Press>,
+    /// It is set while no fault has been injected.
+    pub(super) dare: Option<Dare>,
     /// Whether the gaps' ratings apply to this run. They are about a pause, and no other fault.
     pub shows_ratings: bool,
     pub verdict: Option<Report>,
     /// They explain what the run could be mistaken to show.
     pub(super) notes: Vec<String>,
+}
+
+/// The two answers to a tab's question.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Dare {
+    /// Where the tab's obvious fault strikes. The learner makes the moves that follow it.
+    gap: Gap,
+    show_me: Press,
 }
 
 pub type Control = stage::Control<Press>;
@@ -72,18 +80,22 @@ impl Scene {
             return verdict.clone();
         }
         let mut report = self.activity.clone();
-        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), &self.show_me) {
-            (_, show_me) if player.is_replaying() => {
+        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), &self.dare) {
+            (_, dare) if player.is_replaying() => {
                 report.offers.clear();
-                if show_me.is_some() {
+                if dare.is_some() {
                     report.causes =
                         vec!["Watch the diagram: this run injects its own faults.".to_owned()];
                 }
             }
             (Some(gap), Some(_)) => report.causes = vec![format!("Coming up: {}.", gap.label)],
-            (None, Some(press)) => {
-                report.headline = Topic::of(self.design).dare().to_owned();
-                report.offers = vec![Control::new("Show me", press.clone())];
+            (None, Some(Dare { gap, show_me })) => {
+                let topic = Topic::of(self.design);
+                report.headline = topic.dare().to_owned();
+                report.offers = vec![
+                    Control::new(topic.fault(), Press::Toggle(*gap)).primary_if(true),
+                    Control::new("Show me", show_me.clone()),
+                ];
             }
             (_, None) => {}
         }
@@ -94,7 +106,7 @@ impl Scene {
     pub(super) fn notes(&self, player: &Player) -> String {
         let restart = "This is a new run from the opening balance. Undo returns to the last one.";
         let restart = player.has_started_over().then(|| restart.to_owned());
-        let is_announced = self.show_me.is_some() && self.verdict.is_none();
+        let is_announced = self.dare.is_some() && self.verdict.is_none();
         let gaps = self.gaps.iter().filter(|gap| !is_announced && player.is_pending(&gap.press));
         let gaps =
             gaps.map(|gap| format!("Coming up, when the run next gets there: {}.", gap.label));
@@ -145,18 +157,14 @@ impl System {
                 }
             }
         }
-        let ended = |report| {
-            let offers = vec![Control::new("Start a new run", Press::Run).primary_if(true)];
-            Some(Report { offers, ..report })
-        };
         if self.has_diverged {
             let text =
                 "The diagram shows its effect, but the code here no longer explains this run.";
             let headline = "A request from outside changed the lab.";
-            scene.verdict = ended(Report::new(Tone::Warning, headline).because(text));
+            scene.verdict = Some(Report::new(Tone::Warning, headline).because(text));
         } else if self.is_full() && !self.model().is_damaged() {
             let text = format!("A run has at most {MOVES_MAX} moves.");
-            scene.verdict = ended(Report::new(Tone::Plain, "This run is full.").because(text));
+            scene.verdict = Some(Report::new(Tone::Plain, "This run is full.").because(text));
         }
         scene
     }

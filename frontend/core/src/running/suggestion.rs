@@ -5,6 +5,7 @@
 use lessons::sim_driver::SimDriver;
 
 use super::scene::{Control, Need};
+use super::system::State;
 use super::{Actor, Move, Player, Press, Run, System};
 use crate::stage::Act;
 use crate::wording::{capitalize, list};
@@ -13,8 +14,16 @@ use crate::wording::{capitalize, list};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Suggestion {
     pub text: String,
-    /// It may be one of the controls on the cards.
     pub control: Option<Control>,
+    /// Whether the text points to a card, which has a button for the same press.
+    pub is_on_card: bool,
+}
+
+impl Suggestion {
+    fn of(repair: Move, text: String) -> Self {
+        let control = Some(Control::of(repair).primary_if(true));
+        Self { text, control, is_on_card: matches!(repair, Move::Recover(_)) }
+    }
 }
 
 impl System {
@@ -41,9 +50,14 @@ impl System {
         let all: Vec<_> = self.model().conditions().repairs().collect();
         // The latest fault is the one that the learner has in mind.
         if let Some(repair) = all.iter().rfind(|repair| helps(stuck, &[**repair])) {
+            if let Some(control) = self.stale_token(*repair, player) {
+                return Suggestion { control: Some(control), ..Suggestion::default() };
+            }
             let then_run = if player.is_stopped() { ", and then press Run," } else { "" };
-            let text = format!("{}{then_run} to continue.", instruction(*repair));
-            return Suggestion { text, control: Some(Control::of(*repair).primary_if(true)) };
+            return Suggestion::of(
+                *repair,
+                format!("{}{then_run} to continue.", instruction(*repair)),
+            );
         }
         let needed = reduced(all.clone(), |repairs| helps(stuck, repairs));
         // These repairs may free only one of two clients, and then the other has its own.
@@ -62,8 +76,33 @@ impl System {
         let rest = needed.iter().filter(|repair| waits.iter().all(|it| !it.1.contains(repair)));
         waits.push((None, rest.copied().collect()));
         let first = needed.iter().find(|repair| stuck.iter().any(|it| blocks(*it, repair)));
-        let control = first.or(needed.first()).map(|repair| Control::of(*repair).primary_if(true));
-        Suggestion { text: describe_waits(waits), control }
+        let suggest = |repair: &Move| Suggestion::of(*repair, describe_waits(waits));
+        first.or(needed.first()).map(suggest).unwrap_or_default()
+    }
+
+    /// Names `repair` for its effect, if it resumes a client whose next request has a stale token.
+    fn stale_token(&self, repair: Move, player: &Player) -> Option<Control> {
+        let Move::Recover(client) = repair else { return None };
+        let [_, after] = self.try_presses(player, [Press::Make(repair)])?;
+        let State::Deposits(after) = after.state else { return None };
+        let label = format!("Send {client}'s stale token");
+        (!player.is_stopped() && after.has_resumed_with_stale_token(client))
+            .then(|| Control::new(label, Press::Make(repair)).primary_if(true))
+    }
+
+    /// A copy of the run before these presses, and where it stops after them.
+    fn try_presses(
+        &self,
+        player: &Player,
+        presses: impl IntoIterator<Item = Press>,
+    ) -> Option<[Self; 2]> {
+        let (mut run, mut player) = (Run::simulate(&self.continuation()).ok()?, player.started());
+        let before = run.system().clone();
+        for press in presses {
+            player.press(press, run.system());
+        }
+        run.play(&mut player);
+        Some([before, run.system().clone()])
     }
 
     /// Whether the run gets the `stuck` actors past their wait, after these presses.
@@ -73,13 +112,8 @@ impl System {
         player: &Player,
         presses: impl IntoIterator<Item = Press>,
     ) -> bool {
-        let Ok(mut run) = Run::simulate(&self.continuation()) else { return false };
-        let (before, mut player) = (run.system().clone(), player.started());
-        for press in presses {
-            player.press(press, run.system());
-        }
-        run.play(&mut player);
-        run.system().has_gone_on(&before, stuck)
+        self.try_presses(player, presses)
+            .is_some_and(|[before, after]| after.has_gone_on(&before, stuck))
     }
 
     /// Whether a replay does no damage, neither where it stops nor once its faults have ended.

@@ -47,8 +47,8 @@ impl Topic {
                  Durable Objects."
             }
             Self::Fencing => {
-                "Each lease now has a higher number, its fencing token. The holder first claims the \
-                 ledger, a Durable Object, which then rejects every lower token."
+                "Each lease now comes with a higher number, its fencing token. The ledger, a Durable \
+                 Object, remembers the highest token that it has seen, and rejects lower ones."
             }
             Self::TwoPhaseCommit => {
                 "Alice and Bob take turns paying $30 by two-phase commit: both vote, and a \
@@ -62,6 +62,14 @@ impl Topic {
             Self::Lease => "Can you make a deposit disappear?",
             Self::Fencing => "Can you sneak in a stale token?",
             Self::TwoPhaseCommit => "Can you freeze the money?",
+        }
+    }
+
+    /// The label of the button that injects the tab's obvious fault.
+    pub(super) fn fault(self) -> &'static str {
+        match self {
+            Self::Lease | Self::Fencing => "Pause a client",
+            Self::TwoPhaseCommit => "Crash the coordinator mid-transfer",
         }
     }
 

@@ -327,6 +327,8 @@ impl Model for Transfers {
         if self.transfer.is_done {
             self.transfer = self.upcoming();
             self.transfer.moves.extend(self.conditions.all());
+            // Even if this move ends the fault, the run has to stop and say what came of it.
+            self.transfer.is_disturbed = self.conditions.repairs().next().is_some();
         }
         let was_voting = self.transfer.is_voting();
         self.conditions.apply(done);

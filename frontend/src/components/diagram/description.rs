@@ -26,9 +26,9 @@ pub(super) fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
         }
         if let Some(majority) = &client.majority {
             let is_true = snapshot.has_majority(majority, snapshot.at_ms);
-            let verb = if is_true { "holds" } else { "wrongly believes it holds" };
+            let verb = if is_true { "holds" } else { "wrongly believes it still holds" };
             parts.push(format!(
-                "{verb} the lock on {} of {} servers",
+                "{verb} the lock that {} of {} servers granted",
                 majority.n_locked, majority.n_servers
             ));
         }

@@ -37,7 +37,7 @@ fn attack(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
     if !is_requested && let Some(miss) = miss() {
         let headline = if miss.has_ended { "Goal missed" } else { "Close, but not the goal" };
         let again =
-            miss.has_ended.then(|| Control::new("Try again", Press::Rewind(0)).primary_if(true));
+            miss.has_ended.then(|| Control::new("Start over", Press::Rewind(0)).primary_if(true));
         return (Report::new(Tone::Warning, headline, miss.reason), Vec::from_iter(again));
     }
     let html = game.challenge.read_value().hint_html.clone();

@@ -88,7 +88,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
             <Toolbar crumb>
                 <RoomMenu connection />
                 {(room.role == Role::Solo).then(|| view! {
-                    <button class="pill room-pill" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
+                    <button class="button small room-button" type="button" on:click=move |_| room.solo.set(None)>"Back to the room"</button>
                 })}
                 <Badge lab_view=session />
                 <PresentButton is_on=presents />

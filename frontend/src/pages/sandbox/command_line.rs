@@ -10,7 +10,7 @@ use crate::components::inline_code::with_code;
 
 #[component]
 pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl IntoView {
-    let text = RwSignal::new(String::new());
+    let text = sandbox.command;
     let problem = RwSignal::new(None::<String>);
     let on_submit = move |event: SubmitEvent| {
         event.prevent_default();
@@ -26,7 +26,7 @@ pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl In
     };
     let field = NodeRef::<Input>::new();
     let fill = Callback::new(move |command: String| {
-        text.set(command);
+        sandbox.fill_command(command);
         problem.set(None);
         field.get_untracked().map(|field| field.focus());
     });

@@ -2,16 +2,15 @@
 
 use leptos::html::{Div, P, Textarea};
 use leptos::prelude::*;
-use lessons::script::parse_timed;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
 use super::SandboxState;
 use super::saved::confirm_unload;
+use crate::browser::focus::without_scrolling;
 use crate::browser::screen::watch_size;
 use crate::browser::scroll::after_paint;
 use crate::browser::storage::scenarios;
-use crate::sharing::initial_scenario::without_predictions;
 
 #[component]
 pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
@@ -30,14 +29,6 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     confirm_unload(move || is_unsaved.get_untracked());
     let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
     let has_no_steps = move || draft.read().is_none() && sandbox.script.read().steps.is_empty();
-    let play = move |to_end: bool| match parse_timed(&text.get_untracked()) {
-        Ok(script) => {
-            let script = without_predictions(script);
-            let n_steps = script.steps_of(&sandbox.session.variant.get_untracked()).count();
-            sandbox.replace_script(script, if to_end { n_steps } else { 0 });
-        }
-        Err(error) => problem.set(Some(error)),
-    };
     Effect::new(move |_| {
         if let (Some(error), Some(field), Some(message)) =
             (problem.get(), field.get(), message.get())
@@ -72,6 +63,10 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         },
         true,
     );
+    let discard = move |_| {
+        sandbox.discard_draft();
+        field.get_untracked().inspect(|field| without_scrolling(field));
+    };
     let numbers = move || {
         let error_line = problem.read().as_ref().map(|error| error.line);
         let n_lines = text.read().split('\n').count();
@@ -120,27 +115,15 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 "This browser's storage is full or disabled, so a reload would lose your changes. Copy them first."
             </p>
         </Show>
-        <p class="soft editor-note" hidden=move || !has_no_steps()>
-            "This script is only a setup. Type its steps, or use the tabs below."
-            {reference_link()}
+        <p class="soft editor-note">
+            <span hidden=move || !has_no_steps()>"This script is only a setup. Type its steps, or use the tabs below."</span>
+            <span hidden=move || draft.read().is_none()>
+                "Your changes haven't run yet. "
+                <button class="link-button" type="button" on:click=discard>"Discard changes"</button>
+            </span>
+            <a href="/docs/script-language" target="_blank">"Script language"</a>
         </p>
-        <div class="actions editor-actions" hidden=has_no_steps>
-            <button class="button" type="button" data-testid="play-script" on:click=move |_| play(false)>
-                "Step through"
-            </button>
-            <button class="button" class:primary=move || draft.read().is_some() type="button" data-testid="play-all" on:click=move |_| play(true)>"Run all"</button>
-            <Show when=move || draft.read().is_some()>
-                <button class="button" type="button" on:click=move |_| drop(sandbox.take_draft())>
-                    "Discard changes"
-                </button>
-            </Show>
-            {reference_link()}
-        </div>
     }
-}
-
-fn reference_link() -> impl IntoView {
-    view! { <a class="editor-reference" href="/docs/script-language" target="_blank">"Script language"</a> }
 }
 
 /// The scroll position that puts the first step where the first line was.

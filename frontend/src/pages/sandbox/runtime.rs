@@ -10,7 +10,7 @@ use lessons::script::{ClientCommand, Command, TimedScript};
 use protocol::ids::Name;
 use protocol::object::Request;
 
-use crate::components::badge::Badge;
+use crate::components::playback_bar::menu_item;
 use crate::components::ttl_notice::scaling_notice;
 use crate::session::{Mode, Session};
 
@@ -28,24 +28,6 @@ pub(super) struct RuntimeChoice {
     reason: RwSignal<Option<String>>,
     /// The durations that the runner has lengthened.
     lengthened: Memo<Option<String>>,
-}
-
-/// The badge, with a button that switches the runtime.
-pub(super) fn badge(runtime: RuntimeChoice) -> AnyView {
-    let on_click = move |event: web_sys::MouseEvent| {
-        if event.detail() < 2 {
-            untrack(|| runtime.switch());
-        }
-    };
-    view! {
-        <div class="badge-switch">
-            <Badge lab_view=runtime.session />
-            <button type="button" data-testid="real" on:click=on_click>
-                {move || if runtime.is_simulated() { "Run live" } else { "Simulate" }}
-            </button>
-        </div>
-    }
-    .into_any()
 }
 
 impl RuntimeChoice {
@@ -97,6 +79,12 @@ impl RuntimeChoice {
             Mode::Preview => self.session.n_run.get() > 0,
             mode => mode == Mode::Simulated,
         }
+    }
+
+    /// The More menu's item that switches the runtime.
+    pub(super) fn menu_item(self) -> AnyView {
+        let label = if self.is_simulated() { "Run live" } else { "Simulate" };
+        menu_item("again", label, "", Callback::new(move |()| untrack(|| self.switch())))
     }
 
     /// Replays the scenario in the other runtime.

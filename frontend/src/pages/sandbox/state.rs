@@ -8,15 +8,20 @@ use frontend_core::what_if::Outcome;
 use leptos::prelude::*;
 use lessons::script::{ScriptError, TimedScript, parse_timed};
 
+use super::history::{History, Typed};
 use super::runtime::RuntimeChoice;
 use super::saved::Autosave;
 use crate::browser::scroll;
 use crate::browser::storage::scenarios;
 use crate::session::Session;
-use crate::sharing::initial_scenario::InitialScenario;
+use crate::sharing::initial_scenario::{InitialScenario, without_predictions};
 
-/// Bounds the memory that Undo uses.
-const VERSIONS_MAX: usize = 100;
+/// How much of a script runs at once.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Extent {
+    Setup,
+    AllSteps,
+}
 
 /// The scenario after one of the user's actions.
 #[derive(Clone, PartialEq)]
@@ -53,8 +58,11 @@ pub(super) struct SandboxState {
     pub(super) problem: RwSignal<Option<ScriptError>>,
     /// Notifies when the user opens another scenario.
     pub(super) opened: Trigger,
-    /// The earlier versions, oldest first, each with the draft that the next one replaced.
-    history: RwSignal<Vec<(Version, Option<String>)>>,
+    /// The command line's text.
+    pub(super) command: RwSignal<String>,
+    /// The example that last filled the command line, and that Undo need not bring back.
+    example: StoredValue<String>,
+    history: RwSignal<History<Version>>,
 }
 
 impl SandboxState {
@@ -71,7 +79,9 @@ impl SandboxState {
             draft: RwSignal::new(scenarios::draft(&script.read_untracked().to_string())),
             problem: RwSignal::new(None),
             opened: Trigger::new(),
-            history: RwSignal::default(),
+            command: RwSignal::default(),
+            example: StoredValue::default(),
+            history: RwSignal::new(History::new()),
         };
         sandbox.show(version.get_untracked(), Intent::Look);
         Effect::new(move |_| {
@@ -95,26 +105,42 @@ impl SandboxState {
     }
 
     /// Returns the editor to the script, and gives the text that it had.
-    pub(super) fn take_draft(self) -> Option<String> {
+    fn take_draft(self) -> Option<String> {
         self.problem.set(None);
         self.draft.write().take()
     }
 
+    pub(super) fn discard_draft(self) {
+        if let draft @ Some(_) = self.take_draft() {
+            self.history.write().push(None, Typed { draft, command: None });
+        }
+    }
+
     /// Puts an imported script that has an error in the editor.
     pub(super) fn open_draft(self, text: String) {
-        if let Some(replaced) = self.take_draft() {
-            self.remember(Some(replaced));
-        }
+        self.discard_draft();
         self.problem.set(parse_timed(&text).err());
         self.draft.set(Some(text));
     }
 
-    fn remember(self, draft: Option<String>) {
-        let mut history = self.history.write();
-        history.push((self.version.get_untracked(), draft));
-        if history.len() > VERSIONS_MAX {
-            history.remove(0);
+    pub(super) fn fill_command(self, example: String) {
+        if let command @ Some(_) = self.typed().command {
+            self.history.write().push(None, Typed { command, draft: None });
         }
+        self.example.set_value(example.clone());
+        self.command.set(example);
+    }
+
+    fn typed(self) -> Typed {
+        let is_typed = |text: &String| !text.is_empty() && *text != *self.example.read_value();
+        let command = Some(self.command.get_untracked()).filter(is_typed);
+        Typed { draft: self.draft.get_untracked(), command }
+    }
+
+    fn remember(self, draft: Option<String>) {
+        self.history
+            .write()
+            .push(Some(self.version.get_untracked()), Typed { draft, command: None });
     }
 
     fn show(self, version: Version, intent: Intent) {
@@ -140,13 +166,20 @@ impl SandboxState {
         scroll::scroll_up();
     }
 
-    /// Replaces this scenario's script and runs its first `step` steps.
-    pub(super) fn replace_script(self, script: TimedScript, step: usize) {
-        self.take_draft();
-        self.remember(None);
+    /// Makes the editor's text this scenario's script and runs it, or reports why it can't.
+    pub(super) fn run_text(self, extent: Extent) {
+        let text = self.draft.get_untracked();
+        let script = match text.as_deref().map(parse_timed) {
+            None => self.script.get_untracked(),
+            Some(Ok(script)) => without_predictions(script),
+            Some(Err(error)) => return self.problem.set(Some(error)),
+        };
+        // The script is reformatted and loses its comments, so Undo needs the text as it was typed.
+        self.remember(self.take_draft());
         self.autosave.rewrite(&script);
-        let scenario =
-            InitialScenario { script, variant: self.session.variant.get_untracked(), step };
+        let variant = self.session.variant.get_untracked();
+        let step = if extent == Extent::AllSteps { script.steps_of(&variant).count() } else { 0 };
+        let scenario = InitialScenario { script, variant, step };
         let intent = if step > 0 { Intent::Run } else { Intent::Look };
         self.show(Version { is_edit: true, ..Version::of(scenario) }, intent);
     }
@@ -158,14 +191,19 @@ impl SandboxState {
     /// A Durable Object cannot be rolled back, so the previous version opens as a preview.
     pub(super) fn undo(self) {
         let is_edit = self.version.read_untracked().is_edit;
-        if !untrack(|| self.can_undo()) || !is_edit && !self.autosave.may_close() {
+        let closes = !is_edit && self.history.read_untracked().changes_version();
+        if closes && !self.autosave.may_close() {
             return;
         }
-        let Some((previous, draft)) = self.history.write().pop() else { return };
-        if draft.is_some() || self.problem.read_untracked().is_some() {
+        let Some((previous, typed)) = self.history.write().pop(self.typed()) else { return };
+        if typed.draft.is_some() {
             self.problem.set(None);
-            self.draft.set(draft);
+            self.draft.set(typed.draft);
         }
+        if let Some(command) = typed.command {
+            self.command.set(command);
+        }
+        let Some(previous) = previous else { return };
         match is_edit {
             true => self.autosave.revert(&previous.scenario.script, previous.is_edit),
             false => self.autosave.open(&previous.scenario.script),

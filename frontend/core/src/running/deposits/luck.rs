@@ -15,8 +15,8 @@ pub(in crate::running) enum Luck {
     MistakenRelease(Actor),
     /// The client wrote without the lock, but nothing had changed since its read.
     UnlockedWrite(Actor),
-    /// The client's write would have erased an update, but the ledger was down.
-    Outage { client: Actor, read: i64 },
+    /// The client's write would have erased `n_missed` updates, but the ledger was down.
+    Outage { client: Actor, read: i64, n_missed: usize },
 }
 
 impl Luck {
@@ -42,8 +42,13 @@ pub(super) struct Read {
 impl Deposits {
     /// What the client has read in this call, if the other client has changed the balance since.
     pub(in crate::running) fn outdated_read(&self, client: Actor) -> Option<i64> {
-        let read = self.client(client).read?;
-        (read.n_others < self.n_landed[client.peer().index()]).then_some(read.balance)
+        Some(self.client(client).read?.balance).filter(|_| self.n_missed(client) > 0)
+    }
+
+    /// How many of the other client's updates have landed since the client's read.
+    pub(in crate::running) fn n_missed(&self, client: Actor) -> usize {
+        let n_others = self.n_landed[client.peer().index()];
+        self.client(client).read.map_or(0, |read| n_others - read.n_others)
     }
 
     /// Takes one event of a client's line, before the rest of the state does.
@@ -80,7 +85,8 @@ impl Deposits {
         let is_dropped = line == Line::Write && !self.program.resends;
         let is_checked = self.program.sends_token || self.program.sends_version;
         let read = self.outdated_read(client).filter(|_| is_dropped && !is_checked);
-        self.remember_luck(read.map(|read| Luck::Outage { client, read }));
+        let n_missed = self.n_missed(client);
+        self.remember_luck(read.map(|read| Luck::Outage { client, read, n_missed }));
     }
 
     fn remember_luck(&mut self, luck: Option<Luck>) {

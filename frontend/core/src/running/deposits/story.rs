@@ -94,11 +94,16 @@ impl Deposits {
         plan
     }
 
+    /// The index of the line that changes the balance.
+    pub(in crate::running) fn update_position(&self) -> usize {
+        self.program.lines.iter().take_while(|line| !line.updates()).count()
+    }
+
     /// A run in which `fault` strikes at A's write. Every design gets the same schedule.
     pub(in crate::running) fn trial(&self, fault: Fault) -> Plan {
         let call: Vec<_> =
             self.program.lines.iter().map(|line| Cue::Line(Actor::A, *line)).collect();
-        let update = self.program.lines.iter().take_while(|line| !line.updates()).count();
+        let update = self.update_position();
         let [pause, loss, wipe] =
             [Move::Halt(Actor::A), Move::LoseResponse(Actor::A), Move::LoseStorage].map(Cue::Move);
         let rest = match fault {

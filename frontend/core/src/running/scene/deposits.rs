@@ -8,7 +8,7 @@ use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::deposits::{CLIENTS, Deposits};
 use crate::running::model::Model as _;
-use crate::running::scene::{Control, Report, Scene};
+use crate::running::scene::{Control, Dare, Report, Scene};
 use crate::running::{Actor, Fault, Gap, Guard, Move, Press, System};
 use crate::stage::{self, Change, Listing, Marker};
 use crate::wording::dollars;
@@ -27,7 +27,10 @@ impl Deposits {
             gaps: CLIENTS.into_iter().flat_map(gaps).collect(),
             cards: CLIENTS.iter().chain(self.services()).flat_map(card).collect(),
             activity: self.activity(),
-            show_me: self.story.faults.is_empty().then(|| Press::Replay(self.trial(Fault::Pause))),
+            dare: self.story.faults.is_empty().then(|| Dare {
+                gap: Gap { actor: Actor::A, before: self.update_position() },
+                show_me: Press::Replay(self.trial(Fault::Pause)),
+            }),
             shows_ratings: self.faults().is_empty() || self.only_pause().is_some(),
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
             notes: self.notes(),
@@ -174,7 +177,10 @@ impl Deposits {
             return Report::new(Tone::Plain, "")
                 .because("Both clients can run, and continue with what they remember.");
         }
-        Report::new(Tone::Plain, "").because("Pause a client at the worst moment of a run.")
+        Report::new(Tone::Plain, "").because(match self.guard {
+            Guard::Fencing => "First pause A just before it writes, so that B gets a newer token.",
+            _ => "Pause A just before it writes, and let B take over.",
+        })
     }
 }
 

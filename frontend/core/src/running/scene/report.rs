@@ -14,6 +14,8 @@ pub struct Report {
     pub headline: String,
     /// One sentence each, most important first.
     pub(super) causes: Vec<String>,
+    /// Follows the causes, except where the course is to explain it.
+    pub(super) remedy: Option<&'static str>,
     /// Advice and conditions, which are one press away.
     pub(super) background: Vec<String>,
     /// Where to read more: the link's text, and its URL.
@@ -68,12 +70,16 @@ impl Report {
 
     /// The text below the headline.
     pub fn text(&self) -> String {
-        self.causes[..self.causes.len().min(CAUSES_SHOWN)].join(" ")
+        self.sentences().take(CAUSES_SHOWN).collect::<Vec<_>>().join(" ")
     }
 
     /// The text that is one press away.
     pub fn details(&self) -> String {
-        let rest = self.causes.iter().skip(CAUSES_SHOWN).chain(&self.background);
-        rest.map(String::as_str).collect::<Vec<_>>().join(" ")
+        let background = self.background.iter().map(String::as_str);
+        self.sentences().skip(CAUSES_SHOWN).chain(background).collect::<Vec<_>>().join(" ")
+    }
+
+    fn sentences(&self) -> impl Iterator<Item = &str> {
+        self.causes.iter().map(String::as_str).chain(self.remedy)
     }
 }

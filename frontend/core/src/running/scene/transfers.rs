@@ -4,7 +4,7 @@ mod facts;
 mod report;
 
 use crate::playback::Tone;
-use crate::running::scene::{Control, Report, Scene};
+use crate::running::scene::{Control, Dare, Report, Scene};
 use crate::running::transfers::progress::Message;
 use crate::running::transfers::{AMOUNT, Action, Line, Transfers};
 use crate::running::{Actor, Design, Entry, Gap, Move, Outcome, System};
@@ -51,8 +51,10 @@ impl Transfers {
             ]
             .concat(),
             activity: self.activity(system),
-            show_me: is_healthy
-                .then(|| Entry::Outcome(Outcome::InDoubt).press(system.record.settings)),
+            dare: is_healthy.then(|| Dare {
+                gap: Gap { actor: Actor::Coordinator, before: Line::TellAlice as usize },
+                show_me: Entry::Outcome(Outcome::InDoubt).press(system.record.settings),
+            }),
             shows_ratings: false,
             verdict: self.verdict.map(|verdict| self.report(verdict, system)),
             notes: Vec::from_iter((is_healthy && self.transfer.number > 1).then(|| {
@@ -69,7 +71,8 @@ impl Transfers {
             Some(Move::Recover(actor)) => format!("{actor} is down."),
             Some(Move::Heal(actor)) => format!("{actor} is cut off."),
             _ if system.record.is_empty() => {
-                let text = "Crash a node at the worst moment of a run.";
+                let text =
+                    "Crash the coordinator after it decides, and before it tells Alice and Bob.";
                 return Report::new(Tone::Plain, "").because(text);
             }
             _ => return Report::new(Tone::Plain, "").because(self.next_step()),

@@ -9,7 +9,7 @@ use super::{Need, Report, Scene};
 use crate::playback::Tone;
 use crate::running::plan::Plan;
 use crate::running::{
-    Actor, Design, Entry, Fault, Outcome, Player, Press, Suggestion, System, Tried,
+    Actor, Design, Entry, Fault, Outcome, Player, Press, Suggestion, System, Topic, Tried,
 };
 use crate::stage::{self, Act, Place};
 
@@ -25,10 +25,17 @@ pub enum Venue<'a> {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Choice {
     Press(Press),
+    /// Opens a tab on its own prompt.
+    Open(Topic),
     Course,
 }
 
 type Control = stage::Control<Choice>;
+
+/// The home page only raises these questions.
+const FENCING_QUESTIONS: &str =
+    "Why does a client claim the ledger before it reads, and where should its token come from?";
+const FENCING_LESSON: (&str, &str) = ("Lesson 2 answers both", "/lessons/before-the-first-write");
 
 fn offer(label: impl Into<String>, press: Press) -> Control {
     Control::new(label, Choice::Press(press))
@@ -55,11 +62,20 @@ impl System {
     ) -> stage::Scene<Choice> {
         let mut report = scene.report(player);
         let is_result = scene.verdict.is_some() && !player.is_moving();
+        let topic = Topic::of(self.record.design);
+        if is_result && matches!((venue, topic), (Venue::Home, Topic::Fencing)) {
+            report = Report { remedy: None, link: Some(FENCING_LESSON), ..report }
+                .noting([FENCING_QUESTIONS]);
+        }
         let tried = suggestion.filter(|_| is_result).cloned().unwrap_or_default();
         let mut own: Vec<_> = scene.cards.iter().chain(&scene.gaps).cloned().collect();
         if let Some(control) = tried.control {
-            match own.iter_mut().find(|it| it.act.is_some() && it.press == control.press) {
+            match own.iter_mut().find(|it| tried.is_on_card && it.press == control.press) {
                 Some(on_card) => on_card.is_primary = true,
+                // The next tab lets the learner try that fix by hand.
+                None if matches!(venue, Venue::Home) && replays_next_tab(&control.press, topic) => {
+                    own.push(control.primary_if(false).placed(Place::Details));
+                }
                 None => own.push(control),
             }
         }
@@ -77,12 +93,10 @@ impl System {
                     .retain(|it| it.act != Some(Act::Step) && !matches!(it.place, Place::Menu(_)));
             }
             // The sandbox's table asks its own question, and suggests the first press.
-            let has_table =
-                matches!(venue, Venue::Sandbox(_)) && self.record.design != Design::Transfers;
-            if has_table {
+            if matches!(venue, Venue::Sandbox(_)) && topic != Topic::TwoPhaseCommit {
                 report.headline = "Or inject a fault yourself".to_owned();
+                controls.iter_mut().for_each(|it| it.is_primary = false);
             }
-            controls.insert(0, offer("Run", Press::Run).primary_if(!has_table));
         } else if !player.is_moving() {
             if player.is_untouched() && !self.record.is_empty() {
                 let plan = Plan::repeating(self.continuation());
@@ -97,7 +111,7 @@ impl System {
             fold_away(&mut controls);
         }
         // Once the run is healthy again, it has nothing to compare.
-        let is_comparable = scene.show_me.is_none() || player.is_replaying();
+        let is_comparable = scene.dare.is_none() || player.is_replaying();
         stage::Scene {
             listings: vec![scene.listing.clone()],
             report: stage::Report {
@@ -124,9 +138,12 @@ impl System {
             return;
         }
         let show = |outcome| Entry::Outcome(outcome).press(self.record.settings);
-        let next = match (design, venue) {
-            (Design::Deposits { .. }, _) => {
-                offer("Next: break two-phase commit", show(Outcome::InDoubt))
+        let open = |label, topic| Control::new(label, Choice::Open(topic));
+        let next = match (Topic::of(design), venue) {
+            (topic, _) if self.is_over() && !self.model().is_damaged() => open("Start over", topic),
+            (Topic::Lease, Venue::Home) => open("Next: try a fencing token", Topic::Fencing),
+            (Topic::Lease | Topic::Fencing, _) => {
+                open("Next: break two-phase commit", Topic::TwoPhaseCommit)
             }
             (_, Venue::Home) => course(),
             (_, Venue::Sandbox(tried)) => Outcome::iter()
@@ -138,6 +155,11 @@ impl System {
         };
         controls.push(next.primary_if(true));
     }
+}
+
+fn replays_next_tab(press: &Press, topic: Topic) -> bool {
+    let fencing = Topic::Fencing.start().design;
+    topic == Topic::Lease && matches!(press, Press::Replay(plan) if plan.design == fencing)
 }
 
 /// Leaves the primary control and one other below the text, and moves the rest to the details.
@@ -153,7 +175,7 @@ impl Scene {
     fn how_to_continue(&self) -> String {
         let is_paused = self.cards.iter().any(|it| it.act == Some(Act::Resume));
         let resume = if is_paused { ", or Resume to end the pause" } else { "" };
-        match self.show_me {
+        match self.dare {
             None => format!("Press Run or Step to continue{resume}."),
             Some(_) => String::new(),
         }

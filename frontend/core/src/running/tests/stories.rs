@@ -292,3 +292,20 @@ fn a_report_names_the_fault_that_still_matters() {
         assert!(report.text().contains(expected), "{presses}: {}", report.text());
     }
 }
+
+#[test]
+fn a_stale_write_that_passes_the_fence_is_explained() {
+    let mut page = Page::open(FENCING);
+    page.click("Pause A before it claims").click("Pause B before it writes").click("Resume A");
+    let text = page.click("Resume B").report().text();
+    assert!(text.starts_with("B wrote after losing its lock"), "{text}");
+}
+
+#[test]
+fn a_restart_between_two_transfers_stops_after_the_next_one() {
+    let mut page = Page::open(Design::Transfers);
+    page.click("Partition Bob").click("Crash Alice").click("Heal Bob's").says("no money moved");
+    let report = page.click("Restart Alice").report();
+    assert_eq!(report.headline, "Alice paid Bob $30.");
+    assert!(report.text().starts_with("This is a new transfer"), "{}", report.text());
+}

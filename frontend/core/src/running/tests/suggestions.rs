@@ -88,6 +88,12 @@ impl Page {
                 page.run.come_to_rest();
                 assert_ne!(page.report().tone, Tone::Harm, "{record}: {label}");
                 claims.push("fix");
+            } else if label.ends_with("stale token") {
+                let (_, events) = self.after_presses(&[press]);
+                let handled = events.iter().find(|it| Code::of(it) == Code::Fenced);
+                let n_requests = events.iter().filter(|it| it.tag() == "request_sent").count();
+                assert!(handled.is_some() && n_requests == 1, "{record}: {label}");
+                claims.push("stale token");
             } else if label.ends_with("retry") {
                 assert!(self.continues_after(&[press]), "{record}: {label}");
                 claims.push("retry");
@@ -120,7 +126,7 @@ fn sweep_every_suggestion_does_what_it_says() {
             page.check_next_step();
         }
     }
-    assert!(!sweep::is_full() || claims.len() == 6, "{claims:?}");
+    assert!(!sweep::is_full() || claims.len() == 7, "{claims:?}");
 }
 
 fn next_after(record: &str) -> String {

@@ -24,6 +24,7 @@ const RARE_RUNS: &[&str] = &[
     "1.transfer.100.tx.tx.tx.tx.undecided.tx.halt-alice.cut-bob",
     "1.transfer.100.halt-tx.recover-tx.tx.tx.tx.tx.tx.tx.tx",
     "2.transfer.100.tx.tx.tx.tx.tx.halt-tx.tx.halt-bob.quit-alice.recover-tx.tx.tx.end",
+    "2.transfer.100.tx.tx.tx.tx.tx.halt-tx.quit-alice.quit-bob.end",
     "1.lock.100.A.A.cut-A.heal-A.A.A",
     "1.lock.100.A.A.halt-A.expire.B.B.B.B.halt-ledger.recover-A.A.A.B.B.B",
     "1.lock.100.A.A.halt-A.expire.B.B.B.B.wipe.recover-A.A",

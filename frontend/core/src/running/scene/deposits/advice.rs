@@ -58,9 +58,13 @@ impl Deposits {
         if self.guard != Guard::Fencing || !self.has_restarted_counter {
             return report;
         }
-        Report { link: Some((RECIPE, Recipe::FencedRedisLock.url())), ..report }.because(
-            "Tokens must be as durable as the data, such as a counter in the ledger's own row.",
-        )
+        let remedy =
+            "Tokens must be as durable as the data, such as a counter in the ledger's own row.";
+        Report {
+            link: Some((RECIPE, Recipe::FencedRedisLock.url())),
+            remedy: Some(remedy),
+            ..report
+        }
     }
 
     fn with_warning(&self, report: Report, fault: Fault) -> Report {

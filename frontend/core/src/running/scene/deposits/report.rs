@@ -60,20 +60,24 @@ impl Deposits {
         let read = self.outdated_read(client).filter(|_| will_write);
         let unlocked_write =
             self.luck().filter(|_| matches!(self.story.luck, Some(Luck::UnlockedWrite(_))));
-        let stale_write = self.story.has_passed_fence_unlocked[other.index()].then(|| {
-            format!(
-                "{other} wrote after losing its lock, and the ledger accepted that because it had \
-                 seen no higher token."
-            )
-        });
         let report = self
-            .with_storage_loss(report.because_of(stale_write))
+            .with_storage_loss(report.because_of(self.accepted_stale_write(other)))
             .because_of(unlocked_write)
             .because_of(self.leftover_lock())
             .because_of(read.map(|read| format!("{client} still remembers {}.", dollars(read))));
         let is_only_update = self.n_landed.iter().sum::<usize>() == 1;
         Report { need: Some(Need::Repair(vec![client])), ..report }
             .noting((!is_only_update).then(|| self.tally(opening_balance, self.n_landed)))
+    }
+
+    /// Explains a write that the diagram marks as stale, and that the fence has let through.
+    fn accepted_stale_write(&self, client: Actor) -> Option<String> {
+        self.story.has_passed_fence_unlocked[client.index()].then(|| {
+            format!(
+                "{client} wrote after losing its lock, and the ledger accepted that because it had \
+                 seen no higher token."
+            )
+        })
     }
 
     /// The gap of the story's only fault, if that is a pause.
@@ -98,7 +102,7 @@ impl Deposits {
             Safeguard::Fence { line, token, highest } => (
                 format!("The ledger rejects {client}'s stale {}.", line.name()),
                 format!(
-                    "{other} has claimed the ledger with token {highest}, so {client}'s token \
+                    "The ledger has already seen {other}'s token {highest}, so {client}'s token \
                      {token} is too old."
                 ),
             ),
@@ -127,9 +131,9 @@ impl Deposits {
             !matches!(safeguard, Safeguard::Key | Safeguard::Fence { line: Line::Claim, .. });
         let averted = self.outdated_read(client).filter(|_| is_write).map(|read| {
             format!(
-                "{client}'s write was based on its read of {}, so it would have erased {other}'s {}.",
+                "{client}'s write was based on its read of {}, so it would have erased {}.",
                 dollars(read),
-                self.settings.noun(other)
+                self.updates_of(other, self.n_missed(client))
             )
         });
         let need = (safeguard != Safeguard::Key).then_some(Need::Retry(client));
@@ -151,15 +155,19 @@ impl Deposits {
         let unlucky = pause.and_then(|gap| Some((gap, self.unlucky_run(gap)?)));
         let tally = (self.n_landed != [1, 1]).then(|| self.tally(opening_balance, self.n_landed));
         let lucky = Report::new(Tone::Warning, "No harm, but only by luck.").noting([&result]);
+        let stale_writes = CLIENTS.into_iter().filter_map(|it| self.accepted_stale_write(it));
         let report = match (unlucky, self.luck()) {
             (Some((gap, plan)), luck) => {
                 let why = luck.unwrap_or_else(|| self.why_pause_was_harmless(gap.actor));
                 return self.with_unlucky_run(lucky.because(why), gap, plan).noting(tally);
             }
-            (None, Some(luck)) => lucky.because(luck).because_of(self.why_reuse_was_harmless()),
-            (None, None) => {
-                Report::new(Tone::Protection, &result).because_of(self.why_harmless(pause))
-            }
+            (None, Some(luck)) => lucky
+                .because(luck)
+                .because_of(self.why_reuse_was_harmless())
+                .because_of(stale_writes),
+            (None, None) => Report::new(Tone::Protection, &result)
+                .because_of(stale_writes)
+                .because_of(self.why_harmless(pause)),
         };
         self.with_advice(report.noting(tally)).because_of(self.failure())
     }
@@ -179,14 +187,19 @@ impl Deposits {
                  since {client}'s read.",
                 client.peer()
             ),
-            Luck::Outage { client, read } => format!(
+            Luck::Outage { client, read, n_missed } => format!(
                 "{client} sent a write from its outdated read of {}, and only the ledger's outage \
-                 kept it from erasing {}'s {}.",
+                 kept it from erasing {}.",
                 dollars(read),
-                client.peer(),
-                self.settings.noun(client.peer())
+                self.updates_of(client.peer(), n_missed)
             ),
         })
+    }
+
+    /// `B's deposit`, or `B's 2 deposits`.
+    fn updates_of(&self, client: Actor, n: usize) -> String {
+        let noun = self.settings.noun(client);
+        if n == 1 { format!("{client}'s {noun}") } else { format!("{client}'s {n} {noun}s") }
     }
 
     /// A reused token is a risk, and doesn't yet say why the run was harmless.
@@ -221,7 +234,7 @@ impl Deposits {
                     Cue::Move(Move::Partition(_) | Move::Halt(Actor::Lock | Actor::Ledger))
                 )
             };
-            let text = "The outage ended before it made a line of the code fail.";
+            let text = "The crash or partition ended before a client's call ran into it.";
             return self.story.cues.iter().any(is_outage).then(|| text.to_owned());
         };
         let request = if line == Line::Renew { "check" } else { line.name() };
@@ -253,7 +266,8 @@ impl Deposits {
             ),
             _ if !self.design().has_lock() => return None,
             _ if self.risk().is_none() => {
-                "The ledger had nothing to reject in this run, but it would stop a stale write."
+                "The ledger had nothing to reject in this run, but it would stop a write from an \
+                 outdated read."
                     .to_owned()
             }
             (_, Some((client, line))) => format!("Pausing {client} {} is safe.", place(line)),

@@ -144,7 +144,7 @@ impl Transfers {
         let paid = format!("{payer} paid {} {}.", payer.peer(), dollars(AMOUNT));
         if !transfer.has_met_fault {
             return Report::new(Tone::Plain, paid)
-                .because("The fault ended before this transfer began, so it had no effect.");
+                .because("This is a new transfer, which began after the last fault had ended.");
         }
         if decision == Decision::Abort {
             return Report::new(Tone::Protection, "The transfer aborted, and no money moved.")

@@ -47,8 +47,8 @@ struct Client {
     stopped_by: &'static str,
     /// The index in `applied` of the first deposit after its last read.
     read_at: usize,
-    /// What it had read when a write failed that would have erased a deposit.
-    saved_by_outage: Vec<i64>,
+    /// What it had read when a write failed, and how many deposits that write would have erased.
+    saved_by_outage: Vec<(i64, usize)>,
     has_written_unlocked: bool,
     has_mistaken_release: bool,
     /// The lines whose requests failed, and when.
@@ -186,13 +186,11 @@ impl<'a> Books<'a> {
                 client.has_timed_out = matches!(event.kind, ReplyDropped { .. });
                 client.n_lost_responses += usize::from(client.has_timed_out);
                 self.has_outage_failed_line |= matches!(event.kind, ReplyFailed { .. });
-                if matches!(event.kind, ReplyFailed { .. })
-                    && line == Line::Write
-                    && self.applied[client.read_at..].iter().any(|it| it.0 != index)
-                {
-                    client
-                        .saved_by_outage
-                        .push(client.read.iter().flatten().map(|it| self.amounts[it.0]).sum());
+                let n_missed =
+                    self.applied[client.read_at..].iter().filter(|it| it.0 != index).count();
+                if matches!(event.kind, ReplyFailed { .. }) && line == Line::Write && n_missed > 0 {
+                    let read = client.read.iter().flatten().map(|it| self.amounts[it.0]).sum();
+                    client.saved_by_outage.push((read, n_missed));
                 }
                 if let ReplyFailed { from, reason, .. } = &event.kind {
                     let when = match (reason.as_str(), from.name()) {
@@ -342,7 +340,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "No harm, but only by luck" if is_intact && !is_guarded;
         "No {noun} can finish" if has_outage || is_stopped(0) && is_stopped(1);
         "The balance stays at ${balance} until a fault ends" if true;
-        "The fence stops every stale write, provided that no token is issued twice" if has_good_tokens;
+        "The fence stops every write that would erase a newer holder's update, provided that no \
+         token is issued twice" if has_good_tokens;
         "{faults}" if true;
         "Pauses are still unsafe" if !is_guarded;
         "Retries are still unsafe" if !program.sends_key;
@@ -358,8 +357,9 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "This design survives one pause together with one lost message, and has no lock to lose"
             if !has(Line::Acquire) && program.sends_key;
         "From ${opening}, A made {a} and B made {b}" if true;
-        "The ledger had nothing to reject in this run, but it would stop a stale write" if is_guarded;
-        "The outage ended before it made a line of the code fail" if !books.has_outage_failed_line;
+        "The ledger had nothing to reject in this run, but it would stop a write from an outdated \
+         read" if is_guarded;
+        "The crash or partition ended before a client's call ran into it" if !books.has_outage_failed_line;
         "The storage loss didn't cause this"
             if books.has_lost_storage && books.clients.iter().any(|it| it.has_expired);
         "No write from an outdated read reached the ledger" if lost.is_empty();
@@ -382,7 +382,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "Both clients can run, and continue with what they remember" if !is_stopped(0) && !is_stopped(1);
         "Can you make a deposit disappear" if is_intact;
         "Can you sneak in a stale token" if has(Line::Claim);
-        "Pause a client at the worst moment of a run" if true;
+        "Pause A just before it writes, and let B take over" if true;
+        "First pause A just before it writes, so that B gets a newer token" if has(Line::Claim);
     }
     for (index, client) in books.clients.iter().enumerate() {
         let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
@@ -391,8 +392,12 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         let is_cause = !lost.is_empty() && books.stale_writer == Some(index);
         let is_stale = is_cause && client.taken_by == "lease_expired";
         let update = if amounts[index] < 0 { "debit" } else { "deposit" };
-        let others = if amounts[1 - index] < 0 { "debit" } else { "deposit" };
-        let is_outdated_read = books.applied[client.read_at..].iter().any(|it| it.0 != index);
+        let others = |n: usize| {
+            let noun = if amounts[1 - index] < 0 { "debit" } else { "deposit" };
+            if n == 1 { noun.to_owned() } else { format!("{n} {noun}s") }
+        };
+        let n_missed = books.applied[client.read_at..].iter().filter(|it| it.0 != index).count();
+        let (is_outdated_read, missed) = (n_missed > 0, others(n_missed));
         let has_landed = books.applied[books.n_applied_at_fault..].iter().any(|it| it.0 == index);
         let will_expire = client.paused_at_ms + pause_s * 1_000 >= books.expires_at_ms;
         let read = record.balance + worth(client.read.as_deref().unwrap_or_default());
@@ -422,7 +427,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
                 if !client.has_reused_token && token < highest;
             "{name}'s release didn't free the lock, so no client can acquire it until it expires"
                 if books.holder == Some(index) && client.position == 0;
-            "{name}'s write was based on its read of ${read}, so it would have erased {other}'s {others}"
+            "{name}'s write was based on its read of ${read}, so it would have erased {other}'s {missed}"
                 if is_outdated_read && last.ends_with("_refused");
             "{name} still remembers ${read}" if is_outdated_read;
             "{name} wrote after losing its lock, and the ledger accepted that because it had seen \
@@ -447,7 +452,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{name} got no response, so it retried" if twice.iter().any(|it| it.0 == index);
             "The ledger rejects {name}'s stale write" if last == "write_refused" && !is_outdated;
             "The ledger rejects {name}'s stale claim" if last == "claim_refused";
-            "{other} has claimed the ledger with token {highest}, so {name}'s token {token} is too old"
+            "The ledger has already seen {other}'s token {highest}, so {name}'s token {token} is too old"
                 if claimant != index && token < highest;
             "When {name} retried after its lost response, the ledger recognized the key"
                 if client.stopped_by.ends_with("_repeated");
@@ -477,9 +482,10 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "The response to {name}'s next write will be lost" if is_armed;
             "A timeout doesn't say whether it landed" if is_armed;
         }
-        for read in client.saved_by_outage.iter().map(|worth| record.balance + worth) {
+        for (worth, n_missed) in &client.saved_by_outage {
+            let (read, missed) = (record.balance + worth, others(*n_missed));
             allow!(checks; "{name} sent a write from its outdated read of ${read}, and only the \
-                ledger's outage kept it from erasing {other}'s {others}" if !is_guarded;);
+                ledger's outage kept it from erasing {other}'s {missed}" if !is_guarded;);
         }
         for (token, highest) in &client.rejected_tokens {
             allow!(checks; "The ledger happened to have seen token {highest}, so it rejected \

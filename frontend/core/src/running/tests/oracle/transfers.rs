@@ -157,7 +157,7 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
             if is_abort && has("alice", "hold_resolved") && has("bob", "hold_resolved");
         "The coordinator resends its logged COMMIT until both acknowledge it, so a fault can only \
          delay it" if committed.len() == 2 && !has_guess;
-        "The fault ended before this transfer began, so it had no effect" if is_untroubled;
+        "This is a new transfer, which began after the last fault had ended" if is_untroubled;
         "That holds provided that storage survives and no participant decides alone" if committed.len() == 2;
         "This is a second transfer, with its own coordinator" if !spender.is_empty();
         "The log says {decided}, and each participant must acknowledge it" if decision.is_some();
@@ -167,7 +167,7 @@ pub(super) fn checks(world: &World, record: &Record, tone: Tone) -> Checks {
         "A vote is missing, so the coordinator waits for its timeout" if decision.is_none();
         "To freeze money, crash the coordinator between a yes vote and the delivery of the decision" if true;
         "Can you freeze the money" if !is_tx_down;
-        "Crash a node at the worst moment of a run" if true;
+        "Crash the coordinator after it decides, and before it tells Alice and Bob" if true;
     }
     for (name, (balance, doubts)) in [(Actor::Alice, alice), (Actor::Bob, bob)] {
         let (id, other) = (name.id(), name.peer());
