@@ -24,6 +24,15 @@ for (const [device, options] of Object.entries({ phone: PHONE, laptop: LAPTOP })
     }));
 }
 
+test("the keyboard's focus follows a pause to the card that ends it", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const system = new RunningPage(page);
+    await system.open();
+    await system.button("Pause a client").press("Enter");
+    await system.button("Resume A").and(page.locator(":focus")).press("Enter");
+    await system.report.filter({ hasText: "is lost" }).and(page.locator(":focus")).waitFor();
+  }));
+
 test("Run becomes Stop in place and keeps the focus, and nothing else moves", () =>
   browser.visit(LAPTOP, async (page) => {
     const system = new RunningPage(page);

@@ -121,7 +121,7 @@ test("a rejected command keeps the later steps, and a command in the middle make
     assert.match(copy.script, /pause A\s+step .*\s+pause B\s*$/);
   }));
 
-test("a typed script survives a reload until it is discarded", () =>
+test("a typed script survives a reload, and Undo finds it even after it is discarded", () =>
   browser.visit({}, async (page) => {
     await page.goto("/lab#scripts");
     await page.waitForURL(/step=2/);
@@ -131,6 +131,9 @@ test("a typed script survives a reload until it is discarded", () =>
     await press(page, "Discard changes");
     await page.reload();
     assert.match(await page.getByTestId("script").inputValue(), /lease lock/);
+    await press(page, "Undo");
+    await page.getByText("Your changes haven't run yet").waitFor();
+    assert.equal(await page.getByTestId("script").inputValue(), "clients A # unfinished\nlea");
   }));
 
 test("Undo brings back typed text after every action that replaces it", () =>
@@ -140,7 +143,7 @@ test("Undo brings back typed text after every action that replaces it", () =>
       page.waitForFunction(([it, value]) => it.value === value, [await field.elementHandle(), text]);
     await page.goto("/lab#scripts");
     await page.waitForURL(/step=2/);
-    for (const button of ["Discard changes", "Run all", "Step through", "New scenario"]) {
+    for (const button of ["Discard changes", "New scenario"]) {
       const text = `clients A # before ${button}`;
       await editor.fill(text);
       await press(page, button);
@@ -161,6 +164,25 @@ test("Undo brings back typed text after every action that replaces it", () =>
     await shows(command, "pause A");
     await press(page, "Undo");
     await shows(command, "A acquire lo");
+  }));
+
+test("a comment outlasts a run, a recorded fault and a reload", () =>
+  browser.visit({}, async (page) => {
+    const editor = page.getByLabel("Scenario script");
+    await page.goto("/lab#scripts");
+    await page.waitForURL(/step=2/);
+    const typed = `${await editor.inputValue()}  A read ledger balance # why\n`;
+    await editor.fill(typed);
+    await press(page, "Run all");
+    await caption(page, /reads/);
+    await run(page, "Lose a response");
+    await page.waitForURL(/step=3/);
+    assert.match(await editor.inputValue(), /# why\s+step \S+ "Lose a response"/);
+    await press(page, "Undo");
+    await page.waitForURL(/step=2/);
+    await page.reload();
+    assert.equal(await editor.inputValue(), typed);
+    assert.ok(await page.getByText("Your changes haven't run yet").isHidden());
   }));
 
 test("a laptop shows the faults beside an editor of whole lines", () =>

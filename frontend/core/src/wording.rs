@@ -165,10 +165,12 @@ pub(crate) fn countdown(ms: u64) -> String {
     if ms < 120_000 { span(ms) } else { format!("{}:{:02}", ms / 60_000, ms / 1_000 % 60) }
 }
 
-/// Like [`span`], without a fraction of zero, and with whole hours: `1 s`, `2 h`.
+/// Like [`span`], without a fraction of zero, and with whole hours, and with the seconds of a few minutes:
+/// `1 s`, `150 s`, `2 h`.
 pub(crate) fn round_span(ms: u64) -> String {
     match ms {
         ..10_000 if (ms + 50) % 1_000 < 100 => format!("{} s", (ms + 50) / 1_000),
+        120_000..600_000 if ms % 60_000 >= 1_000 => format!("{} s", ms / 1_000),
         3_600_000.. if ms % 3_600_000 < 60_000 => format!("{} h", ms / 3_600_000),
         _ => span(ms),
     }

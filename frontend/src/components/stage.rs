@@ -28,6 +28,9 @@ const SUCCESSORS: [&str; 7] = [
     "#main",
 ];
 
+/// A card's button that a result points to. It is many tab stops from the report.
+const SUGGESTED: &str = ".running .card-controls .control.primary";
+
 /// A scene without its engine's types, so that the views are compiled once. Cheap to copy.
 #[derive(Clone, Copy)]
 pub(crate) struct Stage {
@@ -86,6 +89,14 @@ impl Stage {
                 self.focused.set_value(
                     next.filter(|_| is_lost()).inspect(|it| without_scrolling(it.unchecked_ref())),
                 );
+            }
+            let is_on_report =
+                document().active_element().is_some_and(|it| it.id() == report::REPORT_ID);
+            if let Some(next) =
+                document().query_selector(SUGGESTED).ok().flatten().filter(|_| is_on_report)
+            {
+                without_scrolling(next.unchecked_ref());
+                self.focused.try_set_value(Some(next));
             }
         };
         Effect::watch(move || self.controls.get(), move |_, _, _| after_paint(pass_on), false);

@@ -133,7 +133,7 @@ fn Sandbox(
     dropped: DroppedFile,
 ) -> impl IntoView {
     let sandbox = SandboxState::new(opening);
-    let SandboxState { session, script, runtime, .. } = sandbox;
+    let SandboxState { session, script, runtime, has_changes, .. } = sandbox;
     let shared = Memo::new(move |_| {
         let step = session.step.get().min(session.n_steps());
         SharedScenario { script: script.get(), variant: session.variant.get(), step, run: None }
@@ -145,9 +145,8 @@ fn Sandbox(
     let (pane, tools) = (initial_pane(), Tools::new(sandbox));
     let keys_open = RwSignal::new(false);
 
-    let has_draft = Memo::new(move |_| sandbox.draft.read().is_some());
     let on_next = Callback::new(move |()| {
-        if has_draft.get_untracked() {
+        if has_changes.get_untracked() {
             return sandbox.run_text(Extent::Setup);
         }
         let end = untrack(|| session.n_steps());
@@ -215,7 +214,7 @@ fn Sandbox(
                 on_next
                 ask_label=Signal::stored("Next")
                 end_label=Signal::derive(move || tools.suggestion())
-                own_label=Signal::derive(move || has_draft.get().then_some("Step through"))
+                own_label=Signal::derive(move || has_changes.get().then_some("Step through"))
                 own_button=run_all.into_any()
             >
                 {move || runtime.menu_item()}

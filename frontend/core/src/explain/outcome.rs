@@ -72,7 +72,9 @@ impl Search<'_> {
             }
             Promise::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
             Promise::StaleWrite => {
-                let write = self.last(|kind| matches!(kind, RequestSent { .. }))?;
+                // An edited script can have more requests after the write.
+                let resume = self.last(|kind| matches!(kind, ClientResumed { .. }));
+                let write = resume.or(self.last(|kind| matches!(kind, RequestSent { .. })))?;
                 self.from(write).first(|event| is_write_result(&event.kind))
             }
             Promise::StaleTransfer | Promise::Overspend => {

@@ -171,7 +171,7 @@ fn describe_waits(waits: Vec<(Option<Actor>, Vec<Move>)>) -> String {
         capitalize(&format!("{waiter} is waiting for {}.", list(&awaited)))
     };
     let sentences = waits.into_iter().filter(|(_, repairs)| !repairs.is_empty()).map(sentence);
-    format!("No single move ends every wait. {}", sentences.collect::<Vec<_>>().join(" "))
+    format!("More than one fault has to end. {}", sentences.collect::<Vec<_>>().join(" "))
 }
 
 fn awaited(repair: Move, waiter: Option<Actor>) -> String {

@@ -47,8 +47,8 @@ impl Topic {
                  Durable Objects."
             }
             Self::Fencing => {
-                "Each lease now comes with a higher number, its fencing token. The ledger, a Durable \
-                 Object, remembers the highest token that it has seen, and rejects lower ones."
+                "Each lease now has a higher number, its fencing token. The ledger rejects a token \
+                 once it has seen a higher one."
             }
             Self::TwoPhaseCommit => {
                 "Alice and Bob take turns paying $30 by two-phase commit: both vote, and a \

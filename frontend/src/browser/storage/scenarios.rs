@@ -75,6 +75,18 @@ pub(crate) fn set_draft(edit: Option<&(String, String)>) -> bool {
     set_in_tab("draft", draft)
 }
 
+/// The drafts that Undo can bring back after `script` has opened, oldest first. The last may be one
+/// that was typed over another script.
+pub(crate) fn replaced_drafts(script: &str) -> Vec<String> {
+    let mut all: Vec<String> = super::get_for_tab("replaced-drafts").unwrap_or_default();
+    all.extend(get_in_tab("draft").filter(|text| draft(script).is_none() && !all.contains(text)));
+    all
+}
+
+pub(crate) fn set_replaced_drafts(drafts: &[&str]) {
+    super::set_for_tab("replaced-drafts", &drafts);
+}
+
 /// The URL fragment at which the user left one of the sandbox's two tabs.
 pub(crate) fn last_fragment(tab: &str) -> Option<String> {
     get_in_tab(&format!("sandbox{tab}"))

@@ -65,7 +65,7 @@ pub(super) fn MoreMenu(session: Session, items: Option<AnyView>) -> impl IntoVie
             {event_slider(session.lab_view, Callback::new(move |n| session.show_event(n)))}
         </div>
         <Dialog title="Start over?" open=is_confirming>
-            <p>"Your position and your answers here are cleared."</p>
+            <p>"You return to the beginning, and any answers here are cleared."</p>
             <div class="actions">
                 <button class="button primary" type="button" on:click=start_over>"Start over"</button>
                 <button class="button" type="button" on:click=move |_| is_confirming.set(false)>

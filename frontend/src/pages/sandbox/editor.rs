@@ -15,7 +15,7 @@ use crate::browser::storage::scenarios;
 #[component]
 pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     let current_text = Memo::new(move |_| sandbox.script.read().to_string());
-    let SandboxState { draft, problem, .. } = sandbox;
+    let SandboxState { draft, problem, has_changes, .. } = sandbox;
     let text = Memo::new(move |_| draft.get().unwrap_or_else(|| current_text.get()));
     let is_unsaved = RwSignal::new(false);
     // Opening a link stores nothing, so Back still finds the previous script's draft.
@@ -28,7 +28,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     );
     confirm_unload(move || is_unsaved.get_untracked());
     let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
-    let has_no_steps = move || draft.read().is_none() && sandbox.script.read().steps.is_empty();
+    let has_no_steps = move || !has_changes.get() && sandbox.script.read().steps.is_empty();
     Effect::new(move |_| {
         if let (Some(error), Some(field), Some(message)) =
             (problem.get(), field.get(), message.get())
@@ -117,7 +117,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         </Show>
         <p class="soft editor-note">
             <span hidden=move || !has_no_steps()>"This script is only a setup. Type its steps, or use the tabs below."</span>
-            <span hidden=move || draft.read().is_none()>
+            <span hidden=move || !has_changes.get()>
                 "Your changes haven't run yet. "
                 <button class="link-button" type="button" on:click=discard>"Discard changes"</button>
             </span>

@@ -1,6 +1,6 @@
 //! What Undo returns to.
 //!
-//! Invariant: Undo never drops text that it has not restored itself.
+//! Invariant: Undo never drops text. What it overwrites goes back into the history.
 
 /// Bounds the memory that Undo uses.
 const ENTRIES_MAX: usize = 100;
@@ -8,7 +8,7 @@ const ENTRIES_MAX: usize = 100;
 /// Text that the user has typed, and that is not part of the scenario.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Typed {
-    /// The editor's text, if it differs from the script.
+    /// The editor's text.
     pub(super) draft: Option<String>,
     /// The command line's text.
     pub(super) command: Option<String>,
@@ -22,8 +22,15 @@ pub(super) struct History<V> {
 }
 
 impl<V> History<V> {
-    pub(super) fn new() -> Self {
-        Self { entries: Vec::new(), restored: Typed::default() }
+    /// Starts with the `drafts` of an earlier page, whose versions are gone.
+    pub(super) fn new(drafts: Vec<String>) -> Self {
+        let entry = |draft| (None, Typed { draft: Some(draft), command: None });
+        Self { entries: drafts.into_iter().map(entry).collect(), restored: Typed::default() }
+    }
+
+    /// Oldest first.
+    pub(super) fn drafts(&self) -> Vec<&str> {
+        self.entries.iter().filter_map(|(_, typed)| typed.draft.as_deref()).collect()
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -42,22 +49,38 @@ impl<V> History<V> {
         }
     }
 
-    /// Returns the previous version, and the text to put back. If that overwrites newer text among the
-    /// `current` fields, the next call returns it.
+    /// Returns the previous version, and the text to put back. If that overwrites new text among the
+    /// `current` fields, the next call returns it. Text that Undo has already shown comes last, so that
+    /// it doesn't block the way to the older versions.
     pub(super) fn pop(&mut self, current: Typed) -> Option<(Option<V>, Typed)> {
         let (version, typed) = self.entries.pop()?;
-        let displace =
-            |current: Option<String>, back: &Option<String>, restored: &mut Option<String>| {
-                back.as_ref()?;
-                let earlier = std::mem::replace(restored, back.clone());
-                current.filter(|text| Some(text) != earlier.as_ref() && Some(text) != back.as_ref())
-            };
-        let displaced = Typed {
-            draft: displace(current.draft, &typed.draft, &mut self.restored.draft),
-            command: displace(current.command, &typed.command, &mut self.restored.command),
-        };
-        if displaced != Typed::default() {
-            self.push(None, displaced);
+        let (mut new, mut shown) = (Typed::default(), Typed::default());
+        let fields = [
+            (
+                current.draft,
+                &typed.draft,
+                &mut self.restored.draft,
+                [&mut new.draft, &mut shown.draft],
+            ),
+            (
+                current.command,
+                &typed.command,
+                &mut self.restored.command,
+                [&mut new.command, &mut shown.command],
+            ),
+        ];
+        for (text, back, restored, [new, shown]) in fields {
+            if back.is_some() && text != *back {
+                let kept = if text == *restored { shown } else { new };
+                *kept = text;
+                restored.clone_from(back);
+            }
+        }
+        if shown != Typed::default() {
+            self.entries.insert(0, (None, shown));
+        }
+        if new != Typed::default() {
+            self.push(None, new);
         }
         Some((version, typed))
     }
@@ -73,22 +96,21 @@ mod tests {
 
     #[test]
     fn a_draft_that_undo_overwrites_comes_back_with_the_next_undo() {
-        let mut history = History::new();
+        let mut history = History::new(Vec::new());
         history.push(Some(0), Typed::default());
         history.push(Some(1), draft("old"));
         assert_eq!(history.pop(draft("new")), Some((Some(1), draft("old"))));
         assert_eq!(history.pop(draft("old")), Some((None, draft("new"))));
-        assert_eq!(history.pop(draft("new")), Some((Some(0), Typed::default())));
-        assert!(history.is_empty());
     }
 
     #[test]
-    fn undo_walks_back_through_the_drafts_that_it_has_restored() {
-        let mut history = History::new();
+    fn undo_walks_back_through_every_version_and_drops_no_draft() {
+        let mut history = History::new(Vec::new());
         history.push(Some(0), draft("first"));
         history.push(Some(1), draft("second"));
         assert_eq!(history.pop(Typed::default()), Some((Some(1), draft("second"))));
         assert_eq!(history.pop(draft("second")), Some((Some(0), draft("first"))));
-        assert!(history.is_empty());
+        assert_eq!(history.pop(draft("first")), Some((None, draft("second"))));
+        assert_eq!(history.pop(draft("second")), Some((None, draft("first"))));
     }
 }

@@ -31,6 +31,8 @@ pub(super) struct Version {
     pub(super) before: Option<Outcome>,
     /// Whether it takes the place of the previous version among the saved scenarios.
     is_edit: bool,
+    /// The recorded lines that it has added to the draft.
+    appended: Option<String>,
 }
 
 impl Version {
@@ -40,7 +42,7 @@ impl Version {
     }
 
     fn of(scenario: InitialScenario) -> Self {
-        Self { scenario, before: None, is_edit: false }
+        Self { scenario, before: None, is_edit: false, appended: None }
     }
 }
 
@@ -52,8 +54,11 @@ pub(super) struct SandboxState {
     pub(super) script: Memo<TimedScript>,
     pub(super) autosave: Autosave,
     pub(super) runtime: RuntimeChoice,
-    /// The editor's text, while it differs from the script.
+    /// The editor's text, once the user has typed in it. It outlasts a run, because the script has no
+    /// comments.
     pub(super) draft: RwSignal<Option<String>>,
+    /// Whether the draft says something that the script doesn't.
+    pub(super) has_changes: Memo<bool>,
     /// Why the draft was rejected.
     pub(super) problem: RwSignal<Option<ScriptError>>,
     /// Notifies when the user opens another scenario.
@@ -70,18 +75,26 @@ impl SandboxState {
         let session = Session::for_author(opening.script.clone());
         let version = RwSignal::new(Version::of(opening));
         let script = Memo::new(move |_| version.read().scenario.script.clone());
+        let text = script.read_untracked().to_string();
+        let draft = RwSignal::new(scenarios::draft(&text));
+        let history = RwSignal::new(History::new(scenarios::replaced_drafts(&text)));
+        Effect::new(move |_| scenarios::set_replaced_drafts(&history.read().drafts()));
+        let differs = move |text: &String| {
+            parse_draft(text).ok().map(|it| it.to_string()) != Some(script.read().to_string())
+        };
         let sandbox = Self {
             session,
             version,
             script,
             autosave: Autosave::start(script),
             runtime: RuntimeChoice::new(session),
-            draft: RwSignal::new(scenarios::draft(&script.read_untracked().to_string())),
+            draft,
+            has_changes: Memo::new(move |_| draft.read().as_ref().is_some_and(differs)),
             problem: RwSignal::new(None),
             opened: Trigger::new(),
             command: RwSignal::default(),
             example: StoredValue::default(),
-            history: RwSignal::new(History::new()),
+            history,
         };
         sandbox.show(version.get_untracked(), Intent::Look);
         Effect::new(move |_| {
@@ -99,9 +112,22 @@ impl SandboxState {
                 (version.scenario.variant, version.scenario.step) = (variant, step);
             });
         };
-        self.remember(None);
+        let (before, after) = (self.script.read_untracked().to_string(), script.to_string());
+        let appended = after.strip_prefix(&before).map(str::to_owned);
+        let replaced = match &appended {
+            Some(lines) => {
+                if let Some(draft) = &mut *self.draft.write() {
+                    draft.extend((!draft.ends_with('\n')).then_some('\n'));
+                    draft.push_str(lines);
+                }
+                None
+            }
+            // A draft has no known place for a new declaration.
+            None => self.take_draft(),
+        };
+        self.remember(replaced);
         let scenario = InitialScenario { script, variant, step };
-        self.version.set(Version { scenario, before: None, is_edit: true });
+        self.version.set(Version { is_edit: true, appended, ..Version::of(scenario) });
     }
 
     /// Returns the editor to the script, and gives the text that it had.
@@ -169,13 +195,13 @@ impl SandboxState {
     /// Makes the editor's text this scenario's script and runs it, or reports why it can't.
     pub(super) fn run_text(self, extent: Extent) {
         let text = self.draft.get_untracked();
-        let script = match text.as_deref().map(parse_timed) {
+        let script = match text.as_deref().map(parse_draft) {
             None => self.script.get_untracked(),
-            Some(Ok(script)) => without_predictions(script),
+            Some(Ok(script)) => script,
             Some(Err(error)) => return self.problem.set(Some(error)),
         };
-        // The script is reformatted and loses its comments, so Undo needs the text as it was typed.
-        self.remember(self.take_draft());
+        self.problem.set(None);
+        self.remember(None);
         self.autosave.rewrite(&script);
         let variant = self.session.variant.get_untracked();
         let step = if extent == Extent::AllSteps { script.steps_of(&variant).count() } else { 0 };
@@ -204,10 +230,19 @@ impl SandboxState {
             self.command.set(command);
         }
         let Some(previous) = previous else { return };
+        if let (Some(lines), Some(draft)) =
+            (&self.version.read_untracked().appended, &mut *self.draft.write())
+        {
+            draft.truncate(draft.strip_suffix(lines.as_str()).map_or(draft.len(), str::len));
+        }
         match is_edit {
             true => self.autosave.revert(&previous.scenario.script, previous.is_edit),
             false => self.autosave.open(&previous.scenario.script),
         }
         self.show(previous, Intent::Look);
     }
+}
+
+fn parse_draft(text: &str) -> Result<TimedScript, ScriptError> {
+    parse_timed(text).map(without_predictions)
 }

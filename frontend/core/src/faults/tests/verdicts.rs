@@ -245,6 +245,16 @@ fn a_saved_scenario_replays_with_the_same_verdict() {
 }
 
 #[test]
+fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
+    let mut run = scenario(READY_SCENARIOS[0]);
+    run.runner.start_recording();
+    run.choose(STALE);
+    let edited = scenario(&format!("{}  B read ledger balance", run.runner.script()));
+    let caption = edited.screen(&Focus::default(), None).unwrap().caption;
+    assert!(caption.contains("is rejected") && !caption.contains("not reached"), "{caption}");
+}
+
+#[test]
 fn an_experiment_that_names_no_outcome_still_has_a_caption() {
     let saved = format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", READY_SCENARIOS[0]);
     scenario(&saved).screen(&Focus::default(), None).unwrap().says("The ledger crashes.");

@@ -177,9 +177,10 @@ impl Deposits {
             return Report::new(Tone::Plain, "")
                 .because("Both clients can run, and continue with what they remember.");
         }
+        let (amount, noun) = (self.settings.amount(Actor::A).abs(), self.settings.noun(Actor::A));
         Report::new(Tone::Plain, "").because(match self.guard {
-            Guard::Fencing => "First pause A just before it writes, so that B gets a newer token.",
-            _ => "Pause A just before it writes, and let B take over.",
+            Guard::Fencing => "First pause A, so that B gets a newer token.".to_owned(),
+            _ => format!("Pause A just before it writes its {} {noun}.", dollars(amount)),
         })
     }
 }

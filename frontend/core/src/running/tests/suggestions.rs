@@ -73,7 +73,7 @@ impl Page {
                 assert!(next.contains(label.split(' ').next().unwrap()), "{record}: {next}");
                 assert!(self.continues_after(&presses), "{record}: {next}");
                 claims.push("repair");
-            } else if control.is_primary && next.starts_with("No single move") {
+            } else if control.is_primary && next.starts_with("More than one fault") {
                 let repairs: Vec<_> = self.run.system().model().conditions().repairs().collect();
                 let after = |repairs: &[Move]| {
                     let presses = repairs.iter().copied().map(Press::Make).chain([Press::Run]);
@@ -144,7 +144,7 @@ fn a_participant_that_has_acknowledged_needs_no_restart() {
 fn without_a_single_move_each_stuck_actor_names_its_wait() {
     assert_eq!(
         next_after("1.transfer.100.tx.tx.tx.tx.tx.halt-tx.tx.cut-bob"),
-        "No single move ends every wait. Alice is waiting for the coordinator's restart. Bob is \
+        "More than one fault has to end. Alice is waiting for the coordinator's restart. Bob is \
          waiting for the coordinator's restart and the end of his partition."
     );
 }

@@ -25,12 +25,18 @@ impl Deposits {
 
     fn stalled(&self) -> Report {
         let faults: Vec<_> = self.conditions.repairs().map(|it| self.fault_ended_by(it)).collect();
+        // Only what the outage itself has prevented belongs among the causes.
+        let (outage, other_luck) = match self.story.luck {
+            Some(Luck::Outage { .. }) => (self.luck(), None),
+            _ => (None, self.luck()),
+        };
         let headline = format!("No {} can finish.", self.settings.common_noun());
         Report { need: Some(Need::Repair(CLIENTS.into())), ..Report::new(Tone::Fault, headline) }
             .because(format!("{}.", list(&faults)))
             .because_of(self.leftover_lock())
-            .because_of(self.luck())
+            .because_of(outage)
             .because(format!("The balance stays at {} until a fault ends.", dollars(self.balance)))
+            .noting(other_luck)
     }
 
     /// The other client has just finished a call.
@@ -136,11 +142,17 @@ impl Deposits {
                 self.updates_of(other, self.n_missed(client))
             )
         });
+        // The cause has named a reused token already.
+        let is_told = self.client(client).has_reused_token
+            && matches!(
+                (safeguard, self.story.luck),
+                (Safeguard::Fence { .. }, Some(Luck::ReusedToken(_)))
+            );
         let need = (safeguard != Safeguard::Key).then_some(Need::Retry(client));
         let report = Report { need, ..Report::new(Tone::Protection, headline) }
             .because(cause)
             .because_of(self.story.has_timed_out.then_some(timeout))
-            .because_of(self.luck());
+            .because_of(self.luck().filter(|_| !is_told));
         let mut report = self.with_advice(report).because_of(averted);
         if report.need.is_none() && !self.conditions.is_clear() {
             report.offers.insert(0, Control::new("Continue this run", Press::Run));
@@ -179,8 +191,9 @@ impl Deposits {
                 format!("The lock service restarted its counter, and issued token {token} again.")
             }
             Luck::MistakenRelease(client) => format!(
-                "The lock service issued {client}'s token again, and took {client}'s release for a \
-                 duplicate."
+                "After its storage loss, the lock service gave {other} the token that {client} still \
+                 had, so {client}'s release looked like a duplicate of {other}'s.",
+                other = client.peer()
             ),
             Luck::UnlockedWrite(client) => format!(
                 "{client} wrote without the lock, which did no harm only because {} hadn't written \
@@ -242,7 +255,7 @@ impl Deposits {
             down.map_or("during its partition".to_owned(), |it| format!("while {it} was down"));
         Some(match line {
             Line::Release => {
-                format!("{client}'s release failed {when}, but a lock expires anyway.")
+                format!("{client}'s release failed {when}, after its update was over.")
             }
             _ => format!("{client}'s {request} failed {when}, so {client} tried again."),
         })

@@ -63,6 +63,8 @@ struct Books<'a> {
     stored: Vec<Deposit>,
     applied: Vec<Deposit>,
     holder: Option<usize>,
+    /// The client whose release last freed the lock.
+    releaser: Option<usize>,
     /// The last client to write without the lock.
     stale_writer: Option<usize>,
     /// The client and position of the last pause.
@@ -143,8 +145,10 @@ impl<'a> Books<'a> {
             LeaseRenewed { .. } => {
                 (client.has_renewed, self.expires_at_ms) = (true, now_ms + self.ttl_ms)
             }
-            LeaseReleased { .. } => self.holder = None,
-            ReleaseRepeated { .. } => client.has_mistaken_release = true,
+            LeaseReleased { .. } => (self.holder, self.releaser) = (None, Some(index)),
+            ReleaseRepeated { .. } => {
+                client.has_mistaken_release |= self.releaser == Some(1 - index)
+            }
             LeaseExpired { .. } => {
                 client.expiry = Some(client.is_paused);
                 (client.has_expired, client.has_outlasted_ttl) = (true, true);
@@ -300,6 +304,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         }
     });
     let opening = record.balance;
+    let own_update =
+        format!("${} {}", amounts[0].abs(), if amounts[0] < 0 { "debit" } else { "deposit" });
     let service = if has(Line::Acquire) { "the lock service" } else { "the ledger" };
     let partitions = world.log().iter().rev().find_map(|event| event.kind.faults_in_force());
     let is_cut =
@@ -382,8 +388,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
         "Both clients can run, and continue with what they remember" if !is_stopped(0) && !is_stopped(1);
         "Can you make a deposit disappear" if is_intact;
         "Can you sneak in a stale token" if has(Line::Claim);
-        "Pause A just before it writes, and let B take over" if true;
-        "First pause A just before it writes, so that B gets a newer token" if has(Line::Claim);
+        "Pause A just before it writes its {own_update}" if true;
+        "First pause A, so that B gets a newer token" if has(Line::Claim);
     }
     for (index, client) in books.clients.iter().enumerate() {
         let (name, other, token) = (NAMES[index], NAMES[1 - index], client.token);
@@ -435,7 +441,8 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             "{name} wrote without the lock, which did no harm only because {other} hadn't \
              written since {name}'s read"
                 if client.has_written_unlocked && lost.is_empty();
-            "The lock service issued {name}'s token again, and took {name}'s release for a duplicate"
+            "After its storage loss, the lock service gave {other} the token that {name} still had, so \
+             {name}'s release looked like a duplicate of {other}'s"
                 if has_bad_tokens && client.has_mistaken_release;
             "{name}'s late release is rejected" if last == "release_refused";
             "{name} has finished its call" if client.position == 0;
@@ -495,7 +502,7 @@ pub(super) fn checks(world: &World, record: &Record, program: &Program, tone: To
             let request = if *line == Line::Renew { "check" } else { line.name() };
             allow! { checks;
                 "{name}'s {request} failed {when}, so {name} tried again" if *line != Line::Release;
-                "{name}'s release failed {when}, but a lock expires anyway" if *line == Line::Release;
+                "{name}'s release failed {when}, after its update was over" if *line == Line::Release;
             }
         }
     }
