@@ -28,6 +28,7 @@ pub mod sequence;
 pub mod session;
 pub mod simulation;
 pub mod stage;
+mod subset;
 #[cfg(test)]
 mod stalls;
 #[cfg(test)]

@@ -5,6 +5,7 @@ use protocol::ids::NodeId;
 use super::lab::has_lasting_fault;
 use super::{ENTRIES_MAX, Experiment, Lab, new_faults};
 use crate::playback::verdict::Promise;
+use crate::subset;
 use crate::wording::{capitalize, list};
 
 /// An entry that the list would have if some faults ended.
@@ -42,14 +43,7 @@ pub fn unavailable(lab: &Lab<'_>, listed: &[Experiment]) -> Vec<Unavailable> {
     let all: Vec<_> = obstacles.iter().collect();
     let healthy = if all.is_empty() { Vec::new() } else { without(&all) };
     let explain = |place: Place| {
-        let mut needed = all.clone();
-        for obstacle in &all {
-            let others: Vec<_> =
-                needed.iter().copied().filter(|it| it.node != obstacle.node).collect();
-            if find(&without(&others), place).is_some() {
-                needed = others;
-            }
-        }
+        let needed = subset::minimal(&all, |ended| find(&without(ended), place).is_some());
         let states: Vec<_> = needed.iter().map(|it| it.state.clone()).collect();
         let remedies: Vec<_> = needed.iter().map(|it| it.remedy.clone()).collect();
         let (states, remedies) = (list(&states), capitalize(&list(&remedies)));

@@ -10,6 +10,9 @@ use crate::wording::{capitalize, literal, possessive, span};
 pub(super) mod diagram;
 pub(super) mod rejection;
 
+/// Why a request fails although no newer token has been issued.
+const NOT_ITS_GRANT: &str = "that grant has ended or belongs to another client";
+
 /// Describes an event in a sentence.
 pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -> Option<String> {
     let text = match event {
@@ -54,7 +57,7 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
         }
         TraceKind::ReleaseRefused { presented, current } => {
             let reason = if presented == current {
-                "that grant has ended or belongs to another client".to_owned()
+                NOT_ITS_GRANT.to_owned()
             } else {
                 format!("the latest token is {current}")
             };
@@ -67,7 +70,7 @@ pub(super) fn sentence(subject: &str, sender: Option<&str>, event: &TraceKind) -
             let reason = if presented < current {
                 format!("token {current} has since been issued")
             } else {
-                "that grant has ended or belongs to another client".to_owned()
+                NOT_ITS_GRANT.to_owned()
             };
             format!("{} renewal with token {presented} is rejected: {reason}.", possessive(sender))
         }

@@ -8,6 +8,7 @@ use super::scene::{Control, Need};
 use super::system::State;
 use super::{Actor, Move, Player, Press, Run, System};
 use crate::stage::Act;
+use crate::subset;
 use crate::wording::{capitalize, list};
 
 /// What to do next. It is empty if nothing helps.
@@ -59,7 +60,7 @@ impl System {
                 format!("{}{then_run} to continue.", instruction(*repair)),
             );
         }
-        let needed = reduced(all.clone(), |repairs| helps(stuck, repairs));
+        let needed = reduced(&all, |repairs| helps(stuck, repairs));
         // These repairs may free only one of two clients, and then the other has its own.
         let own = |actor: Actor| {
             let frees = |repairs: &[Move]| helps(&[actor], repairs);
@@ -68,7 +69,7 @@ impl System {
             };
             match own(&all) {
                 _ if frees(&needed) => own(&needed),
-                repairs if frees(&repairs) => reduced(repairs, frees),
+                repairs if frees(&repairs) => reduced(&repairs, frees),
                 _ => Vec::new(),
             }
         };
@@ -153,14 +154,8 @@ fn blocks(actor: Actor, repair: &Move) -> bool {
 }
 
 /// Leaves out each repair without which the others still help. No single repair helps.
-fn reduced(mut repairs: Vec<Move>, helps: impl Fn(&[Move]) -> bool) -> Vec<Move> {
-    for repair in repairs.clone() {
-        let others: Vec<_> = repairs.iter().copied().filter(|it| *it != repair).collect();
-        if others.len() > 1 && helps(&others) {
-            repairs = others;
-        }
-    }
-    repairs
+fn reduced(repairs: &[Move], helps: impl Fn(&[Move]) -> bool) -> Vec<Move> {
+    subset::minimal(repairs, |others| others.len() > 1 && helps(others))
 }
 
 /// `None` stands for the rest of the run.

@@ -20,10 +20,9 @@ impl Deposits {
         let amount = self.settings.amount(client);
         let expected = self.balance + lost - if is_repeat { amount } else { 0 };
         let (other, each) = (client.peer(), self.settings.amount(client.peer()));
-        let erased = match lost.checked_div(each) {
-            Some(n @ 2..) => {
-                let noun = self.settings.noun(other);
-                format!("{other}'s {n} {noun}s of {} are lost", dollars(each.abs()))
+        let erased = match lost.checked_div(each).map(usize::try_from) {
+            Some(Ok(n @ 2..)) => {
+                format!("{} of {} are lost", self.updates_of(other, n), dollars(each.abs()))
             }
             _ => format!("{} is lost", money(other, lost)),
         };

@@ -210,7 +210,7 @@ impl Deposits {
     }
 
     /// `B's deposit`, or `B's 2 deposits`.
-    fn updates_of(&self, client: Actor, n: usize) -> String {
+    pub(super) fn updates_of(&self, client: Actor, n: usize) -> String {
         let noun = self.settings.noun(client);
         if n == 1 { format!("{client}'s {noun}") } else { format!("{client}'s {n} {noun}s") }
     }
