@@ -9,8 +9,9 @@ import { RunningPage, THREE_FAULTS } from "../../../frontend/e2e/running-page.mj
  * @typedef {{ image: Buffer, delayMs: number }} Frame
  */
 
-const MOVE_MS = 400;
+const MOVE_MS = 300;
 const READ_MS = 2200;
+const DURATION_MAX_MS = 30_000;
 const BYTES_MAX = 1_500_000;
 
 /** A screenshot has no pointer, so a ring shows what is about to be pressed. */
@@ -43,6 +44,10 @@ export async function recordAnimation(page) {
     }
   }
   await capture(READ_MS);
+  const durationMs = frames.reduce((sum, { delayMs }) => sum + delayMs, 0);
+  if (durationMs >= DURATION_MAX_MS) {
+    throw new Error(`The animation takes ${durationMs} ms, and must take less than ${DURATION_MAX_MS}.`);
+  }
   const images = frames.map(({ image }) => image);
   const gif = await sharp(images, { join: { animated: true } })
     .gif({ delay: frames.map(({ delayMs }) => delayMs), loop: 0, colors: 128, dither: 0 })
