@@ -94,7 +94,7 @@ test("on a phone without a server, the keyboard leaves a dead end and wins", () 
     };
     await play([A, A]);
     await sees(page, "2 moves · fewest");
-    assert.equal(await page.getByText(/dead end|Goal missed/).count(), 0);
+    await sees(page, "Move 2 was a dead end");
     await play([A, B, B, B, B]);
     await sees(page, "B read the balance after A's write, so nothing was lost.");
     await assertAccessible(page, "a failed attack");

@@ -183,6 +183,18 @@ impl Game {
         }
     }
 
+    /// If the attack can no longer win, the number of moves after which it last could. A dead end stays
+    /// one, so the advice for an earlier move answers while the model checker is still searching.
+    pub(super) fn last_winnable(self) -> Option<usize> {
+        let place = self.place.read();
+        self.checker.responses.read().iter().find_map(|(request, response)| match response {
+            Response::Advice(Advice { win: None, last_winnable, .. }) => {
+                last_winnable.filter(|_| place.attack.starts_with(&request.moves))
+            }
+            _ => None,
+        })
+    }
+
     /// The length of the shortest win, once any advice has arrived.
     pub(super) fn fewest_moves(self) -> Option<usize> {
         self.checker.responses.read().iter().find_map(|(_, response)| match response {

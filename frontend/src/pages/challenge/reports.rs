@@ -1,5 +1,4 @@
-//! What a challenge says about an attempt or a fix, and what it offers next. Only a hint reveals a
-//! dead end.
+//! What a challenge says about an attempt or a fix, and what it offers next.
 
 use frontend_core::playback::Tone;
 use frontend_core::stage::{Control, Place, Report};
@@ -34,23 +33,27 @@ fn attack(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
     let (level, view) = (game.hint.get(), game.view.read());
     let is_requested = matches!(level, Hint::First | Hint::NextMove);
     let miss = || Attempt::new(&game.slug(), None, &view.moves).ok()?.miss();
+    let last_winnable = game.last_winnable();
+    let go_back = last_winnable.map(|n_moves| {
+        let label = format!("Go back {}", count_moves(view.moves.len() - n_moves));
+        Control::new(label, Press::Rewind(n_moves))
+    });
     if !is_requested && let Some(miss) = miss() {
         let headline = if miss.has_ended { "Goal missed" } else { "Close, but not the goal" };
         let again =
             miss.has_ended.then(|| Control::new("Start over", Press::Rewind(0)).primary_if(true));
-        return (Report::new(Tone::Warning, headline, miss.reason), Vec::from_iter(again));
+        return (
+            Report::new(Tone::Warning, headline, miss.reason),
+            Vec::from_iter(again.or(go_back)),
+        );
     }
     let html = game.challenge.read_value().hint_html.clone();
-    let dead_end = game.advice().filter(|it| is_requested && it.win.is_none());
-    if let Some(n_moves) = dead_end.and_then(|it| it.last_winnable)
+    if let Some(n_moves) = last_winnable
         && let Some(mistake) = view.replay.steps.get(n_moves)
     {
         let text = format!("Move {} was a dead end: {}", n_moves + 1, mistake.meaning);
-        let label = format!("Go back {}", count_moves(view.moves.len() - n_moves));
-        return (
-            Report { html, ..Report::new(Tone::Warning, "", text) },
-            vec![Control::new(label, Press::Rewind(n_moves))],
-        );
+        let html = if level == Hint::Hidden { String::new() } else { html };
+        return (Report { html, ..Report::new(Tone::Warning, "", text) }, Vec::from_iter(go_back));
     }
     let hint = |text: &str| Report::new(Tone::Warning, "", text);
     let report = match (level, hinted) {

@@ -56,7 +56,7 @@ fn a_reason_names_what_prevented_the_goal() {
 }
 
 #[test]
-fn a_dead_end_is_not_announced() {
+fn a_dead_end_is_not_yet_a_miss() {
     let dead_end = attempt("lose-an-update", None, &ids("a.a"));
     assert_eq!((dead_end.advice().win, dead_end.miss()), (None, None));
 }
