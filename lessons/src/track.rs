@@ -23,6 +23,25 @@ pub struct Track {
 /// The tracks, in the order in which they are offered.
 pub const TRACKS: &[Track] = &[
     Track {
+        id: "durable-objects",
+        name: "Durable Objects",
+        question: "Can a Durable Object replace my lock?",
+        answer: "Yes, for data in its own storage, with no external call between the read and the write. The price is one thread for each name.",
+        lessons: &["what-is-a-durable-object", "half-a-step", "one-name-one-writer", "one-hot-key"],
+    },
+    Track {
+        id: "outages",
+        name: "Outages",
+        question: "When one part fails, what goes down with it?",
+        answer: "Everything that shares its node or waits for it, which can include your repair tool. You can cut that dependency, split it up or replicate it.",
+        lessons: &[
+            "the-bootstrap-cycle",
+            "partition",
+            "blast-radius",
+            "where-consensus-is-the-answer",
+        ],
+    },
+    Track {
         id: "your-lock",
         name: "Your lock",
         question: "Is the lock that I run in production safe?",
@@ -37,13 +56,6 @@ pub const TRACKS: &[Track] = &[
         lessons: &["the-fence", "somebody-elses-store", "a-file-in-a-bucket"],
     },
     Track {
-        id: "durable-objects",
-        name: "Durable Objects",
-        question: "Can a Durable Object replace my lock?",
-        answer: "Yes, for data in its own storage, with no external call between the read and the write. The price is one thread for each name.",
-        lessons: &["what-is-a-durable-object", "half-a-step", "one-name-one-writer", "one-hot-key"],
-    },
-    Track {
         id: "debugging-2pc",
         name: "Debugging 2PC",
         question: "I use two-phase commit, so why is the balance wrong?",
@@ -55,19 +67,11 @@ pub const TRACKS: &[Track] = &[
             "a-transfer-under-a-lease",
         ],
     },
-    Track {
-        id: "outages",
-        name: "Outages",
-        question: "When one part fails, what goes down with it?",
-        answer: "Everything that shares its node or waits for it, which can include your repair tool. You can cut that dependency, split it up or replicate it.",
-        lessons: &[
-            "the-bootstrap-cycle",
-            "partition",
-            "blast-radius",
-            "where-consensus-is-the-answer",
-        ],
-    },
 ];
+
+/// The tracks that continue the two papers' theses, to which the path's ending leads: a name can
+/// replace a lock, and a coordinator per transaction contains a crash.
+pub const THESES: [&Track; 2] = [&TRACKS[0], &TRACKS[1]];
 
 /// Details of the two papers. It is listed like a track, but [`suggest`] leaves it out.
 pub const APPENDIX: Track = Track {

@@ -85,7 +85,13 @@ fn links(
             Some(_) => ("/in-our-system", "Production recipes"),
             None => ("/progress", "Your results and next steps"),
         };
-        return page_link(url, "After the last lesson", title, room);
+        let ends_path = room.is_none() && path::number(slug).is_some();
+        let tracks = if ends_path { offers::after_path(&is_done) } else { Vec::new() };
+        let tracks = tracks.into_iter().filter_map(with_entry).map(|(offer, entry)| {
+            view! { <a href=format!("/lessons/{}", entry.slug)>{offer_content(offer, entry)}</a> }
+        });
+        let results = page_link(url, "After the last lesson", title, room);
+        return view! { {results} {tracks.collect_view()} }.into_any();
     };
     if room.is_none() && !is_done(&primary.slug) {
         storage::set_current_lesson(&primary.slug);
@@ -118,7 +124,7 @@ fn links(
 fn offer_content(offer: Offer, entry: &Entry) -> AnyView {
     let label = match (offer, entry.track()) {
         (Offer::Track(track, _), _) => {
-            return link_content("Next track", track.question.to_owned());
+            return link_content(&format!("Track: {}", track.name), track.question.to_owned());
         }
         (Offer::Next(_), None) => "Next on the one-hour path",
         (Offer::Next(_), Some(track)) if track.is_appendix() => "Next in the appendix",
@@ -135,6 +141,7 @@ fn page_link(url: &'static str, label: &'static str, title: &str, room: Option<I
     view! { <a id=CONTINUE_BUTTON href=url target=room.map(|_| "_blank")>{content}</a> }.into_any()
 }
 
-fn link_content(label: &'static str, title: String) -> AnyView {
-    view! { <span class="eyebrow">{label}</span> <b>{title}</b> <Icon name="arrow" /> }.into_any()
+fn link_content(label: &str, title: String) -> AnyView {
+    view! { <span class="eyebrow">{label.to_owned()}</span> <b>{title}</b> <Icon name="arrow" /> }
+        .into_any()
 }

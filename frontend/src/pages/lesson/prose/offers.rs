@@ -24,6 +24,13 @@ impl Offer {
     }
 }
 
+/// What the path's ending offers after its results.
+pub(super) fn after_path(is_done: impl Fn(&str) -> bool) -> Vec<Offer> {
+    let offer =
+        |track: &'static Track| Some(Offer::Track(track, track.first_unfinished(&is_done)?));
+    track::THESES.into_iter().filter_map(offer).collect()
+}
+
 /// The offers, best first. Empty at the end of the path, and when no track is left.
 pub(super) fn after(slug: &str, is_done: impl Fn(&str) -> bool) -> Vec<Offer> {
     let mut offers = Vec::from_iter(Place::of(slug).and_then(|place| place.next).map(Offer::Next));
@@ -60,6 +67,14 @@ mod tests {
     }
 
     #[test]
+    fn the_paths_ending_leads_to_both_theses_where_they_are_unfinished() {
+        let lessons =
+            |done| Vec::from_iter(after_path(|it| it == done).iter().map(|it| it.lesson()));
+        assert_eq!(lessons(""), ["what-is-a-durable-object", "the-bootstrap-cycle"]);
+        assert_eq!(lessons("the-bootstrap-cycle"), ["what-is-a-durable-object", "partition"]);
+    }
+
+    #[test]
     fn continue_visits_every_track_once_from_any_of_them() {
         for first in TRACKS {
             let others = TRACKS.iter().filter(|other| *other != first).flat_map(|it| it.lessons);
@@ -75,7 +90,7 @@ mod tests {
     fn the_end_of_a_track_offers_a_skipped_lesson_and_then_a_started_track() {
         assert_eq!(
             after_path_and(&["the-bootstrap-cycle", "the-fence", "a-file-in-a-bucket"]),
-            [Offer::Skipped("somebody-elses-store"), Offer::Track(&TRACKS[4], "partition")]
+            [Offer::Skipped("somebody-elses-store"), Offer::Track(&TRACKS[1], "partition")]
         );
     }
 
@@ -90,6 +105,6 @@ mod tests {
     #[test]
     fn the_appendix_leads_to_a_track() {
         let offers = after_path_and(&["the-fence-of-a-coordinator"]);
-        assert_eq!(offers, [Offer::Track(&TRACKS[0], "redlock")]);
+        assert_eq!(offers, [Offer::Track(&TRACKS[0], "what-is-a-durable-object")]);
     }
 }
