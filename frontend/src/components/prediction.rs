@@ -35,7 +35,7 @@ pub(crate) fn PredictionCard(
     /// What the step does, as the label of the button that submits the answer.
     action: Option<String>,
     repairs: Repairs,
-    /// A code review's code, on whose lines the options are comments.
+    /// A code review's code, to whose lines the options refer.
     pull_request: Option<PullRequest>,
     /// The selected option, before it is submitted.
     picked: RwSignal<Option<usize>>,
@@ -61,7 +61,7 @@ pub(crate) fn PredictionCard(
     let (prompt, default_label) = match is_repair {
         true if repairs.runnable.is_empty() => ("Your choice", "Check"),
         true => ("Your choice", "Try it"),
-        false if pull_request.is_some() => ("Pull request", "Submit review"),
+        false if pull_request.is_some() => ("Your review", "Submit review"),
         false => ("What will happen, and why?", "See what happens"),
     };
     let submit_label = action.unwrap_or(default_label.to_owned());
@@ -84,11 +84,12 @@ pub(crate) fn PredictionCard(
         Some(if answer == right || is_repair { "right" } else { "wrong" })
     };
     let all_label = if repairs.runnable.is_empty() { "All answers" } else { "Try the others" };
-    let row = |index| option_row(index, &prediction, picked, chosen, right, &repairs);
-    let rows = match &pull_request {
-        Some(code) => commented_code(code, row),
-        None => prediction.shown_order().into_iter().map(row).collect_view().into_any(),
+    let row = |index: usize| {
+        let line = pull_request.as_ref().and_then(|code| code.answer_lines.get(index).copied());
+        option_row(index, line, &prediction, picked, chosen, right, &repairs)
     };
+    let order = pull_request.as_ref().map_or(prediction.shown_order(), PullRequest::shown_order);
+    let rows = order.into_iter().map(row).collect_view();
     // Once graded, the card shows only the explanations that apply, until it is expanded.
     let shows_all = RwSignal::new(false);
     let submit = move |event: web_sys::SubmitEvent| {
@@ -156,18 +157,26 @@ pub(crate) fn PredictionCard(
     }
 }
 
-fn commented_code(code: &PullRequest, comment: impl Fn(usize) -> AnyView) -> AnyView {
+/// A review's code. It marks the lines that the options are about, and that of the `picked` option.
+pub(crate) fn reviewed_code(code: &PullRequest, picked: Signal<Option<usize>>) -> AnyView {
     let lines = code.lines_html.iter().enumerate().map(|(line, html)| {
+        let answers = Vec::from_iter(code.answers_on(line));
+        let has_answers = !answers.is_empty();
+        let is_picked = move || picked.get().is_some_and(|it| answers.contains(&it));
         view! {
-            <div class="diff-line mono"><span class="code" inner_html=html.trim_end().to_owned()></span></div>
-            {code.answers_on(line).map(&comment).collect_view()}
+            <div class="diff-line mono" class:commented=has_answers class:picked=is_picked>
+                <span class="code" inner_html=html.trim_end().to_owned()></span>
+            </div>
         }
     });
-    view! { <div class="diff">{lines.collect_view()}</div> }.into_any()
+    view! { <div class="diff" role="group" aria-label="Pull request">{lines.collect_view()}</div> }
+        .into_any()
 }
 
+/// `line` is the index of the line of code that a review's option is about.
 fn option_row(
     index: usize,
+    line: Option<usize>,
     prediction: &Prediction,
     picked: RwSignal<Option<usize>>,
     chosen: Signal<Option<usize>>,
@@ -203,6 +212,7 @@ fn option_row(
                 on:change=move |_| picked.set(Some(index))
             />
             <div>
+                {line.map(|line| view! { <span class="option-line">{format!("Line {}", line + 1)}</span> })}
                 <label for=id inner_html=option.text_html.clone()></label>
                 {move || is_explained.get().then(|| view! {
                     <div class="explanation">

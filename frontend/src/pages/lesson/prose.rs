@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast as _;
 
 use crate::browser::scroll;
 use crate::chunks::lazy_view;
-use crate::components::prediction::{Grading, PredictionCard, Repairs};
+use crate::components::prediction::{Grading, PredictionCard, Repairs, reviewed_code};
 use crate::components::ttl_notice::TtlNotice;
 use crate::figure::linked_pane;
 use crate::pages::lesson::code::Code;
@@ -141,15 +141,24 @@ fn step_page(
     let goal = untrack(|| session.goal(step)).map(|_| {
         lazy_view!(panels, |session: Session, code: Code| { goal::card(session, code.stage) })
     });
-    let html = step_html(session, lesson, prose, variant, step);
+    let pull_request =
+        with_context(|it: &Focus| it.step(variant, step)?.pull_request.clone()).flatten();
+    let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
+    let html = step_html(session, lesson, prose, text, variant, step);
+    let text = || view! { <div class="text" inner_html=move || html.get()></div> };
+    let picked = Signal::derive(move || session.open_question().and(session.picked.get()));
     view! {
         <div class="step-text">
             <p class="eyebrow"><span>{format!("Step {number} of {n_total}")}</span> {part}</p>
             <h1 class="serif">{prose.title.clone()}</h1>
-            <div class="text" inner_html=move || html.get()></div>
+            {match &pull_request {
+                Some(code) => reviewed_code(code, picked),
+                None => text().into_any(),
+            }}
             // The path's text quotes no TTL.
             {(!lesson.entry.in_an_hour).then(|| view! { <TtlNotice session step /> })}
         </div>
+        {pull_request.is_some().then(|| view! { <div class="review-description">{text()}</div> })}
         {code.in_text()}
         {question}
         {goal}
@@ -162,12 +171,10 @@ fn step_html(
     session: Session,
     lesson: &Lesson,
     prose: &StepProse,
+    text: &str,
     variant: &str,
     step: usize,
 ) -> Memo<String> {
-    let pull_request =
-        with_context(|it: &Focus| it.step(variant, step)?.pull_request.clone()).flatten();
-    let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
     let own = prose.in_variant(variant).unwrap_or_default();
     let html = [lesson.lead_in(variant, &prose.id).unwrap_or_default(), text, own].concat();
     let (prose, is_attack) = (prose.clone(), expect_context::<Code>().is_attack);
@@ -225,9 +232,5 @@ fn show_verdict(card: &web_sys::Element, is_narrow: bool) {
         Some(verdict) if is_narrow => scroll::align_bottom(&verdict),
         // As much as fits of a wrong repair's code stays in view.
         _ => scroll::align_bottom(find(".option.shown").as_ref().unwrap_or(card)),
-    }
-    // A review's code can be taller than the screen, and the right comment matters most.
-    if let Some(comment) = find(".diff > [data-state=right]").filter(|it| !scroll::is_visible(it)) {
-        scroll::align_bottom(&comment);
     }
 }
