@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 /** @typedef {import("./pages.mjs").LessonPage} LessonPage */
 
-const [A, B, PAUSE, APP] = ["(Step|Resume) A", "Step B", "Pause A", "Step App"];
+const [A, B, PAUSE, APP, ALL] = ["(Step|Resume) A", "Step B", "Pause A", "Step App", "Deliver all"];
 /** @param {string} message */
 const deliver = (message) => `Deliver: .*${message}`;
 
@@ -18,21 +18,18 @@ export const GOALS = {
   "pay-twice": { miss: [A, A, A, "Drop the next request", A], win: [A, A, A, "Drop the next response", A] },
   "lose-transfer": { miss: [APP, "Crash Alice", APP], win: ["Crash Bob", APP, APP] },
   "phase-one": {
-    miss: [APP, "Drop: .*to Bob", deliver("to Alice"), deliver("from Alice"), "Wait"],
+    miss: [APP, "Drop: .*to Bob", ALL, "Wait"],
     win: [APP, ...["to Bob", "from Bob", "to Alice", "from Alice"].map(deliver)],
   },
-  "phase-two": {
-    win: [
-      "Crash Bob",
-      ...["to Bob", "to Alice", "from Alice"].map(deliver),
-      "Restart Bob",
-      "Wait",
-      ...["to Bob", "from Bob"].map(deliver),
-    ],
-  },
+  "phase-two": { win: ["Crash Bob", ALL, "Restart Bob", "Wait", ALL] },
   "freeze-money": { miss: ["Crash.*after voting"], win: ["Crash.*after logging"] },
   "cut-cycle": { miss: ["Cut the tool"], win: ["Cut the lock"] },
   "freeze-all": { miss: ["Crash Dave"], win: ["Crash coordinator 3"] },
+  "lose-write": { miss: ["Crash.*after it responds"], win: ["Crash.*after its put"] },
+  "lose-view": { miss: ["Crash it during"], win: ["Send a view during"] },
+  "cancel-order": { miss: ["Pause A before it charges", A], win: ["Pause A before it reads", B, A] },
+  "reverse-commit": { miss: ["Drop Bob's", APP], win: ["Drop the next", "Drop Bob's", APP] },
+  "free-parcel": { miss: ["Pause A before it reads"], win: ["Pause A before it charges"] },
   "serve-rush": { win: ["More shops", "More shops", "More counters"] },
 };
 

@@ -12,8 +12,18 @@ import { HOLDER, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
-/** One lesson for each place of a control: a card and a message, a gap in the code, a map, and the goal's own card. */
-const SLUGS = ["two-accounts-one-decision", "the-coordinator-dies", "the-bootstrap-cycle", "one-hot-key"];
+const SLUGS = [
+  // One lesson for each place of a control: a card and a message, a gap in the code, a map, and the goal's own card.
+  "two-accounts-one-decision",
+  "the-coordinator-dies",
+  "the-bootstrap-cycle",
+  "one-hot-key",
+  // These puzzles read a log that a real crash, a real database or an earlier move has written.
+  "what-is-a-durable-object",
+  "the-fence",
+  "the-decision-you-make-twice",
+  "somebody-elses-store",
+];
 
 const button = (page, name) => page.getByRole("button", { name });
 
@@ -109,6 +119,29 @@ test("the learner attacks each fix that they choose, and reads its verdict only 
     await lesson.goal.getByText("you found its gap").waitFor();
     await play(lesson, ["Attack it again", ...GOALS[LOST_DEPOSIT.id].win]);
     await lesson.repairHolds.waitFor();
+  }));
+
+test("the object's code is in view while the first lesson's pause fails against it", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    const lesson = new LessonPage(page);
+    const step = (await publishedLesson("lost-replies")).step("delete");
+    await lesson.openAt(step);
+    await lesson.choose(step.question.right);
+    await waitUntilReadable(page.getByRole("region", { name: "Code" }).getByText("kv.put"));
+    await play(lesson, ["Pause A", "Step B", "Resume A"]);
+    await lesson.repairHolds.waitFor();
+    await lesson.goOn();
+    await lesson.goOn();
+    await lesson.diagram.getByLabel(/^Account: .*135/).waitFor();
+  }));
+
+test("one screen shows what a shared coordinator freezes, and what one per transfer does", () =>
+  browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
+    await new LessonPage(page).openAt((await publishedLesson("the-coordinator-dies")).step("unrelated"));
+    const design = (name) => page.getByRole("figure", { name }).getByRole("status");
+    await design("One shared coordinator").getByText("$90 frozen").waitFor();
+    await design("A coordinator per transfer").getByText("$30 frozen").waitFor();
+    await assertAccessible(page, "the two designs");
   }));
 
 test("on a laptop, an open goal's own buttons are in view below a long text", () =>

@@ -76,9 +76,16 @@ test("Continue leads through a challenge, which can be skipped or solved", () =>
       `/lessons/${EARLIER[2]}`,
     );
     const [a, b] = [/(Step|Resume) A/, /Step B/];
-    for (const name of [a, a, /Pause A/, b, b, b, b, a, a]) {
-      await page.getByRole("region", { name: "Diagram" }).getByRole("button", { name, disabled: false }).click();
-    }
+    const diagram = page.getByRole("region", { name: "Diagram" });
+    const move = async (names) => {
+      for (const name of names) await diagram.getByRole("button", { name, disabled: false }).click();
+    };
+    await page.getByText("on renew: acquire").waitFor();
+    // B still holds the lease, so A gives up. The page says so without a hint.
+    await move([a, a, /Pause A/, b, b, b, a]);
+    await page.getByText("Move 7 was a dead end").waitFor();
+    await page.getByRole("button", { name: "Go back 1 move" }).click();
+    await move([b, a, a]);
     await page.getByRole("button", { name: "2 Fix it", disabled: false }).click();
     await page.getByRole("button", { name: /Check this fix: Renew only/ }).click();
     await page.getByRole("link", { name: "Continue the one-hour path" }).click();
@@ -91,6 +98,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
     const place = { lab: "gone", variant: "unguarded", step: 5, answers: { wakes: 0, "stale-write": 0 } };
     await seed(page, EARLIER, { [`place.${EARLIER[0]}`]: place });
     const lesson = new LessonPage(page);
+    const code = page.getByRole("group", { name: "Pull request" });
     const mark = page.locator("[data-mark]").first();
     const sign = () => mark.evaluate((line) => getComputedStyle(line, "::before").content);
     const assertMarkedCodeInView = async () => {
@@ -102,12 +110,14 @@ test("the path ends with the score of both parts, and a revisited answer updates
       await lesson.ask();
       assert.ok(await page.getByRole("region", { name: "Diagram" }).isHidden(), "no diagram suggests an answer");
       assert.equal(await sign(), "none", "no mark suggests an answer");
+      const { x, width, height } = await code.boundingBox();
       await lesson.answer(answer);
       await assertMarkedCodeInView();
+      assert.partialDeepStrictEqual(await code.boundingBox(), { x, width, height }, "the code keeps its place");
     }
     await lesson.ask();
     await inView(page.getByText("has the primary key"));
-    await inView(page.locator(".diff"));
+    await inView(code);
     await page.setViewportSize({ width: 390, height: 664 });
     await lesson.answer(/commit together/);
     await assertMarkedCodeInView();
@@ -119,6 +129,7 @@ test("the path ends with the score of both parts, and a revisited answer updates
       const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name }).click()]);
       assert.equal(file.suggestedFilename(), name);
     }
+    for (const name of [/Track: Durable Objects/i, /Track: Outages/i]) await page.getByRole("link", { name }).waitFor();
     await page.getByRole("link", { name: /Your results/ }).click();
 
     const results = page.getByRole("region", { name: "Results" });

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::goal::{Goal, Skipped};
 use crate::lesson::SecondHalf;
 use crate::listing::{Listing, PullRequest};
-use crate::picture::Picture;
+use crate::picture::{Designs, Picture};
 use crate::script::{Script, ScriptError, TimedScript, parse};
 use crate::talk::{Notes, Takeaway, WhatIf};
 
@@ -48,6 +48,9 @@ pub struct Focus {
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
+    /// What a step with [`StepFocus::shows_designs`] compares.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub designs: Option<Designs>,
     /// The questions that a presenter can answer with one of the attempts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub what_ifs: Vec<WhatIf>,
@@ -222,6 +225,12 @@ pub struct StepFocus {
     /// Whether every variant's map replaces the diagram, with nodes for the learner to crash.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub shows_crash_maps: bool,
+    /// Whether the maps of [`Focus::designs`] replace the diagram.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub shows_designs: bool,
+    /// Whether the objects play other systems, such as PostgreSQL.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub has_stand_ins: bool,
     /// Whether the step's text and code replace the diagram.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub is_slide: bool,
@@ -333,6 +342,8 @@ impl StepFocus {
                 shows_two_runs: false,
                 shows_pause_slider: false,
                 shows_crash_maps: false,
+                shows_designs: false,
+                has_stand_ins: false,
                 is_slide: false,
                 hides_verdict: false,
                 has_scripted_clients: false,

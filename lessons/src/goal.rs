@@ -25,8 +25,20 @@ pub struct Goal {
     pub html: String,
     /// The goal, in one sentence.
     pub task: String,
-    /// What to try after a miss.
+    /// What to try after a miss that has no hint of its own.
     pub hint: Option<String>,
+    /// The ID of each miss that has its own hint, and that hint.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub miss_hints: Vec<(String, String)>,
+    /// The buttons of a puzzle.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<MoveText>,
+    /// Each state of an unfinished run: the ID that the game gives it, and its caption.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub statuses: Vec<(String, String)>,
+    /// The IDs of the listings to show. If empty, those of the last step.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub listings: Vec<String>,
     /// Each way to miss: the ID that the game gives it, and its caption.
     #[serde(default)]
     pub misses: Vec<(String, String)>,
@@ -39,6 +51,18 @@ pub struct Goal {
     pub won_html: String,
     /// The author's wording for rows, which must fit every run.
     pub row_labels: Vec<RowLabel>,
+}
+
+/// The words on a puzzle's button.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct MoveText {
+    /// The ID that the puzzle gives the move.
+    pub id: String,
+    /// It makes sense out of context: `Crash server 3`.
+    pub label: String,
+    /// A second line, such as `stays down`. May be empty.
+    pub detail: String,
 }
 
 impl Goal {
@@ -124,13 +148,16 @@ pub fn merge_steps(goals: &[Goal], script: &mut Script, lesson: &mut Lesson) {
     }
 }
 
-/// Does the same for the diagram. A goal has the code and the damage of its last step.
+/// Does the same for the diagram. A goal has the damage of its last step.
 pub fn merge_focus(focus: &mut Focus) {
     for goal in &focus.goals {
         let is_replaced = |step: &StepFocus| goal.replaces(&step.variant, &step.step);
         let Some(first) = focus.steps.iter().position(is_replaced) else { continue };
         let replaced: Vec<_> = focus.steps.extract_if(.., |step| is_replaced(step)).collect();
+        let last = &replaced[replaced.len() - 1];
+        let listings = if goal.listings.is_empty() { &last.listings } else { &goal.listings };
         let merged = StepFocus {
+            listings: listings.clone(),
             step: goal.id.clone(),
             nodes: replaced.iter().flat_map(|step| step.nodes.clone()).collect(),
             caption: Some(goal.caption.clone()),
@@ -140,7 +167,7 @@ pub fn merge_focus(focus: &mut Focus) {
             n_commands: usize::MAX,
             action: None,
             hides_timers: true,
-            ..replaced[replaced.len() - 1].clone()
+            ..last.clone()
         };
         focus.steps.insert(first, merged);
         // The goal's rows stay on screen until the next scenario.

@@ -27,6 +27,16 @@ pub struct Map {
     pub frames: Vec<Frame>,
 }
 
+/// Designs that meet the same fault, in a script of their own.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Designs {
+    /// It has a variant for each design.
+    pub script: String,
+    /// Each variant's map, in the script's order.
+    pub maps: Vec<Map>,
+}
+
 /// What a map is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, EnumString)]
 #[serde(rename_all = "snake_case")]

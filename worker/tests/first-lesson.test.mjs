@@ -10,7 +10,7 @@ import { until } from "./support.mjs";
 
 const lesson = readFileSync(new URL("../../lessons/content/what-is-a-durable-object.md", import.meta.url), "utf8");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1]);
-const [worker, counter, outputGate, inputGate, flush, alarm, ...untested] = blocks;
+const [add, flush, worker, counter, alarm, ...untested] = blocks;
 
 /** The printed code, unchanged, and a subclass that adds crashes and a view of storage. */
 const script = `
@@ -107,9 +107,7 @@ async function call(name, ...methodAndParameters) {
 
 test("every code block in the first lesson is run, or quotes code that is", () => {
   assert.deepEqual(untested, []);
-  for (const quote of [outputGate, inputGate]) {
-    assert.ok(counter.replace(/^ {4}/gm, "").includes(quote), quote);
-  }
+  assert.ok(counter.replace(/^ {2}/gm, "").includes(add), add);
 });
 
 test("a name selects one instance, and a crash keeps only its storage", async () => {

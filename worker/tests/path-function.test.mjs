@@ -102,18 +102,23 @@ for (const [id, args, balance] of [
   });
 }
 
-/** An account's Durable Object with $100, from the listing of its method. */
-function accountOf(id) {
+/** A Durable Object's context, whose storage holds $100. */
+function storage() {
   const stored = new Map([["balance", 100]]);
   const kv = { get: (key) => stored.get(key), put: (key, value) => stored.set(key, value) };
-  return { ...compile(`{ ${listing("lost-replies", id)} }`, {}), ctx: { storage: { kv } }, stored };
+  return { ctx: { storage: { kv } }, stored };
 }
 
+const keyedAccount = () => ({ ...compile(`{ ${listing("lost-replies", "account-keys")} }`, {}), ...storage() });
+
 test("without a lock, concurrent operations both count, and only a key stops a retry", async () => {
-  const [plain, keyed] = [accountOf("account"), accountOf("account-keys")];
-  const ACCOUNTS = { idFromName: String, get: (id) => ({ alice: plain })[id] };
-  const unlocked = compile(listing("lost-replies", "unlocked"), { ACCOUNTS });
-  const finished = compile(listing("lost-replies", "finished"), { account: keyed });
+  const scope = { ACCOUNTS: { getByName: () => plain }, DurableObject: Object };
+  const [Account, unlocked] = compile(
+    `(() => { ${listing("lost-replies", "unlocked")} return [Account, adjust]; })()`,
+    scope,
+  );
+  const [plain, keyed] = [Object.assign(new Account(), storage()), keyedAccount()];
+  const finished = compile(listing("lost-replies", "finished"), { ACCOUNTS: { getByName: () => keyed } });
   await Promise.all([
     unlocked(-5),
     unlocked(20),
@@ -127,7 +132,7 @@ test("without a lock, concurrent operations both count, and only a key stops a r
 });
 
 test("the plain transfer leaves money missing if Bob's account is down", async () => {
-  const [alice, bob] = [accountOf("account-keys"), { add: () => Promise.reject(new Error("down")) }];
+  const [alice, bob] = [keyedAccount(), { add: () => Promise.reject(new Error("down")) }];
   const transfer = compile(listing("two-accounts-one-decision", "transfer"), { alice, bob });
   await assert.rejects(transfer("transfer-1", 30), /down/);
   assert.equal(alice.stored.get("balance"), 70);
@@ -139,7 +144,7 @@ for (const [id, balance] of [
 ]) {
   test(`a slow audit call leaves $${balance} in the ${id} ledger`, async () => {
     const audited = Promise.withResolvers();
-    const { ctx, stored } = accountOf("account");
+    const { ctx, stored } = storage();
     const env = { AUDIT: { record: (value) => value === 95 && audited.promise } };
     const ledger = { ...compile(`{ ${listing("half-a-step", id)} }`, {}), ctx, env };
     const slow = ledger.write(2, 95);

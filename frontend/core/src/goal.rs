@@ -12,7 +12,7 @@ mod race;
 mod repairs;
 mod retry;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod two_phase;
 
 use lessons::goal::Goal;
@@ -31,6 +31,9 @@ use puzzle::Puzzle;
 use race::Race;
 use retry::Retry;
 use two_phase::TwoPhase;
+
+/// The `@status` before the first move.
+const START: &str = "start";
 
 /// A move. It names nothing that is particular to one lab, so another lab can repeat it.
 /// A tab saves it across reloads.
@@ -55,15 +58,15 @@ pub enum Choice {
     },
     /// Lets a timer fire: the coordinator's alarm, or a client's watchdog.
     Alarm,
+    /// Delivers every held message, and then the responses to them.
+    DeliverAll,
     /// Acts on the held message that this script syntax selects.
     Message(OutboxAction, String),
 }
 
-impl Choice {
-    fn message(action: OutboxAction, held: &HeldMessage) -> Self {
-        let HeldMessage { from, operation, to, .. } = held;
-        Self::Message(action, format!("{} {operation} to={}", from.name(), to.name()))
-    }
+/// The script syntax that selects a held message.
+fn selector(HeldMessage { from, operation, to, .. }: &HeldMessage) -> String {
+    format!("{} {operation} to={}", from.name(), to.name())
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -90,7 +93,11 @@ pub struct Board {
     pub(crate) controls: Vec<Control>,
     /// The messages that the learner can deliver or drop.
     pub(crate) held: Vec<HeldMessage>,
-    /// The ID under which the lesson explains the miss.
+    /// What to try after this miss.
+    pub hint: Option<String>,
+    /// The ID of the lesson's `@status`, if the game has no caption of its own for this state.
+    status: Option<&'static str>,
+    /// The ID of the lesson's `@miss`.
     miss: Option<&'static str>,
     /// The ledger's label, for damage that no invariant detects.
     damage: Option<&'static str>,
@@ -99,6 +106,10 @@ pub struct Board {
 impl Board {
     fn open(caption: impl Into<String>, controls: Vec<Control>) -> Self {
         Self { caption: caption.into(), controls, ..Self::default() }
+    }
+
+    fn at(status: &'static str, controls: Vec<Control>) -> Self {
+        Self { status: Some(status), controls, ..Self::default() }
     }
 
     fn missed(id: &'static str) -> Self {
@@ -113,7 +124,10 @@ impl Board {
     pub fn all_controls(&self, names: &Names) -> Vec<Control> {
         let on_messages = self.held.iter().flat_map(|held| {
             [OutboxAction::Deliver, OutboxAction::Drop]
-                .map(|it| Control::on_message(it.into(), held, names, Choice::message(it, held)))
+                .map(|it| {
+                    Control::on_message(it.into(), held, names, Choice::Message(it, selector(held)))
+                })
+                .map(|control| control.primary_if(false))
         });
         self.controls.iter().cloned().chain(on_messages).collect()
     }
@@ -127,8 +141,8 @@ impl Board {
 
 pub struct Game {
     kind: Kind,
-    /// The lesson's [`Goal::misses`].
-    misses: Vec<(String, String)>,
+    /// The source of its words.
+    goal: Goal,
 }
 
 enum Kind {
@@ -162,24 +176,10 @@ impl Game {
             "lose-transfer" => Kind::PlainTransfer(PlainTransfer::default()),
             "phase-one" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::One)),
             "phase-two" => Kind::TwoPhase(TwoPhase::new(two_phase::Phase::Two)),
-            "freeze-money" => Kind::Puzzle(Puzzle::new(puzzle::crash_point::RULES)),
-            "two-holders" => Kind::Puzzle(Puzzle::new(puzzle::redlock::RULES)),
-            "same-token" => Kind::Puzzle(Puzzle::new(puzzle::failover::RULES)),
-            "stop-watchdog" => Kind::Puzzle(Puzzle::new(puzzle::watchdog::RULES)),
-            "lose-sales" => Kind::Puzzle(Puzzle::new(puzzle::offline::RULES)),
-            "split-decision" => Kind::Puzzle(Puzzle::new(puzzle::three_phase::RULES)),
-            "reach-majority" => Kind::Puzzle(Puzzle::new(puzzle::paxos::RULES)),
-            "match-etag" => Kind::Puzzle(Puzzle::new(puzzle::bucket::RULES)),
-            "overdraw" => Kind::Puzzle(Puzzle::new(puzzle::overdraft::RULES)),
-            "escape-recovery" => Kind::Puzzle(Puzzle::new(puzzle::alarm::RULES)),
-            "pass-fence" => Kind::Puzzle(Puzzle::new(puzzle::audit::RULES)),
-            "split-wallet" => Kind::Puzzle(Puzzle::new(puzzle::reshard::RULES)),
-            "cut-cycle" => Kind::Puzzle(Puzzle::new(puzzle::cycle::RULES)),
-            "freeze-all" => Kind::Puzzle(Puzzle::new(puzzle::outage::RULES)),
             "serve-rush" => Kind::Load(Load::new()),
-            id => repairs::find(id)?.0,
+            id => Puzzle::new(id).map(Kind::Puzzle).or_else(|| Some(repairs::find(id)?.0))?,
         };
-        Some(Self { kind, misses: goal.misses.clone() })
+        Some(Self { kind, goal: goal.clone() })
     }
 
     pub fn board(&self) -> Board {
@@ -188,11 +188,18 @@ impl Game {
             Kind::Retry(game) => game.board(),
             Kind::PlainTransfer(game) => game.board(),
             Kind::TwoPhase(game) => game.board(),
-            Kind::Puzzle(game) => game.board(),
+            Kind::Puzzle(game) => game.board(&self.goal.moves),
             Kind::Load(game) => game.board(),
         };
-        if let Some((_, text)) = self.misses.iter().find(|(id, _)| board.miss == Some(id)) {
-            board.caption.clone_from(text);
+        let Goal { statuses, misses, miss_hints, hint, .. } = &self.goal;
+        let text = |texts: &[(String, String)], id: Option<&str>| {
+            texts.iter().find(|it| Some(it.0.as_str()) == id).map(|it| it.1.clone())
+        };
+        if let Some(caption) = text(statuses, board.status).or(text(misses, board.miss)) {
+            board.caption = caption;
+        }
+        if board.standing == Standing::Missed {
+            board.hint = text(miss_hints, board.miss).or(hint.clone());
         }
         board
     }

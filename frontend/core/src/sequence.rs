@@ -131,7 +131,8 @@ pub enum End {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note<'a> {
     Event(&'a TraceEvent),
-    FenceRises(u64),
+    /// The new high-water mark, and the key whose write has raised it.
+    FenceRises(u64, Option<&'a str>),
     /// A lock ended without an event. Has its holder.
     Expiry(&'a str),
     /// The object is cut off from this sender, or from every node.

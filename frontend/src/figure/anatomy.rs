@@ -12,18 +12,23 @@ pub(super) fn is_selected() -> bool {
     use_context::<Focus>().is_some_and(|focus| focus.shows_anatomy)
 }
 
-/// The diagram at the session's cursor.
-pub(super) fn diagram(session: Session) -> impl IntoView {
+/// The diagram at the session's cursor. A goal opens on its `prompt`.
+pub(super) fn diagram(session: Session, prompt: Signal<Option<String>>) -> impl IntoView {
     let anatomy = Memo::new(move |_| {
         let (cursor, is_at_rest) = (session.cursor.get(), !session.is_playing());
-        session.playback.with(|log| {
+        let anatomy = session.playback.with(|log| {
             // Playback rests just before a response, which would stay at the output gate.
             let is_response =
                 |event: &&TraceEvent| matches!(event.kind, TraceKind::ReplyReceived { .. });
             let responses =
                 log.events().skip(cursor).take_while(|event| is_at_rest && is_response(event));
             Anatomy::of(log.events().take(cursor + responses.count()))
-        })
+        });
+        let step = session.step.get();
+        match session.awaits_goal(step) && session.step_at(cursor) < step {
+            true => anatomy.before_step(prompt.get().unwrap_or_default()),
+            false => anatomy,
+        }
     });
     view! { <AnatomyDiagram anatomy /> }
 }

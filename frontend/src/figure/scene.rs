@@ -145,9 +145,10 @@ fn goal(
     board: Memo<Option<Board>>,
 ) -> Memo<Option<(Report, Option<Control<Press>>)>> {
     let is = move |standing| board.read().as_ref().is_some_and(|it| it.standing == standing);
-    // Each is a step's number, and stays set during a replay or another try.
-    let missed = Memo::new(move |was: Option<&Option<usize>>| {
-        is(Standing::Missed).then(|| session.step.get()).or_else(|| *was?)
+    // Each has a step's number, and stays set during a replay or another try.
+    let latest_hint = Memo::new(move |was: Option<&Option<(usize, String)>>| {
+        let hint = board.read().as_ref().and_then(|it| it.hint.clone());
+        hint.map(|hint| (session.step.get(), hint)).or_else(|| was?.clone())
     });
     let reached = Memo::new(move |was: Option<&Option<usize>>| {
         let step = session.step.get();
@@ -167,8 +168,8 @@ fn goal(
                 again,
             ));
         }
-        let hint = goal.hint.filter(|_| missed.get() == Some(step));
-        let note = hint.map(|hint| format!("Hint: {hint}")).unwrap_or_default();
+        let hint = latest_hint.get().filter(|(missed, _)| *missed == step);
+        let note = hint.map(|(_, hint)| format!("Hint: {hint}")).unwrap_or_default();
         let task = Report { eyebrow: "Your goal", headline: goal.task, note, ..Report::default() };
         Some(match board.get().filter(|_| is(Standing::Missed)) {
             Some(miss) => (

@@ -25,7 +25,10 @@ pub(super) fn stage(
     why: Why,
 ) -> AnyView {
     if anatomy::is_selected() {
-        let diagram = lazy_view!(panels, |session: Session| anatomy::diagram(session));
+        let prompt = staged.caption;
+        let diagram = lazy_view!(panels, |session: Session, prompt: Signal<Option<String>>| {
+            anatomy::diagram(session, prompt)
+        });
         return view! { {diagram} <div class="figure-footer">{replay_button(session)}</div> }
             .into_any();
     }

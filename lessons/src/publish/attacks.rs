@@ -1,70 +1,105 @@
-//! Builds the attacks on a lesson's repairs. Each plays the lesson's first goal again, against one
-//! repair, so it starts with that goal's nodes, hint and misses.
+//! Builds the attacks on a lesson's repairs. Each plays a game against one repair. By default that is
+//! the game of the lesson's first goal, whose nodes and captions it then starts with.
 
 use super::directive::Directive;
 use super::focus::{CAPTION_CHARS_MAX, check_length};
-use super::goals::add_miss;
+use super::goals::{add_text, check_hints};
 use crate::focus::{Focus, StepFocus};
 use crate::goal::Goal;
+use crate::script::Script;
+
+pub(super) struct Attack {
+    pub(super) goal: Goal,
+    /// The names of its nodes, if it has a game of its own.
+    own_nodes: Option<Vec<String>>,
+}
 
 /// Whether a directive under `## attempts` is for [`read`].
 pub(super) fn takes(directive: &Directive) -> bool {
-    ["attack", "hint", "miss", "holds"].contains(&directive.name.as_str())
+    ["attack", "own-game", "status", "hint", "miss", "miss-hint", "holds"]
+        .contains(&directive.name.as_str())
 }
 
-pub(super) fn read(directives: &[Directive], lesson: &Focus) -> Result<Vec<Goal>, String> {
+pub(super) fn read(directives: &[Directive], lesson: &Focus) -> Result<Vec<Attack>, String> {
     let mut attacks = Vec::new();
     for directive in directives {
-        apply(&mut attacks, directive, lesson)
-            .map_err(|it| format!("@{}: {it}", directive.name))?;
+        apply(&mut attacks, directive).map_err(|it| format!("@{}: {it}", directive.name))?;
+    }
+    for Attack { goal, own_nodes } in &mut attacks {
+        if own_nodes.is_none() {
+            inherit(goal, lesson.goals.first().ok_or("add the goal that the fixes answer")?);
+        }
+        check_hints(goal).map_err(|problem| format!("{}: {problem}", goal.id))?;
     }
     Ok(attacks)
 }
 
-fn apply(attacks: &mut Vec<Goal>, directive: &Directive, lesson: &Focus) -> Result<(), String> {
+fn apply(attacks: &mut Vec<Attack>, directive: &Directive) -> Result<(), String> {
     let (name, text, only) = (directive.name.as_str(), &directive.value, &directive.only);
-    let goal = lesson.goals.first().ok_or("add the goal that the fixes answer")?;
     if name == "attack" {
-        attacks.extend(only.0.iter().map(|id| Goal {
-            id: id.clone(),
-            variant: id.clone(),
-            task: text.clone(),
-            hint: goal.hint.clone(),
-            misses: goal.misses.clone(),
-            ..Goal::default()
+        attacks.extend(only.0.iter().map(|id| Attack {
+            goal: Goal { id: id.clone(), variant: id.clone(), ..Goal::default() },
+            own_nodes: None,
         }));
     }
-    if attacks.is_empty() || only.0.iter().any(|id| attacks.iter().all(|it| it.id != *id)) {
+    if attacks.is_empty() || only.0.iter().any(|id| attacks.iter().all(|it| it.goal.id != *id)) {
         return Err("list each variant in `@attack [VARIANT] TASK` first".to_owned());
     }
-    let mut selected = attacks.iter_mut().filter(|it| only.includes(&it.id));
-    match name {
-        "miss" => return selected.try_for_each(|it| add_miss(it, directive.pair()?)),
-        "hint" => selected.for_each(|it| it.hint = Some(text.clone())),
-        "holds" => selected.for_each(|it| it.search_result.clone_from(text)),
-        _ => {}
+    let caption = || check_length(text, CAPTION_CHARS_MAX).map(|()| text.clone());
+    for Attack { goal, own_nodes } in attacks.iter_mut().filter(|it| only.includes(&it.goal.id)) {
+        match name {
+            "attack" => goal.task = caption()?,
+            "own-game" => *own_nodes = Some(directive.words()),
+            "hint" => goal.hint = Some(caption()?),
+            "holds" => goal.search_result = caption()?,
+            "status" => add_text(&mut goal.statuses, directive)?,
+            "miss" => add_text(&mut goal.misses, directive)?,
+            _ => add_text(&mut goal.miss_hints, directive)?,
+        }
     }
-    check_length(text, CAPTION_CHARS_MAX)
+    Ok(())
+}
+
+/// The first text with an ID is the one that is shown, so the attack's own take precedence. A goal's
+/// hints are about its code, and so don't fit an attack that needs a hint of its own.
+fn inherit(attack: &mut Goal, goal: &Goal) {
+    attack.statuses.extend_from_slice(&goal.statuses);
+    attack.misses.extend_from_slice(&goal.misses);
+    if attack.hint.is_none() {
+        attack.hint.clone_from(&goal.hint);
+        attack.miss_hints.extend_from_slice(&goal.miss_hints);
+    }
 }
 
 /// The steps in which the attacks are played.
-pub(super) fn script(attacks: &[Goal]) -> String {
-    attacks.iter().map(|Goal { id, .. }| format!("\n[{id}] step {id} \"An attack\"\n")).collect()
+pub(super) fn script(attacks: &[Attack]) -> String {
+    let step = |it: &Attack| format!("\n[{id}] step {id} \"An attack\"\n", id = it.goal.id);
+    attacks.iter().map(step).collect()
 }
 
 /// A step without commands has no nodes of its own.
 pub(super) fn add_nodes(
-    attacks: &[Goal],
+    attacks: &[Attack],
     lesson: &Focus,
+    script: &Script,
     steps: &mut [StepFocus],
 ) -> Result<(), String> {
-    let Some(goal) = lesson.goals.first() else { return Ok(()) };
-    let played = lesson.steps.iter().filter(|it| goal.replaces(&it.variant, &it.step));
-    for step in steps.iter_mut().filter(|step| attacks.iter().any(|it| it.id == step.variant)) {
+    let is_played = |step: &&StepFocus| {
+        lesson.goals.first().is_some_and(|goal| goal.replaces(&step.variant, &step.step))
+    };
+    let declared = |name: &String| {
+        let node = script.cast.nodes().find(|node| node.name() == name);
+        node.ok_or_else(|| format!("@own-game: the script does not declare {name}"))
+    };
+    for step in steps {
+        let Some(attack) = attacks.iter().find(|it| it.goal.id == step.variant) else { continue };
         if step.step != step.variant {
             return Err(format!("remove the step of {}, which is an attack", step.variant));
         }
-        step.nodes = played.clone().flat_map(|it| it.nodes.clone()).collect();
+        step.nodes = match &attack.own_nodes {
+            Some(names) => names.iter().map(declared).collect::<Result<_, _>>()?,
+            None => lesson.steps.iter().filter(is_played).flat_map(|it| it.nodes.clone()).collect(),
+        };
     }
     Ok(())
 }

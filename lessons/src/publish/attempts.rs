@@ -71,10 +71,12 @@ fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attem
     let lesson_script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
     let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
-    let mut steps = focus::steps(&script, &directives, &maps)?;
-    attacks::add_nodes(&attacks, full, &mut steps)?;
+    let mut steps = focus::steps(&script)?;
+    attacks::add_nodes(&attacks, full, &script, &mut steps)?;
+    focus::apply_to_all(&mut steps, &directives, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
+    let attacks = attacks.into_iter().map(|it| it.goal).collect();
     Ok(Attempts { script: text, holds_time: script.holds_time, steps, attacks })
 }
 

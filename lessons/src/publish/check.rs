@@ -35,6 +35,9 @@ pub(super) fn structure(script: &Script, page: &Page) -> Vec<String> {
     errors.require(has_text(&page.debrief), || "add ## debrief".to_owned());
     errors.require(!page.sources.is_empty(), || "add ## sources".to_owned());
     errors.require(has_text(&page.notes), || "add ## notes for a presenter".to_owned());
+    let mut directives = page.steps.values().flat_map(|step| &step.directives);
+    let shows_designs = page.designs.is_none() || directives.any(|it| it.name == "designs");
+    errors.require(shows_designs, || "add @designs to the step that shows them".to_owned());
     errors.require(!script.variants.is_empty(), || "the script has no variants".to_owned());
     for variant in &script.variants {
         let id = &variant.id;

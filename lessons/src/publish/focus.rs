@@ -44,6 +44,9 @@ pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
         let read = page.steps.get(&step.step).map(review::read).transpose();
         step.pull_request = read.map_err(|problem| format!("{}: @review: {problem}", step.step))?;
     }
+    if focus.steps.iter().any(|step| step.shows_designs) {
+        focus.designs = Some(maps::designs(page).map_err(|problem| format!("designs: {problem}"))?);
+    }
     focus.skipped.clone_from(&front_matter.skipped);
     focus.shows_anatomy = lesson.entry.slug == FIRST_LESSON;
     let mut endings = front_matter.endings.iter().cloned();
@@ -59,18 +62,20 @@ pub(super) fn check_listings(steps: &[StepFocus], page: &Page) -> Result<(), Str
     missing.map_or(Ok(()), |id| Err(format!("add `## code {id}: Title`")))
 }
 
-/// The steps of another script, with `directives` applied to all of them.
-pub(super) fn steps(
-    script: &TimedScript,
+/// The steps of another script than the lesson's.
+pub(super) fn steps(script: &TimedScript) -> Result<Vec<StepFocus>, String> {
+    Ok(build(script, &[])?.steps)
+}
+
+pub(super) fn apply_to_all(
+    steps: &mut [StepFocus],
     directives: &[Directive],
     maps: &[(String, Map)],
-) -> Result<Vec<StepFocus>, String> {
-    let mut steps = build(script, &[])?.steps;
-    for directive in directives {
-        apply(&mut steps, None, directive, maps)
-            .map_err(|problem| format!("@{}: {problem}", directive.name))?;
-    }
-    Ok(steps)
+) -> Result<(), String> {
+    directives.iter().try_for_each(|directive| {
+        apply(steps, None, directive, maps)
+            .map_err(|problem| format!("@{}: {problem}", directive.name))
+    })
 }
 
 /// Applies a directive to the step `id`, or to all steps, of each variant that it selects.
@@ -108,7 +113,11 @@ fn apply_to(
     match (directive.name.as_str(), directive.value.as_str()) {
         ("scenario", "") => step.starts_scenario = true,
         ("scenario", "continues") => step.starts_scenario = false,
-        ("review", _) => (step.starts_scenario, step.is_review) = (true, true),
+        ("review", _) => {
+            (step.starts_scenario, step.is_review, step.has_stand_ins) = (true, true, true)
+        }
+        ("stand-ins", "") => step.has_stand_ins = true,
+        ("designs", "") => step.shows_designs = true,
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,
         ("result", text) => set_once(&mut step.result, text, RESULT_CHARS_MAX)?,
         ("seen-by", _) => step.seen_by = Some(object_and_text(directive, nodes)?),

@@ -1,16 +1,18 @@
 //! Builds a lesson's goals from its `## goal ID: Title` sections.
 
 use super::SOURCES;
+use super::directive::Directive;
 use super::focus::{CAPTION_CHARS_MAX, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
-use crate::goal::Goal;
+use crate::goal::{Goal, MoveText};
 use crate::script::Script;
 
 pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {
     let mut goals = Vec::<Goal>::new();
     for (id, text) in &page.goals {
-        let goal = build(id, text).and_then(|goal| check(&goal, script, &goals).map(|()| goal));
+        let goal =
+            build(id, text).and_then(|goal| check(&goal, page, script, &goals).map(|()| goal));
         goals.push(goal.map_err(|problem| format!("goal {id}: {problem}"))?);
     }
     Ok(goals)
@@ -33,8 +35,12 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
             }
             ("task", [], text) => set_once(&mut task, text, CAPTION_CHARS_MAX)?,
             ("hint", [], text) => set_once(&mut goal.hint, text, CAPTION_CHARS_MAX)?,
+            ("code", [], _) => goal.listings = directive.words(),
+            ("move", [], _) => add_move(&mut goal.moves, directive.pair()?)?,
             ("caption", [], text) => set_once(&mut caption, text, CAPTION_CHARS_MAX)?,
-            ("miss", [], _) => add_miss(&mut goal, directive.pair()?)?,
+            ("status", [], _) => add_text(&mut goal.statuses, directive)?,
+            ("miss", [], _) => add_text(&mut goal.misses, directive)?,
+            ("miss-hint", [], _) => add_text(&mut goal.miss_hints, directive)?,
             ("label", [], _) => add_label(&mut goal.row_labels, directive.pair()?)?,
             (name, ..) => {
                 return Err(format!(
@@ -50,16 +56,41 @@ fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
     if renderer.problems.is_empty() { Ok(goal) } else { Err(renderer.problems.join("\n")) }
 }
 
-pub(super) fn add_miss(goal: &mut Goal, (id, text): (&str, &str)) -> Result<(), String> {
-    if goal.misses.iter().any(|(other, _)| other == id) {
-        return Err(format!("@miss {id} appears twice"));
+/// Adds a directive of the form `ID: TEXT`, which can have several IDs.
+pub(super) fn add_text(
+    texts: &mut Vec<(String, String)>,
+    directive: &Directive,
+) -> Result<(), String> {
+    let (name, (ids, text)) = (&directive.name, directive.pair()?);
+    check_length(text, CAPTION_CHARS_MAX).map_err(|problem| format!("@{name} {ids}: {problem}"))?;
+    for id in ids.split(' ') {
+        if texts.iter().any(|(other, _)| other == id) {
+            return Err(format!("@{name} {id} appears twice"));
+        }
+        texts.push((id.to_owned(), text.to_owned()));
     }
-    check_length(text, CAPTION_CHARS_MAX).map_err(|problem| format!("@miss {id}: {problem}"))?;
-    goal.misses.push((id.to_owned(), text.to_owned()));
     Ok(())
 }
 
-fn check(goal: &Goal, script: &Script, others: &[Goal]) -> Result<(), String> {
+fn add_move(moves: &mut Vec<MoveText>, (id, text): (&str, &str)) -> Result<(), String> {
+    if moves.iter().any(|other| other.id == id) {
+        return Err(format!("@move {id} appears twice"));
+    }
+    let (label, detail) = text.split_once(" | ").unwrap_or((text, ""));
+    moves.push(MoveText { id: id.to_owned(), label: label.to_owned(), detail: detail.to_owned() });
+    Ok(())
+}
+
+pub(super) fn check_hints(goal: &Goal) -> Result<(), String> {
+    let unknown = goal.miss_hints.iter().find(|(id, _)| goal.misses.iter().all(|it| it.0 != *id));
+    unknown.map_or(Ok(()), |(id, _)| Err(format!("add @miss {id}, or remove its hint")))
+}
+
+fn check(goal: &Goal, page: &Page, script: &Script, others: &[Goal]) -> Result<(), String> {
+    check_hints(goal)?;
+    if let Some(id) = goal.listings.iter().find(|id| !page.listings.contains_key(*id)) {
+        return Err(format!("add `## code {id}: Title`"));
+    }
     if script.steps.iter().any(|step| step.id == goal.id) {
         return Err("a step has the same ID".to_owned());
     }
@@ -88,6 +119,10 @@ mod tests {
             ("@task", "@tsak", "a goal's directives"),
             ("@task", "Task:", "add @task"),
             ("### won", "", "add ### won"),
+            ("@miss stored", "@miss no-debit", "@miss no-debit appears twice"),
+            ("@miss stored", "@miss-hint typo", "add @miss typo"),
+            ("@miss stored:", "@move a: A\n@move a:", "@move a appears twice"),
+            ("@miss stored:", "@code typo\n@miss stored:", "## code typo"),
         ] {
             let page = Page::parse(&source.markdown.replace(from, to)).unwrap();
             let found = read(&page, &parse(source.script).unwrap()).unwrap_err();

@@ -2,6 +2,7 @@
 
 use protocol::object::Operation;
 
+use super::page::fenced_block;
 use crate::highlight::{JAVASCRIPT, line_html};
 use crate::listing::{Argument, Listing, ListingLine};
 
@@ -11,9 +12,7 @@ const COLUMNS_MAX: usize = 40;
 /// `text` is one fenced block. A line can end with `// fix`, and then with `// @OPERATION` or
 /// `// at ACTIVITY`. In SQL, these start with `--`.
 pub(super) fn read(id: &str, title: &str, text: &str) -> Result<Listing, String> {
-    let block = text.trim().strip_prefix("```").and_then(|rest| rest.strip_suffix("\n```"));
-    let (language, code) =
-        block.and_then(|block| block.split_once('\n')).ok_or("write one fenced code block")?;
+    let (language, code) = fenced_block(text)?;
     let keywords = if language == "js" { JAVASCRIPT } else { &[] };
     let comment = if language == "sql" { "--" } else { "//" };
     let mut lines = Vec::new();

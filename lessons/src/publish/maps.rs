@@ -1,18 +1,34 @@
-//! Builds a map from a lesson's `## map SUBJECT` section.
+//! Builds the maps of a lesson's `## map SUBJECT` and `## designs SUBJECT` sections.
 
 use protocol::ids::NodeId;
 
 use super::directive::Directive;
-use super::page::Page;
-use crate::picture::{Frame, Map, Place};
-use crate::script::Script;
+use super::page::{MapText, Page, fenced_block};
+use super::simulate;
+use crate::picture::{Designs, Frame, Map, Place};
+use crate::script::{Script, parse_timed};
 
 /// The most columns and rows that a phone can show.
 const GRID_MAX: (u8, u8) = (5, 3);
 
 /// The map in each variant, if the lesson has one.
 pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<(String, Map)>, String> {
-    let Some((subject, directives)) = &page.map else { return Ok(Vec::new()) };
+    page.map.as_ref().map_or(Ok(Vec::new()), |text| of_variants(text, script))
+}
+
+pub(super) fn designs(page: &Page) -> Result<Designs, String> {
+    let text = page.designs.as_ref().ok_or("add `## designs SUBJECT`")?;
+    let (_, source) = fenced_block(&page.designs_script)?;
+    let script = parse_timed(source).map_err(|error| error.to_string())?;
+    let maps = of_variants(text, &script)?.into_iter().map(|(_, map)| map).collect();
+    match simulate::problems("script", Ok(script)).join("\n") {
+        problems if problems.is_empty() => Ok(Designs { script: source.to_owned(), maps }),
+        problems => Err(problems),
+    }
+}
+
+fn of_variants(text: &MapText, script: &Script) -> Result<Vec<(String, Map)>, String> {
+    let MapText { subject, directives } = text;
     let subject = subject.parse().map_err(
         |_| "the subjects are transfers, funds, agreement, recovery, quorum and partition",
     )?;
@@ -73,6 +89,13 @@ mod tests {
     use super::*;
     use crate::publish::SOURCES;
     use crate::script::parse;
+
+    #[test]
+    fn designs_must_end_as_their_script_asserts() {
+        let source = SOURCES.iter().find(|it| it.slug == "the-coordinator-dies").unwrap();
+        let edited = source.markdown.replace("[shared] crash tx-3", "[own] crash tx-3");
+        assert!(designs(&Page::parse(&edited).unwrap()).unwrap_err().contains("frank.balance"));
+    }
 
     #[test]
     fn a_malformed_map_is_rejected() {

@@ -40,8 +40,10 @@ pub(super) struct Page {
     pub(super) variants: BTreeMap<String, String>,
     pub(super) steps: BTreeMap<String, StepText>,
     pub(super) goals: BTreeMap<String, GoalText>,
-    /// The subject and the directives of the map.
-    pub(super) map: Option<(String, Vec<Directive>)>,
+    pub(super) map: Option<MapText>,
+    pub(super) designs: Option<MapText>,
+    /// The text of `## designs`.
+    pub(super) designs_script: String,
     pub(super) debrief: String,
     pub(super) fix: String,
     pub(super) sources: Vec<(String, String)>,
@@ -71,6 +73,12 @@ pub(super) struct GoalText {
     pub(super) won: String,
 }
 
+#[derive(Clone, Debug, Default)]
+pub(super) struct MapText {
+    pub(super) subject: String,
+    pub(super) directives: Vec<Directive>,
+}
+
 /// The section that the parser is in.
 enum Section {
     Intro,
@@ -82,6 +90,7 @@ enum Section {
     Goal(String),
     GoalWon(String),
     Map,
+    Designs,
     Debrief,
     Fix,
     Sources,
@@ -103,6 +112,8 @@ impl Page {
             steps: BTreeMap::new(),
             goals: BTreeMap::new(),
             map: None,
+            designs: None,
+            designs_script: String::new(),
             debrief: String::new(),
             fix: String::new(),
             sources: Vec::new(),
@@ -152,11 +163,16 @@ impl Page {
                 Goal(id.to_owned())
             }
             (["#", "won"], Goal(id)) => GoalWon(id.clone()),
-            (["map", subject], _) => {
-                if self.map.replace(((*subject).to_owned(), Vec::new())).is_some() {
-                    return Err("a lesson has at most one map".to_owned());
+            ([name @ ("map" | "designs"), subject], _) => {
+                let (slot, section) = match *name {
+                    "map" => (&mut self.map, Map),
+                    _ => (&mut self.designs, Designs),
+                };
+                let text = MapText { subject: (*subject).to_owned(), directives: Vec::new() };
+                if slot.replace(text).is_some() {
+                    return Err(format!("a lesson has at most one `## {name}`"));
                 }
-                Map
+                section
             }
             (["debrief"], _) => Debrief,
             (["fix"], _) => Fix,
@@ -189,7 +205,8 @@ impl Page {
                     self.debrief.extend(["1. **", question, "** ", advice, "\n"]);
                 }
             }
-            Section::Map => self.map.get_or_insert_default().1.push(directive),
+            Section::Map => self.map.get_or_insert_default().directives.push(directive),
+            Section::Designs => self.designs.get_or_insert_default().directives.push(directive),
             Section::Attempts => self.attempts.push(directive),
             Section::Talk => self.talk.add_directive(directive),
             _ => {
@@ -216,6 +233,7 @@ impl Page {
             }
             Section::Goal(id) => &mut self.goal(id).text,
             Section::GoalWon(id) => &mut self.goal(id).won,
+            Section::Designs => &mut self.designs_script,
             Section::Debrief => &mut self.debrief,
             Section::Fix => &mut self.fix,
             Section::Notes => &mut self.notes,
@@ -248,6 +266,12 @@ impl Page {
 fn list_item<'a>(line: &'a str, example: &str) -> Result<(&'a str, &'a str), String> {
     let item = line.strip_prefix("- ").and_then(|item| item.split_once(": "));
     item.ok_or_else(|| format!("{line}: write `- {example}`"))
+}
+
+/// The language and the code of a text that is one fenced block.
+pub(super) fn fenced_block(text: &str) -> Result<(&str, &str), String> {
+    let block = text.trim().strip_prefix("```").and_then(|rest| rest.strip_suffix("\n```"));
+    Ok(block.and_then(|block| block.split_once('\n')).ok_or("write one fenced code block")?)
 }
 
 /// Joins plain text that has one sentence per line.

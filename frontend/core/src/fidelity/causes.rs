@@ -107,7 +107,7 @@ fn no_goal_is_won_without_its_faults() {
             found.extend(needless(&goal.goal.id, faults, |faults| wins(goal, play, faults)));
         }
     }
-    assert_exempt(found, exemptions::GOALS);
+    assert_exempt(found, &[exemptions::GOALS, exemptions::ATTACKS].concat());
 }
 
 /// Reports a run that has no fault, or that `ends_alike` without one of them.

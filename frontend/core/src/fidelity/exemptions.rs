@@ -26,6 +26,9 @@ pub(super) const GOALS: &[Exemption] = &[
     (&["phase-two:", "reach-majority:"], "The goal is to finish despite the faults."),
 ];
 
+pub(super) const ATTACKS: &[Exemption] =
+    &[(&["lock-free-2:"], "Without a lock, the order of the requests is enough.")];
+
 pub(super) const ATTEMPTS: &[Exemption] = &[
     (
         &[

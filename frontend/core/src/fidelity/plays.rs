@@ -7,12 +7,11 @@ use lessons::goal::Goal;
 use lessons::sim_driver::block_on;
 
 use super::run::{Run, Story, repairs};
+use crate::goal::tests::cases::Case;
 use crate::goal::{Board, Choice, Game, Standing};
 use crate::session::plan::Plan;
 use crate::test_logs::{COURSE, random};
 
-/// The games that can go on forever, and so get random walks.
-const ENDLESS: [&str; 2] = ["phase-two", "serve-rush"];
 const N_WALKS: u64 = 20;
 
 pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
@@ -23,7 +22,7 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
         for goal in focus.goals.clone() {
             let story = Story::new(&lesson.entry.slug, &goal.variant, &plan.script, &focus);
             let mut played = PlayedGoal { goal, story, plays: Vec::new() };
-            played.plays = match ENDLESS.contains(&&*played.goal.id) {
+            played.plays = match Case::of(&played.goal.id).is_endless {
                 true => played.walk(),
                 false => played.enumerate(|_, _| false),
             };
@@ -53,6 +52,8 @@ pub(crate) struct PlayedGoal {
 #[derive(Debug)]
 pub(crate) struct Play {
     pub(crate) moves: Vec<Choice>,
+    /// The caption before each move.
+    pub(crate) captions: Vec<String>,
     pub(crate) board: Board,
 }
 
@@ -100,9 +101,12 @@ impl PlayedGoal {
     /// Plays to the end. `choose` gets the game, the earlier moves and the possible ones.
     fn play(&self, mut choose: impl FnMut(&Game, &[Choice], Vec<Choice>) -> Choice) -> Play {
         let ((mut run, mut game), mut moves, mut futile) = (self.begin(), Vec::new(), None);
+        let mut captions = Vec::new();
         while game.board().standing == Standing::Open {
             let (before, place) = (game.board(), format!("{}: {moves:?}", self.goal.id));
-            assert!(before.caption.chars().count() <= 110, "{}", before.caption);
+            let n_chars = before.caption.chars().count();
+            assert!((1..=110).contains(&n_chars), "{place}: add or shorten a @status: {before:?}");
+            captions.push(before.caption.clone());
             let mut choices = before.choices();
             // A client could ask for a held lock forever.
             choices.retain(|choice| Some(choice) != futile.as_ref());
@@ -114,7 +118,7 @@ impl PlayedGoal {
                 .then(|| choice.clone());
             moves.push(choice);
         }
-        Play { moves, board: game.board() }
+        Play { moves, captions, board: game.board() }
     }
 
     fn walk(&self) -> Vec<Play> {

@@ -17,8 +17,8 @@ pub struct Attack {
     pub moves: Moves,
     /// Whether a run has broken the repair, or met its safeguard. It stays set during another try.
     pub is_decided: bool,
-    /// Whether the learner has started over, and so gets the hint.
-    has_retried: bool,
+    /// The hint for the miss after which the learner has started over.
+    hint: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,7 +32,8 @@ pub enum Moves {
 pub enum Input {
     Play(Choice),
     Undo,
-    Restart,
+    /// Starts over, with the hint for the miss that has led to it.
+    Restart(Option<String>),
     /// Starts the scripted moves, or skips to their end.
     Show,
     /// Makes the next scripted move.
@@ -44,10 +45,10 @@ pub enum Input {
 impl Attack {
     /// What a learner sees when they return to a finished question.
     pub const FINISHED: Self =
-        Self { moves: Moves::Scripted(usize::MAX), is_decided: true, has_retried: false };
+        Self { moves: Moves::Scripted(usize::MAX), is_decided: true, hint: None };
 
     pub fn new(moves: Moves) -> Self {
-        Self { moves, is_decided: false, has_retried: false }
+        Self { moves, is_decided: false, hint: None }
     }
 
     pub fn own_moves(&self) -> Option<&[Choice]> {
@@ -61,7 +62,7 @@ impl Attack {
         match (input, &mut self.moves) {
             (Input::Play(choice), Moves::Own(moves)) => moves.push(choice),
             (Input::Undo, Moves::Own(moves)) => drop(moves.pop()),
-            (Input::Restart, _) => (self.moves, self.has_retried) = (Moves::Own(Vec::new()), true),
+            (Input::Restart(hint), _) => (self.moves, self.hint) = (Moves::Own(Vec::new()), hint),
             (Input::Show, Moves::Own(_)) => self.moves = Moves::Scripted(1),
             (Input::Show, Moves::Scripted(_)) => *self = Self::FINISHED,
             (Input::Advance, Moves::Scripted(n)) => *n = n.saturating_add(1),

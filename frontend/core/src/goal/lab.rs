@@ -8,15 +8,16 @@ use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use crate::playback::Playback;
-use crate::program::{Call, Program, Response, TTL_MS, Target};
+use crate::program::{Call, Line, Program, Response, TTL_MS, Target};
 
 const POLL_MS: u64 = 50;
 const SETTLE_MAX_MS: u64 = 15_000;
 
-/// A call of `program` on the ledger's balance.
+/// A call of `program` on the ledger's balance, or on the wallet's if that does the arithmetic.
 pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
     let node = |id: &str| NodeId::try_from(id.to_owned()).expect("a valid ID");
-    let target = Target::new(node("resource/ledger"), "balance");
+    let store = program.position(Line::Add).map_or("resource/ledger", |_| "shard/wallet");
+    let target = Target::new(node(store), "balance");
     Call::new(program, target.with_lock(node("lease/job-lock"), TTL_MS), client, amount, "refund-7")
 }
 

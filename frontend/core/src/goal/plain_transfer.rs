@@ -1,6 +1,6 @@
 //! The learner crashes an account during a transfer that is two separate calls.
 
-use super::{Board, Choice, Control, Lab, step};
+use super::{Board, Choice, Control, Lab, START, step};
 use crate::program::Response::{self, Accepted};
 use crate::stage::Act;
 
@@ -15,10 +15,10 @@ pub(super) struct PlainTransfer {
 
 impl PlainTransfer {
     pub(super) fn board(&self) -> Board {
-        let (caption, next) = match (self.responses.as_slice(), self.has_crashed) {
-            ([], false) => ("Your move. Each account has $100.", "debit Alice"),
-            ([], true) => ("The account is down, and App doesn't know.", "debit Alice"),
-            ([Accepted], _) => ("Alice has paid. The $30 is in neither account.", "credit Bob"),
+        let (status, next) = match (self.responses.as_slice(), self.has_crashed) {
+            ([], false) => (START, "debit Alice"),
+            ([], true) => ("down", "debit Alice"),
+            ([Accepted], _) => ("debited", "credit Bob"),
             ([_], _) => {
                 return Board::missed("no-debit");
             }
@@ -32,7 +32,7 @@ impl PlainTransfer {
             Control::on_card(Act::Crash, ACCOUNTS[account].0, name, Choice::Crash(account))
                 .enabled_if(!self.has_crashed)
         };
-        Board::open(caption, vec![step(0, "App", next), crash(0, "Alice"), crash(1, "Bob")])
+        Board::at(status, vec![step(0, "App", next), crash(0, "Alice"), crash(1, "Bob")])
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {

@@ -3,7 +3,7 @@
 use protocol::ids::Label;
 
 use super::lab::{Lab, call};
-use super::{Board, Choice, Control, Standing};
+use super::{Board, Choice, Control, START, Standing};
 use crate::program::{Call, Line, PAUSE_MS, Program, Response, TTL_MS};
 use crate::stage::Act;
 use crate::wording::span;
@@ -13,6 +13,8 @@ pub(super) const B: usize = 1;
 const NAMES: [&str; 2] = ["A", "B"];
 /// The miss in which the ledger rejects A's token.
 pub(super) const FENCED: &str = "fenced";
+/// The miss in which each update is one request, so that no order can lose one.
+pub(super) const ATOMIC: &str = "atomic";
 /// The miss in which the other client's update is lost.
 pub(super) const OTHER_VICTIM: &str = "other-victim";
 
@@ -22,8 +24,8 @@ pub(super) struct Race {
     victim: usize,
     /// Each line that has run, with its client and its response.
     history: Vec<(usize, Line, Response)>,
-    /// The length of the history when A's lease expired.
-    expired_at: Option<usize>,
+    /// The length of the history when A paused, for longer than any lease lasts.
+    paused_at: Option<usize>,
     is_paused: bool,
     pause_ms: u64,
     /// The length of the history when A's watchdog had time to run.
@@ -39,7 +41,7 @@ impl Race {
             calls,
             victim,
             history: Vec::new(),
-            expired_at: None,
+            paused_at: None,
             is_paused: false,
             pause_ms: PAUSE_MS,
             renewed_at: None,
@@ -51,6 +53,10 @@ impl Race {
     pub(super) fn with_ttl(mut self, ttl_ms: u64) -> Self {
         self.calls.iter_mut().for_each(|call| call.set_ttl(ttl_ms));
         Self { pause_ms: ttl_ms + 60_000, ..self }
+    }
+
+    fn has(&self, line: Line) -> bool {
+        self.calls[A].program().position(line).is_some()
     }
 
     /// When the client's line succeeded.
@@ -68,28 +74,34 @@ impl Race {
             }
             _ => {}
         }
-        let writes = [self.when(A, Line::Write)?, self.when(B, Line::Write)?];
+        let update = if self.has(Line::Add) { Line::Add } else { Line::Write };
+        let writes = [self.when(A, update)?, self.when(B, update)?];
         Some(match &self.erased {
             Some(client) if client.as_str() == NAMES[self.victim] => Board {
                 caption: format!("The ledger accepts both writes, and {client}'s is overwritten."),
                 ..Board::won()
             },
             Some(_) => Board::missed(OTHER_VICTIM),
-            None if self.expired_at.is_none() => Board::missed("locked"),
+            None if update == Line::Add => Board::missed(ATOMIC),
+            None if self.has(Line::Acquire) && self.paused_at.is_none() => Board::missed("locked"),
             None if writes[A] < writes[B] => Board::missed("a-first"),
             None => Board::missed("b-first"),
         })
     }
 
-    fn caption(&self) -> String {
-        let Some(&(client, line, response)) = self.history.last() else {
-            return "Your move. A's call arrives first.".to_owned();
-        };
+    /// What the latest move has done, if there is one.
+    fn caption(&self) -> Option<String> {
+        if self.paused_at == Some(self.history.len()) {
+            let caption = match (self.has(Line::Acquire), self.when(A, Line::Read)) {
+                (true, _) => "A's lease has expired, and A doesn't know. The lock is free.",
+                (false, Some(_)) => "A is paused, and remembers the balance that it has read.",
+                (false, None) => "A is paused, but it hasn't read a balance that could go stale.",
+            };
+            return Some(caption.to_owned());
+        }
+        let &(client, line, response) = self.history.last()?;
         let name = NAMES[client];
-        match (line, response) {
-            _ if self.expired_at == Some(self.history.len()) => {
-                "A's lease has expired, and A doesn't know. The lock is free.".to_owned()
-            }
+        Some(match (line, response) {
             _ if self.renewed_at == Some(self.history.len()) => {
                 "A is slow but running, so its timer renews the lease.".to_owned()
             }
@@ -99,19 +111,26 @@ impl Race {
             (Line::Acquire, _) => format!("The lease is taken, so {name} has to wait."),
             (Line::Read, _) => format!("{name} will compute its write from what it has just read."),
             (Line::Write, _) => format!("The ledger stores {name}'s write."),
+            (Line::Add, _) => {
+                format!(
+                    "The object reads and writes within {name}'s one request, so {name} is done."
+                )
+            }
             (_, Response::Accepted) => format!("{name} releases the lease, and is done."),
             _ => format!("{name} has no lease left to release, and is done."),
-        }
+        })
     }
 
     pub(super) fn is_held_by_a(&self) -> bool {
-        !self.history.is_empty()
+        self.when(A, Line::Acquire).is_some()
             && self.calls[A].line().is_some()
-            && self.expired_at.or(self.when(B, Line::Acquire)).is_none()
+            && self.paused_at.or(self.when(B, Line::Acquire)).is_none()
     }
 
     pub(super) fn board(&self) -> Board {
-        let has_begun = !self.history.is_empty();
+        let has_lock = self.has(Line::Acquire);
+        // A gets the lock first.
+        let may_b_start = !has_lock || !self.history.is_empty();
         let run = |client: usize| {
             let line = self.calls[client].line();
             let next = match line {
@@ -119,19 +138,28 @@ impl Race {
                 Some(Line::Renew) => "check",
                 _ => line.map_or("done", Line::name),
             };
-            let is_enabled = line.is_some() && (client == A || has_begun);
+            let is_enabled = line.is_some() && (client == A || may_b_start);
             Control::running_line(NAMES[client], client == A && self.is_paused, Choice::Run(client))
                 .with_detail(next)
                 .enabled_if(is_enabled)
         };
         let holds = self.is_held_by_a();
         let pause = Control::on_card(Act::Pause, NAMES[A], NAMES[A], Choice::Expire);
-        let mut controls = vec![run(A), pause.with_detail("past TTL").enabled_if(holds), run(B)];
+        let pause = match has_lock {
+            true => pause.with_detail("past TTL").enabled_if(holds),
+            false => pause
+                .with_detail(span(self.pause_ms))
+                .enabled_if(self.calls[A].line().is_some() && self.paused_at.is_none()),
+        };
+        let mut controls = vec![run(A), pause, run(B)];
         if self.calls[A].program().has_watchdog {
             let work = Control::new(format!("Let A work for {}", span(TTL_MS / 3)), Choice::Alarm);
             controls.push(work.enabled_if(holds && self.renewed_at.is_none()));
         }
-        self.result().unwrap_or_else(|| Board::open(self.caption(), controls))
+        self.result().unwrap_or_else(|| match self.caption() {
+            Some(caption) => Board::open(caption, controls),
+            None => Board::at(START, controls),
+        })
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
@@ -140,7 +168,7 @@ impl Race {
             return lab.run(&format!("wait {}ms", TTL_MS / 3)).await.map(drop);
         }
         let Choice::Run(client) = *choice else {
-            (self.expired_at, self.is_paused) = (Some(self.history.len()), true);
+            (self.paused_at, self.is_paused) = (Some(self.history.len()), true);
             lab.run("pause A").await?;
             return lab.run(&format!("wait {}ms", self.pause_ms)).await.map(drop);
         };

@@ -1,4 +1,4 @@
-//! The repairs that a learner attacks. Each is its lesson's game with a changed program.
+//! The repairs that a learner attacks. Each is a goal's game with a changed program.
 
 use super::race::{self, Race};
 use super::retry::Retry;
@@ -51,6 +51,11 @@ pub(super) fn find(id: &str) -> Option<(Kind, &'static [Choice])> {
         }
         "double-refund-2" => (Retry::new(Program { draws_key: true, ..keyed }).into(), LOST_REPLY),
         "double-refund-3" => (Retry::new(keyed).into(), LOST_REPLY),
+        "lock-free-2" => {
+            let unlocked = Program { lines: vec![Line::Read, Line::Write], ..Program::default() };
+            (deposit(&unlocked).into(), &[A, Expire, B, B, A])
+        }
+        "lock-free-3" => (deposit(&Program::adding()).into(), &[Expire, B, A]),
         _ => return None,
     })
 }

@@ -1,11 +1,12 @@
 //! The learner delivers or drops the messages of one phase of a two-phase commit, in any order.
 
-use lessons::runner::delivery::held_messages;
+use lessons::runner::delivery::{HeldMessage, held_messages};
 use protocol::control::OutboxAction;
+use protocol::ids::ObjectKind;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
-use super::{Board, Choice, Control, Lab, step};
+use super::{Board, Choice, Control, Lab, START, selector, step};
 use crate::stage::Act;
 use crate::wording::capitalize;
 
@@ -62,23 +63,26 @@ impl TwoPhase {
                 .enabled_if(!has_begun)
                 .primary_if(true),
         };
-        let (opening, waiting, controls) = match self.phase {
+        let deliver = Control::new("Deliver all", Choice::DeliverAll)
+            .with_detail("and the responses")
+            .enabled_if(!held.is_empty())
+            .primary_if(true);
+        let (waiting, controls) = match self.phase {
             Phase::One => (
-                "Your move. Each account has $100.",
                 "The coordinator still lacks a vote, and none is on its way.",
                 vec![
                     step(0, "App", "transfer $30").enabled_if(!has_begun),
+                    deliver,
                     wait("Wait for the timeout").with_detail("once no message is left"),
                 ],
             ),
             Phase::Two => (
-                "Your move. Crash Bob before COMMIT reaches him.",
                 "The coordinator still lacks an ACK, so it will resend COMMIT.",
-                vec![bob, wait("Wait for the resend")],
+                vec![bob, deliver, wait("Wait for the resend")],
             ),
         };
         let caption = match self.log.iter().rev().find_map(describe) {
-            None => opening.to_owned(),
+            None => return Board::at(START, controls),
             Some(latest) if is_quiet => format!("{latest} {waiting}"),
             Some(latest) => format!("{latest} Deliver or drop a message."),
         };
@@ -86,6 +90,9 @@ impl TwoPhase {
     }
 
     pub(super) async fn play(&mut self, choice: &Choice, lab: &mut impl Lab) -> Result<(), String> {
+        if *choice == Choice::DeliverAll {
+            return self.deliver_all(lab).await;
+        }
         let commands = match (choice, self.phase) {
             (Choice::Message(OutboxAction::Deliver, selector), _) => &format!("deliver {selector}"),
             (Choice::Message(_, selector), _) => &format!("drop waiting {selector}"),
@@ -101,6 +108,18 @@ impl TwoPhase {
         self.is_bob_down =
             matches!(choice, Choice::Crash(_)) || self.is_bob_down && *choice != Choice::Restart;
         self.log = lab.log().await?;
+        Ok(())
+    }
+
+    /// What the coordinator sends because of the responses stays held, because it starts a phase.
+    async fn deliver_all(&mut self, lab: &mut impl Lab) -> Result<(), String> {
+        let is_response = |held: &HeldMessage| held.from.object_kind() == Some(ObjectKind::Account);
+        for is_due in [|_: &HeldMessage| true, is_response] {
+            for held in held_messages(&self.log).into_iter().filter(is_due) {
+                lab.run(&format!("deliver {}", selector(&held))).await?;
+            }
+            self.log = lab.log().await?;
+        }
         Ok(())
     }
 }

@@ -6,7 +6,7 @@ use protocol::ids::NodeId;
 
 use super::transfers;
 use crate::playback::Playback;
-use crate::simulation::{Simulation, SimulationError};
+use crate::simulation::{START_MS, Simulation, SimulationError};
 
 /// The objects that fail together with `node`, which is one of them.
 fn failure_domain(map: &Map, node: &NodeId) -> Vec<NodeId> {
@@ -22,7 +22,7 @@ pub fn run(
     map: &Map,
     crashed: &[NodeId],
 ) -> Result<Playback, SimulationError> {
-    let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), 1_000_000);
+    let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), START_MS);
     simulation.run(async |runner| runner.run_step().await)?;
     let is_down = |node: &NodeId| failure_domain(map, node).iter().any(|it| crashed.contains(it));
     let down = map.places.iter().filter(|place| is_down(&place.node));
@@ -34,6 +34,13 @@ pub fn run(
             runner.perform(command).await.map_err(|error| error.problem)
         })?;
     }
+    Ok(simulation.playback())
+}
+
+/// Runs a variant whose script has its own crashes.
+pub fn run_scripted(script: &TimedScript, variant: &str) -> Result<Playback, SimulationError> {
+    let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), START_MS);
+    simulation.run_to_end()?;
     Ok(simulation.playback())
 }
 

@@ -27,6 +27,8 @@ pub struct Emphasis {
     pub(crate) noon_ms: Option<u64>,
     /// Whether a map draws a frame only once something in it has crashed.
     pub hides_frames: bool,
+    /// Whether the objects play other systems.
+    pub has_stand_ins: bool,
     /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
     /// and the time between two rows means nothing.
     pub is_paced: bool,
@@ -60,6 +62,7 @@ impl Emphasis {
     pub fn draw_as(&mut self, step: &StepFocus) {
         self.hides_tokens = step.hides_tokens;
         self.hides_frames = step.hides_frames;
+        self.has_stand_ins = step.has_stand_ins;
         self.picture.clone_from(&step.picture);
         self.names.set_story(&step.names);
     }

@@ -76,6 +76,13 @@ fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> O
     let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
     let sent = |index: usize| Line::sending(lines[index].operation.as_ref()?);
     match event {
+        // A write on the way to the `finally` block is an error handler's, which has no marked line.
+        RequestSent { operation, .. }
+            if Line::sending(operation) == Some(Line::Write)
+                && at.and_then(sent) == Some(Line::Release) =>
+        {
+            None
+        }
         RequestSent { operation, .. } => {
             let sends = |index: &usize| lines[*index].operation.as_ref() == Some(operation);
             at.filter(sends).or_else(|| requests.find(sends))
@@ -147,6 +154,11 @@ mod tests {
         let turn = "acquire read write release -";
         assert_eq!(trail("the-paused-holder", "unguarded", "B"), format!("- {turn} {turn}"));
         assert_eq!(trail("the-paused-holder", "strict", "A"), format!("- {turn} {turn}"));
+    }
+
+    #[test]
+    fn an_error_handlers_write_is_not_marked_as_the_functions() {
+        assert_eq!(trail("the-fence", "per-key", "A"), "- acquire read write release -");
     }
 
     #[test]

@@ -326,6 +326,11 @@ fn object_message(call: &Call<'_>, params: &MessageParams, snapshot: &Snapshot) 
     label
 }
 
+fn has_several_fences(node: &NodeId, snapshot: &Snapshot) -> bool {
+    let state = snapshot.object(node).map(|object| &object.state);
+    matches!(state, Some(State::Resource(resource)) if resource.fences.len() > 1)
+}
+
 fn note_label(nodes: &[NodeId], note: &Note<'_>, snapshot: &Snapshot) -> String {
     let is_whole_host = snapshot
         .host_groups
@@ -339,7 +344,10 @@ fn note_label(nodes: &[NodeId], note: &Note<'_>, snapshot: &Snapshot) -> String 
             _ if nodes.len() > 1 => format!("{} ×{}", event_label(event), nodes.len()),
             _ => event_label(event),
         },
-        Note::FenceRises(mark) => format!("fence rises to {}", short_token(*mark)),
+        Note::FenceRises(mark, Some(key)) if has_several_fences(&nodes[0], snapshot) => {
+            format!("{key} row: fence rises to {}", short_token(*mark))
+        }
+        Note::FenceRises(mark, _) => format!("fence rises to {}", short_token(*mark)),
         Note::Expiry(holder) => {
             let what = match (nodes[0].object_kind(), nodes.len()) {
                 (Some(ObjectKind::Apiserver), _) => "Lease expires".to_owned(),

@@ -48,7 +48,11 @@ pub(super) fn rows<'a>(
             None => rows.extend(context.of_event(index)),
         }
         rows.extend(context.of_intervals(index));
-        let rise = log.intervals().fence_rise_at(index).map(Note::FenceRises);
+        let key = match &log.at(index).kind {
+            TraceKind::WriteApplied { key, .. } => Some(key.as_str()),
+            _ => None,
+        };
+        let rise = log.intervals().fence_rise_at(index).map(|mark| Note::FenceRises(mark, key));
         rows.extend(rise.map(|rise| note(index, node, rise, Tone::Held)));
         for (finding, mut shown) in log.damage_at(index) {
             if verdict.is_earlier(finding) {

@@ -73,7 +73,7 @@ fn call(rows: &[Row<'_>], snapshot: &Snapshot) -> Option<(usize, [String; 2])> {
     let client = rows[0].client()?;
     let (mut long, mut short, mut n_rows, mut has_ended) = (Vec::new(), Vec::new(), 0, false);
     for (position, row) in rows.iter().enumerate() {
-        if let Content::Note(_, Note::FenceRises(mark)) = row.content {
+        if let Content::Note(_, Note::FenceRises(mark, _)) = row.content {
             *long.last_mut()? += format!(" (fence {})", short_token(mark)).as_str();
             n_rows += 1;
             continue;
@@ -199,6 +199,6 @@ fn is_routine(row: &Row<'_>, coordinator: &NodeId) -> bool {
                 | (Part::Response, "prepare" | "run")
         )
     });
-    matches!(row.content, Content::Note(_, Note::FenceRises(_)))
+    matches!(row.content, Content::Note(_, Note::FenceRises(..)))
         || (is_decision || is_message) && row.nodes().contains(&coordinator)
 }

@@ -106,7 +106,7 @@ impl<P> Control<P> {
         }
     }
 
-    fn acting(act: Act, place: Place, label: String, press: P) -> Self {
+    pub(crate) fn acting(act: Act, place: Place, label: String, press: P) -> Self {
         Self { act: Some(act), place, ..Self::new(label, press) }
     }
 
@@ -132,11 +132,6 @@ impl<P> Control<P> {
         let [from, to] = [&held.from, &held.to].map(|node| names.short(node));
         Self::acting(act, place, format!("{act}: {} from {from} to {to}", held.summary), press)
             .primary_if(act == Act::Deliver)
-    }
-
-    pub fn on_dependency(node: &str, dependency: &str, press: P) -> Self {
-        let place = Place::Dependency(node.to_owned());
-        Self::acting(Act::Cut, place, format!("{} {dependency}", Act::Cut), press)
     }
 
     pub fn placed(self, place: Place) -> Self {

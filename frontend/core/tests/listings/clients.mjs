@@ -61,14 +61,13 @@ const LESSONS = {
   },
   "lost-replies": {
     ...ADJUST,
-    arguments: [20, -5, 10, 30, 1],
+    arguments: [20, -5, 30, 1],
     scope(_, send) {
       const { read, write } = store(send, "redis", "mark");
-      const account = shard(send, "wallet");
-      const ACCOUNTS = { idFromName: String, get: () => account };
-      return { job: {}, account, ACCOUNTS, redis: { get: read, set: () => write(1) } };
+      const ACCOUNTS = { getByName: () => shard(send, "wallet") };
+      return { job: {}, ACCOUNTS, DurableObject: Object, redis: { get: read, set: () => write(1) } };
     },
-    listings: { keyed: KEYED, finished: KEYED, marking: KEYED, account: OBJECT, "account-keys": OBJECT },
+    listings: { keyed: KEYED, finished: KEYED, marking: KEYED, "account-keys": OBJECT },
   },
   "two-accounts-one-decision": TRANSFER,
   "the-coordinator-dies": {
@@ -145,6 +144,7 @@ const LESSONS = {
     }),
   },
   "half-a-step": OBJECT,
+  "what-is-a-durable-object": OBJECT,
 };
 
 /** Every JavaScript listing of a lesson. */

@@ -8,8 +8,8 @@ use protocol::object::ObjectRecord;
 use protocol::shard::Op;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 
-/// The step in which two clients send their requests at the same time.
-const CONCURRENT_STEP: &str = "input-gate";
+/// The step and the goal in which two clients can send their requests at the same time.
+const CONCURRENT_STEPS: [&str; 2] = ["input-gate", "lose-view"];
 
 /// One Durable Object.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -72,7 +72,7 @@ impl Anatomy {
         for event in events {
             if let Some(step) = event.kind.step() {
                 anatomy.notes =
-                    Notes { is_concurrent: step == CONCURRENT_STEP, ..Notes::default() };
+                    Notes { is_concurrent: CONCURRENT_STEPS.contains(&step), ..Notes::default() };
             }
             if matches!(event.kind, TraceKind::RequestSent { .. }) {
                 requests.push(event);
@@ -87,6 +87,11 @@ impl Anatomy {
             }
         }
         anatomy
+    }
+
+    /// Keeps the objects, and drops what describes the previous step.
+    pub(crate) fn before_step(self, caption: String) -> Self {
+        Self { notes: Notes::default(), caption, ..self }
     }
 
     fn set_status(&mut self, client: &str, status: String) {
@@ -105,6 +110,9 @@ impl Anatomy {
                     other => other,
                 };
                 let name = to.name();
+                if is_flush {
+                    self.notes = Notes::default();
+                }
                 self.set_status(client, format!("calls {method}()"));
                 self.notes.target = Some(name.to_owned());
                 self.caption =
@@ -160,7 +168,7 @@ impl Anatomy {
             TraceKind::Crashed { at, .. } => {
                 (object.is_running, object.hits) = (false, 0);
                 notes.memory = if object.is_editor { "" } else { "emptied by the crash" };
-                notes.has_crashed = true;
+                (notes.has_crashed, notes.flushing, notes.at_output) = (true, None, None);
                 if *at == CrashPoint::BeforePersist && !object.is_editor {
                     let count = views + 1;
                     notes.at_output = Some(format!("{client}'s response {count} never leaves"));
@@ -259,7 +267,7 @@ mod tests {
     fn a_crash_empties_memory_and_keeps_storage() {
         let counts = |step: &Anatomy| (step.objects[0].hits, step.objects[0].views);
         let counts: Vec<_> = steps().iter().take(4).map(counts).collect();
-        assert_eq!(counts, [(2, Some(2)), (1, Some(3)), (0, Some(3)), (2, Some(5))]);
+        assert_eq!(counts, [(3, Some(3)), (0, Some(3)), (0, Some(3)), (2, Some(5))]);
     }
 
     #[test]

@@ -24,6 +24,7 @@ pub(super) enum Aside {
     /// Two runs for an audience, which has no buttons, and their heading.
     Comparison(Comparison, String),
     CrashMaps,
+    Designs,
 }
 
 impl Aside {
@@ -70,7 +71,8 @@ impl Aside {
                 return Some(Self::Comparison(Comparison::InDoubt, title));
             }
             let maps = open.shows_crash_maps.then_some(Self::CrashMaps);
-            maps.or(open.shows_two_runs.then_some(Self::TwoRuns))
+            let designs = open.shows_designs.then_some(Self::Designs);
+            maps.or(designs).or(open.shows_two_runs.then_some(Self::TwoRuns))
         })
     }
 
@@ -85,6 +87,7 @@ impl Aside {
             Self::PauseSlider => pause_slider::figure(),
             Self::Repaired(step) => repaired::figure(session, &focus, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), focus),
+            Self::Designs => focus.designs.map(crash_maps::scripted).into_any(),
             Self::WhatIf(shown) => what_if::screen(focus, shown).into_any(),
             Self::Comparison(runs, heading) => {
                 takeaway::figure(runs, heading, (*session.script()).clone(), focus)

@@ -1,13 +1,15 @@
-//! Each design's map, side by side. A node that the learner crashes is down in all of them.
+//! Each design's map, side by side, after the same crashes.
 
 use frontend_core::layout::picture::Drawing;
 use frontend_core::map::crashes;
+use frontend_core::playback::Playback;
+use frontend_core::simulation::SimulationError;
 use frontend_core::stage::{Act, Control, Scene};
 use leptos::html::Div;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::picture::{Map, Picture};
-use lessons::script::{TimedScript, Variant};
+use lessons::picture::{Designs, Map, Picture};
+use lessons::script::{TimedScript, Variant, parse_timed};
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
@@ -15,11 +17,30 @@ use crate::components::diagram::observe::frame_of;
 use crate::components::picture::{controls, picture};
 use crate::components::stage::Stage;
 
+type Run = Result<Playback, SimulationError>;
+
+/// The crashes are those of the designs' script.
+pub(super) fn scripted(designs: Designs) -> AnyView {
+    frame(lazy_view!(simulator, |designs: Designs| scripted_sides(&designs)))
+}
+
+fn scripted_sides(designs: &Designs) -> Option<AnyView> {
+    let script = parse_timed(&designs.script).ok()?;
+    let sides = script.variants.iter().zip(&designs.maps).map(|(variant, map)| {
+        let run = Signal::stored(crashes::run_scripted(&script, &variant.id));
+        design(variant.title.clone(), map.clone(), run, None)
+    });
+    Some(sides.collect_view().into_any())
+}
+
+/// A node that the learner crashes is down in every variant of the lesson.
 pub(super) fn figure(script: TimedScript, focus: Focus) -> AnyView {
+    frame(lazy_view!(simulator, |script: TimedScript, focus: Focus| content(&script, &focus)))
+}
+
+fn frame(sides: AnyView) -> AnyView {
     view! {
-        <section class="figure crash-maps" id="stage" aria-label="Both designs, simulated">
-            {lazy_view!(simulator, |script: TimedScript, focus: Focus| content(&script, &focus))}
-        </section>
+        <section class="figure crash-maps" id="stage" aria-label="Both designs, simulated">{sides}</section>
     }
     .into_any()
 }
@@ -53,16 +74,9 @@ fn side(
     map: Map,
     crashed: RwSignal<Vec<NodeId>>,
 ) -> (AnyView, Memo<bool>) {
-    let canvas = NodeRef::<Div>::new();
-    let (frame, map) = (frame_of(canvas), StoredValue::new(map));
-    let size = Signal::derive(move || frame.get().size);
-    let Variant { id, title, .. } = variant;
+    let (Variant { id, title, .. }, map) = (variant, StoredValue::new(map));
     let run = move |_: Option<&_>| crashes::run(&script, &id, &map.read_value(), &crashed.read());
     let run = Memo::new_with_compare(run, |_, _| true);
-    let drawing = Memo::new(move |_| {
-        let Ok(log) = &*run.read() else { return Drawing::default() };
-        Drawing::new(&Picture::Map(map.get_value()), log, &log.snapshot_at(log.len()), size.get())
-    });
     let scene = move || {
         Scene::of_controls(
             map.read_value()
@@ -81,22 +95,33 @@ fn side(
             false => all.push(node),
         })
     };
-    let name = title.clone();
     let is_total = Memo::new(move |_| {
         run.read().as_ref().is_ok_and(|log| crashes::is_total_outage(&map.read_value(), log))
     });
-    let view = view! {
+    (design(title, map.get_value(), run.into(), Some(Stage::new(scene, toggle))), is_total)
+}
+
+/// One design's map at the end of its run. A `stage` puts its controls on the boxes.
+fn design(title: String, map: Map, run: Signal<Run>, stage: Option<Stage>) -> AnyView {
+    let canvas = NodeRef::<Div>::new();
+    let (frame, name, map) = (frame_of(canvas), title.clone(), Picture::Map(map));
+    let size = Signal::derive(move || frame.get().size);
+    let drawing = Memo::new(move |_| {
+        let Ok(log) = &*run.read() else { return Drawing::default() };
+        Drawing::new(&map, log, &log.snapshot_at(log.len()), size.get())
+    });
+    view! {
         <figure class="stage" aria-label=title.clone()>
             <h2>{title.clone()}</h2>
             <div class="stage-room">
                 {move || run.read().as_ref().err().map(|error| view! { <p role="alert">{format!("The simulation failed: {error}")}</p> })}
                 <div class="stage-canvas" node_ref=canvas>
                     {picture(drawing, size)}
-                    {controls(drawing, Stage::new(scene, toggle))}
+                    {stage.map(|stage| controls(drawing, stage))}
                 </div>
             </div>
             <p class="sr-only" role="status">{move || format!("{name}: {}", drawing.read().tally)}</p>
         </figure>
-    };
-    (view.into_any(), is_total)
+    }
+    .into_any()
 }

@@ -13,7 +13,7 @@ use crate::test_logs::COURSE;
 fn only_code_with_a_key_survives_a_lost_response() {
     for (slug, variant, step, expected) in [
         ("lost-replies", "repaired", "unkeyed", "[wallet: applied twice]"),
-        ("lost-replies", "repaired", "keyed", "[wallet: retry not applied twice]"),
+        ("lost-replies", "repaired", "keyed", "[wallet-2: retry not applied twice]"),
         ("lost-replies", "repaired", "twice", "[ledger: retry not applied twice]"),
         ("the-paused-holder", "strict", "wakes", "should be $115. [ledger: -$5 applied twice]"),
     ] {

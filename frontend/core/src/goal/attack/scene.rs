@@ -4,7 +4,7 @@ use lessons::focus::{Attempts, Focus};
 use lessons::lesson::{Prediction, PredictionOption};
 
 use super::{Attack, Input, Run};
-use crate::goal::race::{FENCED, OTHER_VICTIM};
+use crate::goal::race::{ATOMIC, FENCED, OTHER_VICTIM};
 use crate::goal::retry::RECOGNIZED;
 use crate::goal::{Board, Standing};
 use crate::playback::Tone;
@@ -59,7 +59,7 @@ impl Repair {
         match (board.standing, board.miss.filter(|_| self.option.right)) {
             (Standing::Open, _) => Verdict::Open,
             (Standing::Won, _) => Verdict::Broken,
-            (_, Some(FENCED | RECOGNIZED)) => Verdict::Held,
+            (_, Some(ATOMIC | FENCED | RECOGNIZED)) => Verdict::Held,
             (_, Some(OTHER_VICTIM)) => Verdict::Gap,
             _ => Verdict::Missed,
         }
@@ -78,11 +78,13 @@ impl Repair {
                 let moves = run.board.controls.iter().cloned();
                 moves.map(|it| it.map(|choice| Press::Attack(Input::Play(choice)))).collect()
             }
-            Verdict::Missed => vec![offer("Try again", Input::Restart).primary_if(true)],
+            Verdict::Missed => {
+                vec![offer("Try again", Input::Restart(run.board.hint.clone())).primary_if(true)]
+            }
             _ => {
                 let again = offer(
                     if is_own { "Attack it again" } else { "Attack it yourself" },
-                    Input::Restart,
+                    Input::Restart(None),
                 );
                 let others = self.others.iter().map(|(index, title)| {
                     Control::new(title, Press::Open(*index)).placed(Place::OtherFixes)
@@ -99,8 +101,7 @@ impl Repair {
 
     fn report(&self, attack: &Attack, Run { goal, board, .. }: &Run) -> Report {
         let (verdict, is_own) = (self.verdict(board), attack.own_moves().is_some());
-        let needs_hint = verdict == Verdict::Missed || attack.has_retried && !attack.is_decided;
-        let hint = goal.hint.as_ref().filter(|_| is_own && needs_hint);
+        let hint = board.hint.as_ref().or(attack.hint.as_ref()).filter(|_| is_own);
         let task = Report {
             eyebrow: if is_own { "Now attack it" } else { "Watch the attack" },
             note: hint.map(|hint| format!("Hint: {hint}")).unwrap_or_default(),

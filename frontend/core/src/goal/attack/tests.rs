@@ -1,4 +1,4 @@
-//! Searches every order of each attack, and judges it by the ledger's stored balance.
+//! Searches every order of each attack, and judges it by the stored balance.
 
 use std::collections::BTreeSet;
 
@@ -50,19 +50,21 @@ fn repairs() -> Vec<(&'static Focus, Repair, bool)> {
 
 #[test]
 fn the_search_breaks_every_wrong_repair_and_no_right_one() {
-    assert_eq!((repairs().len(), ATTACKS.len()), (11, 11));
+    assert_eq!((repairs().len(), ATTACKS.len()), (13, 13));
     for (_, repair, is_right) in repairs() {
         let (id, mut verdicts) = (repair.id.as_str(), BTreeSet::new());
         let played = ATTACKS.iter().find(|it| it.goal.id == id).unwrap();
         // The correct balance, and those that the attack's task asks for.
         let (correct, damaged) = match id.rsplit_once('-').unwrap().0 {
-            "stale-write" => (115, &[95][..]),
+            "stale-write" | "lock-free" => (115, &[95][..]),
             "gap" => (10, &[40, 70][..]),
             _ => (120, &[100, 140][..]),
         };
+        let store = played.step().nodes.iter().find(|it| ["ledger", "wallet"].contains(&it.name()));
+        let store = store.unwrap();
         for play in &played.plays {
             let (mut run, verdict) = (played.finish(play), repair.verdict(&play.board));
-            let mut has = |balance: &i64| run.has(&format!("ledger.balance={balance}"));
+            let mut has = |balance: &i64| run.has(&format!("{}.balance={balance}", store.name()));
             let is_broken = verdict == Verdict::Broken;
             let is_harmless = !is_broken && play.board.miss != Some(race::OTHER_VICTIM);
             assert_eq!(
@@ -123,6 +125,27 @@ fn sweep_a_report_agrees_with_the_diagram_and_explains_only_a_decided_attack() {
                 },
             });
         }
+    }
+}
+
+#[test]
+fn a_hint_is_for_the_latest_miss_and_stays_during_the_next_try() {
+    let (focus, repair, _) = repairs().into_iter().find(|it| it.1.id == "stale-write-2").unwrap();
+    let scene = |attack: &Attack| {
+        repair.scene(attack, &Run::new(focus, &repair.id, &attack.moves).unwrap())
+    };
+    let (a, b, pause) = (&Choice::Run(race::A), &Choice::Run(race::B), &Choice::Expire);
+    let mut attack = Attack::new(Moves::Own(Vec::new()));
+    for (moves, hint) in [
+        (&[a, a, pause, a][..], "A's check has to pass"),
+        (&[a, a, a, pause, b, b, a, b, b], "B's write has to come before A's"),
+    ] {
+        moves.iter().for_each(|choice| attack.handle(Input::Play((*choice).clone())));
+        let missed = scene(&attack);
+        let Press::Attack(try_again) = missed.controls[0].press.clone() else { panic!("{hint}") };
+        attack.handle(try_again);
+        assert!(missed.report.note.contains(hint), "{}", missed.report.note);
+        assert_eq!(scene(&attack).report.note, missed.report.note);
     }
 }
 

@@ -2,21 +2,18 @@
 
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
-use super::Verdict::{self, *};
+use super::Judgment::{self, *};
 use super::{Button, Rules};
 
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Cut one arrow on the map.",
+pub(super) const RULES: Rules = Rules {
+    goal: "cut-cycle",
     setup: "",
     moves: &[
-        Button::Cut { node: "Tool", dependency: "the tool's need for the lock" }
-            .runs("Tool write gateway route=1 token=none"),
-        Button::Cut { node: "deploy-lock", dependency: "the lock's need for the gateway" }
-            .computes(|_| direct_rollback("Tool")),
-        Button::Cut { node: "gateway", dependency: "the gateway's need for the tool" }
-            .computes(|_| direct_rollback("Ops")),
+        Button::Cut("Tool").runs("tool", "Tool write gateway route=1 token=none"),
+        Button::Cut("deploy-lock").computes("lock", |_| direct_rollback("Tool")),
+        Button::Cut("gateway").computes("gateway", |_| direct_rollback("Ops")),
     ],
-    then: |_| "",
+    then: &[],
     judge,
 };
 
@@ -30,7 +27,7 @@ fn direct_rollback(client: &str) -> String {
     )
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
+fn judge(events: &[TraceEvent]) -> Judgment {
     let repair = events.iter().find(|it| matches!(it.kind, TraceKind::WriteApplied { .. }));
     match repair.and_then(|event| sender_of(event.request.as_ref()?)) {
         Some(client) if client.as_str() == "Tool" => Won,

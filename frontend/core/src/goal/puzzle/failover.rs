@@ -2,32 +2,32 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Rules, choice, on_card};
+use super::Judgment::{self, *};
+use super::{Button, Rules};
 use crate::stage::Act;
 
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. You are on call, and billing has stopped.",
+pub(super) const RULES: Rules = Rules {
+    goal: "same-token",
     setup: "wait 20s",
     moves: &[
-        choice("Wait for B to take over").runs(""),
-        on_card(Act::Restart, "jobs", "the API server", "").runs("crash jobs at now\nrestart jobs"),
-        choice("Delete the Lease").runs("Ops delete jobs name=jobs"),
+        Button::Choice.runs("wait", ""),
+        Button::Card(Act::Restart, "jobs").runs("restart", "crash jobs at now\nrestart jobs"),
+        Button::Choice.runs("delete", "Ops delete jobs name=jobs"),
     ],
-    then: |_| {
+    then: &[|_| {
         "B elect jobs ttl=15s wait
         B claim ledger token=B.transitions+1
         B read ledger balance token=none
         B write ledger balance=B.balance+20 token=B.transitions+1"
-    },
+    }],
     judge,
 };
 
-fn judge(events: &[TraceEvent]) -> Verdict {
-    let verdict = events.iter().find_map(|event| match event.kind {
+fn judge(events: &[TraceEvent]) -> Judgment {
+    let judgment = events.iter().find_map(|event| match event.kind {
         TraceKind::Claimed { token, .. } if token.get() == 1 => Some(Won),
         TraceKind::Crashed { .. } => Some(Missed("restarted")),
         _ => None,
     });
-    verdict.unwrap_or(Missed("waited"))
+    judgment.unwrap_or(Missed("waited"))
 }

@@ -3,21 +3,19 @@
 use protocol::shard::Op;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Move, Rules, choice};
+use super::Judgment::{self, *};
+use super::{Button, Rules, Turn};
 
-const CUT: Move = choice("Cut the link").runs("unreachable shard-a from=B");
-
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. All four will happen. You choose the order.",
+pub(super) const RULES: Rules = Rules {
+    goal: "lose-sales",
     setup: "",
     moves: &[
-        choice("A sells 5 in London").runs("A apply shard-a sold+=5"),
-        choice("B sells 3 in Sydney").runs("B apply shard-a sold+=3"),
-        CUT,
-        choice("Restore the link").runs("heal shard-a").after(CUT),
+        Button::Choice.runs("london", "A apply shard-a sold+=5"),
+        Button::Choice.runs("sydney", "B apply shard-a sold+=3"),
+        Button::Choice.runs("cut", "unreachable shard-a from=B"),
+        Button::Choice.runs("restore", "heal shard-a").when(Turn::After("cut")),
     ],
-    then,
+    then: &[then],
     judge,
 };
 
@@ -35,8 +33,8 @@ fn then(events: &[TraceEvent]) -> &'static str {
     latest.unwrap_or_default()
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
-    let mut caption = "";
+fn judge(events: &[TraceEvent]) -> Judgment {
+    let mut status = "";
     let (mut n_link_changes, mut was_offline, mut latest, mut applied) =
         (0, false, None, Vec::new());
     for event in events {
@@ -44,25 +42,21 @@ fn judge(events: &[TraceEvent]) -> Verdict {
             TraceKind::RequestSent { asked: Some(asked), .. } => latest = asked.op.as_ref(),
             TraceKind::OperationApplied { .. } if event.node.name() == "shard-a" => {
                 applied.extend(latest);
-                caption = "The counter is updated, and tells only that shop its total.";
+                status = "counted";
             }
             TraceKind::ReplyFailed { .. } => {
                 was_offline = true;
-                caption = "B can't reach the counter, so it adds 3 to the last total that it saw.";
+                status = "offline";
             }
             TraceKind::FaultsSet { faults, .. } => {
                 n_link_changes += 1;
-                caption = if faults.is_empty() {
-                    "The link is back."
-                } else {
-                    "Both sides keep running, but can't talk."
-                };
+                status = if faults.is_empty() { "restored" } else { "split" };
             }
             _ => {}
         }
     }
     match applied[..] {
-        _ if applied.len() < 2 || n_link_changes < 2 => Open(caption),
+        _ if applied.len() < 2 || n_link_changes < 2 => Open(status),
         [Op::Add { .. }, Op::Put { .. }] => Won,
         _ if was_offline => Missed("nothing-missed"),
         _ => Missed("online"),

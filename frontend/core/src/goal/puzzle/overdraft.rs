@@ -2,22 +2,23 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Move, Rules, choice};
+use super::Judgment::{self, *};
+use super::{Button, Rules, Turn};
 
-const PREPARE_BOB: Move = choice("Prepare $80 to Bob").computes(|_| prepare("tx-1", "bob"));
-const PREPARE_CAROL: Move = choice("Prepare $80 to Carol").computes(|_| prepare("tx-2", "carol"));
-
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Each purchase first collects votes, and then commits.",
+pub(super) const RULES: Rules = Rules {
+    goal: "overdraw",
     setup: "",
     moves: &[
-        PREPARE_BOB,
-        choice("Commit $80 to Bob").computes(|_| commit("tx-1", "bob")).after(PREPARE_BOB),
-        PREPARE_CAROL,
-        choice("Commit $80 to Carol").computes(|_| commit("tx-2", "carol")).after(PREPARE_CAROL),
+        Button::Choice.computes("prepare-bob", |_| prepare("tx-1", "bob")),
+        Button::Choice
+            .computes("commit-bob", |_| commit("tx-1", "bob"))
+            .when(Turn::After("prepare-bob")),
+        Button::Choice.computes("prepare-carol", |_| prepare("tx-2", "carol")),
+        Button::Choice
+            .computes("commit-carol", |_| commit("tx-2", "carol"))
+            .when(Turn::After("prepare-carol")),
     ],
-    then: |_| "",
+    then: &[],
     judge,
 };
 
@@ -40,13 +41,13 @@ fn commit(transfer: &str, payee: &str) -> String {
     )
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
+fn judge(events: &[TraceEvent]) -> Judgment {
     let own = events.iter().rev().filter(|event| event.node.name() == "alice");
-    let verdict = own.map(|event| &event.kind).find_map(|kind| match kind {
+    let judgment = own.map(|event| &event.kind).find_map(|kind| match kind {
         TraceKind::HoldCommitted { balance, .. } if *balance < 0 => Some(Won),
-        TraceKind::HoldCommitted { .. } => Some(Open("Alice pays $80, which leaves $20.")),
+        TraceKind::HoldCommitted { .. } => Some(Open("paid")),
         TraceKind::PrepareRefused { .. } => Some(Missed("serial")),
         _ => None,
     });
-    verdict.unwrap_or(Open("Alice's balance of $100 covers $80, so she votes yes."))
+    judgment.unwrap_or(Open("voted"))
 }

@@ -2,36 +2,30 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Move, Played, Rules, choice};
+use super::Judgment::{self, *};
+use super::{Button, Played, Rules, any};
 
-const NORTH: Move = choice("Connect North").computes(connect);
-const SOUTH: Move = choice("Connect South").computes(connect);
-const WEST: Move = choice("Connect West, restarted")
-    .computes(|played| format!("restart west\n{}", connect(played)));
-
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. After each link that you restore, Bob tries again.",
+pub(super) const RULES: Rules = Rules {
+    goal: "reach-majority",
     setup: "",
-    moves: &[NORTH, SOUTH, WEST],
-    then: |_| "alarm bob fire",
+    moves: &[
+        Button::Choice.computes("north", connect),
+        Button::Choice.computes("south", connect),
+        Button::Choice.computes("west", |played| format!("restart west\n{}", connect(played))),
+    ],
+    then: &[|_| "alarm bob fire"],
     judge,
 };
 
 /// Leaves Bob cut off from only those acceptors that the learner has yet to connect.
 fn connect(played: &Played) -> String {
-    let acceptors = [(NORTH, "north"), (SOUTH, "south"), (WEST, "west")];
-    let cut = acceptors.into_iter().filter(|(connection, _)| !played.has(*connection));
-    cut.fold("heal bob".to_owned(), |commands, (_, name)| {
-        format!("{commands}\ndrop bob * to={name}")
-    })
+    let cut = ["north", "south", "west"].into_iter().filter(|name| !played.has(name));
+    cut.fold("heal bob".to_owned(), |commands, name| format!("{commands}\ndrop bob * to={name}"))
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
-    match events.iter().any(|event| matches!(event.kind, TraceKind::HoldCommitted { .. })) {
+fn judge(events: &[TraceEvent]) -> Judgment {
+    match any(events, |it| matches!(it, TraceKind::HoldCommitted { .. })) {
         true => Won,
-        false => {
-            Open("One acceptor isn't enough: the other two could have settled on something else.")
-        }
+        false => Open("minority"),
     }
 }

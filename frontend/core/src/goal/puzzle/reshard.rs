@@ -2,22 +2,19 @@
 
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Move, Rules, choice};
+use super::Judgment::{self, *};
+use super::{Button, Rules};
 
-const DEPLOY_A: Move = choice("Deploy to A").runs("note \"A has the new map\"");
-const DEPLOY_B: Move = choice("Deploy to B").runs("note \"B has the new map\"");
-
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Both Workers still send Alice to shard 1.",
+pub(super) const RULES: Rules = Rules {
+    goal: "split-wallet",
     setup: "",
     moves: &[
-        choice("Deposit $10 through A").computes(|played| deposit("A", 10, played.has(DEPLOY_A))),
-        choice("Deposit $20 through B").computes(|played| deposit("B", 20, played.has(DEPLOY_B))),
-        DEPLOY_A,
-        DEPLOY_B,
+        Button::Choice.computes("deposit-a", |played| deposit("A", 10, played.has("deploy-a"))),
+        Button::Choice.computes("deposit-b", |played| deposit("B", 20, played.has("deploy-b"))),
+        Button::Choice.runs("deploy-a", "note \"A has the new map\""),
+        Button::Choice.runs("deploy-b", "note \"B has the new map\""),
     ],
-    then: |_| "",
+    then: &[],
     judge,
 };
 
@@ -26,7 +23,7 @@ fn deposit(worker: &str, amount: u32, has_new_map: bool) -> String {
     format!("{worker} apply shard-{shard} balance+={amount} id=deposit-{amount} epoch={epoch}")
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
+fn judge(events: &[TraceEvent]) -> Judgment {
     // `None` until a deposit has changed it.
     let balance = |shard| {
         let mut own = events.iter().rev().filter(|event| event.node.name() == shard);
@@ -41,8 +38,8 @@ fn judge(events: &[TraceEvent]) -> Verdict {
         (_, Some(30)) => Missed("new-map"),
         (Some(120), Some(10)) => Missed("reversed"),
         _ if events.last().is_some_and(|it| matches!(it.kind, TraceKind::Noted { .. })) => {
-            Open("That Worker now sends Alice to shard 5.")
+            Open("deployed")
         }
-        _ => Open("One deposit is left."),
+        _ => Open("deposited"),
     }
 }

@@ -2,11 +2,12 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::Verdict::{self, *};
-use super::{Rules, choice, crash};
+use super::Judgment::{self, *};
+use super::{Button, Rules, any};
+use crate::stage::Act;
 
-pub(in crate::goal) const RULES: Rules = Rules {
-    prompt: "Your move. Set the scene, and then crash the coordinator.",
+pub(super) const RULES: Rules = Rules {
+    goal: "split-decision",
     // Collects both votes. No ACK arrives, so the coordinator never gets as far as COMMIT.
     setup: "alarm tx-1 suppress
         hold tx-1 precommit times=2
@@ -15,24 +16,24 @@ pub(in crate::goal) const RULES: Rules = Rules {
         hold alice * to=tx-1 times=1
         hold bob * to=tx-1 times=1",
     moves: &[
-        choice("Tell Alice to PRECOMMIT").runs("deliver tx-1 precommit to=alice"),
-        choice("Tell Bob to PRECOMMIT").runs("deliver tx-1 precommit to=bob"),
-        choice("Cut the link from Alice to Bob").runs("drop alice * to=bob\ndrop bob * to=alice"),
-        crash("tx-1", "the coordinator").runs("crash tx-1 at now and stay down"),
+        Button::Choice.runs("alice", "deliver tx-1 precommit to=alice"),
+        Button::Choice.runs("bob", "deliver tx-1 precommit to=bob"),
+        Button::Choice.runs("cut", "drop alice * to=bob\ndrop bob * to=alice"),
+        Button::Card(Act::Crash, "tx-1").runs("crash", "crash tx-1 at now and stay down"),
     ],
-    then,
+    then: &[then],
     judge,
 };
 
 /// Once the coordinator is down, an account's first alarm asks the other account, and its second decides.
 fn then(events: &[TraceEvent]) -> &'static str {
-    match events.iter().any(|event| matches!(event.kind, TraceKind::Crashed { .. })) {
+    match any(events, |it| matches!(it, TraceKind::Crashed { .. })) {
         true => "alarm alice fire\nalarm alice fire\nalarm bob fire\nalarm bob fire",
         false => "",
     }
 }
 
-fn judge(events: &[TraceEvent]) -> Verdict {
+fn judge(events: &[TraceEvent]) -> Judgment {
     let commits = |name| {
         events.iter().filter(|it| it.node.name() == name).find_map(|event| match event.kind {
             TraceKind::HoldCommitted { .. } => Some(true),
@@ -43,7 +44,7 @@ fn judge(events: &[TraceEvent]) -> Verdict {
     let n_told =
         events.iter().filter(|it| matches!(it.kind, TraceKind::Precommitted { .. })).count();
     match commits("alice").zip(commits("bob")) {
-        None => Open("Both have voted yes. After the crash, they will time out and decide."),
+        None => Open("voted"),
         Some((true, false)) => Won,
         Some((false, true)) => Missed("reversed"),
         Some((false, false)) => Missed("neither"),

@@ -66,7 +66,8 @@ pub fn face(grid: &Grid, column: &Column, moment: Moment<'_>) -> Face {
             detail.text = std::mem::take(&mut detail.short);
         }
     }
-    Face { host: host(grid, column), client: column.badge.or(card.holder), card, cells }
+    let host = host(grid, column, moment.snapshot.emphasis.has_stand_ins);
+    Face { host, client: column.badge.or(card.holder), card, cells }
 }
 
 /// What the gaps and the padding in 40-stage-cards.css leave for text.
@@ -75,23 +76,27 @@ fn text_width(column: &Column) -> f64 {
     (0.97 * column.width).min(CARD_WIDTH_MAX) - 2.0 * (padding + 1.0)
 }
 
-/// On a phone, the label has its own line. Elsewhere it follows the title, and the tightest card decides
-/// the wording for all.
-fn host(grid: &Grid, column: &Column) -> &'static str {
+/// On a phone, and in a live review, the label has its own line. Elsewhere it follows the title, and
+/// the tightest card decides the wording for all.
+fn host(grid: &Grid, column: &Column, has_stand_ins: bool) -> &'static str {
     let Some(hosting) = grid.view.hosting else { return "" };
-    let (labels, size) = (host_labels(column, hosting), grid.metrics.text);
-    let room = |column: &Column| match grid.metrics.is_compact {
+    let labels_of = |column: &Column| host_labels(column, hosting, has_stand_ins);
+    let (labels, size) = (labels_of(column), grid.metrics.text);
+    let has_own_line = grid.metrics.is_compact || has_stand_ins && !hosting.is_simulated;
+    let room = |column: &Column| match has_own_line {
         true => text_width(column),
         false => text_width(column) - measure::sans(&column.title, size * TITLE_SCALE),
     };
-    let peers = grid.columns.iter().filter(|other| host_labels(other, hosting) == labels);
+    let peers = grid.columns.iter().filter(|other| labels_of(other) == labels);
     let room = peers.map(room).fold(f64::MAX, f64::min);
     labels.iter().find(|label| measure::sans(label, size * HOST_SCALE) <= room).unwrap_or(&"")
 }
 
 /// Where a column's nodes run, from the longest wording to the shortest.
-fn host_labels(column: &Column, hosting: Hosting) -> &'static [&'static str] {
+fn host_labels(column: &Column, hosting: Hosting, is_stand_in: bool) -> &'static [&'static str] {
     match column.nodes.iter().filter(|node| node.is_client()).count() {
+        0 if is_stand_in && hosting.is_simulated => &["simulated"],
+        0 if is_stand_in => &["played by a Durable Object", "played by an object", "stand-in"],
         0 if hosting.is_simulated => &["simulated Durable Object", "simulated object", "simulated"],
         0 if column.is_shared() => &["Durable Objects", "objects"],
         0 => &["Durable Object", "object"],

@@ -64,7 +64,7 @@ fn causes(request: &Row<'_>, change: &Row<'_>) -> bool {
         return false;
     };
     let is_change = match note {
-        Note::FenceRises(_) => true,
+        Note::FenceRises(..) => true,
         Note::Event(event) => {
             !matches!(event.kind, TraceKind::DecisionRecorded { .. } | TraceKind::WorkDone { .. })
         }

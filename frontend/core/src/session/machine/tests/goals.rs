@@ -6,8 +6,13 @@ use crate::goal::{Choice, attack};
 use crate::session::saved;
 use crate::test_logs::played_lessons;
 
+fn played_plan() -> Plan {
+    let mut plans = played_lessons().into_iter().map(|(plan, _)| plan);
+    plans.find(|plan| plan.lesson.as_deref() == Some("the-paused-holder")).unwrap()
+}
+
 fn at_goal() -> World {
-    let mut world = World::new(Role::Learner, played_lessons().remove(0).0);
+    let mut world = World::new(Role::Learner, played_plan());
     (0..2).for_each(|_| world.advance(0));
     assert!(world.machine().awaits_goal(2));
     world
@@ -78,7 +83,7 @@ fn a_wrong_repair_is_scored_and_leaves_its_question_open() {
 
 #[test]
 fn a_position_saved_inside_a_goals_steps_opens_the_goal() {
-    let (watched, played) = (lesson_plan("the-paused-holder"), played_lessons().remove(0).0);
+    let (watched, played) = (lesson_plan("the-paused-holder"), played_plan());
     let convert = |step| {
         let place = saved::to_place(&Record::after("unguarded", step), &watched, 1);
         let record = saved::to_record(&place, &played, 2, &BTreeMap::new());

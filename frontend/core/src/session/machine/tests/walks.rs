@@ -36,7 +36,7 @@ fn user_input(world: &World, next: &impl Fn() -> u64) -> Input {
         (15..18, _) if is_at_goal => Input::PlayAgain,
         (18..22, _) if is_at_goal => Input::UndoMove,
         (0..6, Press::ShowAttack) => Input::Attack(attack::Input::Play(Choice::Expire)),
-        (6..8, Press::ShowAttack) => Input::Attack(attack::Input::Restart),
+        (6..8, Press::ShowAttack) => Input::Attack(attack::Input::Restart(None)),
         (8..12, Press::ShowAttack) => Input::Attack(attack::Input::Decide),
         (40, _) => Input::Play(WINNING),
         (41, _) => Input::PlayAgain,
