@@ -125,6 +125,10 @@ pub enum MoveKind {
     Crash(String),
     /// This coordinator restarts.
     Restart(String),
+    /// This coordinator or participant stops waiting.
+    TimeOut(String),
+    /// This client sends its request again.
+    Retry(String),
     /// A message leaves the network.
     #[non_exhaustive]
     Message {

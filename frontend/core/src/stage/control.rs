@@ -18,6 +18,10 @@ pub enum Act {
     Resume,
     Crash,
     Restart,
+    /// Ends a wait for a vote or a decision.
+    #[strum(to_string = "Time out")]
+    TimeOut,
+    Retry,
     /// Delays a request that is in progress.
     Stall,
     /// Removes a dependency.

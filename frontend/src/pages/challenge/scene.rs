@@ -88,6 +88,14 @@ fn moves(view: &View, log: &Playback) -> Vec<Control<Press>> {
             MoveKind::Crash(_) if is_down => {}
             MoveKind::Crash(node) => add(coordinator(Act::Crash, node)),
             MoveKind::Restart(node) => add(coordinator(Act::Restart, node)),
+            MoveKind::TimeOut(node) => {
+                let actor = view.actors.iter().chain(&view.services).find(|it| it.id == *node);
+                let name = actor.map_or(node, |it| &it.name);
+                add(Control::on_card(Act::TimeOut, node, name, press()).with_detail(note))
+            }
+            MoveKind::Retry(node) => {
+                add(Control::on_card(Act::Retry, node, "the request", press()).with_detail(note))
+            }
             MoveKind::Message { from, to, operation, n_earlier, fails, .. } => {
                 let mut alike = held.iter().filter(|it| {
                     it.from.name() == from && it.to.name() == to && it.operation == *operation

@@ -121,7 +121,9 @@ fn move_kind(state: &State, offered: Move) -> MoveKind {
         }
         Move::Crash => MoveKind::Crash(TRANSACTIONS[0].to_owned()),
         Move::Restart => MoveKind::Restart(TRANSACTIONS[0].to_owned()),
-        Move::Retry | Move::VoteTimeout | Move::Timeout(_) => MoveKind::Other,
+        Move::VoteTimeout => MoveKind::TimeOut(TRANSACTIONS[0].to_owned()),
+        Move::Timeout(account) => MoveKind::TimeOut(ACCOUNTS[account].to_owned()),
+        Move::Retry => MoveKind::Retry(APP.to_owned()),
     }
 }
 
