@@ -36,12 +36,7 @@ pub(crate) fn FaultTray(
             show(Subject::Run);
         }
     });
-    // Faults apply to the lab's latest state, so show that.
-    let was_replay = untrack(|| session.is_replay());
-    session.show_latest();
-    if was_replay {
-        session.skip();
-    }
+    session.prepare_fault();
     // A lesson's next page, or its restored one, needs its text.
     let position = Memo::new(move |_| {
         (session.step.get(), session.playback.read().off_script_start().is_some())

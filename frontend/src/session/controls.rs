@@ -90,6 +90,15 @@ impl Session {
         self.dispatch(Input::ShowLatest);
     }
 
+    /// Shows the state that a fault would act on, without replaying what leads to it.
+    pub(crate) fn prepare_fault(self) {
+        let was_replay = untrack(|| self.is_replay());
+        self.dispatch(Input::PrepareFault);
+        if was_replay {
+            self.skip();
+        }
+    }
+
     /// Jumps to cursor `n_events`, and opens the step that contains it.
     pub(crate) fn show_event(self, n_events: usize) {
         let step = untrack(|| {

@@ -232,6 +232,7 @@ impl Machine {
             Input::Show(target) => self.show(target, turn),
             Input::Jump(target) => self.look_at(target, turn),
             Input::ShowLatest => self.show_latest(turn),
+            Input::PrepareFault => self.prepare_fault(turn),
             Input::StartPartTwo => self.start_part_two(turn),
             Input::RunStep(step) => self.run_step(step, turn),
             Input::ShowQuestion => self.is_question_shown = true,

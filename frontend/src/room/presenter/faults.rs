@@ -33,6 +33,7 @@ fn start(room: InRoom, session: Session, n_handled: Option<u32>) {
         untrack(|| match command {
             WhatIfCommand::Inject(title) if !session.is_busy() => _ = faults.run.run(title),
             WhatIfCommand::Return if session.is_off_script() => session.return_to_script(),
+            WhatIfCommand::Offer => session.prepare_fault(),
             _ => {}
         });
         Some(())

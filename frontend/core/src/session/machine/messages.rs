@@ -25,6 +25,8 @@ pub enum Input {
     Jump(Position),
     /// Shows the state that an action would apply to.
     ShowLatest,
+    /// Shows the state that a fault would act on.
+    PrepareFault,
     StartPartTwo,
     /// The user has made the delivery that this step starts with.
     RunStep(usize),

@@ -142,6 +142,20 @@ impl Machine {
         turn.effects.push(Effect::Cursor(Move::Follow));
     }
 
+    /// Shows the state that a fault would act on.
+    pub(super) fn prepare_fault(&mut self, turn: &mut Turn) {
+        self.rewind_to_open_step(turn);
+        self.show_latest(turn);
+    }
+
+    /// A fault acts on the picture that the audience sees, so a presenter who has gone back gets a lab
+    /// that ends at the open step. The later votes stand.
+    fn rewind_to_open_step(&mut self, turn: &mut Turn) {
+        if self.role == Role::Presenter && (1..self.latest_page()).contains(&self.step()) {
+            self.rewind_to(self.step(), turn);
+        }
+    }
+
     pub(super) fn start_part_two(&mut self, turn: &mut Turn) {
         let Some(outline) = &self.plan.outline else { return };
         let target = Position::new(outline.variant(Part::Two), outline.n_shared + 1);
@@ -157,6 +171,7 @@ impl Machine {
         self.autoplay = Autoplay::Off;
         self.show_repair(None);
         self.end_play(turn);
+        self.rewind_to_open_step(turn);
         self.go_to(self.at(self.latest_page()), Intent::Look, turn);
         self.resume(if action.needs_lab { Demand::Lab } else { Demand::Log });
         self.actions.push_back(action);

@@ -265,6 +265,18 @@ fn a_rerun_keeps_a_learners_answer_but_a_room_votes_again() {
 }
 
 #[test]
+fn after_back_a_presenters_fault_acts_on_the_open_step_and_the_later_vote_stands() {
+    for input in [Input::PrepareFault, FAULT] {
+        let mut world = played(Role::Presenter, 5);
+        world.send(Input::Back);
+        world.send(input);
+        world.settle();
+        assert_eq!((position(&world), world.tab().log.n_run), (("unguarded", 3), 3));
+        assert!(world.machine().answer_at(4).is_some());
+    }
+}
+
+#[test]
 fn a_presenter_always_has_a_lab_on_screen() {
     let mut world = played(Role::Presenter, 0);
     assert_eq!(world.n_builds, 1);

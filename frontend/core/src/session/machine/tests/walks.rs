@@ -76,6 +76,7 @@ fn make_user_move(world: &mut World, memory: &mut Memory, input: Input) {
     if !is_looking || machine.role == Role::Presenter {
         memory.builds_max += 2;
     }
+    let rewinds = machine.role == Role::Presenter && matches!(input, Input::Act(_));
     let before = machine.record.position.clone();
     let is_saved = world.send(input).contains(&Effect::Save);
     let Position { variant, step } = world.machine().record.position.clone();
@@ -84,7 +85,7 @@ fn make_user_move(world: &mut World, memory: &mut Memory, input: Input) {
         memory.position = Position::new(&variant, step);
     }
     let furthest = memory.furthest.entry(variant).or_default();
-    *furthest = step.max(*furthest);
+    *furthest = if rewinds { step } else { step.max(*furthest) };
 }
 
 /// Something happens that the user did not ask for. It must not move them.
