@@ -77,6 +77,7 @@ fn page(game: Game) -> AnyView {
         controls: None,
         ballot: None,
         scoreboard: None,
+        on_second_goal: None,
         status: Signal::stored(None),
         is_presenting: Signal::stored(false),
     };

@@ -29,7 +29,7 @@ pub(super) fn introduction(game: Game) -> AnyView {
     .into_any()
 }
 
-pub(super) fn body(game: Game, stage: Stage) -> AnyView {
+pub(super) fn body(game: Game, stage: Stage, on_second_goal: Option<Callback<()>>) -> AnyView {
     let is_won = Memo::new(move |_| game.view.read().is_won);
     Effect::watch(
         move || is_won.get(),
@@ -47,6 +47,7 @@ pub(super) fn body(game: Game, stage: Stage) -> AnyView {
     );
     let after_win = view! {
         <Show when=move || is_won.get()>
+            <div class="choices">{on_second_goal.map(|open| action("Try a second goal", "button primary", move || open.run(())))}</div>
             <div id=LIVE_ID class="challenge-live" role="status" tabindex="-1" data-testid="live-run">{move || live_run(game)}</div>
             <div class="choices">{game.role.is_none().then(|| share::button("button"))}</div>
         </Show>

@@ -38,11 +38,22 @@ pub(crate) struct Slots {
     pub(crate) status: Signal<Option<String>>,
     /// What a projector shows of the attendees' attacks.
     pub(crate) scoreboard: Option<AnyView>,
+    /// Opens another challenge, for an attendee who wins before the room moves on.
+    pub(crate) on_second_goal: Option<Callback<()>>,
     pub(crate) is_presenting: Signal<bool>,
 }
 
 pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
-    let Slots { toolbar, notices, controls, ballot, status, scoreboard, is_presenting } = slots;
+    let Slots {
+        toolbar,
+        notices,
+        controls,
+        ballot,
+        status,
+        scoreboard,
+        on_second_goal,
+        is_presenting,
+    } = slots;
     let challenge = game.challenge.get_value();
     let (number, title) = (challenge.number, challenge.summary.title);
     set_title(&title);
@@ -76,7 +87,7 @@ pub(crate) fn player(game: Game, slots: Slots) -> AnyView {
     let body = move || {
         let screen = game.screen.get();
         untrack(|| match screen {
-            Screen::Attack => attack::body(game, stage),
+            Screen::Attack => attack::body(game, stage, on_second_goal),
             Screen::Fixes => ballot.map_or_else(|| fixes::list(game), |ballot| ballot.run(())),
             Screen::Verdict(fix) => fixes::verdict(game, stage, &fix),
             Screen::Retry(_) => report(stage, fixes::onward(game)),

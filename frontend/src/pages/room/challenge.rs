@@ -11,6 +11,7 @@ pub(super) mod standings;
 
 use leptos::prelude::*;
 use lessons::estimate::Estimate;
+use search::challenge::SLUGS;
 
 use super::closed;
 use super::frame::unavailable;
@@ -46,6 +47,29 @@ pub(super) fn progress(connection: RoomConnection) -> (Vec<Estimate>, usize) {
 }
 
 pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
+    let second_goal = RwSignal::new(None::<&'static str>);
+    let shown = Memo::new(move |_| {
+        second_goal.get().filter(|_| projected_place(room.connection).screen == Screen::Attack)
+    });
+    (move || match shown.get() {
+        Some(other) => untrack(|| loaded_page(room, other.to_owned(), false, second_goal)),
+        None => untrack(|| loaded_page(room, slug.clone(), true, second_goal)),
+    })
+    .into_any()
+}
+
+/// Unless the challenge `is_stop`, it is the `second_goal` of an attendee who has finished early, which
+/// ends when the room turns to the fixes.
+fn loaded_page(
+    room: InRoom,
+    slug: String,
+    is_stop: bool,
+    second_goal: RwSignal<Option<&'static str>>,
+) -> AnyView {
+    let next = SLUGS.iter().skip_while(|other| **other != slug).nth(1).copied();
+    let on_second_goal = next
+        .filter(|_| room.role == Role::Attendee)
+        .map(|next| Callback::new(move |()| second_goal.set(Some(next))));
     let slug = StoredValue::new(slug);
     let loaded = start_loading(load(slug.get_value()));
     let retry = move || load_into(loaded, load(slug.get_value()));
@@ -54,21 +78,22 @@ pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
             return closed::message("Loading the challenge…", ().into_any());
         };
         untrack(|| match loaded.and_then(|challenge| Game::new(challenge, Some(room.role))) {
-            Ok(game) => page(room, game),
+            Ok(game) => page(room, game, is_stop, on_second_goal),
             Err(problem) => unavailable(room, problem, button("Try again", retry)),
         })
     })
     .into_any()
 }
 
-fn page(room: InRoom, game: Game) -> AnyView {
+fn page(room: InRoom, game: Game, is_stop: bool, on_second_goal: Option<Callback<()>>) -> AnyView {
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
     // Where this tab keeps its attempt, across reloads and visits to other stops.
     let slot = format!("challenge.{}.{}", connection.code.get_value(), game.slug());
     let standings = standings::Standings::track(connection, game.slug());
     let status = match is_presenter {
         true => presenter::start(room, game, slot, standings),
-        false => attendee::start(room, game, slot),
+        false if is_stop => attendee::start(room, game, slot),
+        false => attendee::start_second_goal(game, slot),
     };
     let presents = present_mode();
     let slots = Slots {
@@ -82,6 +107,7 @@ fn page(room: InRoom, game: Game) -> AnyView {
         ballot: Some(Callback::new(move |()| ballot(room, game))),
         status,
         scoreboard: (is_presenter && connection.has_devices).then(|| scoreboard::scoreboard(connection, game, standings)),
+        on_second_goal,
         is_presenting: Signal::derive(move || is_presenter && presents.get()),
     };
     player(game, slots)

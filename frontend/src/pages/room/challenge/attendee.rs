@@ -16,20 +16,12 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
         (place.screen != Screen::Attack).then(|| place.to_fragment())
     });
     let open = move || {
-        // Release 0.2 also saved the screens of "Fix it", which only the presenter opens now.
-        let own = || {
-            let attack = Place::parse(&Scope::Tab.get(&slot.read_value())?).ok()?.attack;
-            Some(Place { attack, ..Place::default() }.to_fragment())
-        };
+        let own = || saved_attack(&slot.read_value());
         game.open_link(&followed.get_untracked().or_else(own).unwrap_or_default());
     };
     open();
     Effect::watch(move || followed.get(), move |_, _, _| open(), false);
-    Effect::new(move |_| {
-        if let place @ Place { screen: Screen::Attack, .. } = game.place.get() {
-            Scope::Tab.set(&slot.read_value(), &place.to_fragment());
-        }
-    });
+    save_attack(game, slot.get_value());
     submit_wins(room, game);
     let correct = game.challenge.with_value(Question::from_fixes).correct;
     Signal::derive(move || {
@@ -42,6 +34,27 @@ pub(super) fn start(room: InRoom, game: Game, slot: String) -> Signal<Option<Str
             None => lead,
         })
     })
+}
+
+/// A second goal is not the room's, so its win is not counted.
+pub(super) fn start_second_goal(game: Game, slot: String) -> Signal<Option<String>> {
+    game.open_link(&saved_attack(&slot).unwrap_or_default());
+    save_attack(game, slot);
+    Signal::stored(Some("Second goal, until the room votes".to_owned()))
+}
+
+/// Release 0.2 also saved the screens of "Fix it", which only the presenter opens now.
+fn saved_attack(slot: &str) -> Option<String> {
+    let attack = Place::parse(&Scope::Tab.get(slot)?).ok()?.attack;
+    Some(Place { attack, ..Place::default() }.to_fragment())
+}
+
+fn save_attack(game: Game, slot: String) {
+    Effect::new(move |_| {
+        if let place @ Place { screen: Screen::Attack, .. } = game.place.get() {
+            Scope::Tab.set(&slot, &place.to_fragment());
+        }
+    });
 }
 
 fn submit_wins(room: InRoom, game: Game) {
