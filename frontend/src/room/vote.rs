@@ -156,6 +156,13 @@ impl Card {
             Solution::Hidden => "running",
             _ => "answered",
         };
+        // From the end of voting until the answer, a projector shows only the totals.
+        let shows_tally = move || {
+            connection.has_devices
+                && self.poll.read().as_ref().is_some_and(|poll| !poll.is_open)
+                && !connection.workshop.read().is_revealed
+                && self.solution.get() == Solution::Hidden
+        };
         let can_revote = Memo::new(move |_| connection.is_presenter() && connection.can_revote());
         let mut explanations: Vec<_> = numbered(answers.clone()).collect();
         explanations.sort_by_key(|(_, answer)| Some(answer.index) != correct);
@@ -164,7 +171,7 @@ impl Card {
             .map(|(number, answer)| self.explanation(number, answer))
             .collect();
         view! {
-            <form class="card prediction ballot" data-testid="prediction" data-state=state on:submit=|event| event.prevent_default()>
+            <form class="card prediction ballot" data-testid="prediction" class:tally=shows_tally data-state=state on:submit=|event| event.prevent_default()>
                 <p class="ballot-status" role="status" data-testid="vote">{move || self.status()}</p>
                 <fieldset data-testid=move || self.poll.get()?.split.map(|_| "split")>
                     <legend><span class="question" dir="auto" inner_html=html></span></legend>

@@ -84,6 +84,7 @@ pub(super) const ROOMS_AND_CHALLENGES: &[&str] = &[
     "48-projector.css",
     "49-projector-ballot.css",
     "49-projector-slides.css",
+    "49-projector-tally.css",
 ];
 
 #[cfg(test)]

@@ -138,10 +138,10 @@ fn remote(connection: RoomConnection) -> AnyView {
                     <h2 class="sr-only">"Script"</h2>
                     {move || correct_answer(question.get()?)}
                     {presenter_notes(connection, stop)}
+                    <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
                     <div class="lead-script" data-testid="script">{move || stop.text()}</div>
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
-                <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
                 <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
                     {with_course(move |course| plan_choice(Editor::new(connection, course)))}
                 </Show>
