@@ -16,7 +16,7 @@ use crate::components::stake::Why;
 use crate::inspector::dock::Dock;
 pub(crate) use crate::inspector::dock::{initial_pane, linked_pane};
 use crate::room::context::InRoom;
-use crate::session::{Session, staging};
+use crate::session::Session;
 pub(crate) use scene::SessionStage;
 
 /// The interactive diagram, with its caption and its stake.
@@ -30,13 +30,12 @@ pub(crate) fn Figure(
     #[prop(optional_no_strip)]
     sources: Option<Callback<(), AnyView>>,
 ) -> impl IntoView {
-    let staged = staging::staged(session, session.step.into(), session.cursor.into());
     let why = Why { sources, ..Why::new(Callback::new(move |n| session.show_event(n)), pane) };
     let room = use_context::<InRoom>();
     view! {
         <section class="figure" id="stage" aria-label="Diagram">
             {room.map(|room| (room.hooks.missing_diagram)(room))}
-            {stage::stage(session, staged, stage, why)}
+            {stage::stage(session, stage, why)}
             // The step's title for presentation mode, which hides the lesson text.
             <h2 class="presented serif">
                 {move || {

@@ -7,7 +7,12 @@ use lessons::focus::Focus;
 
 use crate::session::Session;
 
-pub(crate) fn listings(session: Session, focus: Focus) -> Memo<Vec<Listing>> {
+/// `has_failed` is whether the step has ended in damage, despite the changes in its code.
+pub(crate) fn listings(
+    session: Session,
+    focus: Focus,
+    has_failed: Memo<bool>,
+) -> Memo<Vec<Listing>> {
     Memo::new(move |_| {
         let (variant, step) = (session.variant.get(), session.step.get());
         let code = focus.listings_at(&variant, step);
@@ -23,6 +28,7 @@ pub(crate) fn listings(session: Session, focus: Focus) -> Memo<Vec<Listing>> {
         let listing = |(index, code)| Listing {
             is_open: is_open && index == 0,
             ..marked(code, log.names(), log.events().take(cursor).skip(start))
+                .failed_if(has_failed.get())
         };
         code.into_iter().enumerate().map(listing).collect()
     })

@@ -12,6 +12,7 @@ use super::listings::listings;
 use crate::components::stage::Stage;
 use crate::room::context::InRoom;
 use crate::session::Session;
+use crate::session::staging::{Staged, staged};
 
 #[derive(Clone, PartialEq)]
 enum Press {
@@ -27,6 +28,7 @@ enum Press {
 #[derive(Clone, Copy)]
 pub(crate) struct SessionStage {
     pub(crate) stage: Stage,
+    pub(super) staged: Staged,
     /// The lab's latest state, to which the controls apply wherever the cursor is.
     pub(super) newest: Memo<Snapshot>,
     /// The nodes whose menu is open.
@@ -45,7 +47,11 @@ impl SessionStage {
     ) -> Self {
         let (selected, last_press) = (RwSignal::new(Vec::new()), RwSignal::new(None));
         let focus = use_context::<Focus>().unwrap_or_default();
-        let (listings, board) = (listings(session, focus.clone()), session.board());
+        let staged = staged(session, session.step.into(), session.cursor.into());
+        let has_failed = Memo::new(move |_| {
+            staged.result.read().is_some() && staged.snapshot.read().emphasis.has_harm()
+        });
+        let (listings, board) = (listings(session, focus.clone(), has_failed), session.board());
         let goal = goal(session, board);
         let followed = use_context::<InRoom>().filter(|_| untrack(|| session.is_viewer()));
         let has_other_action = has_other_action(session, focus.clone());
@@ -94,7 +100,7 @@ impl SessionStage {
                 Press::PlayAgain => session.rerun_from(session.step.get_untracked()),
             }
         };
-        Self { stage: Stage::new(scene, on_press), newest, selected }
+        Self { stage: Stage::new(scene, on_press), staged, newest, selected }
     }
 }
 

@@ -20,8 +20,7 @@ const PICTURE_PACE: f64 = 0.3;
 
 pub(super) fn stage(
     session: Session,
-    staged: Staged,
-    SessionStage { stage, newest, selected }: SessionStage,
+    SessionStage { stage, staged, newest, selected }: SessionStage,
     why: Why,
 ) -> AnyView {
     if anatomy::is_selected() {

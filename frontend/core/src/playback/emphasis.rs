@@ -110,7 +110,7 @@ impl Emphasis {
     }
 
     /// Whether any object shows damage.
-    pub(crate) fn has_harm(&self) -> bool {
+    pub fn has_harm(&self) -> bool {
         self.consequences.iter().any(|shown| shown.tone == Tone::Harm)
     }
 }

@@ -11,6 +11,8 @@ pub struct Listing {
     pub footnote: String,
     /// Whether the scene is about this listing. The others are one click away.
     pub is_open: bool,
+    /// Whether the run on screen has shown that its changes don't work.
+    pub has_failed: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -59,7 +61,18 @@ impl Line {
 
 impl Listing {
     pub fn new(title: impl Into<String>, lines: Vec<Line>) -> Self {
-        Self { title: title.into(), lines, footnote: String::new(), is_open: true }
+        Self {
+            title: title.into(),
+            lines,
+            footnote: String::new(),
+            is_open: true,
+            has_failed: false,
+        }
+    }
+
+    /// Only a listing with a change can fail.
+    pub fn failed_if(self, is_damaged: bool) -> Self {
+        Self { has_failed: is_damaged && self.has_changes(), ..self }
     }
 
     pub fn has_changes(&self) -> bool {

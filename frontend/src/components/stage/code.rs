@@ -38,9 +38,10 @@ pub(crate) fn code(listings: Memo<Vec<Listing>>, stage: Stage) -> AnyView {
     };
     let n_lines = Memo::new(move |_| shown.read().lines.len());
     view! {
-        <section class="code-card" aria-label="Code" hidden=move || titles.read().is_empty()>
+        <section class="code-card" aria-label="Code" class:failed=move || shown.read().has_failed hidden=move || titles.read().is_empty()>
             <div class="code-card-head">
                 {move || titles.get().into_iter().enumerate().map(title).collect_view()}
+                {move || shown.read().has_failed.then(failure)}
                 {gaps.legend()}
             </div>
             <ol class="code-card-lines mono"><For each=move || 0..n_lines.get() key=|index| *index children=item /></ol>
@@ -56,15 +57,20 @@ pub(crate) fn all(listings: impl IntoIterator<Item = Listing>) -> AnyView {
     listings.into_iter().map(still).collect_view().into_any()
 }
 
-pub(crate) fn still(Listing { title, lines, .. }: Listing) -> AnyView {
+pub(crate) fn still(Listing { title, lines, has_failed, .. }: Listing) -> AnyView {
     let lines = lines.into_iter().map(|own| view! { <li>{line(own)}</li> });
     view! {
-        <div class="code-card" role="group" aria-label=title.clone()>
-            <div class="code-card-head"><b>{title.clone()}</b></div>
+        <div class="code-card" class:failed=has_failed role="group" aria-label=title.clone()>
+            <div class="code-card-head"><b>{title.clone()}</b>{has_failed.then(failure)}</div>
             <ol class="code-card-lines mono">{lines.collect_view()}</ol>
         </div>
     }
     .into_any()
+}
+
+/// Says that a fix has failed, wherever a photograph could show it without its run.
+pub(crate) fn failure() -> AnyView {
+    view! { " " <strong class="failure">"✕ Fails"</strong> }.into_any()
 }
 
 fn line(Line { html, change, markers, result, gap_note }: Line) -> AnyView {

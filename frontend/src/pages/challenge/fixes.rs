@@ -54,7 +54,7 @@ pub(super) fn list(game: Game) -> AnyView {
         });
         view! {
             <li>
-                {change(&fix)}
+                {change(game, &fix)}
                 <div class="choices">
                     <button class="button" type="button" data-single-press="" aria-label=label on:click=move |_| game.show(Screen::Verdict(id.clone()))>
                         "Check this fix"
@@ -69,12 +69,13 @@ pub(super) fn list(game: Game) -> AnyView {
 }
 
 /// A fix's title and diff.
-fn change(fix: &Fix) -> AnyView {
+fn change(game: Game, fix: &Fix) -> AnyView {
     let line = |line: &ChangeLine| {
         let (change, text) = diff_line(line);
         Line { change, ..Line::of_pseudocode(&text) }
     };
-    code::still(Listing::new(plain(&fix.title), fix.change.iter().map(line).collect()))
+    let listing = Listing::new(plain(&fix.title), fix.change.iter().map(line).collect());
+    code::still(listing.failed_if(game.holds(&fix.id) == Some(false)))
 }
 
 fn diff_line(line: &ChangeLine) -> (Option<Change>, String) {
@@ -102,7 +103,8 @@ pub(crate) fn diff_html(fix: &Fix) -> String {
 
 pub(super) fn verdict(game: Game, stage: Stage, id: &str) -> AnyView {
     let Some(fix) = game.fixes().into_iter().find(|fix| fix.id == id) else { return ().into_any() };
-    let (diff, id) = (change(&fix), fix.id.clone());
+    let id = fix.id.clone();
+    let diff = move || change(game, &fix);
     let verdict = Memo::new(move |_| game.verdict(&id));
     let links = move || matches!(verdict.get()?, FixVerdict::Holds { .. }).then(|| onward(game));
     let title = move || match verdict.get()? {

@@ -101,7 +101,8 @@ fn win(game: Game) -> (Report, Offers) {
         note,
         prompt: if is_attendee { "Next, the room votes on the fix." } else { "" },
         ..Report::new(
-            Tone::Protection,
+            // On a projector, green means that the code has held.
+            if game.role == Some(Role::Presenter) { Tone::Harm } else { Tone::Protection },
             format!("{subject} broke it in {}", count_moves(n_moves)),
             "",
         )
@@ -129,11 +130,16 @@ fn verdict(game: Game, id: &str) -> (Report, Offers) {
             )
         }
         Some(FixVerdict::Holds { n_states, bounds, .. }) => {
-            let note = format!(
-                "The model checker, a program that searches the possible orders of moves, found no \
-                 attack in {} states, with {bounds}. It checked nothing beyond those bounds.",
-                thousands(n_states)
-            );
+            let n_states = thousands(n_states);
+            let note = match game.role {
+                Some(Role::Presenter) => {
+                    format!("A bounded search of {n_states} states found no attack.")
+                }
+                _ => format!(
+                    "The model checker, a program that searches the possible orders of moves, found \
+                     no attack in {n_states} states, with {bounds}. It checked nothing beyond those bounds."
+                ),
+            };
             // On a projector, the caption says where the fix stops the attack.
             let stop =
                 stop(game).filter(|_| game.role != Some(Role::Presenter)).unwrap_or_default();

@@ -10,6 +10,7 @@ use super::code::Code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
 use crate::components::diagram::Diagram;
 use crate::components::picture;
+use crate::components::stage::code::failure;
 use crate::figure::listings::listings;
 use crate::session::Session;
 use crate::session::staging::{Staged, staged};
@@ -34,6 +35,7 @@ pub(super) struct Run {
     pub(super) session: Session,
     pub(super) is_playing: Memo<bool>,
     pub(super) listings: Memo<Vec<Listing>>,
+    has_failed: Memo<bool>,
     staged: Staged,
 }
 
@@ -56,31 +58,39 @@ impl Run {
         let is_playing = Memo::new(move |_| {
             staged.caption.read().is_none() && session.lab_error.read().is_none()
         });
-        Some(Self { session, is_playing, listings: listings(session, focus), staged })
+        let has_failed =
+            Memo::new(move |_| !is_playing.get() && staged.snapshot.read().emphasis.has_harm());
+        let listings = listings(session, focus, has_failed);
+        Some(Self { session, is_playing, listings, has_failed, staged })
     }
 
     pub(super) fn view(self, question: Option<String>) -> AnyView {
-        let Self { session, is_playing, staged: Staged { snapshot, caption, .. }, .. } = self;
+        let Self {
+            session, is_playing, has_failed, staged: Staged { snapshot, caption, .. }, ..
+        } = self;
         let caption = Signal::derive(move || match session.lab_error.get() {
             Some(_) => Some(SIMULATOR_FAILED.to_owned()),
             None => caption.get().or(Some("Running…".to_owned())),
         });
         let diagram = view! { <Diagram playback=session.playback snapshot caption picture=picture::plain() /> };
-        frame(diagram.into_any(), is_playing.into(), question)
+        frame(diagram.into_any(), is_playing.into(), question.map(|it| (it, has_failed)))
     }
 }
 
-/// A what-if has a `question`, which Present mode shows above the diagram.
+/// A what-if has a `question`, which Present mode shows above the diagram, with whether its run
+/// has ended in damage.
 pub(super) fn frame(
     diagram: AnyView,
     is_playing: Signal<bool>,
-    question: Option<String>,
+    question: Option<(String, Memo<bool>)>,
 ) -> AnyView {
     let subject = if question.is_some() { "what-if" } else { "fix" };
     view! {
         <section class="figure attempt" id="stage" aria-label=format!("Simulated run of the {subject}") aria-busy=move || is_playing.get().to_string()>
             {diagram}
-            {question.map(|question| view! { <h2 class="presented serif">{question}</h2> })}
+            {question.map(|(question, has_failed)| view! {
+                <h2 class="presented serif">{question} {move || has_failed.get().then(failure)}</h2>
+            })}
         </section>
     }
     .into_any()

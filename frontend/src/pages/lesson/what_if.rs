@@ -53,7 +53,8 @@ fn scripted_attack(room: InRoom, focus: Focus, id: String, question: String) -> 
     follow(room, is_playing, Callback::new(move |()| send.run(Input::Show)));
     let code = code::column(Memo::new(move |_| run.read().listings.clone()));
     let diagram = preview::diagram(Signal::derive(move || run.read().preview.clone()), None);
-    (attempt::frame(diagram, is_playing.into(), Some(question)), code).into_any()
+    let has_failed = Memo::new(move |_| run.read().is_broken());
+    (attempt::frame(diagram, is_playing.into(), Some((question, has_failed))), code).into_any()
 }
 
 /// Tells the room whether the run is playing, and lets its presenter skip to the result.

@@ -50,12 +50,17 @@ impl Run {
             _ => board.caption.clone(),
         };
         Some(Self {
-            listings: listings(&log, step, focus),
+            listings: listings(&log, step, focus, board.standing == Standing::Won),
             is_playing: is_scripted && choices.len() < scripted.len(),
             preview: Preview { snapshot: staged(&log, step, &game), caption, log },
             goal,
             board,
         })
+    }
+
+    /// Whether the attack has done its damage.
+    pub fn is_broken(&self) -> bool {
+        self.board.standing == Standing::Won
     }
 }
 
@@ -72,9 +77,11 @@ fn staged(log: &Playback, step: &StepFocus, game: &Game) -> Snapshot {
     snapshot
 }
 
-fn listings(log: &Playback, step: &StepFocus, focus: &Focus) -> Vec<Listing> {
+fn listings(log: &Playback, step: &StepFocus, focus: &Focus, is_broken: bool) -> Vec<Listing> {
     let events = || log.events().skip_while(|event| event.kind.step().is_none());
-    let listing =
-        |(index, code)| Listing { is_open: index == 0, ..marked(code, log.names(), events()) };
+    let listing = |(index, code)| Listing {
+        is_open: index == 0,
+        ..marked(code, log.names(), events()).failed_if(is_broken)
+    };
     focus.listings_of(step).into_iter().enumerate().map(listing).collect()
 }
