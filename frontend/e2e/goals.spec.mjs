@@ -20,6 +20,7 @@ const SLUGS = [
   "one-hot-key",
   // These puzzles read a log that a real crash, a real database or an earlier move has written.
   "what-is-a-durable-object",
+  "one-name-one-writer",
   "the-fence",
   "the-decision-you-make-twice",
   "somebody-elses-store",
@@ -132,12 +133,13 @@ test("the object's code is in view while the first lesson's pause fails against 
     await lesson.repairHolds.waitFor();
     await lesson.goOn();
     await lesson.goOn();
-    await lesson.diagram.getByLabel(/^Account: .*135/).waitFor();
+    await lesson.diagram.getByLabel(/^Account: .*120/).waitFor();
   }));
 
 test("one screen shows what a shared coordinator freezes, and what one per transfer does", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     await new LessonPage(page).openAt((await publishedLesson("the-coordinator-dies")).step("unrelated"));
+    await button(page, "Crash Alice's coordinator").click();
     const design = (name) => page.getByRole("figure", { name }).getByRole("status");
     await design("One shared coordinator").getByText("$90 frozen").waitFor();
     await design("A coordinator per transfer").getByText("$30 frozen").waitFor();

@@ -31,7 +31,7 @@ pub struct Map {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Designs {
-    /// It has a variant for each design.
+    /// It has a variant for each design, a step that sets the scene, and one with the fault.
     pub script: String,
     /// Each variant's map, in the script's order.
     pub maps: Vec<Map>,

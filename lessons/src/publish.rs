@@ -272,6 +272,7 @@ fn present(
     let short: Vec<_> = versions.iter().map(|(_, focus)| focus).collect();
     talk::check_screens(page, &short)?;
     talk::check_what_ifs(&full, &short)?;
+    full.what_ifs = talk::raised_in(&full, &full.what_ifs);
     Ok((full, versions))
 }
 

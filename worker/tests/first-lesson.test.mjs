@@ -107,7 +107,7 @@ async function call(name, ...methodAndParameters) {
 
 test("every code block in the first lesson is run, or quotes code that is", () => {
   assert.deepEqual(untested, []);
-  assert.ok(counter.replace(/^ {2}/gm, "").includes(add), add);
+  assert.ok(counter.replace(/^ {2}/gm, "").includes(add.replace(/^\/\/.*\n/m, "")), add);
 });
 
 test("a name selects one instance, and a crash keeps only its storage", async () => {

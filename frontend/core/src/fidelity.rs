@@ -4,6 +4,7 @@
 
 mod causes;
 mod comparisons;
+mod continuity;
 mod exemptions;
 mod experiments;
 mod labels;

@@ -30,6 +30,8 @@ fn run(
     // The whole scenario is the subject, and not its last step.
     let first = StepFocus::scenario_start(&steps, step - 1);
     snapshot.emphasis.step_start = Some(log.steps().get(first)?.start);
+    // What follows the fault is summarized if necessary, so that the fault stays in view.
+    snapshot.emphasis.is_paced = true;
     let result =
         (result_tone(&snapshot), focus.step(variant, *step)?.result.clone().unwrap_or_default());
     Some(Run { title: title.clone(), log, snapshot, result })

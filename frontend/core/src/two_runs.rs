@@ -24,10 +24,15 @@ pub struct Run {
     pub result: (Tone, String),
 }
 
-/// Both runs, up to Alice's guess if she makes one.
+/// Both runs. If Alice makes a guess, the coordinator then restarts and tells Bob its decision.
 pub fn runs(guess: Option<Decision>) -> Vec<Run> {
     // Our accounts never decide alone, so a client sends the guess as a heuristic decision.
-    let line = guess.map(|it| format!("App resolve {GUESSER} tx-1={} reason=guess", it.as_str()));
+    let line = guess.map(|it| {
+        format!(
+            "App resolve {GUESSER} tx-1={} reason=guess\nrestart tx-1\ndeliver tx-1 * to=bob",
+            it.as_str()
+        )
+    });
     let script =
         parse_timed(&format!("{SCRIPT}{}", line.unwrap_or_default())).expect("a valid script");
     let run = |variant: &str, title: &str| {
@@ -81,13 +86,15 @@ fn events_of_objects(script: &TimedScript, variant: &str) -> Vec<TraceEvent> {
             event.request = None;
         }
     }
+    // The timeout's own row would move the rest of Alice's column in one of the runs.
+    events
+        .retain(|it| it.node.name() == GUESSER || !matches!(it.kind, TraceKind::AlarmFired { .. }));
     events
 }
 
 fn stage(log: &Playback, mut step: StepFocus) -> Snapshot {
     (step.starts_scenario, step.hides_epochs, step.hides_timers) = (true, true, true);
     step.label_row("tx-1", "preparing_recorded", "begins");
-    step.label_row("tx-1", "alarm_fired", "vote times out");
     // The derived label would reach into Alice's column on a phone.
     step.label_row("tx-1", "commit", "COMMIT");
     step.label_row(GUESSER, "hold_aborted", "guesses ABORT");
@@ -102,6 +109,7 @@ fn stage(log: &Playback, mut step: StepFocus) -> Snapshot {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::layout::grid::tests::all_rows;
 
     #[test]
     fn alice_sees_and_stores_the_same_in_both_runs() {
@@ -112,6 +120,13 @@ mod tests {
         let runs = runs(None);
         assert!(seen(&runs[0]).iter().any(|event| event.tag() == "message_failed"));
         assert_eq!(seen(&runs[0]), seen(&runs[1]));
+    }
+
+    #[test]
+    fn both_runs_have_the_same_number_of_rows_so_that_hers_line_up() {
+        let n_rows = |run: &Run| all_rows(&run.log, &run.snapshot).len();
+        let runs = runs(None);
+        assert_eq!(n_rows(&runs[0]), n_rows(&runs[1]));
     }
 
     #[test]

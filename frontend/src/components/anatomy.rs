@@ -142,7 +142,8 @@ fn draw(anatomy: &Anatomy, width: f64) -> Vec<AnyView> {
     let instance = match (object.is_running, object.generation) {
         (true, generation) => format!("instance {generation}"),
         (false, 0) => "no instance yet".to_owned(),
-        (false, _) => "crashed".to_owned(),
+        (false, _) if notes.has_crashed => "crashed".to_owned(),
+        (false, _) => "not running".to_owned(),
     };
     canvas.text("title", middle, 189.0, &format!("Durable Object {} · {instance}", object.name));
 

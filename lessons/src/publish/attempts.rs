@@ -90,7 +90,7 @@ mod tests {
         let (lesson, page) =
             (lesson(&SOURCES[2]).unwrap(), Page::parse(SOURCES[2].markdown).unwrap());
         for (from, to, problem) in [
-            ("a-retries", "stale-write-5", "stale-write-5 is not one of"),
+            ("a-first-fenced", "stale-write-5", "stale-write-5 is not one of"),
             (
                 "[swap] step",
                 "[stale-write-1] step extra \"Extra\"\n[swap] step",

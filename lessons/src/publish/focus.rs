@@ -134,6 +134,7 @@ fn apply_to(
         ("scripted-clients", "") => step.has_scripted_clients = true,
         ("slide", "") => step.is_slide = true,
         ("no-frames", "") => step.hides_frames = true,
+        ("frames", "") => step.hides_frames = false,
         ("clocks", "") => step.shows_clocks = true,
         ("two-runs", "") => step.shows_two_runs = true,
         ("pause-slider", "") => step.shows_pause_slider = true,

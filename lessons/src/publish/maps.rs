@@ -20,6 +20,9 @@ pub(super) fn designs(page: &Page) -> Result<Designs, String> {
     let text = page.designs.as_ref().ok_or("add `## designs SUBJECT`")?;
     let (_, source) = fenced_block(&page.designs_script)?;
     let script = parse_timed(source).map_err(|error| error.to_string())?;
+    if script.steps.len() != 2 {
+        return Err("write one step that sets the scene, and one with the fault".to_owned());
+    }
     let maps = of_variants(text, &script)?.into_iter().map(|(_, map)| map).collect();
     match simulate::problems("script", Ok(script)).join("\n") {
         problems if problems.is_empty() => Ok(Designs { script: source.to_owned(), maps }),

@@ -19,6 +19,15 @@ pub(super) fn read(step: &StepText) -> Result<PullRequest, String> {
     if step.questions.iter().any(|it| !it.is_retired && it.options.len() != answer_lines.len()) {
         return Err("list one line number for each answer".to_owned());
     }
+    let is_marked = |line: &usize| {
+        code.lines()
+            .nth(*line)
+            .is_some_and(|it| it.ends_with("// @bug") || it.ends_with("// @safeguard"))
+    };
+    let options = step.questions.iter().filter(|it| !it.is_retired).flat_map(|it| &it.options);
+    if options.zip(&answer_lines).any(|(option, line)| option.right && !is_marked(line)) {
+        return Err("list a marked line for the right answer".to_owned());
+    }
     let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
     Ok(PullRequest { description_html: renderer.text_html(description), lines_html, answer_lines })
 }
@@ -38,9 +47,12 @@ mod tests {
             read(&step).map(|it| it.shown_order())
         };
         assert_eq!(order("9 1 4 4"), Ok(vec![1, 2, 3, 0]));
-        for (lines, problem) in
-            [("1 2 3", "each answer"), ("0 1 2 3", "line 0"), ("1 2 3 10", "line 10")]
-        {
+        for (lines, problem) in [
+            ("1 2 3", "each answer"),
+            ("0 1 2 3", "line 0"),
+            ("1 2 3 10", "line 10"),
+            ("1 2 3 4", "a marked line"),
+        ] {
             assert!(order(lines).unwrap_err().contains(problem), "{lines}");
         }
     }

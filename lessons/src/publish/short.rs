@@ -8,7 +8,7 @@ use protocol::ids::NodeId;
 use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
-use super::{SOURCES, check, estimates, step_prose, variant_prose};
+use super::{SOURCES, check, estimates, step_prose, talk, variant_prose};
 use crate::catalogue::parse_script;
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
@@ -65,11 +65,23 @@ pub(super) fn read(
         return Err(problems.join("\n"));
     }
     let mut focus = screens::focus(page, &script, &lesson)?;
-    (focus.attempts, focus.what_ifs) = (full_focus.attempts.clone(), full_focus.what_ifs.clone());
+    focus.attempts.clone_from(&full_focus.attempts);
+    focus.what_ifs = talk::raised_in(&focus, &full_focus.what_ifs);
     focus.takeaway = takeaway::read(text, &focus)?;
     remove_unused_nodes(&mut script, &focus);
     lesson.script = script.script.to_string();
+    keep_omitted_questions(&mut lesson, full);
     Ok((lesson, focus))
+}
+
+/// A stored room can have votes on a step that this version no longer has, and finds their question by
+/// its ID.
+fn keep_omitted_questions(short: &mut Lesson, full: &Lesson) {
+    let omitted = full.steps.iter().filter(|step| short.step(&step.id).is_none());
+    let questions: Vec<_> = omitted.flat_map(|step| step.predictions.clone()).collect();
+    if let Some(last) = short.steps.last_mut() {
+        last.predictions.extend(questions);
+    }
 }
 
 impl Selection {

@@ -43,6 +43,15 @@ fn what_if(id: &str, section: &Section, focus: &Focus) -> Result<WhatIf, String>
     Ok(WhatIf { id, question, answer_html: html(section.text())?, from, spoils })
 }
 
+/// Those of a lesson's what-ifs that one of this version's steps raises. The others belong to a story
+/// with other tokens or another order.
+pub(super) fn raised_in(version: &Focus, all: &[WhatIf]) -> Vec<WhatIf> {
+    let is_raised = |WhatIf { from, .. }: &&WhatIf| {
+        from.is_empty() || from.iter().any(|(variant, step)| version.has_step(variant, step))
+    };
+    all.iter().filter(is_raised).cloned().collect()
+}
+
 pub(super) fn closing(page: &Page, focus: &Focus) -> Result<Option<Closing>, String> {
     let Some(section) = page.talk.section(&Kind::Closing) else { return Ok(None) };
     let listing = |id: &String| {
@@ -93,7 +102,7 @@ mod tests {
         let full = lesson(&SOURCES[2]).unwrap();
         for (from, to, problem) in [
             ("## screen pause", "## screen typo", "no short version has this step"),
-            ("## screen pause", "## screen works", "appears twice"),
+            ("## screen pause", "## screen others", "appears twice"),
             ("### revealed", "### in typo", "in variant typo"),
             ("### revealed", "### takeaways", "for the headings"),
             ("## what-if stale-write-1", "## what-if typo", "add this variant"),

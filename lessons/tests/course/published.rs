@@ -94,11 +94,11 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         let challenge = course.challenges.iter().find(|other| other.summary.slug == slug);
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
-    let entries = course.lessons.iter().map(|lesson| &lesson.entry);
-    let path: Vec<_> =
-        entries.filter(|entry| entry.in_an_hour).map(|entry| entry.slug.as_str()).collect();
-    // The code reviews, which end the path, give way to joining, to the map and to questions.
-    assert_eq!(taught.collect::<Vec<_>>(), [&path[..path.len() - 1], &["blast-radius"]].concat());
+    // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
+    let path: Vec<_> = lessons::path::lessons().collect();
+    let mut taught: Vec<_> = taught.collect();
+    taught.dedup();
+    assert_eq!(taught, [&path[..path.len() - 2], &["blast-radius"]].concat());
     let n_votes: u32 = slugs.map(|slug| course.presenter_guide.estimates[slug].n_votes).sum();
     assert!((1..=10).contains(&n_votes), "{n_votes}");
 }
@@ -114,9 +114,9 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
         let seconds = estimate.seconds(plan.is_timed_for_devices());
         assert!(seconds <= 60 * stop.minutes, "{stop:?}: {estimate:?}");
     }
-    // Nine steps, the introduction and the takeaways.
+    // Seven steps, the introduction and the takeaways.
     let estimate = guide.estimates["the-paused-holder-short"];
-    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (11, 2, 11));
+    assert_eq!((estimate.n_screens, estimate.n_votes, estimate.minutes()), (9, 2, 10));
 }
 
 #[test]

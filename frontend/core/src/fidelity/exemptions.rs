@@ -23,6 +23,7 @@ pub(super) const GOALS: &[Exemption] = &[
         &["cut-cycle: no fault", "match-etag: no fault"],
         "The fault is the premise from an earlier step, and the goal's misses have it too.",
     ),
+    (&["move-wallet: needs no Network"], "The lost response is the premise of the next step."),
     (&["phase-two:", "reach-majority:"], "The goal is to finish despite the faults."),
 ];
 

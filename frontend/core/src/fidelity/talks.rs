@@ -8,14 +8,14 @@ use crate::layout::grid::tests::all_rows;
 use crate::playback::Snapshot;
 use crate::test_logs::{COURSE, scripted_talks};
 
-fn amounts(text: &str) -> Vec<&str> {
+pub(super) fn amounts(text: &str) -> Vec<&str> {
     text.split('$')
         .skip(1)
         .filter_map(|rest| rest.split(|it: char| !it.is_ascii_digit()).next())
         .collect()
 }
 
-fn cards(snapshot: &Snapshot) -> String {
+pub(super) fn cards(snapshot: &Snapshot) -> String {
     let moment = Moment { snapshot, now_ms: snapshot.at_ms, is_running: false };
     snapshot
         .objects

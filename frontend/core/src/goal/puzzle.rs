@@ -12,6 +12,7 @@ mod crash_point;
 mod cycle;
 mod failover;
 mod flush;
+mod hand_over;
 mod offline;
 mod outage;
 mod output_gate;
@@ -39,6 +40,7 @@ const PUZZLES: &[Rules] = &[
     cycle::RULES,
     failover::RULES,
     flush::RULES,
+    hand_over::RULES,
     offline::RULES,
     outage::RULES,
     output_gate::RULES,

@@ -155,7 +155,7 @@ impl Card {
             None => self.add_either(label, *short_label, *tone),
         }
         if let Some(amount) = erased {
-            self.add(format!("{} lost", dollars(*amount)), Tone::Harm);
+            self.add(format!("{} lost", dollars(amount.abs())), Tone::Harm);
             self.mark(Mark::Lost);
         }
         self.details.extend(own);

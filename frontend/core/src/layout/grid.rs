@@ -157,6 +157,8 @@ impl Grid {
         let (mut grid, all, mut slots) = Self::begin(log, snapshot, view);
         let story = slots::story_start(log, snapshot);
         let mut latest = log.latest_step_start(all.last().map_or(0, |last| last.index + 1));
+        // A takeaway's subject is several steps.
+        latest = latest.min(snapshot.emphasis.step_start.unwrap_or(latest));
         if grid.view.can_grow
             && let Some(causes) = slots::causes_start(log, snapshot, &all)
         {

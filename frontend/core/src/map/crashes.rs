@@ -37,10 +37,17 @@ pub fn run(
     Ok(simulation.playback())
 }
 
-/// Runs a variant whose script has its own crashes.
-pub fn run_scripted(script: &TimedScript, variant: &str) -> Result<Playback, SimulationError> {
+/// Runs a variant's first step, and if it `has_crashed`, the script's own crashes that follow.
+pub fn run_scripted(
+    script: &TimedScript,
+    variant: &str,
+    has_crashed: bool,
+) -> Result<Playback, SimulationError> {
     let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), START_MS);
-    simulation.run_to_end()?;
+    simulation.run(async |runner| runner.run_step().await)?;
+    if has_crashed {
+        simulation.run_to_end()?;
+    }
     Ok(simulation.playback())
 }
 

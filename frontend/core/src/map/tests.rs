@@ -18,10 +18,9 @@ fn sweep_crashes_block_exactly_the_transfers_that_need_their_nodes() {
             let crashed: Vec<_> = chosen.map(|(_, place)| place.node.clone()).collect();
             let is_service_down = variant == "shared" && bits & 0o222 != 0;
             let is_stuck = |row: &u32| is_service_down || bits & row != 0;
-            let n_unpaid = [0o6, 0o60, 0o600].into_iter().filter(is_stuck).count();
             let expected = match [0o7, 0o70, 0o700].into_iter().filter(is_stuck).count() {
                 0 => "3 of 3 transfers done. $0 frozen.".to_owned(),
-                n => format!("{n} of 3 transfers stuck. ${} frozen.", 30 * n_unpaid),
+                n => format!("{n} of 3 transfers stuck. ${} frozen.", 30 * n),
             };
             let log = crashes::run(&script, variant, map, &crashed).unwrap();
             assert_eq!(

@@ -117,20 +117,21 @@ pub(super) fn coordinator(place: &Place, snapshot: &Snapshot) -> Tile {
 
 fn tally(legs: &[Leg<'_>]) -> Tally {
     let transfers: Vec<_> = legs.chunk_by(|a, b| a.coordinator == b.coordinator).collect();
-    let stuck = transfers.iter().filter(|legs| legs.iter().any(|leg| leg.is_stuck));
-    // Money that has reached its payee isn't frozen, even if the payer has yet to hear of it.
-    let open = stuck.clone().copied().flatten().filter(|leg| leg.hold.state == HoldState::Prepared);
-    let frozen: i64 = open.map(|leg| leg.hold.delta.max(0)).sum();
+    let is_stuck = |legs: &&&[Leg<'_>]| legs.iter().any(|leg| leg.is_stuck);
     let is_open = |legs: &&&[Leg<'_>]| legs.iter().any(|it| it.hold.state == HoldState::Prepared);
-    let (tone, n, state) = match (stuck.count(), transfers.iter().filter(is_open).count()) {
+    let stuck: Vec<_> = transfers.iter().filter(is_stuck).collect();
+    let open: Vec<_> = transfers.iter().filter(is_open).collect();
+    // Both legs of a transfer have the same amount, and either can be the one that still waits.
+    let sum = |all: &[&&[Leg<'_>]]| dollars(all.iter().map(|legs| legs[0].hold.delta.abs()).sum());
+    let (tone, n, state, detail) = match (stuck.len(), open.len()) {
         _ if transfers.is_empty() => return Tally::new(Tone::Plain, "No transfers yet", ""),
-        (0, 0) => (Tone::Protection, transfers.len(), "done"),
-        (0, n_open) => (Tone::Plain, n_open, "in progress"),
-        (n_stuck, _) => (Tone::Warning, n_stuck, "stuck"),
+        (0, 0) => (Tone::Protection, transfers.len(), "done", "$0 frozen".to_owned()),
+        (0, n_open) => (Tone::Plain, n_open, "in progress", format!("{} reserved", sum(&open))),
+        (n_stuck, _) => (Tone::Warning, n_stuck, "stuck", format!("{} frozen", sum(&stuck))),
     };
     let headline = match transfers.len() {
         1 => format!("1 transfer {state}"),
         n_all => format!("{n} of {n_all} transfers {state}"),
     };
-    Tally::new(tone, headline, format!("{} frozen", dollars(frozen)))
+    Tally::new(tone, headline, detail)
 }

@@ -50,7 +50,7 @@ pub(super) struct Notes {
     /// The client whose request ran first.
     first: Option<String>,
     is_concurrent: bool,
-    has_crashed: bool,
+    pub(super) has_crashed: bool,
 }
 
 /// The state of the diagram.

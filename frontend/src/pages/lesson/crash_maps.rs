@@ -16,21 +16,35 @@ use crate::chunks::lazy_view;
 use crate::components::diagram::observe::frame_of;
 use crate::components::picture::{controls, picture};
 use crate::components::stage::Stage;
+use crate::room::context::InRoom;
 
 type Run = Result<Playback, SimulationError>;
 
-/// The crashes are those of the designs' script.
+/// The learner injects the crash that is the last step of the designs' script. A room, whose presenter
+/// may have only a clicker, starts with it.
 pub(super) fn scripted(designs: Designs) -> AnyView {
     frame(lazy_view!(simulator, |designs: Designs| scripted_sides(&designs)))
 }
 
 fn scripted_sides(designs: &Designs) -> Option<AnyView> {
     let script = parse_timed(&designs.script).ok()?;
+    let has_crashed = RwSignal::new(use_context::<InRoom>().is_some());
     let sides = script.variants.iter().zip(&designs.maps).map(|(variant, map)| {
-        let run = Signal::stored(crashes::run_scripted(&script, &variant.id));
-        design(variant.title.clone(), map.clone(), run, None)
+        let (script, id) = (script.clone(), variant.id.clone());
+        let run = move |_: Option<&Run>| crashes::run_scripted(&script, &id, has_crashed.get());
+        let run = Memo::new_with_compare(run, |_, _| true);
+        design(variant.title.clone(), map.clone(), run.into(), None)
     });
-    Some(sides.collect_view().into_any())
+    let crash = script.steps.last()?.title.clone();
+    let view = view! {
+        {sides.collect_view()}
+        <p>
+            <button class="button" class:primary=move || !has_crashed.get() type="button" data-single-press="" on:click=move |_| has_crashed.update(|it| *it = !*it)>
+                {move || if has_crashed.get() { "Undo the crash".to_owned() } else { crash.clone() }}
+            </button>
+        </p>
+    };
+    Some(view.into_any())
 }
 
 /// A node that the learner crashes is down in every variant of the lesson.

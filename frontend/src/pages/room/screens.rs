@@ -244,8 +244,13 @@ mod tests {
         let (_, screens) = all().find(|(slug, _)| *slug == "the-paused-holder-short").unwrap();
         let drawn = screens.iter().filter(|screen| screen.has_key_diagram);
         let drawn: Vec<_> = drawn.map(|screen| screen.step).collect();
-        assert_eq!(drawn, [1, 2, 3, 4, 3, 4, 5]);
-        assert_eq!(screens[7].heading, "With a fence: B deposits $20");
+        assert_eq!(drawn, [1, 2, 3, 1, 2]);
+    }
+
+    #[test]
+    fn a_step_that_both_parts_have_is_headed_by_its_part() {
+        let (_, screens) = all().find(|(slug, _)| *slug == "lost-replies-short").unwrap();
+        assert_eq!(screens[4].heading, "With idempotency keys: The job runs again");
     }
 
     #[test]

@@ -11,8 +11,8 @@ pub(super) const RULES: Rules = Rules {
     setup: "",
     moves: &[
         Button::Gap(Act::Crash, 0).runs("before", "crash home at now"),
-        Button::Gap(Act::Crash, 5).runs("put", "crash home at before_persist"),
-        Button::Gap(Act::Crash, 7).runs("responded", "crash home at after_send"),
+        Button::Gap(Act::Crash, 7).runs("returned", "crash home at before_persist"),
+        Button::Gap(Act::Crash, 8).runs("responded", "crash home at after_send"),
     ],
     then: &[|_| "A apply home views+=1"],
     judge,

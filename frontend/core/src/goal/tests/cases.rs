@@ -60,7 +60,8 @@ const CASES: &[Case] = &[
         let round = latest_round(log, &log.snapshot_at(log.len()));
         round.len() == 6 && round.iter().all(|it| it.is_done && it.end_ms < 1_100)
     }),
-    case("lose-write", "home.views=3", "home.number=3").gaps(&["put(", "}"]),
+    case("move-wallet", "shard-5.balance=130", "shard-1.sealed=yes"),
+    case("lose-write", "home.views=3", "home.number=3").gaps(&["}", "response leaves"]),
     case("lose-view", "home.views=0", ""),
     case("cancel-order", "ledger.canceled=1", "ledger.balance=95")
         .gaps(&["try", "read(", "token }"]),

@@ -91,7 +91,7 @@ fn add_fences(card: &mut Card, resource: &Resource) {
     match resource.fences.as_slice() {
         // Token 0 means that the writer had none.
         fences if fences.iter().all(|fence| fence.high_water_mark == 0) => {
-            card.add_either("fence: no token yet", "fence", Tone::Held)
+            card.add_either("fence: no token yet", "no token yet", Tone::Held)
         }
         [only] if resource.guard == Guard::Claimed => {
             let token = short_token(only.high_water_mark);
