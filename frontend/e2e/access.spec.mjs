@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { HomePage, LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, chunksLoaded, openTab } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { FENCE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
+import { HOLDER, LEASE, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
 import { isUncovered } from "./rows.mjs";
 
 const browser = browserForTests();
@@ -166,7 +166,7 @@ test("on a phone the path shows an open question and its verdict above the diagr
 test("on a phone an open panel does not take the reader away from the step", () =>
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open(FENCE.slug);
+    await lesson.open(LEASE.slug);
     await lesson.run();
     for (const tab of ["Source", "Transcript"]) {
       await openTab(page, tab);

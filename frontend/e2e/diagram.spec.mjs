@@ -7,7 +7,7 @@ import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { inView } from "./presenting.mjs";
-import { FENCE, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
+import { LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
 import { isUncovered, visibleRows } from "./rows.mjs";
 
 const browser = browserForTests();
@@ -99,23 +99,25 @@ test("the verdict appears only after the write has been drawn", () =>
         document.querySelector("[data-testid=prediction] [data-verdict]") &&
         document.querySelector("#stage .stage-drawing").textContent,
     );
-    assert.match(await drawnAtVerdict.jsonValue(), /write \$95/);
+    assert.match(await drawnAtVerdict.jsonValue(), /write \$105/);
   }));
 
 test("a paused holder keeps its lease while the learner reads, and loses it in a skip", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await page.clock.install();
-    await lesson.open(FENCE.slug);
-    await lesson.runTo(FENCE.step("pause"));
+    const pause = (await publishedLesson("a-transfer-under-a-lease")).step("ready", "repaired");
+    await page.goto(`/lessons/${pause.slug}?rules=${pause.variant}`);
+    await lesson.ready();
+    await lesson.run();
     const stage = page.getByRole("region", { name: "Diagram" });
-    const caption = stage.getByText(FENCE.step("pause").caption);
+    const caption = stage.getByText(pause.caption);
     await caption.waitFor();
     await page.clock.fastForward("01:00");
     await stage.locator(".state-card").getByText("30 s left").waitFor();
     await lesson.settled();
     assert.ok(await caption.isVisible());
-    assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 1, paused/).count(), 1);
+    assert.equal(await stage.getByLabel(/^client A, holds payday with token 1, paused/).count(), 1);
 
     await openAllControls(page, "Lock service");
     await page.getByTestId("tray").getByRole("button", { name: "Skip 1 min" }).click();

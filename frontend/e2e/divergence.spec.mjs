@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls, watchLabs } from "./faults.mjs";
 import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
-import { FENCE, PREDICTED_WRITE, STALE_WRITE, publishedLesson } from "./published.mjs";
+import { FENCEPOST, PREDICTED_WRITE, STALE_WRITE, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 const PHONE = { viewport: { width: 390, height: 844 } };
@@ -80,8 +80,8 @@ test("questions after a divergence are skipped, even after a reload", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     const control = outsider(page);
-    await lesson.openLiveAt(FENCE.first);
-    await control("resource/ledger/fault", { action: "unreachable", message: "write", times: 1 });
+    await lesson.openLiveAt(FENCEPOST.step("renew"));
+    await control("resource/ledger/fault", { action: "unreachable", message: "read", times: 1 });
     await lesson.run();
     await notice(page).waitFor();
     await page.reload();
@@ -95,13 +95,13 @@ test("questions after a divergence are skipped, even after a reload", () =>
 
 test("a question that opened during a fast-forward is withdrawn if an earlier step diverges", () =>
   browser.visit({}, async (page) => {
-    await page.route("**/lessons/the-fence.json", async (route) => {
+    await page.route("**/lessons/the-fencepost.json", async (route) => {
       const response = await route.fetch();
       await route.fulfill({ response, body: (await response.text()).replace("granted token=1", "granted token=9") });
     });
     await page.goto(PREDICTED_WRITE.link);
     const lesson = new LessonPage(page);
-    await rerunFrom(notice(page), FENCE.first).waitFor();
+    await rerunFrom(notice(page), FENCEPOST.first).waitFor();
     await lesson.ready();
     assert.equal(await lesson.prediction.count(), 0);
   }));

@@ -39,7 +39,7 @@ async function presentHour(projector, remote, voter) {
     if (isRevealed) await inView(voter.getByTestId("vote").filter({ hasText: /Correct|Not quite/ }));
     isRevealed = cue.includes("shows the answer");
     if (!cue.includes("closes voting")) continue;
-    await inView(projector.locator(".code-card-lines").first());
+    await inView(projector.locator(".code-card-lines, .picture").first());
     nVotes += 1;
     await sees(voter, "Voting is open");
     await vote(voter, /^1 /);
@@ -55,10 +55,10 @@ async function checkNotes(phone, hasVoted) {
   const html = await download(phone, "Download notes");
   assert.match(html, /<h1>Locks, retries and two-phase commit<\/h1><p[^>]*>\d+ \w+ \d{4}/);
   assert.equal(html.includes("You chose"), hasVoted);
-  assert.equal(html.match(/correct answer: /gi).length, 6);
+  assert.equal(html.match(/correct answer: /gi).length, 7);
   const headings = [...html.matchAll(/<h2.*?<\/h2>/g)].map(([heading]) => heading.replaceAll(/<.*?>/g, ""));
   assert.deepEqual(headings.slice(0, 2), ["What to do at work", "Questions that you missed"]);
-  assert.match(headings.join(), /A job.*paused.*the fence.*Lost responses.*Two accounts.*Freeze.*Blast.*Back to/);
+  assert.match(headings.join(), /A job.*paused.*the fence.*Lost responses.*Two accounts.*Strand.*Blast.*Back to/);
   assert.match(html, /@font-face/, "labels fit their outlines only in the diagram's font");
   assert.doesNotMatch(html, /<button|Copy/);
   const links = new Set([...html.matchAll(/href="([^"]*)"/g)].map(([, url]) => url));

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { WEEKLY } from "../../xtask/test-support/sweep.mjs";
 import { openAllControls } from "./faults.mjs";
 import { LessonPage, browserForTests, openTab } from "./pages.mjs";
-import { FENCE, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE, publishedLesson } from "./published.mjs";
+import { FENCEPOST, RETRIED_WRITE, HOLDER, LEASE, LOST_DEPOSIT, publishedLesson } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -45,26 +45,27 @@ test("the paused holder overwrites what it has not seen, then a fence stops it",
     await lesson.runToEnd();
   }));
 
-test("the token survives a crash, and the stale write is refused twice", WEEKLY, () =>
+test("a predicted rejection rests on screen, in the transcript and in the source", WEEKLY, () =>
   browser.visit({}, async (page) => {
     await page.clock.install();
     const lesson = new LessonPage(page);
-    await lesson.openLiveAt(FENCE.step("writes"));
-    assert.match(await lesson.tables(), /token\s+2/);
-    await lesson.runTo(PREDICTED_WRITE);
+    const rejected = FENCEPOST.step("second");
+    await lesson.openLiveAt(FENCEPOST.first);
+    assert.match(await lesson.tables(), /token\s+1/);
+    await lesson.runTo(rejected);
     assert.equal(await lesson.diagram.getByRole("button", { name: /^Ledger to A: rejected/ }).count(), 0, "the step waits for a prediction");
-    await lesson.answer(PREDICTED_WRITE.question.wrong);
+    await lesson.answer(rejected.question.wrong);
     assert.equal(await page.evaluate(() => document.activeElement.id), "question");
     assert.match(await lesson.prediction.innerText(), /^Not quite/i);
-    assert.match(await lesson.prediction.innerText(), /The mark stays at 2/);
+    assert.match(await lesson.prediction.innerText(), /The fence can't see the lease/);
     assert.equal(await page.evaluate(() => document.querySelector(".lesson-page").scrollTop), 0);
     assert.match(await lesson.rejection(), /Fenced by the ledger/);
     // The picture rests on the refusal, not on the bookkeeping after it.
     const caption = page.locator(".stage-caption");
-    await caption.getByText(/rejects token 1/).waitFor();
+    await caption.getByText(/rejects its second write/).waitFor();
     await lesson.settled();
     await page.clock.runFor(3_500);
-    assert.match(await caption.innerText(), /rejects token 1/);
+    assert.match(await caption.innerText(), /rejects its second write/);
     assert.match(await lesson.badge.innerText(), /LIVE/);
     // The transcript has opened at the cursor.
     await lesson.transcript();
@@ -80,12 +81,17 @@ test("the token survives a crash, and the stale write is refused twice", WEEKLY,
       const [line, pane] = [place("#panel-source .lit"), place("#panel-source")];
       return line && Math.abs(line.top - pane.top - pane.height / 2) <= line.height;
     });
+  }));
+
+test("the token survives a crash", WEEKLY, () =>
+  browser.visit({}, async (page) => {
+    const [lesson, fence] = [new LessonPage(page), await publishedLesson("the-fence")];
+    await lesson.openAt(fence.last);
     await lesson.runToEnd();
-    assert.ok(await lesson.debrief.isVisible());
-    await page.getByRole("button", { name: FENCE.json.variants.find(({ id }) => id === "crashing").title }).click();
+    await page.getByRole("button", { name: fence.json.variants.find(({ id }) => id === "crashing").title }).click();
     await page.getByText("so B never learns its token").waitFor();
     await lesson.run();
-    assert.match(await lesson.tables(), /token\s+2/);
+    assert.match(await lesson.tables(), /token\s+1/);
     assert.ok((await lesson.transcript()).some((line) => /crash/i.test(line)));
   }));
 
@@ -106,7 +112,7 @@ test("the takeaways lead to an optional ending", () =>
 test("back shows the recording, and says so; end returns to the lab", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    const step = FENCE.step("writes");
+    const step = LEASE.step("next-number");
     await lesson.openLiveAt(step);
     const sent = async () => (await lesson.transcript()).filter((line) => / sends a request to /.test(line));
     const sentOnce = await sent();
@@ -206,7 +212,7 @@ test("before a room, two keys lead through a whole lesson, its questions and its
 test("a run that was left for a new one can be taken up again", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open(FENCE.slug);
+    await lesson.open(LEASE.slug);
     await lesson.run();
     const latestLab = async () => {
       const request = page.waitForRequest((request) => request.headers()["fencepost-trace"]);

@@ -130,8 +130,10 @@ export const ROOM_HOLDER = await roomLesson(HOLDER.slug);
 /** A room's first vote: A resumes and sends a stale write to a ledger with no fence. */
 export const STALE_WRITE = ROOM_HOLDER.step("wakes");
 
-/** "The fence" has no goal, so tests of a learner's predictions use it. */
-export const FENCE = await publishedLesson("the-fence");
-/** A question about a stale write, which the fence rejects. The previous step has no question. */
-export const PREDICTED_WRITE = FENCE.step("stale");
+/** "The fencepost" has no goal, so tests of a learner's predictions use it. */
+export const FENCEPOST = await publishedLesson("the-fencepost");
+/** A question about a stale write, which the fence accepts. The previous step has no question. */
+export const PREDICTED_WRITE = FENCEPOST.step("gap");
+/** "The lease" starts with three steps that have neither a goal nor a question. */
+export const LEASE = await publishedLesson("the-lease");
 export const DOUBLE_REFUND = (await publishedLesson("lost-replies")).step("pay-twice");

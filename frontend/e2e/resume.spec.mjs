@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { GONE } from "./errors.mjs";
 import { watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
-import { FENCE, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
+import { FENCEPOST, RETRIED_WRITE, HOLDER, LOST_DEPOSIT, PREDICTED_WRITE } from "./published.mjs";
 
 const browser = browserForTests();
 
@@ -67,19 +67,19 @@ test("progress that an earlier release saved under the lesson's former slug open
     const answers = { [question.id]: question.answers.indexOf(question.right) };
     await page.evaluate(
       (place) => {
-        localStorage["fencepost.place.04-the-fence"] = JSON.stringify(place);
-        localStorage["fencepost.progress"] = JSON.stringify({ "04-the-fence": { step: 6, of: 6 } });
+        localStorage["fencepost.place.05-the-fencepost"] = JSON.stringify(place);
+        localStorage["fencepost.progress"] = JSON.stringify({ "05-the-fencepost": { step: 6, of: 6 } });
       },
       { lab: "an-old-lab", variant, step: position, answers, running: false },
     );
     const lesson = new LessonPage(page);
-    await lesson.open("04-the-fence");
-    assert.equal(new URL(page.url()).pathname, `/lessons/${FENCE.slug}`);
+    await lesson.open("05-the-fencepost");
+    assert.equal(new URL(page.url()).pathname, `/lessons/${FENCEPOST.slug}`);
     await assertAnswered(lesson, PREDICTED_WRITE, /SIMULATED/);
-    await lesson.predict(/./);
+    await lesson.run();
     assert.match(await lesson.badge.innerText(), /LIVE/);
     await page.goto("/");
-    await page.locator(`[data-lesson=${FENCE.slug}]`).getByText("done").first().waitFor();
+    await page.locator(`[data-lesson=${FENCEPOST.slug}]`).getByText("done").first().waitFor();
   }));
 
 test("a press on Start before the wasm has loaded shows progress, and runs the first step", () =>

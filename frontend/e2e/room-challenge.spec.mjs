@@ -6,7 +6,19 @@ import { test } from "node:test";
 import { joinRoom } from "../../worker/tests/room-client.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { assertAccessible, baseURL, browserForTests } from "./pages.mjs";
-import { PHONE, PROJECTOR, button, choose, download, inView, openRemote, present, sees, vote } from "./presenting.mjs";
+import {
+  PHONE,
+  PROJECTOR,
+  button,
+  choose,
+  download,
+  inView,
+  openRemote,
+  present,
+  pressUntilCue,
+  sees,
+  vote,
+} from "./presenting.mjs";
 
 const browser = browserForTests({ optimizeWasm: true });
 const [A, B, EXPIRE] = [/^(Step|Resume) A/, "Step B", "Pause A"];
@@ -81,4 +93,29 @@ test("the projector counts real wins, and checks the most popular wrong fix befo
     await choose(page, "Reset room");
     await button(page, "Start").click();
     await Promise.all([sees(page, "0 of 0 have solved it"), sees(remote, "starts to give away the solution")]);
+  }));
+
+test("an early winner gets a second goal until the vote, whose totals then fill the projector", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await present(page, "challenge: strand-a-reservation");
+    const remote = await openRemote(page);
+    await browser.visit(PHONE, async (phone) => {
+      await phone.goto(page.url());
+      const timeOut = phone.getByRole("button", { name: /^Time out/ });
+      await inView(timeOut);
+      await timeOut.press("Enter");
+      for (const message of ["ABORT to Alice", "ABORT to Bob", "PREPARE to Alice", "PREPARE to Bob"])
+        await phone.getByRole("button", { name: `Deliver ${message}` }).press("Enter");
+      await sees(page, "1 of 1 have solved it");
+      await button(phone, "Try a second goal").click();
+      await sees(phone, "Overdraw Alice");
+
+      await pressUntilCue(page, remote, "closes voting");
+      await vote(phone, /^2 /);
+      await sees(page, "1 of 1 have voted");
+      await page.keyboard.press("PageDown");
+      await sees(page, "Voting is closed");
+      const bar = await page.locator(".option").nth(1).locator(".vote-bar i").boundingBox();
+      assert.ok(bar.width > PROJECTOR.viewport.width / 2 && bar.height > 30, JSON.stringify(bar));
+    });
   }));

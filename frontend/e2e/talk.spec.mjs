@@ -43,7 +43,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     assert.doesNotMatch(before.slice(-4).join(), /stuck|block/);
     assert.match(
       before.join(),
-      /− \$5 = \$95[^]*\+ \$20 = \$120[^]*with A's \$95[^]*The fix: a fencing token[^]*the \$30 moves/,
+      /− \$5 = \$95[^]*\+ \$20 = \$120[^]*with A's \$95[^]*A first fix: a fencing token[^]*the \$30 moves/,
     );
     await assertAccessible(page, "a show of hands");
     await page.reload();
@@ -56,7 +56,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
       assert.match(story, /read: \$100\npauses\n.*expires.*\nacquire.*\nread: \$100\nwrite \$120/);
     }
     assert.match(screens.join(), /\$95, should be \$115[^]*\$120, should be \$115[^]*\$115, as it should be/);
-    assert.match(stories[10], /B's \$20 is lost[^]*claim · token 2/, "the takeaway shows the claim");
+    assert.match(stories[10], /A's \$5 debit is lost[^]*claim · token 2/, "the takeaway shows the claim");
     assert.doesNotMatch(before.at(-1), /logs COMMIT|on disk/, "Alice cannot see the log");
     assert.match(screens.at(-2), /If she aborts[^]*If she commits/);
     assert.equal(stories.at(-2).match(/PREPARE [-−]/g).length, 2, "both runs show all of Alice's column");
@@ -82,6 +82,28 @@ test("one click starts the demo in full screen, and a clicker gives it live with
     await page.goto("/lessons/the-paused-holder");
     await new LessonPage(page).ready();
     assert.equal(await page.locator("[data-presents]").count(), 0, "Present mode ends with the talk");
+  }));
+
+test("a failed fix is marked in its heading and its code, and a fault after Back acts on the screen", () =>
+  browser.visit(PROJECTOR, async (page) => {
+    await startDemo(page);
+    await pressUntil(page, "$95, should be $115");
+    await choose(page, "What if the TTL is much longer?");
+    await page.getByRole("heading", { name: "What if the TTL is much longer? ✕ Fails" }).waitFor();
+    await sees(page.getByRole("group", { name: "Your function, with this fix" }), "✕ Fails");
+    await page.keyboard.press("PageDown");
+    await sees(page, "$95, should be $115");
+
+    await page.keyboard.press("PageUp");
+    await page.getByRole("heading", { name: "B deposits $20" }).waitFor();
+    await page.keyboard.press("i");
+    await page
+      .getByTestId("faults")
+      .getByRole("button", { name: /^Crash the ledger/ })
+      .click();
+    await sees(page, "You are off the script");
+    await page.getByLabel(/^Ledger: .*120/).waitFor();
+    assert.equal(await page.getByText("write $95").count(), 0);
   }));
 
 const FAILURES = {
@@ -143,9 +165,9 @@ test("the hour's script has every stop's time, every answer and the key diagrams
     const text = await page.getByRole("main").innerText();
     assert.match(
       text,
-      /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*With a fence: B deposits[^]*minute 57 to 60/i,
+      /minute 0 to 5[^]*Likely questions[^]*TTL is much longer[^]*The same pause, with a fence[^]*minute 57 to 60/i,
     );
-    assert.equal(text.match(/Correct:/g).length, 6);
+    assert.equal(text.match(/Correct:/g).length, 7);
     assert.match(text, /Goal: Lose an update[^]*if token < highest: reject[^]*Solution, one move per press/);
     for (const caption of [
       ...CAPTIONS.slice(0, 2),
