@@ -424,6 +424,17 @@ impl Playback {
         cursor
     }
 
+    /// The cursor after the response, if `cursor` is between a request's effect and its response.
+    /// The diagram has then drawn the whole call, so the caller's line has run.
+    pub fn after_response(&self, cursor: usize) -> usize {
+        let effect = cursor.checked_sub(1).and_then(|index| self.event(index));
+        let request = effect.filter(|it| !it.node.is_client()).and_then(|it| it.request.as_ref());
+        let is_response = self.event(cursor).is_some_and(|next| {
+            matches!(next.kind, TraceKind::ReplyReceived { .. }) && next.request.as_ref() == request
+        });
+        cursor + usize::from(is_response)
+    }
+
     /// The invariants that apply to this log, in [`Invariant::ALL`] order, each with the index of
     /// the first relevant event.
     pub fn relevant_invariants(&self) -> Vec<(Invariant, usize)> {

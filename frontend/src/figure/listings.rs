@@ -24,7 +24,8 @@ pub(crate) fn listings(
         // A question needs the room more than code that the learner has just seen.
         let is_known = step > 0 && code == focus.listings_at(&variant, step - 1);
         let is_open = !is_known || session.is_viewer() || session.question(step).is_none();
-        let (log, cursor) = (session.playback.read(), session.cursor_in_step());
+        let log = session.playback.read();
+        let cursor = log.after_response(session.cursor_in_step());
         let listing = |(index, code)| Listing {
             is_open: is_open && index == 0,
             ..marked(code, log.names(), log.events().take(cursor).skip(start))

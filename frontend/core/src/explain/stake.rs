@@ -72,6 +72,7 @@ impl Standing {
                         "not checked without an idempotency key"
                     }
                     Coverage::MissesBlindWrite => "not checked for a write without a read",
+                    Coverage::MissesTokenlessRead => "not checked for a read without a token",
                     Coverage::Untested | Coverage::Tested => "not checked yet",
                 },
             ),

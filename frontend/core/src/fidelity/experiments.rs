@@ -15,6 +15,7 @@ use crate::faults::{self, Experiment};
 use crate::layout::grid::tests::visible_rows;
 use crate::layout::picture::tests::check_picture;
 use crate::map::Scene;
+use crate::sequence;
 use crate::test_logs::random;
 
 fn entries(run: &Run<'_>, step: &StepFocus) -> Vec<Experiment> {
@@ -109,6 +110,21 @@ fn coordinators_on_one_node_crash_and_restart_together() {
         let (_, snapshot) = run.staged(step);
         assert_eq!(snapshot.objects.iter().filter(|it| it.host.is_down()).count(), n_down);
     }
+}
+
+#[test]
+fn a_fault_leaves_the_earlier_rows_of_a_paced_step_as_they_were() {
+    let story = lessons().find(|it| it.name() == "the-coordinator-dies-demo decided").unwrap();
+    let (mut run, step) = (story.run(2), &story.focus.steps[1]);
+    let n_rows = |run: &Run<'_>| {
+        let (log, snapshot) = run.staged(step);
+        let end = log.off_script_start().unwrap_or(log.len());
+        sequence::rows(&log, &snapshot, 0).iter().filter(|row| row.index < end).count()
+    };
+    let before = n_rows(&run);
+    let entry = entries(&run, step).into_iter().find(|it| it.title == "Partition Bob");
+    inject(&mut run, step, &entry.unwrap());
+    assert_eq!(n_rows(&run), before);
 }
 
 #[test]

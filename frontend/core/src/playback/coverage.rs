@@ -24,6 +24,8 @@ pub(crate) enum Coverage {
     PossibleRetry,
     /// A client replaced a value without ever reading it.
     MissesBlindWrite,
+    /// A write was applied after a newer holder's read, which had no token to compare.
+    MissesTokenlessRead,
 }
 
 /// The coverage of a log so far.
@@ -38,6 +40,10 @@ pub(super) struct Checks {
     informed: BTreeSet<(NodeId, Label, Label)>,
     /// The lowest and the highest fencing token that each object has seen.
     tokens: BTreeMap<NodeId, (u64, u64)>,
+    /// The latest token that each client was granted.
+    granted: BTreeMap<Label, u64>,
+    /// The highest token of a client that has read each object without showing it.
+    unshown_tokens: BTreeMap<NodeId, u64>,
     /// Each client's latest change to each key without an idempotency key.
     unkeyed: BTreeMap<(NodeId, Label, Label), UnkeyedChange>,
     /// The requests whose clients got no response.
@@ -74,7 +80,8 @@ impl Checks {
     pub(super) fn observe(&mut self, index: usize, event: &TraceEvent) {
         let tested = self.tested_by(event).iter().map(|invariant| (*invariant, Coverage::Tested));
         let (update, duplicate) = (self.lost_update(event), self.duplicate(event));
-        for key in tested.chain(update.map(|it| (NoLostUpdate, it))).chain(duplicate) {
+        let update = update.map(|it| (NoLostUpdate, it));
+        for key in tested.chain(update).chain(duplicate).chain(self.unnoticed_stale_write(event)) {
             self.events.entry(key).or_default().push(index);
         }
         if let TraceKind::WriteApplied { key, .. } | TraceKind::OperationApplied { key, .. } =
@@ -120,6 +127,25 @@ impl Checks {
         let (lowest, highest) = self.tokens.entry(object.clone()).or_insert((token, token));
         (*lowest, *highest) = (token.min(*lowest), token.max(*highest));
         lowest < highest
+    }
+
+    fn unnoticed_stale_write(&mut self, event: &TraceEvent) -> Option<(Invariant, Coverage)> {
+        match &event.kind {
+            TraceKind::LeaseGranted { holder, token, .. } => {
+                self.granted.insert(holder.clone(), token.get());
+            }
+            TraceKind::ValueRead { token: None, .. } => {
+                let held = *self.granted.get(&sender_of(event.request.as_ref()?)?)?;
+                let highest = self.unshown_tokens.entry(event.node.clone()).or_default();
+                *highest = held.max(*highest);
+            }
+            TraceKind::WriteApplied { .. } => {
+                let is_stale = token(&event.kind)?.get() < *self.unshown_tokens.get(&event.node)?;
+                return is_stale.then_some((NoOlderEffect, Coverage::MissesTokenlessRead));
+            }
+            _ => {}
+        }
+        None
     }
 
     fn lost_update(&mut self, event: &TraceEvent) -> Option<Coverage> {

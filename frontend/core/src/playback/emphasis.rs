@@ -32,6 +32,8 @@ pub struct Emphasis {
     /// Whether the page sends each message in turn. A held message has then yet to leave its sender,
     /// and the time between two rows means nothing.
     pub is_paced: bool,
+    /// Where an experiment has interrupted such a step. The earlier rows are drawn as they were.
+    pub(crate) paced_end: usize,
     /// The only node whose messages and state are drawn.
     pub seen_by: Option<NodeId>,
     /// Whether a heuristic decision stands for a participant's own code, as in a challenge's fix.

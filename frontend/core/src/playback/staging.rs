@@ -56,6 +56,7 @@ impl Playback {
         if let Some(open) = scripted.get(position.unwrap_or(0)) {
             emphasis.draw_as(open);
             emphasis.is_paced |= open.is_paced && experiment.is_none();
+            emphasis.paced_end = self.off_script_start().filter(|_| open.is_paced).unwrap_or(0);
             emphasis.noon_ms = start_ms.filter(|_| open.shows_clocks);
         }
         emphasis.step_start = span.map(|span| span.start).filter(|start| *start < snapshot.cursor);

@@ -157,6 +157,17 @@ mod tests {
     }
 
     #[test]
+    fn a_client_has_left_a_write_whose_rejection_is_drawn() {
+        let lines = &COURSE.focus[2].listings_at("strict", 1)[0].lines;
+        let log = lesson("the-paused-holder", "strict");
+        let rejection =
+            log.events().position(|it| matches!(it.kind, TraceKind::WriteRefused { .. }));
+        let cursor = log.after_response(rejection.unwrap() + 1);
+        let current = current_lines(lines, log.events().take(cursor));
+        assert_eq!(lines[current[0].1].operation.as_deref(), Some("release"));
+    }
+
+    #[test]
     fn an_error_handlers_write_is_not_marked_as_the_functions() {
         assert_eq!(trail("the-fence", "per-key", "A"), "- acquire read write release -");
     }

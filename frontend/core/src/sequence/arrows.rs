@@ -76,7 +76,12 @@ impl<'a> Context<'a, '_> {
 
     /// Whether the message was held in the network, and not just waiting for its turn to be sent.
     fn was_held(&self, trip: &ShownTrip<'a>) -> bool {
-        trip.number.is_some() && !self.snapshot.emphasis.is_paced
+        let Snapshot { emphasis, .. } = self.snapshot;
+        let is_down = self.snapshot.object(trip.from).is_some_and(|it| it.host.is_down());
+        let needs_delivery = trip.fate == Fate::Held && !is_down;
+        trip.number.is_some()
+            && !emphasis.is_paced
+            && (trip.born >= emphasis.paced_end || needs_delivery)
     }
 
     fn arrow(&self, trip: &ShownTrip<'a>, part: Part, end: End) -> Arrow<'a> {

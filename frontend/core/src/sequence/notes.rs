@@ -64,10 +64,17 @@ pub(super) fn rows<'a>(
     // A lesson can name damage that no invariant detects.
     let named = snapshot.emphasis.shown().filter(|it| it.tone == Tone::Harm && it.since.is_none());
     for shown in named {
-        // It follows the node's latest change, which can be in an earlier step.
-        let changes =
-            |index: &usize| log.at(*index).node == shown.node && log.at(*index).record.is_some();
-        let index = events.clone().rfind(changes).or(events.clone().next_back());
+        // It follows its cause: the node's latest change or a request that failed, which can be in an
+        // earlier step.
+        let is_cause = |index: &usize| {
+            let event = log.at(*index);
+            event.node == shown.node && event.record.is_some()
+                || matches!(
+                    event.kind,
+                    TraceKind::RequestDropped { .. } | TraceKind::ReplyFailed { .. }
+                )
+        };
+        let index = events.clone().rfind(is_cause).or(events.clone().next_back());
         rows.extend(index.map(|index| damage(index, shown.clone())));
     }
     rows.sort_by_key(|row| row.index);

@@ -80,8 +80,10 @@ fn line(Line { html, change, markers, result, gap_note }: Line) -> AnyView {
         None => "listing-line",
     };
     let (current, color) = markers.first().map(|it| ("step", it.client)).unzip();
-    let marker =
-        |Marker { text, client }| view! { <b class="code-client" data-client=client>{text}</b> };
+    let marker = |Marker { text, client }| {
+        let is_named = text.chars().count() > 1;
+        view! { <b class="code-client" class:named=is_named data-client=client>{text}</b> }
+    };
     view! {
         <div class=class aria-current=current data-client=color.flatten()>
             <span class="code" inner_html=html></span>

@@ -123,7 +123,11 @@ fn verdict(game: Game, id: &str) -> (Report, Offers) {
     let waiting = |text| (Report::new(Tone::Plain, "", text), Vec::new());
     match game.verdict(id) {
         Some(FixVerdict::Broken { moves, violation, .. }) => {
-            let headline = format!("The model checker broke it in {}", count_moves(moves.len()));
+            // A fix can fail with less damage than the goal asks for, so the room must not compare counts.
+            let headline = match game.role {
+                Some(_) => "The model checker broke it".to_owned(),
+                None => format!("The model checker broke it in {}", count_moves(moves.len())),
+            };
             (
                 Report { html, ..Report::new(Tone::Harm, headline, violation) },
                 to_fixes("Try another fix"),

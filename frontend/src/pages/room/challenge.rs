@@ -66,10 +66,11 @@ fn loaded_page(
     is_stop: bool,
     second_goal: RwSignal<Option<&'static str>>,
 ) -> AnyView {
-    let next = SLUGS.iter().skip_while(|other| **other != slug).nth(1).copied();
-    let on_second_goal = next
-        .filter(|_| room.role == Role::Attendee)
-        .map(|next| Callback::new(move |()| second_goal.set(Some(next))));
+    // A later challenge's code would give away this one's fix.
+    let previous = SLUGS.iter().take_while(|other| **other != slug).last().copied();
+    let on_second_goal = previous
+        .filter(|_| is_stop && room.role == Role::Attendee)
+        .map(|other| Callback::new(move |()| second_goal.set(Some(other))));
     let slug = StoredValue::new(slug);
     let loaded = start_loading(load(slug.get_value()));
     let retry = move || load_into(loaded, load(slug.get_value()));

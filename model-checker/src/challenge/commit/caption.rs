@@ -84,7 +84,7 @@ fn response(game: &CommitGame, after: &State, route: Route, message: &Message) -
                 format!("{name} hasn't seen this transaction, and stores it as aborted.")
             }
             (Answer::Unknown, _) => {
-                format!("{name} hasn't seen this transaction, and acknowledges without storing it.")
+                format!("{name} hasn't seen this transaction, and just acknowledges.")
             }
         },
         _ => return None,

@@ -64,6 +64,11 @@ fn the_list_says_what_was_checked() {
     for (name, step, expected) in [
         ("the-paused-holder strict", "works", "no lost updates: not checked yet"),
         ("the-paused-holder strict", "wakes", "✓ no lost updates"),
+        (
+            "before-the-first-write strict",
+            "lands",
+            "no stale writes: not checked for a read without a token",
+        ),
         ("lost-replies published", "twice", "no lost updates: no violation found"),
         ("lost-replies repaired", "twice", "✓ no duplicate writes"),
         (
