@@ -160,7 +160,9 @@ test("a review shows its code beside the ballot, and keeps it beside the answer 
     await browser.visit({}, async (laptop) => {
       await laptop.goto(page.url());
       await checkVote(page, async () => {
-        for (const screen of [page, laptop]) {
+        // The totals of a closed vote fill the projector.
+        const isClosed = await page.getByText("Voting is closed").isVisible();
+        for (const screen of isClosed ? [laptop] : [page, laptop]) {
           const ballot = await screen.locator(".ballot").boundingBox();
           const code = await screen.locator(".text pre").boundingBox();
           assert.ok(code.x + code.width <= ballot.x, "the code is left of the ballot");

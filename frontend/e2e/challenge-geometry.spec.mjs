@@ -61,7 +61,8 @@ async function play(page, slug, check) {
     // In a narrow diagram, the clients share a card, whose menu has their moves.
     const shared = page.getByRole("button", { name: /^Actions for/ });
     if (await shared.isVisible()) await shared.press("Enter");
-    await page.locator(`:is(.control:not([aria-expanded]), .card-menu button)${selector}`).first().press("Enter");
+    const controls = page.locator(`:is(.control:not([aria-expanded]), .card-menu button)${selector}`);
+    await controls.filter({ hasNotText: "Go back" }).first().press("Enter");
     await page.waitForURL((url) => url.href !== before);
   };
   await page.goto(`/challenges/${slug}`);

@@ -89,7 +89,7 @@ export async function unreadableText() {
   while (texts.nextNode()) {
     const { parentElement: element, data } = texts.currentNode;
     if (!data.trim() || !element.checkVisibility({ visibilityProperty: true }) || element.closest(".sr-only, .button, details")) continue;
-    const area = element.closest(".stage, .prose, .challenge-panel, main");
+    const area = element.closest(".tally, .stage, .prose, .challenge-panel, main");
     const report = (problem, detail) =>
       found.set(`${problem} in .${area.classList[0]}`, `"${data.trim().slice(0, 40)}", ${detail.toFixed(1)} px`);
     const { a, b } = element.getScreenCTM?.() ?? { a: 1, b: 0 };

@@ -57,6 +57,10 @@ impl Names {
         }
     }
 
+    pub(crate) fn n_clients(&self) -> usize {
+        self.badges.len()
+    }
+
     /// Names every declared object by its role, apart from those that `story` names.
     pub fn set_story(&mut self, story: &[(NodeId, String)]) {
         (self.uses_roles, self.story) = (true, story.to_vec());

@@ -66,8 +66,8 @@ fn loaded_page(
     is_stop: bool,
     second_goal: RwSignal<Option<&'static str>>,
 ) -> AnyView {
-    // A later challenge's code would give away this one's fix.
-    let previous = SLUGS.iter().take_while(|other| **other != slug).last().copied();
+    // A later challenge's code would give away this one's fix, and every talk shows the first one's attack.
+    let previous = SLUGS.iter().take_while(|other| **other != slug).skip(1).last().copied();
     let on_second_goal = previous
         .filter(|_| is_stop && room.role == Role::Attendee)
         .map(|other| Callback::new(move |()| second_goal.set(Some(other))));

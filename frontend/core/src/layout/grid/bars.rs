@@ -68,7 +68,10 @@ pub(super) fn draw(
             "span",
             if is_wall(interval) { walls(grid, interval, top, bottom) } else { area.path(4.0) },
         );
-        if let Some((holder, y)) = holder.zip(place_for_letter(grid, area)) {
+        // The A of a lone App could be taken for Alice.
+        let has_letter =
+            interval.tenure().is_some_and(|it| it.holder.len() == 1) || grid.names.n_clients() > 1;
+        if let Some((holder, y)) = holder.zip(place_for_letter(grid, area)).filter(|_| has_letter) {
             group.text("holder", (x, y), grid.metrics.text, holder.letter.into());
         }
         let n_alike = bars.iter().filter(|(other, _)| other.start == interval.start).count();

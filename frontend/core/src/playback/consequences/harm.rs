@@ -63,7 +63,7 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
         Damage::ReversedTo(Decision::Abort) => (text("decision reversed to ABORT"), "reversed"),
         Damage::StuckLeg(1..) => (text("in doubt after the end"), "stuck in doubt"),
         Damage::StuckLeg(delta) => (amount(delta, "stuck after the end"), "money stuck"),
-        Damage::LeftReservation => (text("left a reservation"), "money stuck"),
+        Damage::LeftReservation => (text("left a reservation"), "left it open"),
         Damage::NoRecovery => (text("no alarm, no recovery"), "no recovery"),
         Damage::OverdrawnBy(by) => (Some(format!("overdrawn by {}", dollars(*by))), "overdrawn"),
         Damage::UnmatchedLeg(delta @ 1..) => (amount(delta, "never credited"), "never paid"),
