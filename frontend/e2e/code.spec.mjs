@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { GOALS, play } from "./goals.mjs";
 import { LessonPage, assertAccessible, browserForTests, openTab } from "./pages.mjs";
 import { HOLDER, publishedLesson } from "./published.mjs";
 
@@ -21,9 +22,9 @@ test("the Durable Object lesson leads along its track and to the one-hour path",
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await lesson.open("what-is-a-durable-object?rules=counter&step=fetch");
-    await lesson.answer(/./);
+    await play(lesson, GOALS["lose-view"].win);
     await page
-      .getByRole("img", { name: /Memory: hits = 3\. Storage: views = 0\. .*B added a view.* erases it/ })
+      .getByRole("img", { name: /Memory: hits = 1\. Storage: views = 0\. .*B added a view.* erases it/ })
       .waitFor();
     await lesson.runToEnd();
     const target = (name) => page.locator(".next-lesson").getByRole("link", { name }).getAttribute("href");

@@ -106,10 +106,8 @@ test("a paused holder keeps its lease while the learner reads, and loses it in a
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
     await page.clock.install();
-    const pause = (await publishedLesson("a-transfer-under-a-lease")).step("ready", "repaired");
-    await page.goto(`/lessons/${pause.slug}?rules=${pause.variant}`);
-    await lesson.ready();
-    await lesson.run();
+    const pause = (await publishedLesson("the-fence")).step("pause", "per-lease");
+    await lesson.openAt(pause);
     const stage = page.getByRole("region", { name: "Diagram" });
     const caption = stage.getByText(pause.caption);
     await caption.waitFor();
@@ -117,7 +115,7 @@ test("a paused holder keeps its lease while the learner reads, and loses it in a
     await stage.locator(".state-card").getByText("30 s left").waitFor();
     await lesson.settled();
     assert.ok(await caption.isVisible());
-    assert.equal(await stage.getByLabel(/^client A, holds payday with token 1, paused/).count(), 1);
+    assert.equal(await stage.getByLabel(/^client A, holds job-lock with token 1, paused/).count(), 1);
 
     await openAllControls(page, "Lock service");
     await page.getByTestId("tray").getByRole("button", { name: "Skip 1 min" }).click();

@@ -147,7 +147,7 @@ test("a manual request after a step does not change its grade", () =>
       await row.getByRole("button", { name: "No check" }).click();
       await row.getByRole("button", { name: "No check", pressed: true }).waitFor();
     });
-    await inject(page, "Client A", (row) => row.getByRole("button", { name: /^Write/ }).click());
+    await inject(page, "Client A", (row) => row.getByRole("button", { name: /^Write this/ }).click());
     await lesson.broken.waitFor();
     await lesson.settled();
     assert.equal(await right.innerText(), before);

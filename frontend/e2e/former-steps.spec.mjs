@@ -48,7 +48,7 @@ async function assertKeepsItsStep(page, beforeReload) {
 test("a link to a removed step opens its replacement, in a lesson and in the sandbox", () =>
   browser.visit({}, async (page) => {
     for (const [link, heading] of [
-      ["the-fence?rules=per-key&step=restart", "A resumes and writes"],
+      ["the-fence?rules=per-key&step=restart", "Cancel a paid order"],
       ["the-lease?rules=kept&step=jump", "The lock service's clock jumps"],
       ["nobody-set-the-alarm?rules=published&step=late", "The last vote arrives"],
     ]) {

@@ -85,7 +85,9 @@ export async function unreadableText() {
     await new Promise((done) => new ResizeObserver((_, own) => done(own.disconnect())).observe(element));
   }
   const found = new Map();
-  const texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
+  // The totals of a closed vote cover everything else.
+  const shown = document.querySelector("[data-presents][data-role=drives] .tally") ?? document.querySelector("main");
+  const texts = document.createTreeWalker(shown, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
     const { parentElement: element, data } = texts.currentNode;
     if (!data.trim() || !element.checkVisibility({ visibilityProperty: true }) || element.closest(".sr-only, .button, details")) continue;

@@ -72,7 +72,7 @@ test("Undo and a reload keep a goal's other moves, Back restarts it, and the foc
 
     await play(lesson, miss);
     await waitForFocus(button(page, "Try again"));
-    await lesson.goal.getByText(LOST_DEPOSIT.goal.hint).waitFor();
+    await lesson.goal.getByText("Hint: A has to read before B writes.").waitFor();
     await play(lesson, ["Try again"]);
     await waitForFocus(button(page, "Step A"));
     await assertAccessible(page, "a goal");
@@ -125,7 +125,7 @@ test("the learner attacks each fix that they choose, and reads its verdict only 
 test("the object's code is in view while the first lesson's pause fails against it", () =>
   browser.visit({ viewport: { width: 1366, height: 680 } }, async (page) => {
     const lesson = new LessonPage(page);
-    const step = (await publishedLesson("lost-replies")).step("delete");
+    const step = (await publishedLesson("lost-replies")).step("delete", "repaired");
     await lesson.openAt(step);
     await lesson.choose(step.question.right);
     await waitUntilReadable(page.getByRole("region", { name: "Code" }).getByText("kv.put"));

@@ -19,7 +19,7 @@ const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${st
 test("an outdated access code is forgotten, and its owner continues as a guest", () =>
   visit(async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("the-fence");
+    await lesson.open("the-lease");
     await page.evaluate(() => localStorage.setItem("fencepost.access", '"last-years-code"'));
     await lesson.run();
     await Promise.all([badge(page, "live"), page.getByText("Your access code is out of date").waitFor()]);
@@ -58,7 +58,7 @@ test(
 
       // An object learns of the limit from its next report, so one more step can succeed.
       const notice = guest.getByTestId("trouble");
-      while (!(await notice.isVisible())) await lesson.run();
+      while (!(await notice.isVisible())) await lesson.advance();
       await badge(guest, "simulated");
       assert.match(await notice.innerText(), /Visitors without an access code have reached today's budget/);
       await notice.getByRole("button", { name: "Enter access code" }).waitFor();

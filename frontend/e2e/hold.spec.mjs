@@ -15,35 +15,34 @@ function inPicture(page, name) {
 }
 
 /** This step starts with a held message. */
-const ALICE_IS_TOLD = (await publishedLesson("the-decision-you-make-twice")).step("lost");
+const CAROL_IS_TOLD = (await publishedLesson("overdraft-by-two-honest-votes")).step("ack", "unread");
 
-/** Runs the step before `ALICE_IS_TOLD`. */
-async function untilAliceIsTold(page) {
+/** Runs the step before `CAROL_IS_TOLD`. */
+async function untilCarolIsTold(page) {
   const lesson = new LessonPage(page);
-  await lesson.openAt(ALICE_IS_TOLD.previous);
+  await lesson.openAt(CAROL_IS_TOLD.previous);
   return lesson;
 }
 
 test("a letter is delivered in the picture with the keyboard, and the focus goes on to the next", () =>
   browser.visit({}, async (page) => {
-    const lesson = await untilAliceIsTold(page);
+    const lesson = await untilCarolIsTold(page);
     await lesson.goOn();
-    assert.equal(await lesson.heading(), ALICE_IS_TOLD.title);
+    assert.equal(await lesson.heading(), CAROL_IS_TOLD.title);
     assert.ok(await lesson.waitsForHand());
 
-    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Alice");
-    const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from Coordinator to Alice" }) });
+    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Carol");
+    const row = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Drop: COMMIT from Coordinator to Carol" }) });
     assert.deepEqual(await row.locator(".held-controls").getByRole("button").allInnerTexts(), ["Deliver", "Drop", "…"]);
     await assertAccessible(page, "a held message");
 
     await deliver.press("Enter");
     await deliver.waitFor({ state: "detached" });
     await lesson.settled();
-    await lesson.showsBalances({ alice: 50, bob: 100 });
+    await lesson.showsBalances({ carol: 50 });
 
-    // That delivery ran the whole step, so the next press opens the question.
-    await lesson.predict(/Alice has \$50, and Bob has \$100/);
-    assert.match(await lesson.prediction.innerText(), /^Correct/i);
+    // That delivery ran the whole step, so the next press leaves it.
+    await lesson.goOn();
     assert.equal(await page.getByTestId("trouble").count(), 0);
 
     // In a goal, other messages stay in flight.
@@ -54,9 +53,10 @@ test("a letter is delivered in the picture with the keyboard, and the focus goes
 
 test("on a phone a step that waits for a hand shows its letter, and a tap delivers it", () =>
   browser.visit({ viewport: { width: 390, height: 844 }, hasTouch: true }, async (page) => {
-    const lesson = await untilAliceIsTold(page);
+    const lesson = await untilCarolIsTold(page);
     await lesson.goOn();
-    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Alice");
+    const deliver = inPicture(page, "Deliver: COMMIT from Coordinator to Carol");
+    await deliver.waitFor();
     await page.waitForFunction(() => {
       const { top, bottom } = document.querySelector(".held-controls button").getBoundingClientRect();
       return top >= 0 && bottom <= innerHeight;
@@ -64,18 +64,18 @@ test("on a phone a step that waits for a hand shows its letter, and a tap delive
     await deliver.tap();
     await deliver.waitFor({ state: "detached" });
     await lesson.settled();
-    await lesson.showsBalances({ alice: 50 });
+    await lesson.showsBalances({ carol: 50 });
   }));
 
 test("on a phone, Deliver is a 44 px target, and More actions shows Duplicate without moving it", () =>
   browser.visit({ viewport: { width: 390, height: 664 }, hasTouch: true }, async (page) => {
-    const lesson = await untilAliceIsTold(page);
+    const lesson = await untilCarolIsTold(page);
     await lesson.goOn();
-    const action = (name) => inPicture(page, `${name}: COMMIT from Coordinator to Alice`);
+    const action = (name) => inPicture(page, `${name}: COMMIT from Coordinator to Carol`);
     const before = await action("Deliver").boundingBox();
     assert.ok(before.width >= 44 && before.height >= 44);
     assert.deepEqual([await action("Drop").count(), await action("Duplicate").count()], [1, 0]);
-    await inPicture(page, "More actions: Coordinator to Alice").tap();
+    await inPicture(page, "More actions: Coordinator to Carol").tap();
     await action("Duplicate").waitFor();
     assert.equal((await action("Deliver").boundingBox()).x, before.x);
     await assertAccessible(page, "all of a held message's buttons");

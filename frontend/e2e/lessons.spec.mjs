@@ -91,7 +91,7 @@ test("the token survives a crash", WEEKLY, () =>
     await page.getByRole("button", { name: fence.json.variants.find(({ id }) => id === "crashing").title }).click();
     await page.getByText("so B never learns its token").waitFor();
     await lesson.run();
-    assert.match(await lesson.tables(), /token\s+1/);
+    assert.match(await lesson.tables(), /token\s+2/);
     assert.ok((await lesson.transcript()).some((line) => /crash/i.test(line)));
   }));
 

@@ -144,7 +144,7 @@ test("the page of a client's own lab stops reconnecting, and Retry returns to th
 test("a step waits out a lost connection, and continues", () =>
   browser.visit({ networkErrors: OFFLINE }, async (page, context) => {
     const [lesson, labs] = [new LessonPage(page), watchLabs(page)];
-    await lesson.open("the-fence");
+    await lesson.open("nobody-set-the-alarm");
     await lesson.run();
     await context.setOffline(true);
     await lesson.lost.waitFor();
@@ -155,7 +155,7 @@ test("a step waits out a lost connection, and continues", () =>
     await lesson.lost.waitFor({ state: "detached" });
     await lesson.settled();
     assert.deepEqual([await lesson.step(), await trouble(page).count()], [2, 0]);
-    assert.equal(labs.length, 1, "the step begins with a skip, which is safe to repeat in the same lab");
+    assert.equal(labs.length, 1, "the step begins with a wait, which is safe to repeat in the same lab");
 
     // With the socket back, events need no requests.
     const reads = [];

@@ -100,7 +100,7 @@ test("an attendee's notes have each question's setup and diagram, and their phon
       assert.doesNotMatch(await phone.getByRole("dialog").innerText(), /fencing token/, "a vote is still to come");
       await button(phone, "Close").click();
       await choose(page, "End workshop");
-      await sees(phone, "$115, as it should be");
+      await sees(phone, "$115, in this order");
       const notes = await download(phone, "Download notes");
       assert.match(
         notes,

@@ -78,8 +78,13 @@ test("progress that an earlier release saved under the lesson's former slug open
     await assertAnswered(lesson, PREDICTED_WRITE, /SIMULATED/);
     await lesson.run();
     assert.match(await lesson.badge.innerText(), /LIVE/);
-    await page.goto("/");
-    await page.locator(`[data-lesson=${FENCEPOST.slug}]`).getByText("done").first().waitFor();
+    await page.goto("/progress");
+    await page
+      .getByRole("listitem")
+      .filter({ hasText: FENCEPOST.json.title })
+      .getByText("done")
+      .first()
+      .waitFor({ state: "attached" });
   }));
 
 test("a press on Start before the wasm has loaded shows progress, and runs the first step", () =>

@@ -60,17 +60,17 @@ test("a double press neither closes a vote nor reveals it, and Back after a reve
 
 test("a phone does not replay the steps that the projector fast-forwards through", () =>
   browser.visit(PROJECTOR, async (page) => {
-    await present(page, "lesson: the-paused-holder-short");
+    await present(page, "lesson: lost-replies-short");
     const remote = await openRemote(page);
     await pressUntilCue(page, remote, "starts the story again");
     await browser.visit({ ...PHONE, reducedMotion: "no-preference" }, async (phone) => {
       await phone.clock.install();
       await phone.goto(page.url());
-      await sees(phone, "The fix: a fencing token");
+      await sees(phone, "The fix: an idempotency key");
       await stopTimers(phone);
       await page.keyboard.press("PageDown");
-      await sees(phone, "half of the fix is a");
-      await phone.locator("#stage [aria-label*='token 2']").first().waitFor({ state: "attached" });
+      await sees(phone, "The job runs again");
+      await phone.locator("#stage [aria-label*='key refund-7']").first().waitFor({ state: "attached" });
     });
   }));
 

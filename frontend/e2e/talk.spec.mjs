@@ -94,16 +94,14 @@ test("a failed fix is marked in its heading and its code, and a fault after Back
     await page.keyboard.press("PageDown");
     await sees(page, "$95, should be $115");
 
+    await pressUntil(page, "$120, should be $115");
     await page.keyboard.press("PageUp");
-    await page.getByRole("heading", { name: "B deposits $20" }).waitFor();
+    await page.getByRole("heading", { name: "The same pause, with a fence" }).waitFor();
     await page.keyboard.press("i");
-    await page
-      .getByTestId("faults")
-      .getByRole("button", { name: /^Crash the ledger/ })
-      .click();
+    await page.getByTestId("faults").getByRole("button").first().click();
     await sees(page, "You are off the script");
-    await page.getByLabel(/^Ledger: .*120/).waitFor();
-    assert.equal(await page.getByText("write $95").count(), 0);
+    await sees(page.locator("#stage"), "rejected: token 1 < 2");
+    assert.equal(await page.getByText("debit is lost").count(), 0);
   }));
 
 const FAILURES = {

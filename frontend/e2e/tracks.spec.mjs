@@ -49,9 +49,9 @@ test("Continue follows a track, whose end offers an unfinished one", WEEKLY, () 
     await sees(page, "You finished the track");
     await assertAccessibleInBothThemes(page, "the end of a track");
     await lesson.next.click();
-    await page.waitForURL("/lessons/redlock");
+    await page.waitForURL("/lessons/what-is-a-durable-object");
     await page.goto("/glossary");
-    assert.equal(await target(page, "Continue"), "/lessons/redlock");
+    assert.equal(await target(page, "Continue"), "/lessons/what-is-a-durable-object");
   }),
 );
 

@@ -28,14 +28,7 @@ test("in doubt after a yes, and out of it by the alarm", () =>
     await lesson.runTo(CRASH.step("second"));
     assert.match(await lesson.rejection(), /Bob votes no.*\$120.*\$100/is);
 
-    // Once an answer is selected, the main button names the step's action.
-    await lesson.ask();
-    await lesson.prediction.getByRole("radio", { name: CRASH.step("unrelated").question.right }).check();
-    await lesson.next.getByText("Let Carol pay Dave").click();
-    await lesson.prediction.getByText("Correct", { exact: true }).waitFor();
-    await stage.getByRole("img", { name: "1 of 3 transfers stuck. $30 frozen." }).waitFor();
-    await stage.getByText("Dave: received $10").waitFor();
-
+    await lesson.runTo(CRASH.step("unrelated"));
     await lesson.run();
     assert.match(await stage.innerText(), /COMMIT\s+done/);
     await lesson.showsBalances({ alice: 70, bob: 130 });
