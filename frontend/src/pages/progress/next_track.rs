@@ -39,8 +39,8 @@ pub(super) fn next_track(course: &[Entry], saved: &Saved) -> AnyView {
             <a class="all-tracks" href="/#lessons">"All tracks"</a>
             <p class="eyebrow">"Take next"</p>
             <h3 class="serif">{title}</h3>
-            <ol>{slugs.iter().map(row).collect_view()}</ol>
             {next}
+            <ol>{slugs.iter().map(row).collect_view()}</ol>
         </section>
     }
     .into_any()
