@@ -25,7 +25,7 @@ const STEP_MS = 1_500;
 const REPORT_MS = 100_000;
 const WINS = [
   { challenge: "get-past-the-fence", moves: "a.a.expire.b.b.a.b" },
-  { challenge: "freeze-the-money", moves: "prepare-alice.prepare-bob.vote-alice.vote-bob.crash" },
+  { challenge: "strand-a-reservation", moves: "timeout.abort-alice-2.abort-bob-2.prepare-alice.prepare-bob" },
 ];
 
 const browser = browserForTests();
