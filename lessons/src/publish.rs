@@ -11,6 +11,7 @@ mod cases;
 mod challenges;
 mod check;
 mod claims;
+mod copy_button;
 mod directive;
 mod estimates;
 mod experiments;
@@ -320,7 +321,7 @@ pub fn articles() -> Result<Vec<Article>, Problems> {
     let (mut articles, mut problems) = (Vec::new(), Vec::new());
     for (slug, markdown) in articles::SOURCES {
         let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
-        match articles::read(slug, markdown, &mut renderer) {
+        match articles::read(slug, markdown, |text| renderer.text_html(text)) {
             Ok(article) => articles.push(article),
             Err(problem) => problems.push(format!("{slug}: {problem}")),
         }

@@ -28,7 +28,9 @@ mod script;
 mod speaker_window;
 mod stop;
 mod stop_form;
+mod stop_text;
 mod talk;
+mod what_if_list;
 mod what_ifs;
 
 use leptos::prelude::*;

@@ -1,7 +1,6 @@
 //! Renders articles, which have linkable sections and no script.
 
 use super::front_matter;
-use super::markdown::Renderer;
 use crate::article::{Article, Section, anchor};
 
 macro_rules! articles {
@@ -29,15 +28,19 @@ articles! {
 const SECTION_START: &str = "\n## ";
 
 /// Parses and renders one article.
-pub(super) fn read(slug: &str, markdown: &str, renderer: &mut Renderer) -> Result<Article, String> {
+pub(super) fn read(
+    slug: &str,
+    markdown: &str,
+    mut to_html: impl FnMut(&str) -> String,
+) -> Result<Article, String> {
     let (mut fields, body) = front_matter::split(markdown)?;
     let (title, summary) = (fields.required("title")?, fields.required("summary")?);
     fields.finish()?;
     let mut parts = body.split(SECTION_START);
-    let lead_html = renderer.text_html(parts.next().unwrap_or_default());
+    let lead_html = to_html(parts.next().unwrap_or_default());
     let section = |part: &str| {
         let (id, title, text) = split_section(part);
-        Section { id, title: title.to_owned(), html: renderer.text_html(text) }
+        Section { id, title: title.to_owned(), html: to_html(text) }
     };
     let sections = parts.map(section).collect();
     Ok(Article { slug: slug.to_owned(), title, summary, lead_html, sections })

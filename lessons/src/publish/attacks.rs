@@ -1,8 +1,7 @@
 //! Builds the attacks on a lesson's repairs. Each plays a game against one repair. By default that is
 //! the game of the lesson's first goal, whose nodes and captions it then starts with.
 
-use super::directive::Directive;
-use super::focus::{CAPTION_CHARS_MAX, check_length};
+use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
 use super::goals::{add_text, check_hints};
 use crate::focus::{Focus, StepFocus};
 use crate::goal::Goal;

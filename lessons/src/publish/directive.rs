@@ -1,6 +1,10 @@
 //! Parses the lines of a lesson that are data instead of prose: `@NAME [VARIANT|VARIANT] VALUE`.
 
+use crate::focus::RowLabel;
 use crate::script::VariantFilter;
+
+/// A longer caption takes a third line on a laptop.
+pub(super) const CAPTION_CHARS_MAX: usize = 110;
 
 #[derive(Clone, Debug)]
 pub(super) struct Directive {
@@ -36,4 +40,36 @@ impl Directive {
     pub(super) fn words(&self) -> Vec<String> {
         self.value.split_whitespace().map(str::to_owned).collect()
     }
+}
+
+pub(super) fn check_length(text: &str, chars_max: usize) -> Result<(), String> {
+    let fits = (1..=chars_max).contains(&text.chars().count());
+    fits.then_some(()).ok_or_else(|| format!("write 1 to {chars_max} characters"))
+}
+
+pub(super) fn set_once(
+    field: &mut Option<String>,
+    text: &str,
+    chars_max: usize,
+) -> Result<(), String> {
+    check_length(text, chars_max)?;
+    field.replace(text.to_owned()).map_or(Ok(()), |_| Err("a variant has two".to_owned()))
+}
+
+/// Labels the next row of a sender and an operation.
+pub(super) fn add_label(
+    labels: &mut Vec<RowLabel>,
+    (row, label): (&str, &str),
+) -> Result<(), String> {
+    let (sender, operation) = row.split_once('.').ok_or("write SENDER.OPERATION: LABEL")?;
+    let is_same = |it: &&mut RowLabel| it.sender == sender && it.operation == operation;
+    match labels.iter_mut().find(is_same) {
+        Some(earlier) => earlier.labels.push(label.to_owned()),
+        None => labels.push(RowLabel {
+            sender: sender.to_owned(),
+            operation: operation.to_owned(),
+            labels: vec![label.to_owned()],
+        }),
+    }
+    Ok(())
 }

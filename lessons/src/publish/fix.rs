@@ -10,7 +10,8 @@ mod snippet;
 #[cfg(test)]
 mod tests;
 
-use super::markdown::{COPY_BUTTON, Renderer};
+use super::copy_button::COPY_BUTTON;
+use super::markdown::Renderer;
 use crate::highlight::line_html;
 use crate::html::escape_text;
 use snippet::{Kind, Language, Line, Snippet};

@@ -3,18 +3,16 @@
 use protocol::ids::NodeId;
 use protocol::invariant::Checkers;
 
-use super::directive::Directive;
+use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, set_once};
 use super::page::Page;
 use super::simulate::run_timed_at_reading_pace;
 use super::{goals, listing, maps, review};
 use crate::catalogue::FIRST_LESSON;
-use crate::focus::{Focus, INVARIANTS_MAX, RowLabel, StepFocus};
+use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
 use crate::lesson::Lesson;
 use crate::picture::{Map, Picture};
 use crate::script::{Command, TimedScript};
 
-/// A longer caption takes a third line on a laptop.
-pub(super) const CAPTION_CHARS_MAX: usize = 110;
 /// A longer label does not fit the playback bar on a phone.
 const ACTION_CHARS_MAX: usize = 22;
 /// A longer result does not fit half of a projector in large type.
@@ -148,38 +146,6 @@ fn apply_to(
         ("label", _) => add_label(&mut step.row_labels, directive.pair()?)?,
         ("damage", _) => add_damage(step, object_and_text(directive, nodes)?)?,
         _ => return Err("see docs/writing-a-lesson.md for a step's directives".to_owned()),
-    }
-    Ok(())
-}
-
-pub(super) fn check_length(text: &str, chars_max: usize) -> Result<(), String> {
-    let fits = (1..=chars_max).contains(&text.chars().count());
-    fits.then_some(()).ok_or_else(|| format!("write 1 to {chars_max} characters"))
-}
-
-pub(super) fn set_once(
-    field: &mut Option<String>,
-    text: &str,
-    chars_max: usize,
-) -> Result<(), String> {
-    check_length(text, chars_max)?;
-    field.replace(text.to_owned()).map_or(Ok(()), |_| Err("a variant has two".to_owned()))
-}
-
-/// Labels the next row of a sender and an operation.
-pub(super) fn add_label(
-    labels: &mut Vec<RowLabel>,
-    (row, label): (&str, &str),
-) -> Result<(), String> {
-    let (sender, operation) = row.split_once('.').ok_or("write SENDER.OPERATION: LABEL")?;
-    let is_same = |it: &&mut RowLabel| it.sender == sender && it.operation == operation;
-    match labels.iter_mut().find(is_same) {
-        Some(earlier) => earlier.labels.push(label.to_owned()),
-        None => labels.push(RowLabel {
-            sender: sender.to_owned(),
-            operation: operation.to_owned(),
-            labels: vec![label.to_owned()],
-        }),
     }
     Ok(())
 }

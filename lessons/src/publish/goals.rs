@@ -1,8 +1,7 @@
 //! Builds a lesson's goals from its `## goal ID: Title` sections.
 
 use super::SOURCES;
-use super::directive::Directive;
-use super::focus::{CAPTION_CHARS_MAX, add_label, check_length, set_once};
+use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
 use crate::goal::{Goal, MoveText};

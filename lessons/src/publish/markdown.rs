@@ -17,6 +17,7 @@
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
+use super::copy_button::COPY_BUTTON;
 use super::glossary::annotate;
 use super::{articles, experiments, recipes};
 use crate::highlight::{JAVASCRIPT, line_html};
@@ -90,10 +91,6 @@ const EMBEDS: [&str; 3] = ["experiment ", "recipe ", "starter "];
 /// Code blocks in these languages get a Copy button.
 const COPYABLE_LANGUAGES: [&str; 4] = ["powershell", "sql", "sh", "yaml"];
 
-/// Copies the code of the enclosing `.sql` block. Shown only if the Clipboard API is available.
-pub(super) const COPY_BUTTON: &str = "<p class=\"copying\">\
-    <button class=\"button small\" type=\"button\">Copy</button>\
-    <span role=\"status\"></span></p>";
 const COPYABLE_OPEN: &str = "<div class=\"sql\"><pre tabindex=\"0\"><code>";
 
 fn copyable_close() -> String {

@@ -5,7 +5,7 @@
 //! ```
 //! ````
 
-use super::markdown::COPY_BUTTON;
+use super::copy_button::COPY_BUTTON;
 use crate::highlight::{JAVASCRIPT, line_html};
 use crate::html::escape_text;
 

@@ -3,7 +3,7 @@
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::{RunError, Runner};
-use lessons::script::parse_command;
+use lessons::script::{Declarations, parse_command};
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 
@@ -164,7 +164,7 @@ impl Experiment {
     pub async fn run<D: Driver + 'static>(self, runner: &mut Runner<D>) -> Result<(), RunError> {
         let failed = |problem| RunError { line: 0, command: self.title.clone(), problem };
         for node in self.nodes.into_iter().chain(self.actors) {
-            if !super::lab::is_declared(&runner.script().cast, node.name()) {
+            if !is_declared(&runner.script().cast, node.name()) {
                 runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
             }
         }
@@ -185,4 +185,9 @@ impl Experiment {
             .await?;
         parsed.map_err(failed)
     }
+}
+
+pub(super) fn is_declared(declared: &Declarations, name: &str) -> bool {
+    declared.clients.iter().any(|client| client.as_str() == name)
+        || declared.objects.iter().any(|object| object.name() == name)
 }

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use lessons::focus::{Focus, StepFocus};
 use lessons::picture::{Map, Picture};
-use lessons::script::{ClientCommand, Command, Declarations, Machine, TimedScript};
+use lessons::script::{ClientCommand, Command, Machine, TimedScript};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
-use super::experiment::SideEffect;
+use super::experiment::{SideEffect, is_declared};
 use super::{Experiment, WAIT_MAX_MS};
 use crate::playback::verdict::Promise;
 use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
@@ -303,9 +303,4 @@ pub(super) fn is_healthy(object: &Object) -> bool {
 /// The log does not say when a fault with a count ends, so such a fault is assumed to be used up.
 pub(super) fn has_lasting_fault(object: &Object) -> bool {
     object.host.faults.iter().any(|fault| fault.times.is_none())
-}
-
-pub(super) fn is_declared(declared: &Declarations, name: &str) -> bool {
-    declared.clients.iter().any(|client| client.as_str() == name)
-        || declared.objects.iter().any(|object| object.name() == name)
 }

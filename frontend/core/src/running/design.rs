@@ -5,8 +5,7 @@ use protocol::ids::ObjectKind;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::Actor;
-use super::moves::object;
-use super::transfers::operator;
+use super::moves::{object, operator};
 use crate::playback::{Playback, Snapshot};
 use crate::program::{Line, Program};
 

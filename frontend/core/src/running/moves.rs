@@ -75,6 +75,13 @@ impl fmt::Display for Actor {
     }
 }
 
+/// The client that forces a heuristic decision. It isn't App, which may have been told the result.
+pub(super) const OPERATOR: &str = "Operator";
+
+pub(super) fn operator() -> NodeId {
+    NodeId::try_from(format!("client/{OPERATOR}")).expect("a valid name")
+}
+
 pub(super) fn object(kind: ObjectKind, name: &str) -> NodeId {
     NodeId::Object(kind, name.try_into().expect("our own names are valid"))
 }

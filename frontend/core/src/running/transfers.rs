@@ -11,7 +11,7 @@ use protocol::transaction::Decision;
 use super::conditions::Conditions;
 use super::design::TOTAL;
 use super::model::{Effect, Model, Repeat};
-use super::moves::{Cue, object};
+use super::moves::{Cue, OPERATOR, object, operator};
 use super::plan::Plan;
 use super::{Actor, Design, Gap, Move};
 use progress::{Leg, Message, Progress};
@@ -20,12 +20,6 @@ pub(super) const PARTICIPANTS: [Actor; 2] = [Actor::Alice, Actor::Bob];
 pub(super) const AMOUNT: i64 = 30;
 /// A second transfer asks for this much more than is available.
 pub(super) const OVERSPEND: i64 = 10;
-/// The client that forces a heuristic decision. It isn't App, which may have been told the result.
-const OPERATOR: &str = "Operator";
-
-pub(super) fn operator() -> NodeId {
-    NodeId::try_from(format!("client/{OPERATOR}")).expect("a valid name")
-}
 
 /// The lines of the coordinator's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The room's current stop, and the text that the presenter reads from at each of its screens.
+//! The room's current stop: its content, its screens and the presenter's position in them.
 
 use std::ops::RangeInclusive;
 
@@ -10,9 +10,8 @@ use lessons::script::{self, Step, TimedScript};
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
-use super::screens::{self, Screen, opening_script};
-use super::{challenge, closing, lobby, what_ifs};
-use crate::chunks::lazy_view;
+use super::screens::{self, Screen};
+use super::{challenge, closing, what_ifs};
 use crate::client::lesson;
 use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
@@ -21,10 +20,9 @@ use crate::room::connection::RoomConnection;
 use crate::room::forecast;
 use crate::room::position::variant_id;
 use crate::room::question::Question;
-use crate::room::widgets::{failed_load, plain_text, prose};
 
 #[derive(Clone, PartialEq, Eq)]
-enum Source {
+pub(super) enum Source {
     Lesson(Box<Lesson>, Box<Focus>),
     Challenge(Box<Challenge>),
 }
@@ -42,10 +40,10 @@ async fn load(slug: String) -> (String, Result<Source, String>) {
 
 #[derive(Clone, Copy)]
 pub(super) struct CurrentStop {
-    connection: RoomConnection,
-    stop: Memo<Option<Stop>>,
-    source: Memo<Option<Result<Source, String>>>,
-    retry: Trigger,
+    pub(super) connection: RoomConnection,
+    pub(super) stop: Memo<Option<Stop>>,
+    pub(super) source: Memo<Option<Result<Source, String>>>,
+    pub(super) retry: Trigger,
     pub(super) script: Memo<Option<TimedScript>>,
     /// The ID of the presenter's variant, and the step.
     pub(super) position: Memo<Option<(String, usize)>>,
@@ -53,7 +51,7 @@ pub(super) struct CurrentStop {
     screens: Memo<Option<Vec<Screen>>>,
     /// The what-if on the projector.
     pub(super) what_if: Memo<Option<WhatIf>>,
-    has_ended: Memo<bool>,
+    pub(super) has_ended: Memo<bool>,
     /// The plan's lessons, once it has ended.
     pub(super) presented: closing::Presented,
 }
@@ -154,7 +152,7 @@ impl CurrentStop {
     }
 
     /// Calls `read` with the screens, and the index of the one on the projector.
-    fn with_screens<T>(self, read: impl FnOnce(&[Screen], usize) -> T) -> Option<T> {
+    pub(super) fn with_screens<T>(self, read: impl FnOnce(&[Screen], usize) -> T) -> Option<T> {
         // `screens` derives from the position. An effect that reads it first can miss a change of step.
         let (position, screens) = (self.position.get(), self.screens.read());
         let all = screens.as_ref().filter(|all| !all.is_empty())?;
@@ -213,34 +211,5 @@ impl CurrentStop {
         let Some((estimates, index)) = progress else { return 0.0..=1.0 };
         let seconds: Vec<_> = estimates.iter().map(|estimate| estimate.seconds(true)).collect();
         forecast::share_left(&seconds, index)
-    }
-
-    pub(super) fn text(self) -> Option<AnyView> {
-        let connection = self.connection;
-        if let Some(WhatIf { question, answer_html, .. }) = self.what_if.get() {
-            return Some(view! { <h3>{question}</h3> {prose(&answer_html)} }.into_any());
-        }
-        let Some(stop) = self.stop.get() else {
-            if self.has_ended.get() {
-                return Some(closing::on_remote(connection));
-            }
-            let slide = (!connection.has_devices).then(|| lobby::title_slide(connection));
-            return Some(
-                view! { {plain_text(opening_script(connection.has_devices))} {slide} }.into_any(),
-            );
-        };
-        Some(match (stop.content, self.source.get()) {
-            (Content::Slide(text), _) => plain_text(&text),
-            (_, Some(Ok(Source::Challenge(text)))) => {
-                lazy_view!(challenge, |connection: RoomConnection, text: Box<Challenge>| {
-                    challenge::script::on_remote(connection, *text)
-                })
-            }
-            (_, Some(Err(problem))) => failed_load(problem, move || self.retry.notify()),
-            _ => self.with_screens(|all, index| match all[index].revealed_html() {
-                Some(html) if connection.workshop.read().is_revealed => all[index].with_text(html),
-                _ => all[index].script(),
-            })?,
-        })
     }
 }

@@ -14,8 +14,9 @@ use super::plan_editor::{Editor, plan_editor};
 use super::presenter_notes::presenter_notes;
 use super::results::{download_on_arrival, export_button};
 use super::schedule::stop_list;
+use super::speaker_window;
 use super::stop_form::{StopForm, discard_draft};
-use super::{speaker_window, what_ifs};
+use super::what_if_list::what_if_list;
 use crate::browser::scroll;
 use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
@@ -125,7 +126,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             let stop = CurrentStop::new(connection);
             view! {
                 {speaker_window::offer(connection)}
-                {what_ifs::list(connection, stop)}
+                {what_if_list(connection, stop)}
                 {presenter_notes(connection, stop)}
             }
         })

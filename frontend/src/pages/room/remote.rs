@@ -19,7 +19,9 @@ use super::lobby::plan_choice;
 use super::plan_editor::Editor;
 use super::presenter_notes::presenter_notes;
 use super::schedule::stop_list;
-use super::{DEMO, TALK, results, speaker_window, talk, what_ifs};
+use super::stop_text::stop_text;
+use super::what_if_list::{WHAT_IFS_ID, what_if_list};
+use super::{DEMO, TALK, results, speaker_window, talk};
 use crate::browser::screen::{Viewer, set_viewer};
 use crate::browser::scroll;
 use crate::browser::tab_title::set_title;
@@ -124,7 +126,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                 {clock::elapsed(connection)}
                 {clock::finish_time(connection, forecast)}
                 <Show when=move || has_what_ifs.get()>
-                    <button class="button lead-jump" type="button" on:click=|_| scroll::page_to(what_ifs::LIST)>"What if…"</button>
+                    <button class="button lead-jump" type="button" on:click=|_| scroll::page_to(WHAT_IFS_ID)>"What if…"</button>
                 </Show>
                 <Show when=can_inject>{faults::open_button(connection)}</Show>
                 {clock::skip_button(connection, forecast)}
@@ -139,7 +141,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                     {move || correct_answer(question.get()?)}
                     {presenter_notes(connection, stop)}
                     <Show when=move || connection.has_devices && connection.workshop.read().has_ended>{results::summary(connection)}</Show>
-                    <div class="lead-script" data-testid="script">{move || stop.text()}</div>
+                    <div class="lead-script" data-testid="script">{move || stop_text(stop)}</div>
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
                 <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
@@ -148,7 +150,7 @@ fn remote(connection: RoomConnection) -> AnyView {
             </div>
             {speaker_window::mirror(connection)}
             <div class="lead-side" node_ref=side>
-                {what_ifs::list(connection, stop)}
+                {what_if_list(connection, stop)}
                 {connection.has_devices.then(|| attendees(connection, stop, clients))}
                 <h2 class="eyebrow room-heading" hidden=move || connection.plan.read().stops.is_empty()>"Stops"</h2>
                 {stop_list(connection)}

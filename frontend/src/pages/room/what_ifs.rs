@@ -1,19 +1,14 @@
-//! The questions that audiences ask, each with a button that replays the story to answer it.
+//! The questions that audiences ask: which of them a presenter is offered, and their printed form.
 
 use leptos::prelude::*;
 use lessons::short::full_slug;
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
-use super::current_stop::CurrentStop;
 use super::screens::Screen;
 use crate::room::catalog::without_subtitle;
-use crate::room::connection::RoomConnection;
 use crate::room::material::Material;
 use crate::room::widgets::prose;
-
-/// The ID of the list's element.
-pub(super) const LIST: &str = "what-ifs";
 
 /// A screen's what-ifs, without those that give away one of the `later` stops.
 pub(super) fn unspoiling(screen: &Screen, later: &[Stop]) -> Vec<WhatIf> {
@@ -31,37 +26,6 @@ pub(super) fn of_lessons(material: &Material) -> Vec<(String, Vec<WhatIf>)> {
             (without_subtitle(&lesson.entry.title).to_owned(), focus.what_ifs.clone())
         })
         .collect()
-}
-
-pub(super) fn list(connection: RoomConnection, stop: CurrentStop) -> AnyView {
-    let offered = Memo::new(move |_| stop.what_ifs());
-    let is_voting = Memo::new(move |_| connection.is_voting_open() || connection.can_revote());
-    let entry = move |WhatIf { id, question, .. }| {
-        let id = StoredValue::new(id.try_into().ok());
-        let run = move |_| {
-            connection.set_replay(id.get_value());
-            connection.panel.set(None);
-        };
-        let is_shown = move || (connection.replay() == id.get_value()).then_some("true");
-        view! { <button class="button" type="button" aria-current=is_shown on:click=run>{question}</button> }
-    };
-    let group = move |(heading, all): (String, Vec<WhatIf>)| {
-        (!all.is_empty()).then(|| view! { <h2 class="eyebrow">{heading}</h2> {all.into_iter().map(entry).collect_view()} })
-    };
-    let wait = |reason: &'static str| {
-        view! { <h2 class="eyebrow">"Likely questions"</h2> <p class="soft">{reason}</p> }
-            .into_any()
-    };
-    let content = move || {
-        let groups = offered.get()?;
-        Some(match groups.iter().all(|(_, all)| all.is_empty()) {
-            _ if is_voting.get() => wait("What-ifs wait until you have shown the answer."),
-            true => wait("What-ifs appear here as soon as they would give nothing away."),
-            false => groups.into_iter().map(group).collect_view().into_any(),
-        })
-    };
-    view! { <div id=LIST class="what-ifs">{move || stop.presented.failure()} {content}</div> }
-        .into_any()
 }
 
 pub(super) fn in_print(what_ifs: &[WhatIf]) -> Option<AnyView> {

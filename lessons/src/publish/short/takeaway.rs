@@ -1,8 +1,7 @@
 //! Reads the sentence and the two runs that end a short version on the projector.
 
 use crate::focus::Focus;
-use crate::publish::directive::Directive;
-use crate::publish::focus::check_length;
+use crate::publish::directive::{Directive, check_length};
 use crate::publish::talk_text::Section;
 use crate::talk::{Comparison, RunEnd, Takeaway};
 
