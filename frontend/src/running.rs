@@ -162,7 +162,7 @@ fn layout(
 ) -> AnyView {
     let is_mid_run = move || {
         !running.is_opening()
-            && (running.player.read().is_moving() || running.scene.read().verdict.is_none())
+            && (running.player.read().is_moving() || running.system_view.read().verdict.is_none())
     };
     view! {
         <div class="running" data-opening=move || running.is_opening() data-mid-run=is_mid_run>

@@ -20,7 +20,7 @@ use protocol::trace::TraceKind;
 use crate::playback::{Badge, Playback, Snapshot, Tone};
 
 #[derive(Debug, Default)]
-pub(crate) struct Scene {
+pub(crate) struct MapState {
     pub(crate) tiles: Vec<Tile>,
     pub(crate) links: Vec<Link>,
     /// The ends of the links that the run has yet to use.
@@ -73,24 +73,24 @@ pub struct Tally {
     pub(crate) detail: String,
 }
 
-impl Scene {
+impl MapState {
     pub(crate) fn new(map: &Map, log: &Playback, staged: &Snapshot) -> Self {
         // A map keeps the nodes that the step's scenario leaves out.
         let mut snapshot = log.snapshot_at(staged.cursor);
         snapshot.emphasis.clone_from(&staged.emphasis);
-        let mut scene = match map.subject {
-            Subject::Transfers => transfers::scene(map, &snapshot),
-            Subject::Funds => funds::scene(map, &snapshot),
-            Subject::Agreement => agreement::scene(map, log, &snapshot),
-            Subject::Recovery => recovery::scene(map, log, &snapshot).unwrap_or_default(),
-            Subject::Quorum => quorum::scene(map, log, &snapshot),
-            Subject::Partition => partition::scene(map, log, &snapshot),
+        let mut map_state = match map.subject {
+            Subject::Transfers => transfers::state(map, &snapshot),
+            Subject::Funds => funds::state(map, &snapshot),
+            Subject::Agreement => agreement::state(map, log, &snapshot),
+            Subject::Recovery => recovery::state(map, log, &snapshot).unwrap_or_default(),
+            Subject::Quorum => quorum::state(map, log, &snapshot),
+            Subject::Partition => partition::state(map, log, &snapshot),
             _ => Self::default(),
         };
-        for tile in scene.tiles.iter_mut().filter(|tile| tile.place.node.is_client()) {
+        for tile in map_state.tiles.iter_mut().filter(|tile| tile.place.node.is_client()) {
             tile.client = snapshot.emphasis.names.badge(tile.place.node.name());
         }
-        for tile in scene.tiles.iter_mut().filter(|tile| is_down(&snapshot, &tile.place.node)) {
+        for tile in map_state.tiles.iter_mut().filter(|tile| is_down(&snapshot, &tile.place.node)) {
             // A stored lock still counts toward its holder's quorum.
             let stored = tile.client.map(|badge| format!("{}'s lock", badge.letter));
             *tile = Tile::new(&tile.place, Tone::Fault, "down");
@@ -109,14 +109,14 @@ impl Scene {
                 false => (Tone::Plain, ""),
             };
             let (title, members) = (Some(frame.title.clone() + state), frame.members.clone());
-            scene.regions.push(Region { title, members, tone, client: None });
+            map_state.regions.push(Region { title, members, tone, client: None });
         }
-        scene.message = staged.spotlight.as_ref().and_then(|event| match &event.kind {
+        map_state.message = staged.spotlight.as_ref().and_then(|event| match &event.kind {
             TraceKind::RequestSent { to, .. } => Some((event.node.clone(), to.clone())),
             TraceKind::MessageDelivered { from, .. } => Some((from.clone(), event.node.clone())),
             _ => None,
         });
-        scene
+        map_state
     }
 
     /// Everything but the tally, for a screen reader.

@@ -5,7 +5,7 @@
 //! | [`System`] | The state after some [`Move`]s. It proposes the next one, and reaches a verdict. |
 //! | [`Run`] | Performs moves as script commands in a live or simulated lab, and keeps their [`Record`] |
 //! | [`Player`] | Turns the learner's presses into moves, and decides when the run stops |
-//! | [`Scene`] | Everything that the page shows beside the diagram |
+//! | [`SystemView`] | Everything that the page shows beside the diagram |
 //! | [`Suggestion`] | A repair or a fix that has worked in the simulator |
 //! | [`Topic`] | A tab, with its dare and its sample round |
 //! | [`Entry`] | A cell of the sandbox's table, or an outcome to find |
@@ -43,7 +43,7 @@ pub use moves::{Actor, Gap, Move};
 pub use player::{Player, Press};
 pub use record::Record;
 pub use run::Run;
-pub use scene::Scene;
+pub use scene::SystemView;
 pub use settings::Settings;
 pub use suggestion::Suggestion;
 pub use system::System;

@@ -14,7 +14,7 @@ pub(super) fn follow(running: Running) {
         let is_opened = player.is_untouched() && !running.is_opening();
         // The page must not move under a slider.
         let is_still = !player.is_moving() && !player.is_previewing();
-        (is_opened || is_still && running.scene.read().verdict.is_some()).then_some(is_opened)
+        (is_opened || is_still && running.system_view.read().verdict.is_some()).then_some(is_opened)
     });
     Effect::new(move |_| {
         // A suggestion makes the report taller.

@@ -27,8 +27,8 @@ pub(super) fn stage(
     });
     // What the learner has found out, by design and line. The latest entry counts.
     let ratings = Memo::new(move |earlier: Option<&Vec<_>>| {
-        let (scene, mut all) = (running.scene.read(), earlier.cloned().unwrap_or_default());
-        let found = scene.verdict.as_ref().and_then(|it| Some((scene.design, it.rating?)));
+        let (view, mut all) = (running.system_view.read(), earlier.cloned().unwrap_or_default());
+        let found = view.verdict.as_ref().and_then(|it| Some((view.design, it.rating?)));
         all.retain(|known| Some(*known) != found);
         all.extend(found);
         all
@@ -36,7 +36,7 @@ pub(super) fn stage(
     let scene = move || {
         let (system, tried) = (running.system.read(), tried.map(|it| it.get()));
         let venue = tried.as_ref().map_or(Venue::Home, Venue::Sandbox);
-        let own = running.scene.read();
+        let own = running.system_view.read();
         let Scene { mut listings, mut controls, mut report, .. } = system.on_stage(
             (&own, running.suggestion.read().as_ref()),
             &running.player.read(),
@@ -84,7 +84,7 @@ fn note(running: Running, scene_note: String) -> String {
         _ if running.player.read().is_previewing() => {
             "Simulated in your browser. Press Run to repeat it live."
         }
-        _ if running.lacks_simulator() && running.scene.read().verdict.is_some() => {
+        _ if running.lacks_simulator() && running.system_view.read().verdict.is_some() => {
             "This result has no suggestion, because the simulator didn't load. Your next move tries again."
         }
         Mode::Simulated if scene_note.is_empty() && running.lab_view.driver().is_none() => {

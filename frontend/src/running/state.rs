@@ -7,7 +7,7 @@ use std::rc::Rc;
 use frontend_core::playback::Playback;
 use frontend_core::recovery::{Failure, Recovery};
 use frontend_core::running::{
-    Design, Player, Press, Record, Scene, Settings, Suggestion, System, Topic,
+    Design, Player, Press, Record, Settings, Suggestion, System, SystemView, Topic,
 };
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -28,7 +28,7 @@ pub(super) struct Running {
     pub(super) lab_view: LabView,
     pub(super) system: RwSignal<System>,
     pub(super) player: RwSignal<Player>,
-    pub(super) scene: Memo<Scene>,
+    pub(super) system_view: Memo<SystemView>,
     /// The design of the log on screen, which stays there while the next lab is set up.
     pub(super) drawn: RwSignal<Design>,
     /// The seconds until the coordinator stops waiting for a vote.
@@ -62,7 +62,7 @@ impl Running {
             lab_view: LabView::new(Playback::default()),
             system,
             player,
-            scene: Memo::new(move |_| system.read().scene()),
+            system_view: Memo::new(move |_| system.read().view()),
             drawn: RwSignal::new(start.design),
             countdown_s: RwSignal::default(),
             history: RwSignal::default(),

@@ -11,7 +11,7 @@ use crate::browser::storage;
 pub(super) fn tried(running: Running) -> Memo<Tried> {
     let tried = Memo::new(move |earlier: Option<&Tried>| {
         let mut all = earlier.cloned().or_else(storage::tried).unwrap_or_default();
-        let entry = running.scene.read().verdict.as_ref().and_then(|it| it.entry);
+        let entry = running.system_view.read().verdict.as_ref().and_then(|it| it.entry);
         if let Some(entry) = entry.filter(|_| !running.player.read().is_moving()) {
             all.add(entry);
         }
@@ -146,7 +146,12 @@ fn button(running: Running, tried: Memo<Tried>, entry: Signal<Entry>) -> AnyView
     let press = Memo::new(move |_| entry.get().press(settings.get()));
     let is_current = move || {
         running.player.read().is_pending(&press.read())
-            || running.scene.read().verdict.as_ref().is_some_and(|it| it.entry == Some(entry.get()))
+            || running
+                .system_view
+                .read()
+                .verdict
+                .as_ref()
+                .is_some_and(|it| it.entry == Some(entry.get()))
     };
     view! {
         <button

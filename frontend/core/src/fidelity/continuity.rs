@@ -13,7 +13,7 @@ use protocol::trace::{TraceEvent, TraceKind, sender_of};
 use super::talks::{amounts, cards};
 use crate::explain::stake::result_tone;
 use crate::layout::grid::{Grid, View};
-use crate::map::Scene;
+use crate::map::MapState;
 use crate::playback::Tone;
 use crate::test_logs::{COURSE, ScriptedLesson, scripted_talks};
 
@@ -210,7 +210,7 @@ fn a_maps_total_is_the_money_that_its_payers_cant_spend() {
             let accounts = map.places.iter().filter_map(|place| snapshot.account(&place.node));
             let reserved: i64 =
                 accounts.flat_map(|it| it.in_doubt()).map(|(_, hold)| (-hold.delta).max(0)).sum();
-            let total = Scene::new(map, &run.log, &snapshot).tally.detail;
+            let total = MapState::new(map, &run.log, &snapshot).tally.detail;
             assert_eq!(amounts(&total), [reserved.to_string()], "{}", run.name);
         }
     }

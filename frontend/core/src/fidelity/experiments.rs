@@ -14,7 +14,7 @@ use crate::explain::caption;
 use crate::faults::{self, Experiment};
 use crate::layout::grid::tests::visible_rows;
 use crate::layout::picture::tests::check_picture;
-use crate::map::Scene;
+use crate::map::MapState;
 use crate::sequence;
 use crate::test_logs::random;
 
@@ -34,8 +34,10 @@ fn inject(run: &mut Run<'_>, step: &StepFocus, entry: &Experiment) -> Vec<String
     assert_eq!(snapshot.emphasis.picture, step.picture);
     check_picture(&log, &snapshot, &format!("{} {}", run.story.name(), entry.title));
     if let Some(Picture::Map(map)) = &step.picture {
-        for tile in
-            Scene::new(map, &log, &snapshot).tiles.iter().filter(|it| it.place.node != NodeId::Lab)
+        for tile in MapState::new(map, &log, &snapshot)
+            .tiles
+            .iter()
+            .filter(|it| it.place.node != NodeId::Lab)
         {
             let is_down = log
                 .snapshot_at(log.len())
@@ -136,5 +138,5 @@ fn a_partition_shows_on_the_map() {
     let ((log, snapshot), Some(Picture::Map(map))) = (run.staged(step), &step.picture) else {
         panic!("no map")
     };
-    assert_eq!(Scene::new(map, &log, &snapshot).tally.headline, "1 of 3 transfers stuck");
+    assert_eq!(MapState::new(map, &log, &snapshot).tally.headline, "1 of 3 transfers stuck");
 }

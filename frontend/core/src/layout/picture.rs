@@ -9,7 +9,7 @@ use lessons::picture::Picture;
 use protocol::ids::NodeId;
 
 use super::shape::{Group, Rect};
-use crate::map::{Scene, Tally};
+use crate::map::{MapState, Tally};
 use crate::playback::{Playback, Snapshot};
 
 /// The size that the fullest picture needs, and the height of the tally, as multiples of the text size.
@@ -43,7 +43,7 @@ impl Drawing {
         let width = (size.0 - 8.0).min(44.0 * em);
         let area = Rect::centered(middle, 4.0 + margin, width, floor - 4.0 - 2.0 * margin);
         let mut drawing = match picture {
-            Picture::Map(own) => map::draw(Scene::new(own, log, snapshot), area, em),
+            Picture::Map(own) => map::draw(MapState::new(own, log, snapshot), area, em),
             Picture::Queue => queue::draw(log, snapshot, area, em),
             _ => Self::default(),
         };

@@ -7,12 +7,12 @@ use protocol::transaction::acceptor::Acceptor;
 use protocol::transaction::account::HoldState;
 use protocol::transaction::message::Vote;
 
-use super::{Link, Scene, Tally, Tile, objects, transfers};
+use super::{Link, MapState, Tally, Tile, objects, transfers};
 use crate::playback::trip::Fate;
 use crate::playback::{Playback, Snapshot, Tone};
 use crate::wording::dollars;
 
-pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
+pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> MapState {
     let tally = tally(map, snapshot);
     let tile = |place: &Place| match place.node.object_kind() {
         Some(ObjectKind::Account) => account(place, tally.tone == Tone::Harm, snapshot),
@@ -29,7 +29,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
         peers.retain(|peer| *peer != own);
         links.extend(peers.iter().map(|peer| link(own, peer, log, snapshot)));
     }
-    Scene { tiles: map.places.iter().map(tile).collect(), links, tally, ..Scene::default() }
+    MapState { tiles: map.places.iter().map(tile).collect(), links, tally, ..MapState::default() }
 }
 
 /// A link is cut if one of its ends is down, partitioned or set to drop messages to the other,

@@ -6,29 +6,29 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::shard::Op;
 use protocol::trace::TraceKind;
 
-use super::{Link, Scene, Tally, Tile, clients, is_down, objects};
+use super::{Link, MapState, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, State, Tone};
 use crate::wording::keyed_value;
 
-pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
-    let mut scene = Scene::default();
+pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> MapState {
+    let mut map_state = MapState::default();
     for client in clients(map) {
         let frame = map.frames.iter().find(|frame| frame.members.contains(&client.node));
         let mut tile = Tile::new(client, Tone::Plain, "connected");
         for (index, shard) in objects(map, ObjectKind::Shard).enumerate() {
             if is_cut_off(client, shard, snapshot) {
-                scene.links.push(Link::unreachable(client, shard));
+                map_state.links.push(Link::unreachable(client, shard));
                 tile = Tile::new(client, Tone::Warning, "running, but cut off");
             } else if index == 0 || frame.is_some_and(|it| it.members.contains(&shard.node)) {
-                scene.links.push(match is_down(snapshot, &shard.node) {
+                map_state.links.push(match is_down(snapshot, &shard.node) {
                     true => Link::unreachable(client, shard),
                     false => Link::new(client, "reaches", shard, Tone::Plain),
                 });
             }
         }
-        scene.tiles.push(tile);
+        map_state.tiles.push(tile);
     }
-    scene.tiles.extend(objects(map, ObjectKind::Shard).map(|place| shard(place, snapshot)));
+    map_state.tiles.extend(objects(map, ObjectKind::Shard).map(|place| shard(place, snapshot)));
     let is_partitioned = clients(map).any(|client| {
         objects(map, ObjectKind::Shard).any(|shard| is_cut_off(client, shard, snapshot))
     });
@@ -45,8 +45,8 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
         None if n_counted == n_sold => (Tone::Protection, "Both sides are connected"),
         None => (Tone::Plain, "Both sides are connected"),
     };
-    scene.tally = Tally::new(tone, format!("{n_counted} of {n_sold} sales counted"), detail);
-    scene
+    map_state.tally = Tally::new(tone, format!("{n_counted} of {n_sold} sales counted"), detail);
+    map_state
 }
 
 /// The counter's first value, and every sale that a client has tried to add to it since.

@@ -4,15 +4,15 @@ use lessons::picture::{Map, Place};
 use protocol::ids::ObjectKind;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::{Link, Region, Scene, Tally, Tile, clients, objects};
+use super::{Link, MapState, Region, Tally, Tile, clients, objects};
 use crate::kinds::{self, card::Moment};
 use crate::playback::{Badge, Playback, Snapshot, Tone};
 use crate::wording::clock_offset_label;
 
-pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
+pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> MapState {
     let events: Vec<_> = log.slice(0..snapshot.cursor).collect();
     let servers: Vec<_> = objects(map, ObjectKind::Server).collect();
-    let (mut scene, mut holders) = (Scene::default(), Vec::new());
+    let (mut map_state, mut holders) = (MapState::default(), Vec::new());
     for place in clients(map) {
         let client = snapshot.emphasis.names.badge(place.node.name());
         let mut links: Vec<_> =
@@ -25,7 +25,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
         let state = snapshot.client(&place.node);
         let mut tile = if state.is_some_and(|state| state.majority.is_some()) {
             let members = granted.chain([place.node.clone()]).collect();
-            scene.regions.push(Region { title: None, members, tone: Tone::Held, client });
+            map_state.regions.push(Region { title: None, members, tone: Tone::Held, client });
             holders.push(place.node.name());
             Tile::new(place, Tone::Held, format!("{count}: “I have the lock”"))
         } else if !has_asked {
@@ -34,10 +34,10 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
             Tile::new(place, Tone::Plain, format!("got only {count}"))
         };
         tile.lines.extend(state.filter(|it| it.is_paused()).map(|_| "paused".to_owned()));
-        scene.tiles.push(tile);
+        map_state.tiles.push(tile);
         let unasked = servers.iter().filter(|it| links.iter().all(|link| link.to != it.node));
-        scene.idle_links.extend(unasked.map(|it| [place.node.clone(), it.node.clone()]));
-        scene.links.extend(links.into_iter().map(|link| Link { client, ..link }));
+        map_state.idle_links.extend(unasked.map(|it| [place.node.clone(), it.node.clone()]));
+        map_state.links.extend(links.into_iter().map(|link| Link { client, ..link }));
     }
     let n_locked_by = |client| {
         let badge = snapshot.emphasis.names.badge(client);
@@ -45,7 +45,7 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
     };
     let quorum = servers.len() / 2 + 1;
     let rule = format!("A quorum is {quorum} of {} servers", servers.len());
-    scene.tally = match holders[..] {
+    map_state.tally = match holders[..] {
         [] => Tally::new(Tone::Plain, "No holder", rule),
         [holder] if n_locked_by(holder) < quorum => {
             let n_locked = n_locked_by(holder);
@@ -65,8 +65,8 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Scene {
             Tally::new(Tone::Harm, headline, "Each has counted a quorum")
         }
     };
-    scene.tiles.extend(servers.iter().map(|place| server(place, snapshot)));
-    scene
+    map_state.tiles.extend(servers.iter().map(|place| server(place, snapshot)));
+    map_state
 }
 
 /// What came of the client's latest request for this server's lock.

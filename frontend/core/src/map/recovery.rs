@@ -7,7 +7,7 @@ use lessons::picture::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 
-use super::{Link, Scene, Tally, Tile, clients, is_down, objects};
+use super::{Link, MapState, Tally, Tile, clients, is_down, objects};
 use crate::playback::{Playback, Snapshot, Tone};
 
 /// What has happened since the setup.
@@ -92,7 +92,7 @@ impl History {
 }
 
 /// `None` if the map lacks one of the five boxes.
-pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Scene> {
+pub(super) fn state(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<MapState> {
     let (tool, operator) = (clients(map).next()?, clients(map).nth(1)?);
     let lock = objects(map, ObjectKind::Lease).next()?;
     let gateway = objects(map, ObjectKind::Resource).next()?;
@@ -158,11 +158,11 @@ pub(super) fn scene(map: &Map, log: &Playback, snapshot: &Snapshot) -> Option<Sc
         _ => history.tally(is_platform_down),
     };
     let cycle = [tool, lock, gateway].map(|place| place.node.clone());
-    Some(Scene {
+    Some(MapState {
         tiles: states.into_iter().map(|(it, (tone, state))| Tile::new(it, tone, state)).collect(),
         links,
         cycle: if is_deadlocked { cycle.into() } else { Vec::new() },
         tally,
-        ..Scene::default()
+        ..MapState::default()
     })
 }

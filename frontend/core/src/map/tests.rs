@@ -27,8 +27,8 @@ fn sweep_crashes_block_exactly_the_transfers_that_need_their_nodes() {
                 crashes::is_total_outage(map, &log),
                 [0o7, 0o70, 0o700].iter().all(is_stuck)
             );
-            let scene = Scene::new(map, &log, &log.snapshot_at(log.len()));
-            assert_eq!(scene.tally.to_string(), expected, "{variant}: {crashed:?}");
+            let map_state = MapState::new(map, &log, &log.snapshot_at(log.len()));
+            assert_eq!(map_state.tally.to_string(), expected, "{variant}: {crashed:?}");
         }
     }
 }
@@ -47,17 +47,17 @@ fn no_request_reaches_the_lock_through_a_broken_gateway() {
 
 #[test]
 fn a_map_shows_a_cause_only_after_its_failure() {
-    let scene = |lesson, step| {
+    let map_state = |lesson, step| {
         let (log, snapshot) = end_of(lesson, step);
         let Some(Picture::Map(map)) = &snapshot.emphasis.picture else { panic!("no map") };
-        Scene::new(map, &log, &snapshot)
+        MapState::new(map, &log, &snapshot)
     };
     assert_eq!(
-        ["decided", "dies"].map(|it| scene("blast-radius shared", it).regions.len()),
+        ["decided", "dies"].map(|it| map_state("blast-radius shared", it).regions.len()),
         [0, 1]
     );
     assert_eq!(
-        ["collision", "rollback"].map(|it| scene("the-bootstrap-cycle cycle", it).links.len()),
+        ["collision", "rollback"].map(|it| map_state("the-bootstrap-cycle cycle", it).links.len()),
         [2, 3]
     );
 }
@@ -71,12 +71,12 @@ fn a_quorum_that_has_lost_a_server_is_only_a_belief() {
         Some(Picture::Map(map)) => Some(map),
         _ => None,
     });
-    let scene = |script: &str| {
+    let map_state = |script: &str| {
         let log = crate::test_logs::play(lessons::script::parse_timed(script).unwrap(), "");
-        quorum::scene(map.unwrap(), &log, &log.snapshot_at(log.len()))
+        quorum::state(map.unwrap(), &log, &log.snapshot_at(log.len()))
     };
-    let headline = |script: &str| scene(script).tally.headline;
-    let n_cut = |script: &str| scene(script).links.iter().filter(|link| link.is_cut).count();
+    let headline = |script: &str| map_state(script).tally.headline;
+    let n_cut = |script: &str| map_state(script).links.iter().filter(|link| link.is_cut).count();
     assert_eq!([n_cut(script), n_cut(&format!("{script}heal five"))], [2, 1]);
     assert_eq!(headline(script), "One holder: A");
     assert_eq!(headline(&format!("{script}crash three at now and stay down")), "One holder: A");
@@ -91,14 +91,14 @@ fn a_map_opens_with_the_links_that_its_run_uses() {
         let Some(Picture::Map(map)) = lesson.steps.iter().find_map(|it| it.picture.as_ref()) else {
             continue;
         };
-        let scene = |cursor| Scene::new(map, &lesson.log, &lesson.log.snapshot_at(cursor));
-        let opening = scene(0);
+        let map_state = |cursor| MapState::new(map, &lesson.log, &lesson.log.snapshot_at(cursor));
+        let opening = map_state(0);
         let is_drawn =
             |Link { from, to, .. }: &Link| opening.idle_links.contains(&[from.clone(), to.clone()]);
         if opening.links.is_empty()
             && matches!(map.subject, Subject::Transfers | Subject::Funds | Subject::Quorum)
         {
-            assert!(scene(lesson.log.len()).links.iter().all(is_drawn), "{}", lesson.name);
+            assert!(map_state(lesson.log.len()).links.iter().all(is_drawn), "{}", lesson.name);
             n_checked += 1;
         }
     }

@@ -5,7 +5,7 @@ use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::transaction::account::{Hold, HoldState};
 use protocol::transaction::coordinator::Phase;
 
-use super::{Link, Scene, Tally, Tile, objects};
+use super::{Link, MapState, Tally, Tile, objects};
 use crate::playback::{Snapshot, State, Tone};
 use crate::wording::{decision_name, dollars};
 
@@ -18,7 +18,7 @@ struct Leg<'a> {
     is_stuck: bool,
 }
 
-pub(super) fn scene(map: &Map, snapshot: &Snapshot) -> Scene {
+pub(super) fn state(map: &Map, snapshot: &Snapshot) -> MapState {
     let legs = legs(map, snapshot);
     let tile = |place: &Place| match place.node.object_kind() {
         Some(ObjectKind::Account) => account(place, &legs, snapshot),
@@ -34,12 +34,12 @@ pub(super) fn scene(map: &Map, snapshot: &Snapshot) -> Scene {
             Link::new(leg.account, "has the decision of", leg.coordinator, Tone::Protection)
         }
     };
-    Scene {
+    MapState {
         tiles: map.places.iter().map(tile).collect(),
         links: legs.iter().map(link).collect(),
         idle_links: idle_links(map, &legs),
         tally: tally(&legs),
-        ..Scene::default()
+        ..MapState::default()
     }
 }
 

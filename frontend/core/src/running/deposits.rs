@@ -47,7 +47,7 @@ pub(super) struct Deposits {
     turn: Actor,
     has_ended_round: bool,
     pub story: Story,
-    pub(super) verdict: Option<Verdict>,
+    pub(super) stop_reason: Option<StopReason>,
 }
 
 #[derive(Clone, Debug)]
@@ -71,7 +71,7 @@ enum Obstacle {
 
 /// Why the run stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum StopReason {
     Damage(Damage),
     Blocked(Actor, Safeguard),
     /// The other client has finished a call while this one was paused or partitioned.
@@ -151,7 +151,7 @@ impl Deposits {
             turn: Actor::A,
             has_ended_round: false,
             story: Story { opening_balance: balance, ..Story::default() },
-            verdict: None,
+            stop_reason: None,
         }
     }
 
@@ -183,7 +183,8 @@ impl Deposits {
 
     /// Whether the client has had its update answered since `before`, or has only had to release.
     pub(super) fn has_gone_on(&self, before: &Self, actor: Actor) -> bool {
-        let is_blocked = matches!(self.verdict, Some(Verdict::Blocked(it, _)) if it == actor);
+        let is_blocked =
+            matches!(self.stop_reason, Some(StopReason::Blocked(it, _)) if it == actor);
         let has_released = self.client(actor).n_finished > before.client(actor).n_finished
             && !self.conditions.is_halted(Actor::Lock)
             && self.conditions.is_reachable(actor);
@@ -194,7 +195,8 @@ impl Deposits {
 
     /// Whether the client has just resumed, and the ledger has rejected the token that it had kept.
     pub(super) fn has_resumed_with_stale_token(&self, actor: Actor) -> bool {
-        let Some(Verdict::Blocked(client, Safeguard::Fence { line, .. })) = self.verdict else {
+        let Some(StopReason::Blocked(client, Safeguard::Fence { line, .. })) = self.stop_reason
+        else {
             return false;
         };
         let cues = [Cue::Move(Move::Recover(actor)), Cue::Line(actor, line)];
@@ -202,14 +204,14 @@ impl Deposits {
     }
 
     /// Takes the effect of a client's line.
-    fn run_line(&mut self, actor: Actor, effect: Effect<'_>) -> Option<Verdict> {
+    fn run_line(&mut self, actor: Actor, effect: Effect<'_>) -> Option<StopReason> {
         let line = self.client(actor).line();
         self.story.cues.push(Cue::Line(actor, line));
         self.turn = actor.peer();
         self.lock.n_unrenewed += 1;
         let verdicts = effect.events.iter().map(|event| self.observe(actor, line, &event.kind));
-        let verdict =
-            verdicts.fold(None, Option::or).or(Damage::of(actor, effect).map(Verdict::Damage));
+        let reason =
+            verdicts.fold(None, Option::or).or(Damage::of(actor, effect).map(StopReason::Damage));
 
         let outcome = effect.outcome?;
         let response = Response::from(outcome);
@@ -242,17 +244,17 @@ impl Deposits {
             _ => client.obstacle = None,
         }
         if client.call.line().is_some() {
-            return verdict;
+            return reason;
         }
         *client = Client::new(&self.program, self.settings, actor, client.n_finished + 1);
         self.has_ended_round = self.clients.iter().map(|it| it.n_finished).sum::<usize>() % 2 == 0;
         let is_news = !self.conditions.is_reachable(actor.peer())
             && !std::mem::replace(&mut self.story.has_prompted, true);
-        verdict.or(is_news.then_some(Verdict::Overtaken(actor.peer())))
+        reason.or(is_news.then_some(StopReason::Overtaken(actor.peer())))
     }
 
     /// Takes one event of a line. The log also shows what a lost response would have said.
-    fn observe(&mut self, actor: Actor, line: Line, event: &TraceKind) -> Option<Verdict> {
+    fn observe(&mut self, actor: Actor, line: Line, event: &TraceKind) -> Option<StopReason> {
         use TraceKind::*;
 
         self.watch_event(actor, event);
@@ -270,7 +272,7 @@ impl Deposits {
             _ => {
                 let safeguard = Safeguard::of(event, line)?;
                 self.story.blocked = Some((actor, safeguard));
-                return Some(Verdict::Blocked(actor, safeguard));
+                return Some(StopReason::Blocked(actor, safeguard));
             }
         }
 
@@ -454,9 +456,10 @@ impl Model for Deposits {
         self.conditions.apply(done);
         self.has_ended_round = false;
         // In a saved record, the lock can expire after the verdict.
-        let mut verdict = self.verdict.filter(|it| done == Move::Expire && *it != Verdict::Stalled);
+        let mut reason =
+            self.stop_reason.filter(|it| done == Move::Expire && *it != StopReason::Stalled);
         match done {
-            Move::Run(actor) => verdict = self.run_line(actor, effect),
+            Move::Run(actor) => reason = self.run_line(actor, effect),
             Move::Renew(actor) => self.renew(actor, effect),
             Move::Expire => self.expire(),
             Move::Wait => self.wait(),
@@ -464,24 +467,24 @@ impl Model for Deposits {
             Move::Recover(actor) | Move::Heal(actor) => self.repair(done, actor),
             fault => self.note_fault(fault),
         }
-        self.verdict = verdict.or_else(|| match self.balance_at_rest() {
-            Some(_) => (!self.story.faults.is_empty()).then_some(Verdict::Survived),
-            None => self.next().is_none().then_some(Verdict::Stalled),
+        self.stop_reason = reason.or_else(|| match self.balance_at_rest() {
+            Some(_) => (!self.story.faults.is_empty()).then_some(StopReason::Survived),
+            None => self.next().is_none().then_some(StopReason::Stalled),
         });
         None
     }
 
     fn has_verdict(&self) -> bool {
-        self.verdict.is_some()
+        self.stop_reason.is_some()
     }
 
     fn acting_fix(&self) -> Option<Fix> {
-        let Some(Verdict::Blocked(_, safeguard)) = self.verdict else { return None };
+        let Some(StopReason::Blocked(_, safeguard)) = self.stop_reason else { return None };
         Some(if safeguard == Safeguard::Key { Fix::Keys } else { Fix::Guard })
     }
 
     fn is_damaged(&self) -> bool {
-        matches!(self.verdict, Some(Verdict::Damage(_)))
+        matches!(self.stop_reason, Some(StopReason::Damage(_)))
     }
 
     fn balance_at_rest(&self) -> Option<i64> {

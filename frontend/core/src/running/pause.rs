@@ -9,7 +9,7 @@ pub fn preview(pause_s: u64) -> Preview {
     let start = Run::simulate(&Record::new(Design::LOCK)).expect("a record without moves");
     let settings = Settings { pause_s, ..Settings::COURSE };
     let run = Player::default().preview(settings, start.system()).expect("a design with a lock");
-    let (log, verdict) = (run.playback(), run.system().scene().verdict.unwrap_or_default());
+    let (log, verdict) = (run.playback(), run.system().view().verdict.unwrap_or_default());
     Preview { snapshot: Design::LOCK.snapshot(&log, log.len()), log, caption: verdict.headline }
 }
 

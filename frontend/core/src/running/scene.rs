@@ -19,7 +19,7 @@ pub use venue::{Choice, Venue};
 pub const VOTE_TIMEOUT_S: u64 = protocol::transaction::VOTE_WITHIN_MS / 1_000;
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Scene {
+pub struct SystemView {
     pub design: Design,
     pub(super) listing: Listing,
     /// The controls on the cards, and in their menus.
@@ -73,7 +73,7 @@ fn coming_loss(actor: Actor) -> String {
     }
 }
 
-impl Scene {
+impl SystemView {
     /// What to tell the learner now.
     pub(super) fn report(&self, player: &Player) -> Report {
         if let Some(verdict) = self.verdict.as_ref().filter(|_| !player.is_moving()) {
@@ -140,20 +140,20 @@ impl Control {
 }
 
 impl System {
-    pub fn scene(&self) -> Scene {
-        let mut scene = match &self.state {
-            State::Deposits(deposits) => deposits.scene(self),
-            State::Transfers(transfers) => transfers.scene(self),
+    pub fn view(&self) -> SystemView {
+        let mut view = match &self.state {
+            State::Deposits(deposits) => deposits.view(self),
+            State::Transfers(transfers) => transfers.view(self),
         };
         if self.is_over() {
-            scene.cards.clear();
+            view.cards.clear();
         }
         for fault in self.model().conditions().all().iter().filter(|_| !self.is_over()) {
             if let Move::LoseResponse(actor) = *fault {
                 // A result keeps its shape, and an armed fault is not one of its causes.
-                match scene.verdict.is_some() || !scene.activity.headline.is_empty() {
-                    true => scene.notes.push(coming_loss(actor)),
-                    false => scene.activity = scene.activity.announce(&coming_loss(actor)),
+                match view.verdict.is_some() || !view.activity.headline.is_empty() {
+                    true => view.notes.push(coming_loss(actor)),
+                    false => view.activity = view.activity.announce(&coming_loss(actor)),
                 }
             }
         }
@@ -161,12 +161,12 @@ impl System {
             let text =
                 "The diagram shows its effect, but the code here no longer explains this run.";
             let headline = "A request from outside changed the lab.";
-            scene.verdict = Some(Report::new(Tone::Warning, headline).because(text));
+            view.verdict = Some(Report::new(Tone::Warning, headline).because(text));
         } else if self.is_full() && !self.model().is_damaged() {
             let text = format!("A run has at most {MOVES_MAX} moves.");
-            scene.verdict = Some(Report::new(Tone::Plain, "This run is full.").because(text));
+            view.verdict = Some(Report::new(Tone::Plain, "This run is full.").because(text));
         }
-        scene
+        view
     }
 
     /// The controls on an actor's card, and in its menu. An actor that runs code has a `next` line.

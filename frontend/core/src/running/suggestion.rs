@@ -30,7 +30,7 @@ impl Suggestion {
 impl System {
     /// Needs the simulator, so the page shows a result first.
     pub fn suggest(&self, player: &Player) -> Suggestion {
-        let control = match self.scene().verdict.and_then(|report| report.need) {
+        let control = match self.view().verdict.and_then(|report| report.need) {
             None => None,
             Some(Need::Repair(stuck)) => return self.suggest_repair(&stuck, player),
             Some(Need::Retry(client)) => self

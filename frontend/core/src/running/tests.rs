@@ -105,7 +105,7 @@ impl Page {
     }
 
     fn report(&self) -> Report {
-        self.run.system().scene().report(&self.player)
+        self.run.system().view().report(&self.player)
     }
 
     fn suggestion(&self) -> Suggestion {
@@ -117,15 +117,15 @@ impl Page {
 
     fn on_stage(&self, venue: Venue<'_>) -> stage::Scene<Choice> {
         let system = self.run.system();
-        system.on_stage((&system.scene(), Some(&self.suggestion())), &self.player, venue, "")
+        system.on_stage((&system.view(), Some(&self.suggestion())), &self.player, venue, "")
     }
 
     /// The suggestion and the report's offers, the cards' controls, and the gaps.
     fn controls(&self) -> [Vec<Control>; 3] {
-        let scene = self.run.system().scene();
-        let cards = scene.cards.into_iter().filter(|it| it.is_enabled);
+        let view = self.run.system().view();
+        let cards = view.cards.into_iter().filter(|it| it.is_enabled);
         let offers = self.suggestion().control.into_iter().chain(self.report().offers);
-        [offers.collect(), cards.collect(), scene.gaps]
+        [offers.collect(), cards.collect(), view.gaps]
     }
 
     /// The control whose label starts with `label`.

@@ -37,12 +37,12 @@ pub(super) struct Transfers {
     pub conditions: Conditions,
     /// The current transfer. It stays current after it is done, until the next move.
     pub transfer: Progress,
-    pub(super) verdict: Option<Verdict>,
+    pub(super) stop_reason: Option<StopReason>,
 }
 
 /// Why the run stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum StopReason {
     /// Nothing can happen until a fault ends.
     Waiting,
     /// A participant has tried to spend the money in doubt.
@@ -68,7 +68,7 @@ pub(super) enum Action {
 impl Transfers {
     pub(super) fn new(alice: i64) -> Self {
         let transfer = Progress::new(1, [alice, TOTAL - alice]);
-        Self { conditions: Conditions::default(), transfer, verdict: None }
+        Self { conditions: Conditions::default(), transfer, stop_reason: None }
     }
 
     /// Repeats the current transfer.
@@ -159,21 +159,21 @@ impl Transfers {
         }
     }
 
-    fn verdict_after(&self, done: Move) -> Option<Verdict> {
+    fn stop_reason_after(&self, done: Move) -> Option<StopReason> {
         let transfer = &self.transfer;
         match (done, transfer.decision) {
             (_, Some(Decision::Commit))
                 if transfer.with(Leg::GaveUp).is_some()
                     && transfer.with(Leg::InDoubt).is_none() =>
             {
-                Some(Verdict::Split)
+                Some(StopReason::Split)
             }
-            (Move::Spend(spender), _) => Some(Verdict::Spent(spender)),
-            (Move::GiveUp(participant), _) => Some(Verdict::GaveUp(participant)),
+            (Move::Spend(spender), _) => Some(StopReason::Spent(spender)),
+            (Move::GiveUp(participant), _) => Some(StopReason::GaveUp(participant)),
             (_, Some(decision)) if transfer.is_done => {
-                transfer.is_disturbed.then_some(Verdict::Done(decision))
+                transfer.is_disturbed.then_some(StopReason::Done(decision))
             }
-            _ => self.next().is_none().then_some(Verdict::Waiting),
+            _ => self.next().is_none().then_some(StopReason::Waiting),
         }
     }
 }
@@ -327,16 +327,16 @@ impl Model for Transfers {
         let was_voting = self.transfer.is_voting();
         self.conditions.apply(done);
         self.transfer.apply(done, effect.events, &mut self.conditions);
-        self.verdict = self.verdict_after(done);
+        self.stop_reason = self.stop_reason_after(done);
         (was_voting && !self.transfer.is_voting()).then(|| "finish App".to_owned())
     }
 
     fn has_verdict(&self) -> bool {
-        self.verdict.is_some()
+        self.stop_reason.is_some()
     }
 
     fn is_damaged(&self) -> bool {
-        self.verdict == Some(Verdict::Split)
+        self.stop_reason == Some(StopReason::Split)
     }
 
     fn balance_at_rest(&self) -> Option<i64> {

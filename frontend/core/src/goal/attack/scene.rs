@@ -27,7 +27,7 @@ pub struct Repair {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Verdict {
+pub(super) enum AttackResult {
     Open,
     /// This order shows nothing about the repair.
     Missed,
@@ -55,30 +55,30 @@ impl Repair {
         Some(Self { id: id(index), option, others: others.filter_map(titled).collect() })
     }
 
-    pub(super) fn verdict(&self, board: &Board) -> Verdict {
+    pub(super) fn result(&self, board: &Board) -> AttackResult {
         match (board.standing, board.miss.filter(|_| self.option.right)) {
-            (Standing::Open, _) => Verdict::Open,
-            (Standing::Won, _) => Verdict::Broken,
-            (_, Some(ATOMIC | FENCED | RECOGNIZED)) => Verdict::Held,
-            (_, Some(OTHER_VICTIM)) => Verdict::Gap,
-            _ => Verdict::Missed,
+            (Standing::Open, _) => AttackResult::Open,
+            (Standing::Won, _) => AttackResult::Broken,
+            (_, Some(ATOMIC | FENCED | RECOGNIZED)) => AttackResult::Held,
+            (_, Some(OTHER_VICTIM)) => AttackResult::Gap,
+            _ => AttackResult::Missed,
         }
     }
 
     pub fn is_decided_by(&self, run: &Run) -> bool {
-        !matches!(self.verdict(&run.board), Verdict::Open | Verdict::Missed)
+        !matches!(self.result(&run.board), AttackResult::Open | AttackResult::Missed)
     }
 
     pub fn scene(&self, attack: &Attack, run: &Run) -> Scene<Press> {
         let offer = |label, input| Control::new(label, Press::Attack(input));
         let is_own = attack.own_moves().is_some();
-        let controls = match self.verdict(&run.board) {
-            Verdict::Open if !is_own => Vec::new(),
-            Verdict::Open => {
+        let controls = match self.result(&run.board) {
+            AttackResult::Open if !is_own => Vec::new(),
+            AttackResult::Open => {
                 let moves = run.board.controls.iter().cloned();
                 moves.map(|it| it.map(|choice| Press::Attack(Input::Play(choice)))).collect()
             }
-            Verdict::Missed => {
+            AttackResult::Missed => {
                 vec![offer("Try again", Input::Restart(run.board.hint.clone())).primary_if(true)]
             }
             _ => {
@@ -100,7 +100,7 @@ impl Repair {
     }
 
     fn report(&self, attack: &Attack, Run { goal, board, .. }: &Run) -> Report {
-        let (verdict, is_own) = (self.verdict(board), attack.own_moves().is_some());
+        let (result, is_own) = (self.result(board), attack.own_moves().is_some());
         let hint = board.hint.as_ref().or(attack.hint.as_ref()).filter(|_| is_own);
         let task = Report {
             eyebrow: if is_own { "Now attack it" } else { "Watch the attack" },
@@ -111,24 +111,24 @@ impl Repair {
             html: self.option.explanation_html.clone(),
             ..Report::new(tone, headline, text)
         };
-        match verdict {
-            Verdict::Open => task,
-            Verdict::Missed => Report {
+        match result {
+            AttackResult::Open => task,
+            AttackResult::Missed => Report {
                 tone: Tone::Warning,
                 eyebrow: "Not this time",
                 text: board.caption.clone(),
                 ..task
             },
-            Verdict::Broken if is_own => {
+            AttackResult::Broken if is_own => {
                 explained(Tone::Harm, "You broke it, so this isn't the fix", "")
             }
-            Verdict::Broken => explained(Tone::Harm, "It breaks, so this isn't the fix", ""),
+            AttackResult::Broken => explained(Tone::Harm, "It breaks, so this isn't the fix", ""),
             // The tests run the search that the goal's caption describes.
-            Verdict::Held => Report {
+            AttackResult::Held => Report {
                 note: goal.search_result.clone(),
                 ..explained(Tone::Protection, "✓ This fix holds", "")
             },
-            Verdict::Gap => explained(
+            AttackResult::Gap => explained(
                 Tone::Warning,
                 "✓ The right fix, and you found its gap",
                 "B's write is safe, but A's got in first, and B overwrote it. The next lesson closes that gap.",

@@ -6,7 +6,7 @@ use lessons::focus::{Attempts, Focus};
 use lessons::sim_driver::block_on;
 use test_support::sweep;
 
-use super::scene::Verdict;
+use super::scene::AttackResult;
 use super::*;
 use crate::fidelity::plays::ATTACKS;
 use crate::goal::{Game, Kind, Lab, race};
@@ -52,7 +52,7 @@ fn repairs() -> Vec<(&'static Focus, Repair, bool)> {
 fn the_search_breaks_every_wrong_repair_and_no_right_one() {
     assert_eq!((repairs().len(), ATTACKS.len()), (13, 13));
     for (_, repair, is_right) in repairs() {
-        let (id, mut verdicts) = (repair.id.as_str(), BTreeSet::new());
+        let (id, mut results) = (repair.id.as_str(), BTreeSet::new());
         let played = ATTACKS.iter().find(|it| it.goal.id == id).unwrap();
         // The correct balance, and those that the attack's task asks for.
         let (correct, damaged) = match id.rsplit_once('-').unwrap().0 {
@@ -63,9 +63,9 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
         let store = played.step().nodes.iter().find(|it| ["ledger", "wallet"].contains(&it.name()));
         let store = store.unwrap();
         for play in &played.plays {
-            let (mut run, verdict) = (played.finish(play), repair.verdict(&play.board));
+            let (mut run, result) = (played.finish(play), repair.result(&play.board));
             let mut has = |balance: &i64| run.has(&format!("{}.balance={balance}", store.name()));
-            let is_broken = verdict == Verdict::Broken;
+            let is_broken = result == AttackResult::Broken;
             let is_harmless = !is_broken && play.board.miss != Some(race::OTHER_VICTIM);
             assert_eq!(
                 (has(&correct), damaged.iter().any(has)),
@@ -73,10 +73,10 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
                 "{id}: {play:?}"
             );
             assert!(!play.board.caption.is_empty(), "{id}: {play:?}");
-            verdicts.insert(verdict);
+            results.insert(result);
         }
-        assert_eq!(verdicts.contains(&Verdict::Broken), !is_right, "{id}");
-        assert_eq!(verdicts.contains(&Verdict::Gap), id == "stale-write-4", "{id}");
+        assert_eq!(results.contains(&AttackResult::Broken), !is_right, "{id}");
+        assert_eq!(results.contains(&AttackResult::Gap), id == "stale-write-4", "{id}");
         assert_eq!(
             played.goal.search_result.is_empty(),
             !is_right,
@@ -90,13 +90,8 @@ fn the_scripted_moves_decide_each_attack_with_their_last() {
     for (focus, repair, is_right) in repairs() {
         let mut runs = (0..20).map(|n| Run::new(focus, &repair.id, &Moves::Scripted(n)).unwrap());
         let run = runs.find(|run| repair.is_decided_by(run)).expect(&repair.id);
-        let expected = if is_right { Verdict::Held } else { Verdict::Broken };
-        assert_eq!(
-            (repair.verdict(&run.board), run.is_playing),
-            (expected, false),
-            "{}",
-            repair.id
-        );
+        let expected = if is_right { AttackResult::Held } else { AttackResult::Broken };
+        assert_eq!((repair.result(&run.board), run.is_playing), (expected, false), "{}", repair.id);
     }
 }
 

@@ -5,7 +5,7 @@ use protocol::ids::NodeId;
 use super::{Drawing, Target};
 use crate::layout::measure;
 use crate::layout::shape::{Group, Rect};
-use crate::map::{Link, Region, Scene, Tile};
+use crate::map::{Link, MapState, Region, Tile};
 use crate::playback::Tone;
 
 type Point = (f64, f64);
@@ -16,49 +16,49 @@ const BOX_WIDTH_EM: f64 = 11.0;
 const ROW_MAX_EM: f64 = 13.0;
 
 struct Layout<'a> {
-    scene: &'a Scene,
-    /// The area of each of the scene's tiles.
+    map_state: &'a MapState,
+    /// The area of each of the map's tiles.
     areas: Vec<Rect>,
     em: f64,
 }
 
-pub(super) fn draw(scene: Scene, area: Rect, em: f64) -> Drawing {
-    let areas = scene.tiles.iter().map(|tile| place(tile, &scene, area, em)).collect();
-    let layout = Layout { scene: &scene, areas, em };
-    let mut drawing = Drawing { sentences: scene.sentences(), ..Drawing::default() };
-    drawing.groups.extend(scene.regions.iter().map(|region| layout.region(region)));
+pub(super) fn draw(map_state: MapState, area: Rect, em: f64) -> Drawing {
+    let areas = map_state.tiles.iter().map(|tile| place(tile, &map_state, area, em)).collect();
+    let layout = Layout { map_state: &map_state, areas, em };
+    let mut drawing = Drawing { sentences: map_state.sentences(), ..Drawing::default() };
+    drawing.groups.extend(map_state.regions.iter().map(|region| layout.region(region)));
     let mut idle = Group::new("link idle", Tone::Earlier);
-    for ends in &scene.idle_links {
+    for ends in &map_state.idle_links {
         let [from, to] = ends.each_ref().map(|it| layout.bounds(std::slice::from_ref(it)));
         idle.path("line", polyline(&[anchor(from, to), anchor(to, from)]));
     }
     drawing.groups.push(idle);
-    for link in &scene.links {
+    for link in &map_state.links {
         let (group, label) = layout.link(link);
         let node = link.from.clone();
         drawing.dependencies.extend(label.map(|area| Target { node, area }));
         drawing.groups.push(group);
     }
-    for (tile, area) in scene.tiles.iter().zip(layout.areas.iter().copied()) {
+    for (tile, area) in map_state.tiles.iter().zip(layout.areas.iter().copied()) {
         let node = tile.place.node.clone();
         drawing.boxes.push(Target { node, area });
         drawing.groups.push(layout.tile(tile, area));
     }
-    if !scene.cycle.is_empty() {
-        let (x, y) = layout.bounds(&scene.cycle).center();
+    if !map_state.cycle.is_empty() {
+        let (x, y) = layout.bounds(&map_state.cycle).center();
         let mut group = Group::new("cycle", Tone::Harm);
         group.text("value", (x, y + 0.8 * em), 1.35 * em, "cycle".to_owned());
         drawing.groups.push(group);
     }
-    Drawing { tally: scene.tally, ..drawing }
+    Drawing { tally: map_state.tally, ..drawing }
 }
 
 /// The outer rows go to the edges of the grid, which leaves the most room for links.
-fn place(tile: &Tile, scene: &Scene, area: Rect, em: f64) -> Rect {
-    let cells = scene.tiles.iter().map(|tile| tile.place.cell);
+fn place(tile: &Tile, map_state: &MapState, area: Rect, em: f64) -> Rect {
+    let cells = map_state.tiles.iter().map(|tile| tile.place.cell);
     let (last_column, last_row) = cells.fold((0, 1), |a, b| (a.0.max(b.0), a.1.max(b.1)));
     let cell_width = area.width / f64::from(last_column + 1);
-    let has_headings = scene.regions.iter().any(|region| region.title.is_some());
+    let has_headings = map_state.regions.iter().any(|region| region.title.is_some());
     let heading = if has_headings { LINE_EM * em } else { 0.0 };
     let pitch = ((area.height - heading - 4.6 * em) / f64::from(last_row)).min(ROW_MAX_EM * em);
     let (column, row) = (f64::from(tile.place.cell.0), f64::from(tile.place.cell.1));
@@ -73,7 +73,7 @@ fn place(tile: &Tile, scene: &Scene, area: Rect, em: f64) -> Rect {
 impl Layout<'_> {
     /// The smallest rectangle around these nodes' boxes.
     fn bounds(&self, nodes: &[NodeId]) -> Rect {
-        let all = self.scene.tiles.iter().zip(&self.areas);
+        let all = self.map_state.tiles.iter().zip(&self.areas);
         let own = all.filter(|(tile, _)| nodes.contains(&tile.place.node));
         own.map(|(_, area)| *area).reduce(Rect::union).unwrap_or_default()
     }
@@ -119,7 +119,7 @@ impl Layout<'_> {
         for (ends, path) in
             [((&link.from, &link.to), [start, end]), ((&link.to, &link.from), [end, start])]
         {
-            if self.scene.message.as_ref().is_some_and(|(from, to)| (from, to) == ends) {
+            if self.map_state.message.as_ref().is_some_and(|(from, to)| (from, to) == ends) {
                 group.path("flow", polyline(&path));
             }
         }

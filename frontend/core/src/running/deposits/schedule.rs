@@ -1,6 +1,6 @@
 //! Chooses which client runs next.
 
-use super::{Deposits, Obstacle, Verdict};
+use super::{Deposits, Obstacle, StopReason};
 use crate::program::Line;
 use crate::running::model::{Model as _, Repeat};
 use crate::running::moves::Cue;
@@ -90,8 +90,8 @@ pub(super) fn repeat(system: &Deposits, cue: Cue) -> Repeat {
 
 fn toward_result(system: &Deposits) -> Option<Move> {
     let repair = system.conditions.repairs().next();
-    match system.verdict {
-        Some(Verdict::Damage(_) | Verdict::Blocked(..) | Verdict::Survived) => None,
+    match system.stop_reason {
+        Some(StopReason::Damage(_) | StopReason::Blocked(..) | StopReason::Survived) => None,
         _ if system.story.faults.is_empty() => None,
         _ if system.story.has_prompted => repair.or_else(|| next(system)),
         _ => next(system).or(repair),

@@ -8,20 +8,20 @@ use crate::playback::Tone;
 use crate::program::{Line, Program};
 use crate::running::deposits::{CLIENTS, Deposits};
 use crate::running::model::Model as _;
-use crate::running::scene::{Control, Dare, Report, Scene};
+use crate::running::scene::{Control, Dare, Report, SystemView};
 use crate::running::{Actor, Fault, Gap, Guard, Move, Press, System};
 use crate::stage::{self, Change, Listing, Marker};
 use crate::wording::dollars;
 
 impl Deposits {
-    pub(in crate::running) fn scene(&self, system: &System) -> Scene {
+    pub(in crate::running) fn view(&self, system: &System) -> SystemView {
         let card = |actor: &Actor| {
             system.card(*actor, actor.is_client().then(|| self.client(*actor).line().name()))
         };
         let gaps = |actor| {
             (0..self.program.lines.len()).map(move |before| self.pause_at(Gap { actor, before }))
         };
-        Scene {
+        SystemView {
             design: self.design(),
             listing: self.listing(),
             gaps: CLIENTS.into_iter().flat_map(gaps).collect(),
@@ -32,7 +32,7 @@ impl Deposits {
                 show_me: Press::Replay(self.trial(Fault::Pause)),
             }),
             shows_ratings: self.faults().is_empty() || self.only_pause().is_some(),
-            verdict: self.verdict.map(|verdict| self.report(verdict, system)),
+            verdict: self.stop_reason.map(|reason| self.report(reason, system)),
             notes: self.notes(),
         }
     }

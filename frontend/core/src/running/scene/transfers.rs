@@ -4,7 +4,7 @@ mod facts;
 mod report;
 
 use crate::playback::Tone;
-use crate::running::scene::{Control, Dare, Report, Scene};
+use crate::running::scene::{Control, Dare, Report, SystemView};
 use crate::running::transfers::progress::Message;
 use crate::running::transfers::{AMOUNT, Action, Line, Transfers};
 use crate::running::{Actor, Design, Entry, Gap, Move, Outcome, System};
@@ -38,9 +38,9 @@ fn listing(next: Line, is_down: bool) -> Listing {
 }
 
 impl Transfers {
-    pub(in crate::running) fn scene(&self, system: &System) -> Scene {
+    pub(in crate::running) fn view(&self, system: &System) -> SystemView {
         let is_healthy = self.conditions.is_clear() && !self.transfer.is_disturbed;
-        Scene {
+        SystemView {
             design: Design::Transfers,
             listing: listing(self.line(), self.conditions.is_halted(Actor::Coordinator)),
             gaps: gaps(Actor::Coordinator).chain(gaps(Actor::Bob)).collect(),
@@ -56,7 +56,7 @@ impl Transfers {
                 show_me: Entry::Outcome(Outcome::InDoubt).press(system.record.settings),
             }),
             shows_ratings: false,
-            verdict: self.verdict.map(|verdict| self.report(verdict, system)),
+            verdict: self.stop_reason.map(|reason| self.report(reason, system)),
             notes: Vec::from_iter((is_healthy && self.transfer.number > 1).then(|| {
                 format!(
                     "This is transfer {}. Alice and Bob take turns paying.",

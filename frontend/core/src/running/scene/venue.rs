@@ -1,11 +1,11 @@
-//! Puts a scene on the stage of the home page or the sandbox, and chooses its next step.
+//! Puts a [`SystemView`] on the stage of the home page or the sandbox, and chooses its next step.
 //!
 //! Invariant: a result has one primary control once its suggestion has been tried, and at most one
 //! other below its text.
 
 use strum::IntoEnumIterator as _;
 
-use super::{Need, Report, Scene};
+use super::{Need, Report, SystemView};
 use crate::playback::Tone;
 use crate::running::plan::Plan;
 use crate::running::{
@@ -51,24 +51,24 @@ impl System {
         self.record.is_new() && player.is_untouched()
     }
 
-    /// `scene` is the system's own, and `suggestion` is `None` until the simulator has tried it.
+    /// `view` is the system's own, and `suggestion` is `None` until the simulator has tried it.
     /// `coordinator` is the name of the one that the diagram shows, because each transfer has its own.
     pub fn on_stage(
         &self,
-        (scene, suggestion): (&Scene, Option<&Suggestion>),
+        (view, suggestion): (&SystemView, Option<&Suggestion>),
         player: &Player,
         venue: Venue<'_>,
         coordinator: &str,
     ) -> stage::Scene<Choice> {
-        let mut report = scene.report(player);
-        let is_result = scene.verdict.is_some() && !player.is_moving();
+        let mut report = view.report(player);
+        let is_result = view.verdict.is_some() && !player.is_moving();
         let topic = Topic::of(self.record.design);
         if is_result && matches!((venue, topic), (Venue::Home, Topic::Fencing)) {
             report = Report { remedy: None, link: Some(FENCING_LESSON), ..report }
                 .noting([FENCING_QUESTIONS]);
         }
         let tried = suggestion.filter(|_| is_result).cloned().unwrap_or_default();
-        let mut own: Vec<_> = scene.cards.iter().chain(&scene.gaps).cloned().collect();
+        let mut own: Vec<_> = view.cards.iter().chain(&view.gaps).cloned().collect();
         if let Some(control) = tried.control {
             match own.iter_mut().find(|it| tried.is_on_card && it.press == control.press) {
                 Some(on_card) => on_card.is_primary = true,
@@ -104,22 +104,22 @@ impl System {
             }
             let awaits_primary = matches!(report.need, Some(Need::Repair(_) | Need::Fix(_)));
             if !is_result {
-                next = scene.how_to_continue();
+                next = view.how_to_continue();
             } else if suggestion.is_some() || !awaits_primary {
                 self.lead_on(venue, &report, &mut controls);
             }
             fold_away(&mut controls);
         }
         // Once the run is healthy again, it has nothing to compare.
-        let is_comparable = scene.dare.is_none() || player.is_replaying();
+        let is_comparable = view.dare.is_none() || player.is_replaying();
         stage::Scene {
-            listings: vec![scene.listing.clone()],
+            listings: vec![view.listing.clone()],
             report: stage::Report {
                 before: player.before().filter(|_| is_comparable).map(str::to_owned),
                 next,
                 details: report.details(),
                 link: report.link,
-                note: scene.notes(player),
+                note: view.notes(player),
                 ..stage::Report::new(report.tone, &report.headline, report.text())
             },
             ..stage::Scene::of_controls(controls)
@@ -169,7 +169,7 @@ fn fold_away(controls: &mut [Control]) {
     others.skip(1).for_each(|control| control.place = Place::Details);
 }
 
-impl Scene {
+impl SystemView {
     /// What to say if the learner has stopped a run that has faults. Time is held, so waiting for their
     /// effect would achieve nothing.
     fn how_to_continue(&self) -> String {

@@ -53,13 +53,13 @@ fn a_client_forgets_its_read_even_if_its_release_fails() {
 fn after_a_loss_the_ledger_shows_it_and_no_card_has_controls() {
     let page = Page::after("2.lock.100.-5.20.30.40.A.A.halt-A.expire.B.B.B.halt-B.recover-A.A.end");
     assert_eq!(card(&page, "resource/ledger"), "$95, should be $115, $20 lost");
-    assert!(page.run.system().scene().cards.is_empty());
+    assert!(page.run.system().view().cards.is_empty());
 }
 
 #[test]
 fn the_listing_marks_the_gap_where_an_actor_has_stopped() {
     let notes = |page: &Page| {
-        let lines = page.run.system().scene().listing.lines.into_iter().enumerate();
+        let lines = page.run.system().view().listing.lines.into_iter().enumerate();
         lines.filter_map(|(index, it)| Some((index, it.gap_note?.1))).collect::<Vec<_>>()
     };
     assert_eq!(notes(&in_doubt()), [(4, "crashed here".to_owned())]);
@@ -91,7 +91,7 @@ fn a_crashed_participant_shows_its_hold_and_the_report_awaits_the_coordinator() 
 
 #[test]
 fn an_armed_fault_is_named_beside_another_fault() {
-    let note = |page: &Page| page.run.system().scene().notes.join(" ");
+    let note = |page: &Page| page.run.system().view().notes.join(" ");
     let paused = Page::after("1.lock.100.A.halt-A.halt-B.lose-B");
     assert_eq!(note(&paused), "The response to B's next write will be lost.");
     assert_eq!(note(in_doubt().click("Drop Bob's next")), "Bob's next response will be lost.");
@@ -123,7 +123,7 @@ fn a_stale_client_with_the_holders_token_is_not_called_the_holder() {
 #[test]
 fn a_finished_run_points_to_no_menu() {
     let crashed = "1.lock.100.A.A.halt-A.expire.B.B.B.halt-lock";
-    let note = |record: &str| Page::after(record).run.system().scene().notes.join(" ");
+    let note = |record: &str| Page::after(record).run.system().view().notes.join(" ");
     assert!(note(crashed).contains("menu"));
     assert!(!note(&format!("{crashed}.recover-A.A")).contains("menu"));
 }

@@ -42,7 +42,7 @@ impl Coverage {
             Design::Transfers => transfers::checks(&page.driver.world(), record, report.tone),
         };
         allow!(checks; "Watch the diagram: this run injects its own faults" if page.player.is_replaying(););
-        for gap in &system.scene().gaps {
+        for gap in &system.view().gaps {
             let label = &gap.label;
             allow!(checks; "Coming up: {label}" if page.player.is_pending(&gap.press););
         }

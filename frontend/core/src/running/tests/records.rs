@@ -6,7 +6,7 @@ use crate::running::{Design, Press, Record, Run};
 
 fn open(text: &str) -> Result<String, String> {
     let run = Run::simulate(&text.parse()?)?;
-    Ok(run.system().scene().verdict.map(|verdict| verdict.headline).unwrap_or_default())
+    Ok(run.system().view().verdict.map(|verdict| verdict.headline).unwrap_or_default())
 }
 
 #[test]

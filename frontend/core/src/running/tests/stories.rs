@@ -138,7 +138,7 @@ fn stepping_slowly_spends_none_of_the_ttl() {
     let mut page = Page::open(Design::LOCK);
     for client in "ABAAABBBB".chars() {
         page.click(&format!("Step {client}")).wait(60_000);
-        assert!(page.run.system().scene().verdict.is_none());
+        assert!(page.run.system().view().verdict.is_none());
     }
     assert!(!page.run.playback().events().any(|event| event.kind.tag() == "lease_expired"));
 }
@@ -146,7 +146,7 @@ fn stepping_slowly_spends_none_of_the_ttl() {
 #[test]
 fn an_expiry_in_the_middle_of_a_saved_call_counts_as_a_pause() {
     let mut page = Page::start(&"1.lock.100.A.expire".parse().unwrap(), Player::default());
-    assert!(page.run.system().scene().notes[0].contains("the same effect as a pause"));
+    assert!(page.run.system().view().notes[0].contains("the same effect as a pause"));
     page.press(Press::Run);
     let log = page.settle().says("only by luck").run.playback();
     assert_eq!(Design::LOCK.snapshot(&log, log.len()).emphasis.consequences, [], "no green label");
@@ -233,7 +233,7 @@ fn a_participant_that_crashes_after_both_votes_commits_when_it_restarts() {
 fn every_design_has_a_healthy_round() {
     for design in Design::all() {
         let run = Run::healthy_round(&Record::new(design));
-        assert!(run.playback().violations().is_empty() && run.system().scene().verdict.is_none());
+        assert!(run.playback().violations().is_empty() && run.system().view().verdict.is_none());
     }
 }
 

@@ -19,7 +19,7 @@ impl Page {
     /// It has no selected gap, which would stop the run again.
     fn copy(&self) -> Self {
         let mut page = Self::start(&self.run.system().record, self.player.clone());
-        let selected = self.run.system().scene().gaps.into_iter().map(|gap| gap.press);
+        let selected = self.run.system().view().gaps.into_iter().map(|gap| gap.press);
         selected.filter(|it| self.player.is_pending(it)).for_each(|gap| page.press(gap));
         page
     }
@@ -170,7 +170,7 @@ fn of_several_repairs_the_suggested_one_frees_the_participant_in_doubt() {
 fn a_result_has_no_primary_control_until_its_suggestion_has_been_tried() {
     let page = super::stories::lost_update();
     let system = page.run.system();
-    let staged = system.on_stage((&system.scene(), None), &page.player, Venue::Home, "");
+    let staged = system.on_stage((&system.view(), None), &page.player, Venue::Home, "");
     assert_eq!(staged.report.tone, Tone::Harm);
     assert!(staged.controls.iter().all(|it| !it.is_primary && !it.label.starts_with("Fix")));
 }

@@ -14,7 +14,7 @@ fn select(entry: Entry, settings: Settings) -> Report {
     assert!(page.player.is_pending(&entry.press(page.run.system().record.settings)));
     let report = page.settle().report();
     let is_pause = matches!(entry, Entry::Cell { fault: Fault::Pause, .. });
-    assert_eq!(page.run.system().scene().shows_ratings, is_pause);
+    assert_eq!(page.run.system().view().shows_ratings, is_pause);
     assert_eq!(report.entry, Some(entry), "{}", page.run.system().record);
     report
 }

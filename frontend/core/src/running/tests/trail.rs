@@ -14,7 +14,7 @@ impl Page {
     }
 
     pub(super) fn check_next_step(&self) {
-        if !self.player.is_moving() && self.run.system().scene().verdict.is_some() {
+        if !self.player.is_moving() && self.run.system().view().verdict.is_some() {
             for venue in [Venue::Home, Venue::Sandbox(&Tried::default())] {
                 let n_primary = self.staged(venue).iter().filter(|it| it.is_primary).count();
                 assert_eq!(n_primary, 1, "{}", self.run.system().record);

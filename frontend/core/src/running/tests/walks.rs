@@ -8,7 +8,7 @@ use test_support::sweep;
 use super::{Page, oracle};
 use crate::playback::Tone;
 use crate::running::scene::Rating;
-use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Scene, Settings};
+use crate::running::{Actor, Design, Gap, Move, Player, Press, Record, Run, Settings, SystemView};
 use crate::stalls::Screen;
 use crate::test_logs::random;
 use crate::{sequence, what_if};
@@ -49,10 +49,10 @@ impl Page {
         let record: Record = system.record.to_string().parse().unwrap();
         let replay = Run::simulate(&record).unwrap_or_else(|error| panic!("{record}: {error}"));
         assert_eq!(replay.system().record, system.record);
-        assert_eq!(replay.system().scene(), system.scene(), "{record}");
-        let continued = Run::simulate(&system.continuation()).unwrap().system().scene();
-        let position = |scene: Scene| (scene.listing, scene.verdict.map(|it| it.headline));
-        assert_eq!(position(continued), position(system.scene()), "{record}");
+        assert_eq!(replay.system().view(), system.view(), "{record}");
+        let continued = Run::simulate(&system.continuation()).unwrap().system().view();
+        let position = |view: SystemView| (view.listing, view.verdict.map(|it| it.headline));
+        assert_eq!(position(continued), position(system.view()), "{record}");
 
         self.check_link();
 
@@ -67,7 +67,7 @@ impl Page {
             let reloaded =
                 Screen::new(&calm, &record.design.snapshot(&calm, calm.len()), calm.end_ms());
             assert_eq!(Screen::new(&log, &snapshot, now_ms), reloaded, "{record}");
-            let has_lapse = system.scene().notes.iter().any(|it| it.contains("expired"));
+            let has_lapse = system.view().notes.iter().any(|it| it.contains("expired"));
             assert!(!has_lapse || record.moves.contains(&Move::Halt(Actor::Ledger)), "{record}");
         }
         let rows = sequence::rows(&log, &snapshot, snapshot.emphasis.scenario_start);

@@ -3,7 +3,7 @@
 use super::place;
 use crate::playback::Tone;
 use crate::program::Line;
-use crate::running::deposits::{CLIENTS, Deposits, Failure, Luck, Safeguard, Verdict};
+use crate::running::deposits::{CLIENTS, Deposits, Failure, Luck, Safeguard, StopReason};
 use crate::running::moves::Cue;
 use crate::running::plan::Plan;
 use crate::running::scene::{Control, Need, Rating, Report};
@@ -13,13 +13,13 @@ use crate::wording::{dollars, list};
 const NO_STALE_WRITE: &str = "No write from an outdated read reached the ledger.";
 
 impl Deposits {
-    pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
-        match verdict {
-            Verdict::Damage(damage) => self.damage(damage, system.record.balance),
-            Verdict::Blocked(client, safeguard) => self.blocked(client, safeguard),
-            Verdict::Survived => self.survival(system.record.balance),
-            Verdict::Stalled => self.stalled(),
-            Verdict::Overtaken(client) => self.overtaken(client, system.record.balance),
+    pub(super) fn report(&self, reason: StopReason, system: &System) -> Report {
+        match reason {
+            StopReason::Damage(damage) => self.damage(damage, system.record.balance),
+            StopReason::Blocked(client, safeguard) => self.blocked(client, safeguard),
+            StopReason::Survived => self.survival(system.record.balance),
+            StopReason::Stalled => self.stalled(),
+            StopReason::Overtaken(client) => self.overtaken(client, system.record.balance),
         }
     }
 

@@ -8,7 +8,7 @@ use crate::running::moves::Cue;
 use crate::running::plan::Plan;
 use crate::running::scene::{Control, Need, Report};
 use crate::running::transfers::progress::Leg;
-use crate::running::transfers::{AMOUNT, OVERSPEND, PARTICIPANTS, Transfers, Verdict};
+use crate::running::transfers::{AMOUNT, OVERSPEND, PARTICIPANTS, StopReason, Transfers};
 use crate::running::{Actor, Entry, Move, Outcome, Press, System};
 use crate::wording::{decision_name, dollars, lost_or_created};
 
@@ -18,34 +18,34 @@ const CONSENSUS: (&str, &str) =
 const HEURISTIC: &str = "An operator who can't read the coordinator's log can only guess, which is called a heuristic decision.";
 
 impl Transfers {
-    pub(super) fn report(&self, verdict: Verdict, system: &System) -> Report {
-        Report { entry: self.outcome(verdict).map(Entry::Outcome), ..self.explain(verdict, system) }
+    pub(super) fn report(&self, reason: StopReason, system: &System) -> Report {
+        Report { entry: self.outcome(reason).map(Entry::Outcome), ..self.explain(reason, system) }
     }
 
-    fn outcome(&self, verdict: Verdict) -> Option<Outcome> {
-        match verdict {
-            Verdict::Waiting => self.transfer.with(Leg::InDoubt).map(|_| Outcome::InDoubt),
-            Verdict::Spent(_) => Some(Outcome::Blocked),
-            Verdict::GaveUp(_) => None,
-            Verdict::Split => Some(Outcome::WrongGuess),
-            Verdict::Done(_) if self.transfer.with(Leg::GaveUp).is_some() => {
+    fn outcome(&self, reason: StopReason) -> Option<Outcome> {
+        match reason {
+            StopReason::Waiting => self.transfer.with(Leg::InDoubt).map(|_| Outcome::InDoubt),
+            StopReason::Spent(_) => Some(Outcome::Blocked),
+            StopReason::GaveUp(_) => None,
+            StopReason::Split => Some(Outcome::WrongGuess),
+            StopReason::Done(_) if self.transfer.with(Leg::GaveUp).is_some() => {
                 Some(Outcome::LuckyGuess)
             }
-            Verdict::Done(Decision::Commit) => {
+            StopReason::Done(Decision::Commit) => {
                 self.transfer.has_met_fault.then_some(Outcome::Committed)
             }
-            Verdict::Done(Decision::Abort) => Some(Outcome::Aborted),
+            StopReason::Done(Decision::Abort) => Some(Outcome::Aborted),
         }
     }
 
-    fn explain(&self, verdict: Verdict, system: &System) -> Report {
+    fn explain(&self, reason: StopReason, system: &System) -> Report {
         let facts = [Some(self.log_fact()), self.participants_fact()].into_iter().flatten();
-        let report = match verdict {
-            Verdict::Done(decision) => return self.done(decision),
-            Verdict::Split => return self.split(),
-            Verdict::Waiting => self.waiting(),
-            Verdict::Spent(spender) => self.spent(spender),
-            Verdict::GaveUp(participant) => {
+        let report = match reason {
+            StopReason::Done(decision) => return self.done(decision),
+            StopReason::Split => return self.split(),
+            StopReason::Waiting => self.waiting(),
+            StopReason::Spent(spender) => self.spent(spender),
+            StopReason::GaveUp(participant) => {
                 let headline = format!("An operator forces {participant} to abort.");
                 Report::new(Tone::Warning, headline).noting([HEURISTIC])
             }
