@@ -7,6 +7,7 @@
 //! `docs/frontend.md` has the module layers. Run the tests with `cargo test -p frontend-core`.
 #![allow(rustdoc::private_intra_doc_links, reason = "it is documented with its private items")]
 
+mod command;
 pub mod explain;
 pub mod faults;
 #[cfg(test)]

@@ -3,11 +3,12 @@
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::{RunError, Runner};
-use lessons::script::{Declarations, parse_command};
+use lessons::script::Declarations;
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
 
 use super::schedule::{CallId, Schedule, Turn};
+use crate::command;
 use crate::playback::verdict::Promise;
 use crate::program::Call;
 use crate::wording::{list, plain};
@@ -177,7 +178,7 @@ impl Experiment {
         let mut parsed = Ok(());
         let mut next = |outcome: Option<&Outcome>| {
             let (text, expected) = schedule.advance(outcome)?;
-            let command = parse_command(&cast, &text).map_err(|error| parsed = Err(error.problem));
+            let command = command::parse(&cast, &text).map_err(|problem| parsed = Err(problem));
             Some((command.ok()?, expected))
         };
         runner

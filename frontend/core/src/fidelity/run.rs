@@ -5,10 +5,11 @@ use std::rc::Rc;
 use lessons::driver::Driver as _;
 use lessons::focus::{Focus, StepFocus};
 use lessons::runner::Runner;
-use lessons::script::{Command, Line, ObjectCommand, TimedScript, parse_command};
+use lessons::script::{Command, Line, ObjectCommand, TimedScript};
 use lessons::sim_driver::{SimDriver, block_on};
 
 use super::recorder::Recorder;
+use crate::command;
 use crate::goal::LessonLab;
 use crate::playback::{Playback, Snapshot};
 use crate::test_logs::{COURSE, START_MS};
@@ -93,8 +94,8 @@ impl Run<'_> {
     /// Whether the objects store all of `fields`, as in `ledger.balance=95 ledger.mark=2`.
     pub(crate) fn has(&mut self, fields: &str) -> bool {
         fields.split_whitespace().all(|field| {
-            let command = parse_command(&self.runner.script().cast, &format!("expect {field}"));
-            block_on(self.runner.perform(command.unwrap())).unwrap().checks[0].met
+            let expectation = format!("expect {field}");
+            block_on(command::perform(&mut self.runner, &expectation)).unwrap().1.checks[0].met
         })
     }
 

@@ -2,11 +2,11 @@
 
 use lessons::driver::Driver;
 use lessons::runner::Runner;
-use lessons::script::parse_command;
 use protocol::ids::{Label, NodeId};
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
+use crate::command;
 use crate::playback::Playback;
 use crate::program::{Call, Line, Program, Response, TTL_MS, Target};
 
@@ -83,9 +83,7 @@ pub struct LessonLab<'a, D> {
 
 impl<D: Driver + 'static> Lab for LessonLab<'_, D> {
     async fn perform(&mut self, text: &str) -> Result<Response, String> {
-        let command = parse_command(&self.runner.script().cast, text).map_err(|it| it.problem)?;
-        let report = self.runner.perform(command).await.map_err(|it| it.problem)?;
-        report.accepted().map_err(|it| it.problem)?;
+        let (_, report) = command::perform(self.runner, text).await?;
         if report.checks.iter().any(|check| !check.met) {
             return Err(format!("“{text}” timed out"));
         }

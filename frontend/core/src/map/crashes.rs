@@ -1,10 +1,11 @@
 //! Simulates the same crashes in each of a lesson's designs.
 
 use lessons::picture::Map;
-use lessons::script::{TimedScript, parse_command};
+use lessons::script::TimedScript;
 use protocol::ids::NodeId;
 
 use super::transfers;
+use crate::command;
 use crate::playback::Playback;
 use crate::simulation::{START_MS, Simulation, SimulationError};
 
@@ -29,10 +30,7 @@ pub fn run(
     let crashes = down.map(|place| format!("crash {} at now and stay down", place.node.name()));
     let deliveries = ["delivery auto", "wait 300ms"].map(String::from);
     for line in crashes.chain(deliveries) {
-        simulation.run(async |runner| {
-            let command = parse_command(&script.cast, &line).map_err(|error| error.problem)?;
-            runner.perform(command).await.map_err(|error| error.problem)
-        })?;
+        simulation.run(async |runner| command::perform(runner, &line).await)?;
     }
     Ok(simulation.playback())
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::Runner;
-use lessons::script::{Command, TimedScript, parse_command, parse_timed};
+use lessons::script::{Command, TimedScript, parse_timed};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::ids::NodeId;
 use protocol::rules::{Preset, RulesUpdate};
@@ -16,6 +16,7 @@ use super::deposits::CLIENTS;
 use super::model::Effect;
 use super::record::OPENING_BALANCE;
 use super::{Actor, Design, Move, Player, Record, System, transfers};
+use crate::command;
 use crate::playback::Playback;
 
 /// A system in a live or simulated lab. After an error, the lab's state is unknown.
@@ -110,12 +111,9 @@ impl<D: Driver + 'static> Run<D> {
     }
 
     pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
-        let command = parse_command(&self.runner.script().cast, &text).map_err(|it| it.problem)?;
+        let (command, report) = command::perform(&mut self.runner, &text).await?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
-        let is_request = matches!(command, Command::Act { .. });
-        let report = self.runner.perform(command).await.map_err(|error| error.problem)?;
-        report.accepted().map_err(|error| error.problem)?;
-        let outcome = report.outcome.filter(|_| is_request);
+        let outcome = report.outcome.filter(|_| matches!(command, Command::Act { .. }));
         self.lines.push(text);
         self.lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
         Ok(outcome)
