@@ -1,5 +1,5 @@
 // What a learner plays: goals, wrong repairs and Alice's guess.
-// Native tests play every goal, in many orders of moves (frontend/core/src/goal/tests.rs).
+// Native tests play every goal, in many orders of moves (frontend/core/src/engine/goal/tests.rs).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

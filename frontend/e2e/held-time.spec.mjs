@@ -1,4 +1,4 @@
-// Held time on real Durable Objects. frontend/core/src/stalls.rs stalls every story in the simulator.
+// Held time on real Durable Objects. frontend/core/src/testing/stalls.rs stalls every story in the simulator.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

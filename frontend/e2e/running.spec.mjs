@@ -1,4 +1,4 @@
-// The running system in real time. frontend/core/src/running/tests has its logic.
+// The running system in real time. frontend/core/src/engine/running/tests has its logic.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

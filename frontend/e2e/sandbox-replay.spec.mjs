@@ -50,7 +50,7 @@ test("Undo takes back a fix and a recorded action", () =>
 
 test("a released slider link runs live with its own durations", () =>
   browser.visit({}, async (page) => {
-    const links = readFileSync(new URL("../core/src/what_if/released_links.txt", import.meta.url), "utf8");
+    const links = readFileSync(new URL("../core/src/analysis/what_if/released_links.txt", import.meta.url), "utf8");
     await page.goto(links.match(/^\/lab#.*/m)[0]);
     await selectFromMore(page, "Run live");
     await page.locator("[data-testid=badge][data-state=live]").waitFor();

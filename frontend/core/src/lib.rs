@@ -7,36 +7,21 @@
 //! `docs/frontend.md` has the module layers. Run the tests with `cargo test -p frontend-core`.
 #![allow(rustdoc::private_intra_doc_links, reason = "it is documented with its private items")]
 
-mod command;
-pub mod explain;
-pub mod faults;
-#[cfg(test)]
-mod fidelity;
-pub mod goal;
-pub mod kinds;
-pub mod layout;
-pub mod links;
-pub mod map;
-pub mod narration;
-pub mod playback;
-pub mod program;
-mod queue;
-mod recipe;
-pub mod recovery;
-pub mod requests;
-pub mod running;
-pub mod sequence;
-pub mod session;
-pub mod simulation;
-pub mod stage;
-mod subset;
-#[cfg(test)]
-mod stalls;
-#[cfg(test)]
-mod golden;
+// Each module imports only from those below it. Tests may import from any.
 #[cfg(any(test, feature = "test-logs"))]
-pub mod test_logs;
-pub mod takeaway;
-pub mod two_runs;
-pub mod what_if;
+mod testing;
+
+mod analysis;
+mod diagram;
+mod engine;
+pub mod kinds;
+pub mod playback;
+pub mod links;
 pub mod wording;
+
+// The views name a module without its folder.
+pub use analysis::{explain, narration, requests, takeaway, two_runs, what_if};
+pub use diagram::{layout, map, sequence};
+pub use engine::{faults, goal, program, recovery, running, session, simulation, stage};
+#[cfg(any(test, feature = "test-logs"))]
+pub use testing::test_logs;

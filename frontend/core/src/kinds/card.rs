@@ -1,4 +1,4 @@
-//! What a card at the foot of a column says about the present. [`crate::layout::grid::cards`] words it.
+//! What a card at the foot of a column says about the present. [`crate::diagram::layout::grid::cards`] words it.
 
 use protocol::ids::{NodeId, ObjectKind};
 

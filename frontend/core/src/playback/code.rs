@@ -97,7 +97,7 @@ impl Code {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_logs::all_lessons;
+    use crate::testing::test_logs::all_lessons;
 
     #[test]
     fn every_failure_and_rejected_write_in_the_lessons_is_decoded() {

@@ -161,7 +161,7 @@ impl super::Playback {
 
 #[cfg(test)]
 mod tests {
-    use crate::test_logs::{lesson, node};
+    use crate::testing::test_logs::{lesson, node};
 
     #[test]
     fn one_failed_call_is_not_a_partition() {

@@ -141,7 +141,7 @@ mod tests {
     use lessons::script::parse_timed;
 
     use crate::playback::Playback;
-    use crate::test_logs::{node, shortest_wins};
+    use crate::testing::test_logs::{node, shortest_wins};
 
     fn titles(text: &str) -> String {
         let script = parse_timed(text).unwrap();

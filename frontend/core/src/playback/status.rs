@@ -84,7 +84,7 @@ mod tests {
 
     use super::Status::{Blocked, Holds, NotChecked, Resolved, Violated};
     use super::*;
-    use crate::test_logs::{all_lessons, lesson};
+    use crate::testing::test_logs::{all_lessons, lesson};
 
     #[test]
     fn termination_resolves_even_after_a_violation() {

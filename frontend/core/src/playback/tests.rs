@@ -6,7 +6,7 @@ use protocol::trace::ObjectRecord;
 
 use super::intervals::IntervalKind;
 use super::*;
-use crate::test_logs::{TestLab, acquire, node, paused_holder, transfers, write};
+use crate::testing::test_logs::{TestLab, acquire, node, paused_holder, transfers, write};
 
 fn playback(lab: &TestLab) -> Playback {
     Playback::from_events(Preset::Repaired, lab.world.log().to_vec())
@@ -120,7 +120,7 @@ fn rejected_message_keeps_its_token_and_outcome() {
 /// At every cursor, the diagram's open in-doubt bars match the participants' durable records.
 #[test]
 fn in_doubt_bars_match_participant_records() {
-    for (name, log) in crate::test_logs::all_lessons() {
+    for (name, log) in crate::testing::test_logs::all_lessons() {
         for cursor in 1..=log.len() {
             let snapshot = log.snapshot_at(cursor);
             let mut stored = Vec::new();
@@ -146,7 +146,7 @@ fn in_doubt_bars_match_participant_records() {
 #[test]
 fn a_leaders_term_counts_as_an_expiry() {
     let script = lessons::script::parse_timed("clients A\napiserver jobs\nA elect jobs ttl=2s");
-    let log = crate::test_logs::play(script.unwrap(), "");
+    let log = crate::testing::test_logs::play(script.unwrap(), "");
     let snapshot = log.snapshot_at(log.len());
     assert!(snapshot.next_expiry_ms(snapshot.at_ms).is_some_and(|at| at <= snapshot.at_ms + 2_000));
 }

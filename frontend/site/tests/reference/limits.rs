@@ -116,7 +116,7 @@ pub(crate) fn sandbox() -> String {
     limits([
         (
             "Moves in one run of the running system",
-            count(constant("frontend/core/src/running/record.rs", "MOVES_MAX")),
+            count(constant("frontend/core/src/engine/running/record.rs", "MOVES_MAX")),
         ),
         (
             "Saved scenarios per browser",

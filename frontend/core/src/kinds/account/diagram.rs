@@ -168,7 +168,7 @@ mod tests {
     use protocol::trace::TraceEvent;
 
     use super::*;
-    use crate::test_logs::{all_lessons, lesson};
+    use crate::testing::test_logs::{all_lessons, lesson};
 
     #[test]
     fn account_shows_the_epoch_it_has_seen() {

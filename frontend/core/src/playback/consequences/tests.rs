@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::playback::Playback;
-use crate::test_logs::{all_lessons, lesson, play, shortest_wins};
+use crate::testing::test_logs::{all_lessons, lesson, play, shortest_wins};
 
 /// The consequences at the end of a step.
 fn after(log: &Playback, step: &str) -> Vec<Consequence> {

@@ -2,9 +2,9 @@
 
 use lessons::script::parse_timed;
 
-use crate::explain::{caption, stake, why};
+use crate::analysis::explain::{caption, stake, why};
 use crate::playback::{Playback, Tone};
-use crate::test_logs::{node, play};
+use crate::testing::test_logs::{node, play};
 
 /// Opens an unfenced ledger with $100. In `commands`, `A?` reads, and `A+20` writes from that read.
 fn run(commands: &str) -> Playback {

@@ -1,0 +1,256 @@
+//! Words a verdict as the caption below the diagram.
+
+use std::ops::Range;
+
+use protocol::ids::NodeId;
+use protocol::trace::TraceKind;
+
+use super::outcome::{Effect, Outcome};
+use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
+use crate::diagram::sequence::{self, Part, Row};
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::verdict::{Finding, Promise, Verdict};
+use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
+use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
+
+mod damage;
+mod transfer;
+
+/// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
+/// the last rejection or the last row. `None` if they have no row.
+pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<String> {
+    let end = events.end.min(log.len());
+    let outcome = Outcome::of(log, end);
+    let headline = match &outcome {
+        Some(outcome) => outcome.verdict.headline(),
+        None => log.verdict_on(events.start..end).headline(),
+    };
+    let caption = match outcome {
+        Some(outcome) => of_outcome(log, names, &outcome),
+        None => {
+            let caption = headline
+                .map(|finding| damage::sentences(log, names, finding))
+                .or_else(|| Some(of_event(log, names, main_event(log, events.start..end)?)))?;
+            let promise = log.experiment_at(end).and_then(|(span, _)| span.promise);
+            match promise.is_some_and(|promise| promise != Promise::Program) {
+                true => caption + " The experiment has not reached its result.",
+                false => caption,
+            }
+        }
+    };
+    Some(with_earlier_damage(log, &log.verdict(end), headline, caption))
+}
+
+/// Like [`of_events`], and adds the lesson's earlier damage if a newer label has taken its place.
+pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> Option<String> {
+    let caption = of_events(log, &emphasis.names, events)?;
+    Some(match &emphasis.unlabeled_damage[..] {
+        [] => caption,
+        labels => format!("{caption} Earlier damage: {}.", labels.join(", ")),
+    })
+}
+
+/// The last rejection that its sender did not overcome, or else the last event that changed something.
+fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
+    let snapshot = log.snapshot_at(events.end);
+    let mut rows =
+        sequence::rows(log, &snapshot, events.start.max(sequence::window_start(log, &snapshot, 1)));
+    rows.retain(|row| row.index >= events.start && !row.events.is_empty());
+    let rejection = rows.iter().rev().find_map(|row| {
+        let index = row
+            .events
+            .iter()
+            .copied()
+            .find(|index| rejection_outcome(&log.at(*index).kind).is_some())?;
+        let retries =
+            |later: &Row<'_>| later.index > index && later.nodes() == row.nodes() && later.is_news;
+        let is_overcome = row.nodes()[0].is_client() && rows.iter().any(retries);
+        (row.arrow()?.part == Part::Request && !is_overcome).then_some(index)
+    });
+    let last = rows.iter().rfind(|row| row.is_news).or(rows.last())?;
+    // A message between objects does its work after it has arrived.
+    let result = last
+        .arrow()
+        .filter(|it| it.part == Part::Request)
+        .and_then(|it| log.index_of_seq(it.legs[0].result?.seq));
+    rejection.or(result).or(Some(last.index))
+}
+
+/// What the fault was, and what came of it.
+fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
+    let (fault, headline) = (outcome.fault, outcome.verdict.headline());
+    // A finding's sentence already describes its event.
+    let is_untold = |index: &usize| headline.is_none_or(|finding| finding.index != *index);
+    let mut sentences = Vec::from_iter(opening(log, names, outcome).filter(|_| is_untold(&fault)));
+    sentences.extend(companions(log, names, outcome));
+    match &outcome.effect {
+        Effect::None => {}
+        Effect::Takeover { grant, write } => {
+            sentences
+                .extend(Some(*grant).filter(is_untold).and_then(|_| takeover(log, *grant, *write)));
+            if headline.is_none() {
+                sentences.extend(deposed(&log.snapshot_at(outcome.verdict.events.end)));
+            }
+        }
+        Effect::Response(index) => {
+            let describe = if outcome.promise.has_retries() { of_retry } else { of_event };
+            sentences
+                .extend(Some(*index).filter(is_untold).map(|index| describe(log, names, index)));
+        }
+        Effect::Transfer { progress, .. } => {
+            sentences
+                .extend(transfer::result(log, outcome, progress).filter(|_| headline.is_none()));
+        }
+    }
+    sentences.extend(headline.map(|finding| damage::sentences(log, names, finding)));
+    sentences.join(" ")
+}
+
+/// The objects that crash or restart together with the first one, because they share its node.
+fn companions(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
+    let first = log.at(outcome.fault);
+    let events = log.slice(outcome.verdict.events.clone());
+    let alike = events.filter(|it| it.kind.tag() == first.kind.tag() && it.node != first.node);
+    let others: Vec<_> = alike.map(|event| names.phrase(&event.node)).collect();
+    (matches!(outcome.promise, Promise::Crash | Promise::Restart) && !others.is_empty()).then(
+        || {
+            format!(
+                "The {} also affects {}.",
+                if outcome.promise == Promise::Crash { "crash" } else { "restart" },
+                others.join(" and ")
+            )
+        },
+    )
+}
+
+/// The event's sentence from the transcript. For a late write, also why it was accepted.
+fn of_event(log: &Playback, names: &Names, index: usize) -> String {
+    [sentence_in_log(log, names, index)]
+        .into_iter()
+        .chain(explain_late_write(log, index))
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// How a retry ended.
+fn of_retry(log: &Playback, names: &Names, index: usize) -> String {
+    let event = log.at(index);
+    match &event.kind {
+        TraceKind::WriteRefused { presented, high_water_mark, .. }
+            if presented == high_water_mark && Code::of(&event.kind) == Code::Fenced =>
+        {
+            "The retry is rejected, because a strict fence allows only one write per token."
+                .to_owned()
+        }
+        _ => of_event(log, names, index),
+    }
+}
+
+/// Adds the money that a resource was already missing before `verdict`, unless its label or the
+/// sentences of `headline` account for it.
+fn with_earlier_damage(
+    log: &Playback,
+    verdict: &Verdict<'_>,
+    headline: Option<&Finding>,
+    caption: String,
+) -> String {
+    let is_told = |resource: &NodeId| {
+        let write = headline.filter(|finding| finding.node == *resource).and_then(Finding::write);
+        write.is_some_and(|write| write.books.is_some())
+    };
+    let mut before = log.imbalances(verdict.events.start);
+    before.retain(|(resource, _)| !is_told(resource));
+    if before.is_empty() {
+        return caption;
+    }
+    let (emphasis, now) =
+        (log.snapshot_at(verdict.events.end).emphasis, log.imbalances(verdict.events.end));
+    let unlabeled = before.into_iter().filter(|(resource, _)| {
+        now.iter().any(|(other, _)| other == resource)
+            && emphasis.consequence(resource).is_some_and(|shown| shown.tone != Tone::Earlier)
+    });
+    unlabeled
+        .fold(caption, |caption, (_, surplus)| format!("{caption} {}.", earlier_imbalance(surplus)))
+}
+
+/// The fault, and how its transfer moved on.
+fn opening(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
+    // The takeover's sentences say that the holder is paused.
+    if outcome.promise == Promise::Pause {
+        return None;
+    }
+    Some(match (fault_clause(log, names, outcome), transfer::turn(log, names, outcome)) {
+        (Some(fault), Some(turn)) => format!("{fault}, and {turn}."),
+        (Some(fault), None) => format!("{fault}."),
+        (None, _) => of_event(log, names, outcome.fault),
+    })
+}
+
+/// `None` if the transcript's sentence describes the fault best.
+fn fault_clause(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
+    let node = outcome.subject(log)?;
+    let (name, object) = (capitalize(node.name()), names.phrase(node));
+    let subject = capitalize(&object);
+    Some(match (outcome.promise, &log.at(outcome.fault).kind) {
+        (Promise::DeleteLease, _) => "The Lease is deleted".to_owned(),
+        (Promise::LostResponse, _) => {
+            format!("The write lands, but its response is lost, so {} retries", node.name())
+        }
+        (Promise::LostLock, TraceKind::ClockSet { .. }) => {
+            format!("The clock of {object} jumps, and its lock expires early")
+        }
+        (Promise::LostLock, _) => format!("{subject} crashes, and loses its lock"),
+        (Promise::Partition | Promise::NewPartition, _) => format!("A partition cuts {name} off"),
+        (Promise::Heal, _) => format!("Messages reach {object} again"),
+        (Promise::Timeout, _) => format!("{name} times out"),
+        (Promise::Restart, _) => format!("{subject} {}", log.restart_phrase(node, outcome.fault)),
+        // The transcript's sentence says that the participant is in doubt, which it may no longer be.
+        (_, TraceKind::Prepared { delta, .. }) => {
+            let reason = match transfer::is_overpromised(log, outcome.fault) {
+                true => ", because the earlier yes vote reserved nothing",
+                false => "",
+            };
+            format!("{name} votes yes on {}{reason}", signed_dollars(*delta))
+        }
+        (_, TraceKind::PrepareRefused { delta, .. }) => {
+            let reason = transfer::no_vote_reason(log, outcome.fault)?;
+            format!("{name} votes no on {}, because {reason}", signed_dollars(*delta))
+        }
+        (_, TraceKind::Crashed { at, stays_down, storage: None, .. })
+            if !matches!(outcome.effect, Effect::None) =>
+        {
+            format!("{subject} {}", crash_phrase(*at, *stays_down))
+        }
+        _ => return None,
+    })
+}
+
+fn takeover(log: &Playback, grant: usize, write: Option<usize>) -> Option<String> {
+    let (client, token) = match &log.event(grant)?.kind {
+        TraceKind::LeaseGranted { holder, token, .. } => (holder.as_str(), token.get()),
+        TraceKind::ElectionStored { holder, version, .. } => (holder.as_deref()?, *version),
+        _ => return None,
+    };
+    let (work, sends_token) =
+        match write.and_then(|write| log.event(write)).map(|event| &event.kind) {
+            Some(TraceKind::WriteApplied { key, value, token, .. }) => {
+                (format!(", and writes {}", keyed_value(key.as_str(), *value)), token.get() > 0)
+            }
+            _ => (String::new(), true),
+        };
+    let token = if sends_token { format!(" with token {token}") } else { String::new() };
+    Some(format!("Client {client} takes over{token}{work}."))
+}
+
+/// The client that most recently lost a lease without noticing.
+fn deposed(snapshot: &Snapshot) -> Option<String> {
+    let beliefs = snapshot.clients.iter().flat_map(|client| {
+        let beliefs = client.beliefs.iter();
+        let stale =
+            beliefs.filter(|belief| !snapshot.is_belief_true(&client.node, belief, snapshot.at_ms));
+        stale.map(move |belief| (client, belief.gained_ms))
+    });
+    let (client, _) = beliefs.max_by_key(|(_, gained_ms)| *gained_ms)?;
+    let paused = if client.is_paused() { "is paused, and " } else { "" };
+    Some(format!("{} {paused}doesn't know that it has lost the lease.", client.node.name()))
+}

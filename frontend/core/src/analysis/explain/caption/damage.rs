@@ -1,0 +1,92 @@
+//! Words a finding: what it did, and what allowed it.
+//!
+//! The amounts add up: the balance that should be, plus the damage that is named, is the stored one.
+
+use protocol::invariant::Invariant;
+
+use crate::analysis::explain::missing_safeguard;
+use crate::playback::transfer::Progress;
+use crate::playback::verdict::{Damage, Finding, WriteEffect, transaction_of};
+use crate::playback::{Names, Playback};
+use crate::wording::{capitalize, dollars, earlier_imbalance, keyed_value, signed_dollars};
+
+pub(super) fn sentences(log: &Playback, names: &Names, finding: &Finding) -> String {
+    let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
+    let cause = missing_safeguard::of(log, finding)
+        .map(|cause| format!("{} {cause}", capitalize(&names.phrase(&finding.node))));
+    let twice = |delta: i64| if delta > 0 { "paid twice" } else { "charged twice" };
+    match (&finding.damage, cause) {
+        (Damage::Write(write), cause) => of_write(finding, write, cause),
+        (Damage::RepeatedOperation, Some(cause)) => {
+            format!("{cause}, so it applies the operation twice.")
+        }
+        (Damage::StaleTransfer, Some(cause)) => {
+            format!("{cause}, and so accepts a stale transfer.")
+        }
+        (Damage::RepeatedLeg(delta), Some(cause)) => {
+            format!("{cause}, and so accepts a stale transfer, and is {}.", twice(*delta))
+        }
+        (Damage::RepeatedLeg(delta), None) => format!("{violation} {name} is {}.", twice(*delta)),
+        (Damage::NoRecovery, _) if let Some(sentence) = no_recovery(log, names, finding) => {
+            sentence
+        }
+        (Damage::OverdrawnBy(amount), Some(cause)) => {
+            format!("{name} is overdrawn by {}. {cause}.", dollars(*amount))
+        }
+        (Damage::TwoLeaders, _) => format!("{violation} There are now two leaders."),
+        (_, Some(cause)) => format!("{violation} {cause}."),
+        (_, None) => violation.clone(),
+    }
+}
+
+fn no_recovery(log: &Playback, names: &Names, finding: &Finding) -> Option<String> {
+    let event = log.at(finding.index);
+    let progress = Progress::of(&log.snapshot_at(finding.index), transaction_of(event)?.clone());
+    let stuck = progress.in_doubt.iter().map(|account| names.phrase(account));
+    Some(format!(
+        "{} {}, leaving {} in doubt with no automatic recovery.",
+        capitalize(&names.phrase(&event.node)),
+        missing_safeguard::lost_recovery(&event.kind),
+        stuck.reduce(|list, name| format!("{list} and {name}"))?
+    ))
+}
+
+fn of_write(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> String {
+    let clause = write_clause(finding, write, cause);
+    let what = clause.as_ref().map_or(finding.sentence.clone(), |clause| format!("{clause}."));
+    let Some(books) = write.books else { return what };
+    let (expected, earlier) = (dollars(books.expected), earlier_imbalance(books.earlier_surplus));
+    let balance = match (books.surplus, books.earlier_surplus) {
+        (0, 0) => format!("the balance of {expected} is correct."),
+        _ if books.expected == write.write.value => {
+            format!("{earlier}, so the two errors cancel out.")
+        }
+        (0, _) => format!("this write loses no money. {earlier}."),
+        (_, 0) => format!("the balance should be {expected}."),
+        _ => format!("the balance should be {expected}. {earlier}."),
+    };
+    match clause.filter(|_| write.is_harmless()) {
+        Some(clause) => format!("{clause}, but {balance}"),
+        None => format!("{what} {}", capitalize(&balance)),
+    }
+}
+
+/// What the write did, and why. `None` if the checker's sentence says as much as the log shows.
+fn write_clause(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> Option<String> {
+    let value = keyed_value(write.key.as_str(), write.write.value);
+    let lost = write.lost_updates().filter(|_| !write.is_harmless());
+    if let Some((lost, writer)) = lost.zip(write.write.writer.as_ref()) {
+        return Some(match write.is_late {
+            true => format!("Client {writer}'s write of {value} lands late, so {lost}"),
+            false => format!(
+                "Client {writer} writes {value} without reading the latest value, so {lost}"
+            ),
+        });
+    }
+    let action = match (write.repeated, finding.invariant) {
+        (Some(amount), _) => format!("applies {} twice", signed_dollars(amount)),
+        (None, Invariant::OneEffectPerWriteId) => "writes again".to_owned(),
+        (None, _) => format!("accepts a stale write of {value}"),
+    };
+    Some(format!("{}, so it {action}", cause?))
+}

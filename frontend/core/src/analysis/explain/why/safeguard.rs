@@ -1,0 +1,134 @@
+//! Explains the latest step's last rejection or deduplicated retry.
+
+use protocol::ids::{Label, NodeId};
+use protocol::trace::TraceKind::{self, *};
+
+use super::Answer;
+use super::history::{History, is_change};
+use crate::analysis::explain::missing_safeguard::newer_access;
+use crate::analysis::narration::sentence_with_code;
+use crate::playback::Code;
+use crate::playback::intervals::IntervalKind;
+use crate::playback::rejection::rejection_outcome;
+use crate::playback::verdict::fenced_by;
+use crate::wording::{capitalize, dollars, literal};
+
+pub(super) fn explain(history: History<'_>) -> Option<Answer> {
+    let index = history.latest_step().rfind(|index| match history.kind(*index) {
+        WriteRepeated { .. } | OperationRepeated { .. } | RequestRepeated { .. } => true,
+        // A majority decides a Redlock, whatever one server says.
+        LockRefused { .. } => !history
+            .log
+            .slice(*index..history.end())
+            .any(|later| matches!(later.kind, MajorityGained { .. } | MajorityMissed { .. })),
+        // The proposer just retries with a higher ballot.
+        BallotRefused { .. } => false,
+        kind => rejection_outcome(kind).is_some(),
+    })?;
+    // The transcript's sentence gives the state that the object checked.
+    let answer = cause(history, index).unwrap_or_else(|| {
+        Answer::new(sentence_with_code(history.log.at(index), &history.snapshot.emphasis.names))
+    });
+    let evidence = history.log.evidence_of_result(index..index + 1, history.start);
+    Some(answer.citing([index]).citing(evidence).citing(history.read_before(index)))
+}
+
+fn cause(history: History<'_>, index: usize) -> Option<Answer> {
+    let (client, object, kind) = (history.client(index), history.node(index), history.kind(index));
+    let lease = history.lease(index);
+    let original = |id| history.previous(index, |earlier| idempotency_key(earlier) == Some(id));
+    Some(match (kind, Code::of(kind)) {
+        (WriteRepeated { write_id: id, .. } | OperationRepeated { op_id: id, .. }, _) => {
+            Answer::new(format!(
+                "{object} had stored idempotency key `{}` with the first write. It recognized the \
+                 retry, and returned the original result without applying it again.",
+                literal(id.as_str())
+            ))
+            .citing(original(id))
+            .citing(original(id).and_then(|first| history.lost_response(first)))
+        }
+        (WriteConflicted { write_id: id, .. } | OperationConflicted { op_id: id }, _) => {
+            Answer::new(format!(
+                "{object} had stored idempotency key `{}` with a different write. This request is \
+                 no retry of that one, so it was rejected.",
+                literal(id.as_str())
+            ))
+            .citing(original(id))
+        }
+        (WriteRefused { .. }, Code::Changed) => Answer::new(format!(
+            "{client}'s write was conditional on a version that is not the current one, so \
+             {object} rejected it."
+        ))
+        .citing(history.previous(index, is_change)),
+        (WriteRefused { .. }, Code::Fenced) | (ClaimRefused { .. } | ReadRefused { .. }, _) => {
+            fenced(history, index)?
+        }
+        (LeaseRefused { holder, has_lapsed: false, .. }, _) => Answer::new(format!(
+            "{} still held {lease}, so {client}'s request was rejected. A lease has one \
+             holder until it is released or expires.",
+            history.name(&NodeId::Client(holder.clone()))
+        ))
+        .citing(history.previous(index, |it| matches!(it, LeaseGranted { .. }))),
+        (RenewalRefused { .. } | ReleaseRefused { .. }, _) => {
+            let lock =
+                history.lock_of(index).filter(|lock| lock.node == history.log.at(index).node)?;
+            Answer::new(format!(
+                "{client}'s grant of {lease} had already ended. Only the current holder can \
+                 renew or release a lease."
+            ))
+            .citing([lock.start, lock.end.filter(|end| *end <= index)?])
+        }
+        (PrepareRefused { delta, available, .. }, Code::InsufficientFunds) => {
+            let in_doubt = history.log.intervals().before(index).iter().filter(|it| {
+                it.node == history.log.at(index).node
+                    && it.is_open_at(index)
+                    && matches!(it.kind, IntervalKind::Doubt(_))
+            });
+            let votes: Vec<_> = in_doubt.map(|it| it.start).collect();
+            let more = match votes.is_empty() {
+                true => "One no vote aborts the whole transaction.",
+                false => "Money that is in doubt in another transaction can't be spent.",
+            };
+            Answer::new(format!(
+                "{object} voted no, because the transfer needs {} and only {} was available. \
+                 {more}",
+                dollars(delta.abs()),
+                dollars(*available)
+            ))
+            .citing(votes)
+        }
+        (PrepareRefused { .. }, Code::Fenced) => Answer::new(format!(
+            "{object} voted no, after seeing a newer lease holder's token. One \
+             no vote aborts the whole transaction."
+        ))
+        .citing([newer_access(history.log, index)?]),
+        (PrepareRefused { .. }, Code::AlreadyAborted) => Answer::new(format!(
+            "{object} had recorded the ABORT before this PREPARE arrived, and so voted no and \
+             reserved nothing."
+        )),
+        _ => return None,
+    })
+}
+
+fn fenced(history: History<'_>, index: usize) -> Option<Answer> {
+    let (presented, mark) = fenced_by(history.log.at(index)).filter(|(own, mark)| own <= mark)?;
+    let (client, object) = (history.client(index), history.node(index));
+    Some(Answer::new(match presented < mark {
+        true => format!(
+            "{client} sent token {presented}, but {object} had already seen token {mark}. A \
+             lower token comes from a former holder, so the request was rejected."
+        ),
+        false => format!(
+            "{client} sent token {presented}, which had been used before. {} accepts only a \
+             higher token, even from the same holder.",
+            capitalize(&object)
+        ),
+    }))
+}
+
+fn idempotency_key(event: &TraceKind) -> Option<&Label> {
+    match event {
+        WriteApplied { write_id: id, .. } | OperationApplied { op_id: id, .. } => id.as_ref(),
+        _ => None,
+    }
+}

@@ -1,0 +1,154 @@
+use lessons::script::parse_timed;
+use protocol::trace::TraceKind;
+use test_support::sweep;
+
+use super::*;
+use crate::engine::goal::attack::{Attack, Run};
+use crate::playback::Tone;
+use crate::testing::test_logs::{
+    COURSE, node, play, scripted_lessons, shortest_win, shortest_wins,
+};
+
+/// Checks what holds for every answer.
+pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
+    let Answer { sentence, events } = answer(log, snapshot);
+    let place = format!("{place}: {sentence}");
+    assert!(sentence.ends_with('.') && sentence.matches(". ").count() < 2, "{place}");
+    assert!(sentence.matches('`').count().is_multiple_of(2), "{place}");
+    assert!(!snapshot.emphasis.hides_tokens || !sentence.contains("token"), "{place}");
+    assert!(events.last().is_some_and(|last| *last < snapshot.cursor), "{place}");
+
+    let shown = || snapshot.emphasis.shown();
+    if shown().any(|it| it.tone == Tone::Harm) {
+        let is_named = shown().any(|it| it.tone == Tone::Harm && it.since.is_none());
+        let has_violation = events.iter().any(|index| log.has_violation_at(log.at(*index).seq));
+        assert!(is_named || has_violation, "{place}");
+    } else if shown().next().is_some() && shown().all(|it| it.is_stuck()) {
+        let is_cause = |index: &usize| {
+            matches!(log.at(*index).kind, TraceKind::Prepared { .. }) || log.is_decisive(*index)
+        };
+        assert!(events.iter().any(is_cause), "{place}");
+    }
+}
+
+#[test]
+fn every_step_has_a_short_answer_with_evidence() {
+    for lesson in scripted_lessons() {
+        for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
+            check(&lesson.log, &snapshot, &format!("{} {}", lesson.name, step.step));
+        }
+    }
+    shortest_wins().iter().for_each(|(name, log, snapshot)| check(log, snapshot, name));
+}
+
+#[test]
+fn sweep_an_answer_never_depends_on_later_events() {
+    for lesson in scripted_lessons() {
+        for cursor in sweep::cases(0..=lesson.log.len()) {
+            let (prefix, snapshot) = (lesson.log.prefix(cursor), lesson.log.snapshot_at(cursor));
+            assert_eq!(
+                answer(&lesson.log, &snapshot),
+                answer(&prefix, &snapshot),
+                "{}",
+                lesson.name
+            );
+        }
+    }
+}
+
+#[test]
+fn an_answer_gives_the_cause_and_cites_its_events() {
+    let lessons = scripted_lessons();
+    for (name, step, cause, tags) in [
+        (
+            "the-paused-holder unguarded",
+            "others",
+            "No other write came between",
+            "value_read write_applied",
+        ),
+        (
+            "the-paused-holder unguarded",
+            "wakes",
+            "$95 was based on a value from before",
+            "value_read lease_expired write_applied write_applied",
+        ),
+        (
+            "the-paused-holder strict",
+            "wakes",
+            "had already seen token 3",
+            "lease_granted value_read lease_expired write_applied write_refused",
+        ),
+        (
+            "before-the-first-write strict",
+            "lands",
+            "applied that former holder's write",
+            "lease_expired value_read write_applied write_applied",
+        ),
+        (
+            "lost-replies published",
+            "repair",
+            "The retry had no idempotency key",
+            "write_applied reply_dropped value_read write_applied",
+        ),
+        (
+            "two-accounts-one-decision repaired",
+            "missing",
+            "nothing rolls the first one back",
+            "operation_applied reply_failed",
+        ),
+        (
+            "the-coordinator-dies decided",
+            "dies",
+            "has crashed",
+            "prepared prepared decision_recorded crashed",
+        ),
+        (
+            "the-decision-you-make-twice published",
+            "lost",
+            "did not reach",
+            "prepared decision_recorded message_dropped",
+        ),
+        (
+            "nobody-set-the-alarm unlogged",
+            "late",
+            "sent ABORT without logging it",
+            "message_sent hold_aborted hold_aborted decision_recorded",
+        ),
+    ] {
+        let lesson = lessons.iter().find(|lesson| lesson.name == name).unwrap();
+        let position = lesson.steps.iter().position(|it| it.step == step).unwrap();
+        let Answer { sentence, events } = answer(&lesson.log, &lesson.snapshots()[position]);
+        let cited: Vec<_> = events.iter().map(|index| lesson.log.at(*index).kind.tag()).collect();
+        assert!(sentence.contains(cause), "{name} {step}: {sentence}");
+        assert_eq!(cited.join(" "), tags, "{name} {step}");
+    }
+}
+
+#[test]
+fn damage_that_only_a_label_names_is_explained_from_the_log() {
+    for (variant, cause) in [
+        ("half-transfer-1", "applied its half"),
+        ("half-transfer-2", "as if the request had failed"),
+    ] {
+        let mut attempts = COURSE.focus.iter().filter_map(|focus| focus.attempts.as_ref());
+        let found = attempts.find_map(|it| {
+            Some((&it.script, it.steps.iter().find(|step| step.variant == variant)?))
+        });
+        let (script, step) = found.unwrap();
+        let log = play(parse_timed(script).unwrap(), variant);
+        let mut snapshot = log.snapshot_at(log.len());
+        snapshot.emphasis.show_scripted_damage(step);
+        assert!(answer(&log, &snapshot).sentence.contains(cause), "{variant}");
+    }
+    for (id, cause) in
+        [("double-refund-1", "never reached"), ("double-refund-2", "a new idempotency key")]
+    {
+        let run =
+            COURSE.focus.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
+        assert!(answer(&run.preview.log, &run.preview.snapshot).sentence.contains(cause), "{id}");
+    }
+    let (view, log) = shortest_win("charge-twice");
+    let mut snapshot = log.snapshot_at(log.len());
+    snapshot.emphasis.show_damage(node("resource/ledger"), view.ledger_harm.unwrap());
+    assert!(answer(&log, &snapshot).sentence.contains("no idempotency key"));
+}

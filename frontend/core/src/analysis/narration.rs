@@ -1,0 +1,211 @@
+//! Describes each event in one sentence, for the transcript and for screen readers.
+//!
+//! A sentence names the actor, the action and its values. For a rejection, it also gives the state
+//! that the object knew. [`crate::analysis::explain`] explains which rule applied, and [`crate::kinds`]
+//! describes the events that are specific to one kind of object.
+
+use lessons::runner::experiment::is_experiment;
+use protocol::ids::{Label, NodeId, ObjectKind};
+use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
+
+use crate::kinds;
+use crate::playback::{Names, Playback};
+use crate::wording::{capitalize, literal, plain, round_span};
+
+mod call;
+mod client;
+mod host_state;
+mod late_write;
+mod message;
+mod missed_lock;
+
+pub(crate) use host_state::crash_phrase;
+pub use host_state::describe_rule_changes;
+pub(crate) use late_write::explain_late_write;
+
+/// The sentence for one event, as plain text and with the objects' IDs.
+pub fn sentence(event: &TraceEvent) -> String {
+    plain(&sentence_with_code(event, &Names::default()))
+}
+
+/// The sentence for one event, with names in backticks for rendering as code.
+pub fn sentence_with_code(event: &TraceEvent, names: &Names) -> String {
+    specific_sentence(event, names).unwrap_or_else(|| {
+        // Fall back to the event's tag.
+        let tag = event.kind.tag().replace('_', " ");
+        match &event.node {
+            NodeId::Client(name) => format!("{name}: {tag}."),
+            NodeId::Object(..) => format!("{}: {tag}.", capitalize(&names.phrase(&event.node))),
+            NodeId::Lab => format!("{}.", capitalize(&tag)),
+        }
+    })
+}
+
+fn specific_sentence(event: &TraceEvent, names: &Names) -> Option<String> {
+    match &event.node {
+        NodeId::Lab if event.kind.is_time_marker() => {
+            Some("The run holds its clocks, so time passes only when it is skipped.".to_owned())
+        }
+        node if event.kind.is_time_marker() => {
+            Some(format!("{} holds its clock at the given time.", capitalize(&names.phrase(node))))
+        }
+        NodeId::Client(name) => client::sentence(name.as_str(), &event.kind, names)
+            .or_else(|| host_state::sentence(&names.phrase(&event.node), &event.kind)),
+        NodeId::Object(kind, _) => {
+            let object = names.phrase(&event.node);
+            let sender = event.request.as_ref().and_then(sender_of);
+            let sender = sender.as_ref().map(Label::as_str);
+            let subject = match kind {
+                ObjectKind::Lease => names.lease(&event.node),
+                _ => object.clone(),
+            };
+            kinds::sentence(*kind, &subject, sender, &event.kind)
+                .or_else(|| host_state::rules_sentence(*kind, &object, &event.kind))
+                .or_else(|| call::sentence(&object, sender, &event.kind))
+                .or_else(|| message::sentence(&object, &event.kind, names))
+                .or_else(|| host_state::sentence(&object, &event.kind))
+        }
+        NodeId::Lab => lab_sentence(&event.kind),
+    }
+}
+
+fn lab_sentence(kind: &TraceKind) -> Option<String> {
+    let text = match kind {
+        TraceKind::LabCreated => "The lab is created.".to_owned(),
+        TraceKind::ObjectAdded { object_kind, name } => {
+            let kind = object_kind.as_str();
+            let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "An" } else { "A" };
+            format!("{article} {kind} is added: `{name}`.")
+        }
+        _ => match kind.annotation()? {
+            Annotation::Step(step) if is_experiment(step) => "An experiment begins.".to_owned(),
+            Annotation::Step(step) => format!("Step: `{}`.", literal(step)),
+            // The script has no variants.
+            Annotation::Variant("") => "The scenario is set up.".to_owned(),
+            Annotation::Variant(variant) => format!("Variant: `{}`.", literal(variant)),
+            Annotation::Text(text) => format!("Note: {}", literal(text)),
+        },
+    };
+    Some(text)
+}
+
+/// Like [`sentence_with_code`], with what only the events before `index` show.
+pub fn sentence_in_log(log: &Playback, names: &Names, index: usize) -> String {
+    let event = log.at(index);
+    match &event.kind {
+        TraceKind::Restarted { incarnation } => {
+            let (subject, restarts) =
+                (capitalize(&names.phrase(&event.node)), log.restart_phrase(&event.node, index));
+            format!("{subject} {restarts} (incarnation {incarnation}).")
+        }
+        TraceKind::MessageDropped { to, .. } if log.is_withdrawal(index) => {
+            format!("Forgetting the transaction withdraws the message to {}.", names.phrase(to))
+        }
+        _ if let Some(ms) = log.skipped_ms(index) => {
+            format!("Time skips ahead by {}.", round_span(ms))
+        }
+        _ => missed_lock::sentence(log, index).unwrap_or_else(|| sentence_with_code(event, names)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::FencingToken;
+
+    use super::*;
+
+    fn event_at(node: &str, kind: TraceKind) -> TraceEvent {
+        TraceEvent {
+            seq: 1,
+            at_ms: 0,
+            node: NodeId::try_from(node.to_owned()).expect("a node"),
+            lamport: 1,
+            local_seq: 1,
+            request: Some("A.17.3".try_into().expect("a message id")),
+            kind,
+            decided_by: None,
+            record: None,
+            changes: None,
+        }
+    }
+
+    #[test]
+    fn rejection_names_the_presented_token_and_the_high_water_mark() {
+        let token = |value: u64| FencingToken::try_from(value).expect("a token");
+        let rejection = event_at(
+            "resource/ledger",
+            TraceKind::WriteRefused {
+                lease: "orders".try_into().expect("a label"),
+                key: "balance".try_into().expect("a label"),
+                value: 95,
+                presented: token(33),
+                high_water_mark: token(34),
+                outcome: "fenced".to_owned(),
+                kept: Some(120),
+            },
+        );
+        assert_eq!(
+            sentence(&rejection),
+            "Client A's write of balance = 95 with token 33 is rejected: resource ledger \
+             has seen token 34."
+        );
+    }
+
+    #[test]
+    fn only_a_lasting_fault_on_every_operation_is_called_a_partition() {
+        let describe = |command: &str| {
+            let script = format!("clients A\nresource db\nstep s S\n{command}");
+            let log =
+                crate::testing::test_logs::play(lessons::script::parse_timed(&script).unwrap(), "");
+            sentence(log.events().find(|it| it.kind.faults_in_force().is_some()).unwrap())
+        };
+        assert_eq!(
+            describe("unreachable db from=A"),
+            "A network partition cuts resource db off from A."
+        );
+        assert!(describe("unreachable db").ends_with("off from every other node."));
+        for command in ["unreachable db times=1", "unreachable db write"] {
+            assert!(describe(command).starts_with("Faults injected"), "{command}");
+        }
+    }
+
+    #[test]
+    fn user_text_is_never_read_as_markup() {
+        let text = "one ` two `three` ``";
+        let script = format!(
+            "variant \"{text}\" V\nclients A\nlease l\naccount a b\ntransaction t\nstep \"{text}\" S\n\
+             note \"{text}\"\nA acquire l ttl=1h\nA force-release l token=1 reason=\"{text}\"\n\
+             A open a balance=9\nA open b balance=9\ndrop t commit\nA run t a-1 b+1\n\
+             A resolve t a=abort reason=\"{text}\"\nA resolve b t=abort reason=\"{text}\"\nwait 1s"
+        );
+        let log =
+            crate::testing::test_logs::play(lessons::script::parse_timed(&script).unwrap(), text);
+        let sentences: Vec<_> =
+            log.events().map(sentence).filter(|it| it.contains("three")).collect();
+        assert!(sentences.len() >= 6, "{sentences:#?}");
+        for sentence in sentences {
+            assert!(sentence.contains(text) && sentence.matches('`').count() == 5, "{sentence}");
+        }
+    }
+
+    /// Also requires a script for every kind of object, so that no kind goes unchecked.
+    #[test]
+    fn every_lesson_event_has_a_specific_sentence() {
+        let mut kinds = Vec::new();
+        for (name, log) in crate::testing::test_logs::all_lessons() {
+            for event in log.events() {
+                assert!(specific_sentence(event, log.names()).is_some(), "{name}: {event:?}");
+                assert!(
+                    sentence_with_code(event, log.names()).matches('`').count().is_multiple_of(2),
+                    "{name}: {event:?}"
+                );
+                let unmarked = sentence(event);
+                assert!(!unmarked.contains('`'), "{name}: {unmarked}");
+                kinds.extend(event.node.object_kind());
+            }
+        }
+        for kind in ObjectKind::ALL {
+            assert!(kinds.contains(&kind), "{kind:?} is in no script: add one to lessons/tests");
+        }
+    }
+}

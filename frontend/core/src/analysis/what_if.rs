@@ -1,0 +1,64 @@
+//! Answers "what if?" by simulation: [`rules`] finds the rules to turn on or off in a script.
+//!
+//! Invariant: no outcome is hard-coded. Each comes from the log of a simulated run of an
+//! ordinary script.
+
+pub mod rules;
+#[cfg(test)]
+mod tests;
+
+use lessons::script::{Command, TimedScript};
+
+use crate::engine::simulation::Simulation;
+use crate::playback::{Playback, Tone};
+use rules::Replay;
+
+/// Runs are compared by their request IDs, which contain the start time.
+const START_MS: u64 = 1_000_000;
+
+/// How a run ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outcome {
+    pub tone: Tone,
+    pub text: String,
+}
+
+/// What a run shows, and what to try next.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Advice {
+    pub text: String,
+    /// The URL of the recipe for a sound design.
+    pub recipe: Option<&'static str>,
+    /// Each change, with its button's label.
+    pub offers: Vec<(String, Replay)>,
+}
+
+impl Advice {
+    fn new(text: impl Into<String>) -> Self {
+        Self { text: text.into(), recipe: None, offers: Vec::new() }
+    }
+
+    fn fixes(offers: Vec<(String, Replay)>) -> Self {
+        Self { offers, ..Self::new("Replay this run with a fix:") }
+    }
+}
+
+/// The log of the script's default variant. `None` if a command or an assertion fails.
+pub fn simulate(script: &TimedScript) -> Option<Playback> {
+    let mut simulation = Simulation::new(script.clone(), START_MS);
+    let steps = simulation.run_to_end().ok()?;
+    steps.iter().all(|step| step.is_as_expected()).then(|| simulation.playback())
+}
+
+/// The label of the worst damage in `log`.
+fn damage(log: &Playback) -> Option<String> {
+    let finding = log.verdict_on(0..log.len()).headline()?;
+    let mut labels = log.damage_at(finding.index).into_iter();
+    labels.find(|(other, _)| other.node == finding.node).map(|(_, shown)| shown.label)
+}
+
+/// The commands of a script's setup and steps.
+fn commands(script: &TimedScript) -> impl DoubleEndedIterator<Item = &Command> {
+    let steps = script.steps.iter().flat_map(|step| &step.lines);
+    script.setup.iter().chain(steps).map(|line| &line.command)
+}

@@ -1,0 +1,87 @@
+//! Checks the diagram of the model checker's counterexamples, at the end of each step.
+
+use lessons::script::parse_timed;
+use protocol::fence::FenceRules;
+use protocol::lease::LeaseRules;
+use protocol::rules::{RuleValue, Rules};
+use protocol::transaction::TwoPhaseRules;
+use search::lease::model::{LeaseBounds, LeaseModel, Workload};
+use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use search::report::{Replayable, Report, advance, explorer};
+use search::{Bounds, ExtraRequest, Transfer};
+use test_support::sweep;
+
+use super::check;
+use crate::analysis::what_if::simulate;
+
+/// Gives up on a design that has no short counterexample.
+const STATES_MAX: usize = 10_000;
+
+/// The paper's rules, and then the repaired ones without each switch in turn.
+fn weakened<R: Rules>() -> impl Iterator<Item = R> {
+    let without = |(rule, _): (_, RuleValue)| {
+        let mut rules = R::repaired();
+        rules.set(rule, &RuleValue::Switch(false)).ok().map(|()| rules)
+    };
+    [R::published()].into_iter().chain(R::repaired().entries().into_iter().filter_map(without))
+}
+
+fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
+    let mut n_checked = 0;
+    for model in sweep::cases(models) {
+        let Report::Broken(found) = advance(&mut explorer(model, None), &model, STATES_MAX) else {
+            continue;
+        };
+        let Some(replay) = found.replay else { continue };
+        let script = parse_timed(&replay.script).unwrap();
+        let log = simulate(&script).expect(&replay.script);
+        assert!(script.cast.objects.iter().all(|node| log.names().role(node).is_some()));
+        let ends = log.steps().iter().skip(1).map(|next| next.start).chain([log.len()]);
+        for (step, end) in log.steps().iter().zip(ends) {
+            let mut snapshot = log.snapshot_at(end);
+            log.stage(&mut snapshot, Some(&step.id), &[]);
+            check(&log, &snapshot, &format!("{} of {}", step.id, replay.script));
+        }
+        n_checked += 1;
+    }
+    assert!(n_checked > 0);
+}
+
+#[test]
+fn sweep_two_phase_commit() {
+    check_all(weakened::<TwoPhaseRules>().map(|rules| Transfer {
+        rules,
+        n_accounts: 2,
+        says_no: false,
+        also: ExtraRequest::Nothing,
+        bounds: Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() },
+    }));
+}
+
+#[test]
+fn sweep_leases_and_fences() {
+    use Workload::*;
+    let leases = weakened().map(|lease| (lease, FenceRules::repaired()));
+    let fences = weakened().map(|fence| (LeaseRules::repaired(), fence));
+    let times = LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 };
+    check_all(leases.chain(fences).flat_map(|(lease, fence)| {
+        [Write, Renew, Queue, TwoKeys].map(|story| LeaseModel {
+            lease,
+            fence,
+            story,
+            claims: true,
+            times,
+        })
+    }));
+}
+
+#[test]
+fn sweep_nonblocking_commit() {
+    check_all([Protocol::ThreePhase, Protocol::Paxos].map(|protocol| NonblockingModel {
+        protocol,
+        keep_promise: false,
+        notice_lost_storage: false,
+        is_timely: false,
+        times: NonblockingBounds { alone: 2, ..NonblockingBounds::default() },
+    }));
+}

@@ -1,0 +1,242 @@
+//! The program with which a lock's holder updates a resource, and each client's place in it.
+
+use lessons::script::{ClientCommand, Term, Value};
+use protocol::fence::{FencedResource, Guard, Store};
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::TraceKind;
+
+use super::experiment::SideEffect;
+use super::schedule::{CallId, Turn};
+use super::{Experiment, Lab};
+use crate::engine::program::{Call, Line, Options, Program, Target};
+use crate::playback::{Object, Resource, State};
+use crate::wording::is_money;
+
+/// The first value of a key that has none.
+const OPENING_VALUE: i64 = 100;
+pub(super) const DEPOSIT: i64 = 20;
+pub(super) const DEBIT: i64 = -5;
+
+/// The key that a resource's card shows, under one lease.
+pub(super) struct Ledger<'a> {
+    lab: &'a Lab<'a>,
+    node: NodeId,
+    /// `None` if the experiment must add the resource.
+    object: Option<(&'a Object, &'a Resource)>,
+    key: &'a str,
+    /// A lease authority, an API server or a lock server.
+    lease: &'a NodeId,
+}
+
+impl<'a> Ledger<'a> {
+    /// Returns `None` if the resource would reject a claim.
+    pub(super) fn existing(
+        lab: &'a Lab<'a>,
+        object: &'a Object,
+        lease: &'a NodeId,
+    ) -> Option<Self> {
+        let State::Resource(state) = &object.state else { return None };
+        let record = object.record_of::<FencedResource>();
+        let awaits_recovery =
+            record.is_some_and(|record| record.n_losses > 0 && record.marks.is_empty());
+        let key = state.last_write.as_ref().map_or("balance", |(key, _)| key);
+        let ledger =
+            Self { lab, node: object.node.clone(), object: Some((object, state)), key, lease };
+        (!awaits_recovery).then_some(ledger)
+    }
+
+    pub(super) fn added(lab: &'a Lab<'a>, lease: &'a NodeId) -> Option<Self> {
+        let names = ["ledger", "store", "books"].map(String::from);
+        let node = lab.new_object(ObjectKind::Resource, names)?;
+        Some(Self { lab, node, object: None, key: "balance", lease })
+    }
+
+    fn stored(&self) -> Option<i64> {
+        let (_, state) = self.object?;
+        state.values.iter().find(|stored| stored.key == self.key).map(|stored| stored.value)
+    }
+
+    fn guard(&self) -> Guard {
+        self.object.map_or(Guard::AtLeast, |(_, state)| state.guard)
+    }
+
+    /// Whether the resource would accept a read and a write with `token`.
+    pub(super) fn admits(&self, token: u64) -> bool {
+        let Some((object, state)) = self.object else { return true };
+        let scopes = [format!("lease/{}", self.lease.name()), format!("key/{}", self.key)];
+        let mut fences = state.fences.iter().filter(|fence| scopes.contains(&fence.scope));
+        fences.all(|fence| match state.guard {
+            Guard::None if !object.is_on("fence_reads") => true,
+            Guard::Strict => token > fence.high_water_mark,
+            _ => token >= fence.high_water_mark,
+        })
+    }
+
+    /// Whether the key's first value would use up a token, because each allows only one write.
+    pub(super) fn opening_spends_token(&self) -> bool {
+        self.guard() == Guard::Strict && self.stored().is_none()
+    }
+
+    /// Whether the clients run the code that a lesson shows.
+    pub(super) fn is_listed(&self) -> bool {
+        self.lab.listed_with(Line::Write).is_some()
+    }
+
+    /// The lesson's code, or else what a correct client does under the resource's rules.
+    pub(super) fn program(&self) -> Program {
+        if let Some(listed) = self.lab.listed_with(Line::Write) {
+            return listed.clone();
+        }
+        let mut program = Program {
+            sends_token: self.has_tokens(),
+            // A bucket checks no token, so its clients rely on conditional writes.
+            sends_version: self.object.is_some_and(|(_, state)| state.store == Store::Bucket),
+            ..Program::locking()
+        };
+        // An election takes several requests, and happens outside the program.
+        if self.lease.object_kind() == Some(ObjectKind::Apiserver) {
+            program.lines = vec![Line::Read, Line::Write];
+        }
+        if self.guard() == Guard::Claimed { program.with(Line::Claim) } else { program }
+    }
+
+    fn has_tokens(&self) -> bool {
+        self.lease.object_kind() != Some(ObjectKind::Server)
+    }
+
+    /// Like [`Self::program`], for a client that expects to lose responses.
+    pub(super) fn retrying_program(&self) -> Program {
+        match self.is_listed() {
+            true => self.program(),
+            false => Program { sends_key: true, resends: true, ..self.program() },
+        }
+    }
+
+    /// A call that adds the client's scripted amount to a balance, or else `amount`. To any other key it
+    /// adds 1. It starts at the line `from`.
+    pub(super) fn call(
+        &self,
+        program: Program,
+        client: &NodeId,
+        amount: i64,
+        from: Line,
+        id: &str,
+    ) -> Call {
+        let operand = Value::parse(&format!("{}.{}", client.name(), self.key));
+        // An expression cannot name a client or a key that contains a hyphen.
+        let read_value = match operand.as_ref().map(|value| &value.terms[..]) {
+            Ok([(_, Term::Read(_, parsed))]) if parsed.as_str() == self.key => None,
+            _ if from == Line::Write => self.pending_read(client),
+            _ => self.stored().or(Some(OPENING_VALUE)),
+        };
+        let change =
+            if is_money(self.key) { self.scripted_amount(client).unwrap_or(amount) } else { 1 };
+        Call::new(program, self.target(read_value), client.name(), change, id).starting_at(from)
+    }
+
+    fn target(&self, read_value: Option<i64>) -> Target {
+        let options = Options {
+            names_lease: self.lab.script.cast.only_lease().is_none(),
+            reads_with_token: !self.is_listed() && self.has_tokens(),
+            acquire_number: (!self.is_listed()).then_some(1),
+            read_value,
+            ..Options::default()
+        };
+        let target = Target::new(self.node.clone(), self.key);
+        target.with_lock(self.lease.clone(), self.lab.ttl_ms()).with_options(options)
+    }
+
+    /// Runs `call` up to its write. An empty ledger gets its first value on the way.
+    pub(super) fn begin(&self, experiment: &mut Experiment, client: &NodeId, call: Call) -> CallId {
+        let call = experiment.add_call(call);
+        if self.stored().is_none() && !std::mem::replace(&mut experiment.has_opened_ledger, true) {
+            self.open(experiment, client, call);
+        }
+        experiment.give_turn(client, Turn::RunTo(call, Line::Write));
+        call
+    }
+
+    fn open(&self, experiment: &mut Experiment, client: &NodeId, call: CallId) {
+        experiment.side_effects.push(SideEffect::OpensLedger(client.clone()));
+        if self.object.is_none() {
+            experiment.actors.push(self.node.clone());
+            let name = self.node.name();
+            experiment.push(format!("rules {name} repaired guard=at_least fence_reads=off"));
+        }
+        let program = Program { sends_version: false, ..self.program() };
+        let (target, id) = (self.target(Some(0)), experiment.next_key());
+        let opening = Call::new(program, target, client.name(), OPENING_VALUE, &id);
+        if self.is_listed() {
+            // The code on screen writes once per call, so the first value needs a call of its own.
+            let release = opening.command(Line::Release);
+            let opening = experiment.add_call(opening);
+            experiment.give_turn(client, Turn::RunTo(opening, Line::Release));
+            experiment.push(release);
+        } else {
+            experiment.give_turn(client, Turn::RunTo(call, Line::Read));
+            experiment
+                .give_turn(client, Turn::Command(opening.command(Line::Write), Some("applied")));
+        }
+    }
+
+    /// The next line of the call that `client` is in, according to the log.
+    pub(super) fn next_line(&self, client: &NodeId) -> Option<Line> {
+        let program = self.program();
+        let (line, response) =
+            self.lab.last_request(client, &program, &[&self.node, self.lease])?;
+        let mut call = self.call(program, client, DEBIT, line, "");
+        call.receive(response);
+        call.line().filter(|_| call.position() > 0)
+    }
+
+    /// Like [`Self::next_line`], provided that `client` has yet to write, and has what it needs for that.
+    pub(super) fn unfinished_line(&self, client: &NodeId) -> Option<Line> {
+        let lacks_token = !self.has_tokens() && self.guard() != Guard::None;
+        self.next_line(client).filter(|line| match line {
+            _ if lacks_token => false,
+            Line::Release => false,
+            Line::Write => self.pending_read(client).is_some(),
+            _ => self.stored().is_some(),
+        })
+    }
+
+    /// The amount of the client's nearest scripted update.
+    fn scripted_amount(&self, client: &NodeId) -> Option<i64> {
+        self.lab.nearest_commands(client).find_map(|command| match command {
+            ClientCommand::Write { resource, key, value, .. }
+                if resource.as_str() == self.node.name() && key.as_str() == self.key =>
+            {
+                match value.terms[..] {
+                    [(false, Term::Read(..)), (true, Term::Number(amount))] => Some(-amount),
+                    [(false, Term::Read(..)), (false, Term::Number(amount))] => Some(amount),
+                    _ => None,
+                }
+            }
+            _ => None,
+        })
+    }
+
+    /// Continues the call that `client` began before the experiment, from `line` through its write.
+    pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, line: Line) {
+        let call = self.call(self.program(), client, DEBIT, line, &experiment.next_key());
+        let call = experiment.add_call(call);
+        experiment.give_turn(client, Turn::Attempt(call));
+    }
+
+    /// The value that `client` has read, if it has sent no write since.
+    pub(super) fn pending_read(&self, client: &NodeId) -> Option<i64> {
+        let mut reads = self.lab.state.client(client)?.reads.iter();
+        // A script remembers one value per key, whichever resource it came from.
+        let read =
+            reads.rfind(|read| read.key == self.key).filter(|read| read.resource == self.node)?;
+        let later = self.lab.log.slice(read.index..self.lab.log.len());
+        let is_spent = later.filter(|event| event.node == *client).any(|event| match &event.kind {
+            TraceKind::RequestSent { to, operation, .. } => {
+                *to == self.node && operation == "write"
+            }
+            TraceKind::ReplyDropped { from } => *from == self.node,
+            _ => false,
+        });
+        read.value.filter(|_| !is_spent)
+    }
+}

@@ -1,0 +1,136 @@
+use lessons::driver::Driver as _;
+use lessons::focus::Focus;
+use lessons::scenarios::READY_SCENARIOS;
+use lessons::script::{TimedScript, parse_timed};
+use lessons::sim_driver::block_on;
+
+use crate::engine::session::end_of_step;
+use crate::playback::Playback;
+use crate::testing::test_logs::{COURSE, START_MS, random, scenarios_on_both_times};
+
+mod books;
+mod captions;
+mod claims;
+mod latency;
+mod network;
+mod oracle;
+mod programs;
+mod promises;
+mod reasons;
+mod run;
+mod unavailable;
+mod verdicts;
+mod witness;
+
+use run::Run;
+use test_support::sweep;
+
+/// Returns from the experiments in `log` as the page does, and finishes the lesson.
+fn return_and_finish(
+    script: &TimedScript,
+    variant: &str,
+    step: usize,
+    log: Playback,
+    step_end: usize,
+    seed: u64,
+) {
+    // The step's last messages may still arrive before the experiment begins.
+    let end = end_of_step(&log, script, variant, step);
+    assert!(end >= step_end && log.experiment_at(end).is_none());
+    assert!(log.experiment_at(end + 1).is_some(), "grading sees only the step's events");
+    assert_eq!(log.prefix(end).off_script_start(), None);
+    let rest = block_on(Run::at(script, variant, step, seed).runner.run_to_end()).unwrap();
+    assert_eq!(step + rest.len(), script.steps_of(variant).count());
+    assert!(rest.iter().all(|report| report.is_as_expected()));
+}
+
+#[test]
+fn sweep_every_lesson_survives_every_entry_at_every_step() {
+    let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
+    for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
+        let script = lesson.timed_script().unwrap();
+        for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
+            let steps: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
+            for n_run in 0..=steps.len() {
+                let (place, seed) = (format!("{} {variant} {n_run}", lesson.entry.slug), next());
+                let before = Run::at(&script, variant, n_run, seed);
+                let mut tried = Vec::new();
+                // While a question is open, the diagram already shows the next step's objects.
+                for open in [steps[..n_run].last(), steps.get(n_run).or(steps.last())]
+                    .map(Option::<&&str>::copied)
+                {
+                    let entries = before.entries(focus, open);
+                    assert!(!entries.is_empty(), "{place}");
+                    for entry in entries {
+                        if tried.contains(&entry) {
+                            continue;
+                        }
+                        let mut run = Run::at(&script, variant, n_run, seed);
+                        let result = run.try_entry(&entry).and_then(|()| {
+                            let later = run.entries(focus, open);
+                            let result = run.try_entry(&later[next() as usize % later.len()]);
+                            result.map_err(|problem| format!("after {}: {problem}", entry.title))
+                        });
+                        problems.extend(result.err().map(|problem| format!("{place}: {problem}")));
+                        return_and_finish(
+                            &script,
+                            variant,
+                            n_run,
+                            run.log,
+                            before.log.len(),
+                            next(),
+                        );
+                        tried.push(entry);
+                    }
+                }
+                n_tried += tried.len();
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{} of {n_tried}:\n{}", problems.len(), problems.join("\n"));
+    assert!(n_tried > if sweep::is_full() { 1_000 } else { 40 }, "{n_tried}");
+}
+
+#[test]
+fn sweep_random_experiments_in_each_example_record_a_script_that_replays() {
+    let effects = |log: &Playback| {
+        let count = |tag| log.events().filter(|event| event.kind.tag() == tag).count();
+        ["lease_granted", "write_applied", "write_refused", "hold_committed", "crashed"].map(count)
+    };
+    for script in scenarios_on_both_times() {
+        for seed in sweep::cases(0..12) {
+            let next = random(seed);
+            let mut run = Run::at(&script, "", script.steps.len(), seed);
+            run.runner.start_recording();
+            for _ in 0..6 {
+                let entries = run.entries(&Focus::default(), None);
+                let Some(entry) = entries.get(next() as usize % entries.len().max(1)) else {
+                    break;
+                };
+                run.try_entry(entry)
+                    .unwrap_or_else(|problem| panic!("{problem}\n{}", run.runner.script()));
+            }
+            let recorded = parse_timed(&run.runner.timed_script().to_string()).unwrap();
+            let replay = Run::at(&recorded, "", recorded.steps.len(), seed);
+            assert_eq!(effects(&replay.log), effects(&run.log), "{recorded}");
+        }
+    }
+}
+
+#[test]
+fn reading_while_a_participant_is_in_doubt_records_no_wait() {
+    for (fault, recovery, first_line) in [
+        ("Crash the coordinator before it tells", "Restart", "restart tx-1"),
+        ("Partition Bob", "Heal", "heal bob"),
+    ] {
+        let mut run = Run::at(&parse_timed(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
+        run.runner.start_recording();
+        run.choose(fault);
+        while run.driver.now_ms() < START_MS + 30_000 {
+            assert!(run.driver.idle(), "the participant keeps asking");
+        }
+        run.read_log();
+        run.choose(recovery);
+        assert_eq!(run.runner.script().steps[1].lines[0].command.to_string(), first_line);
+    }
+}

@@ -1,0 +1,125 @@
+//! The lab as a game sees it. Objects have the names that the lessons' scripts give them.
+
+use lessons::driver::Driver;
+use lessons::runner::Runner;
+use protocol::ids::{Label, NodeId};
+use protocol::rules::Preset;
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
+
+use crate::engine::command;
+use crate::engine::program::{Call, Line, Program, Response, TTL_MS, Target};
+use crate::playback::Playback;
+
+const POLL_MS: u64 = 50;
+const SETTLE_MAX_MS: u64 = 15_000;
+
+/// A call of `program` on the ledger's balance, or on the wallet's if that does the arithmetic.
+pub(super) fn call(program: Program, client: &str, amount: i64) -> Call {
+    let node = |id: &str| NodeId::try_from(id.to_owned()).expect("a valid ID");
+    let store = program.position(Line::Add).map_or("resource/ledger", |_| "shard/wallet");
+    let target = Target::new(node(store), "balance");
+    Call::new(program, target.with_lock(node("lease/job-lock"), TTL_MS), client, amount, "refund-7")
+}
+
+/// Where a game's commands run. A test withholds the faults here, without the game's knowledge.
+#[allow(async_fn_in_trait, reason = "every future runs on one thread")]
+pub trait Lab {
+    /// Runs one command. Returns its response, if it is a request.
+    async fn perform(&mut self, command: &str) -> Result<Response, String>;
+
+    /// Waits until no message between objects is on its way.
+    async fn settle(&mut self) -> Result<(), String>;
+
+    async fn log(&self) -> Result<Vec<TraceEvent>, String>;
+
+    /// The events of the goal's step.
+    async fn own_events(&self) -> Result<Vec<TraceEvent>, String> {
+        let mut log = self.log().await?;
+        Ok(log.split_off(log.iter().rposition(|event| event.kind.step().is_some()).unwrap_or(0)))
+    }
+
+    /// The client whose update was lost in the goal's step, if one was.
+    async fn erased_writer(&self) -> Result<Option<Label>, String> {
+        let log = Playback::from_events(Preset::Repaired, self.log().await?);
+        let step = log.steps().last().map_or(0, |span| span.start)..log.len();
+        Ok(log.verdict_on(step).lost_updates().find_map(|update| update.writer.clone()))
+    }
+
+    /// Runs each line of `commands`, and returns the last response.
+    async fn run(&mut self, commands: &str) -> Result<Response, String> {
+        let mut response = Response::Missing;
+        for command in commands.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            response = self.perform(command).await?;
+        }
+        Ok(response)
+    }
+
+    async fn run_line(&mut self, call: &mut Call) -> Result<Response, String> {
+        self.run(&call.sleep().unwrap_or_default()).await?;
+        let mut response = self.run(&call.request().unwrap_or_default()).await?;
+        if call.is_rereading() && has_value_changed(&self.own_events().await?) {
+            response = Response::Rejected;
+        }
+        call.receive(response);
+        Ok(response)
+    }
+}
+
+/// Whether the latest read returned another value than the same client's previous one.
+fn has_value_changed(events: &[TraceEvent]) -> bool {
+    let mut reads = events.iter().rev().filter_map(|event| match event.kind {
+        TraceKind::ValueRead { value, .. } => Some((sender_of(event.request.as_ref()?)?, value)),
+        _ => None,
+    });
+    let Some((client, latest)) = reads.next() else { return false };
+    reads.find(|it| it.0 == client).is_some_and(|it| it.1 != latest)
+}
+
+/// A runner that has begun the goal's step, and its driver.
+pub struct LessonLab<'a, D> {
+    pub runner: &'a mut Runner<D>,
+    pub driver: &'a D,
+}
+
+impl<D: Driver + 'static> Lab for LessonLab<'_, D> {
+    async fn perform(&mut self, text: &str) -> Result<Response, String> {
+        let (_, report) = command::perform(self.runner, text).await?;
+        if report.checks.iter().any(|check| !check.met) {
+            return Err(format!("“{text}” timed out"));
+        }
+        Ok(report.outcome.as_ref().map_or(Response::Missing, Response::from))
+    }
+
+    async fn settle(&mut self) -> Result<(), String> {
+        let deadline_ms = self.driver.now_ms() + SETTLE_MAX_MS;
+        while has_message_in_flight(&self.own_events().await?) {
+            if self.driver.now_ms() > deadline_ms {
+                return Err("a message between two Durable Objects timed out".to_owned());
+            }
+            self.runner.idle(POLL_MS).await?;
+        }
+        Ok(())
+    }
+
+    async fn log(&self) -> Result<Vec<TraceEvent>, String> {
+        Ok(self.driver.log_after(0).await?)
+    }
+}
+
+/// A message stays in the outbox of a sender that has crashed, so it doesn't count.
+fn has_message_in_flight(events: &[TraceEvent]) -> bool {
+    use TraceKind::*;
+    let departures = |event: &TraceEvent| match event.kind {
+        MessageSent { .. } | MessageReleased { .. } => 1,
+        MessageHeld { .. }
+        | MessageDropped { .. }
+        | MessageFailed { .. }
+        | MessageDelivered { .. } => -1,
+        _ => 0,
+    };
+    events.iter().filter(|event| departures(event) > 0).any(|sent| {
+        let own = events.iter().filter(|event| event.request == sent.request);
+        let is_crash = |it: &TraceEvent| it.node == sent.node && matches!(it.kind, Crashed { .. });
+        own.map(departures).sum::<i32>() > 0 && !events.iter().any(is_crash)
+    })
+}

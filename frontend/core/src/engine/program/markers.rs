@@ -1,0 +1,207 @@
+//! Finds each node's current line in a lesson's listing, from the log.
+
+use lessons::listing::ListingLine;
+use protocol::ids::{NodeId, ObjectKind};
+use protocol::trace::{TraceEvent, TraceKind};
+use protocol::transaction::Decision;
+
+use super::Line;
+use crate::engine::stage::{Listing, Marker};
+use crate::playback::{Code, Names};
+use crate::wording::capitalize;
+
+/// A lesson's listing after `events`.
+pub fn marked<'a>(
+    code: &lessons::listing::Listing,
+    names: &Names,
+    events: impl Iterator<Item = &'a TraceEvent>,
+) -> Listing {
+    let mut listing = Listing::from(code);
+    for (node, index) in current_lines(&code.lines, events) {
+        listing.lines[index].markers.push(match (names.badge(node.name()), node.object_kind()) {
+            // The letter of a short name, such as App, could be taken for another node's.
+            (Some(badge), _) if node.name().len() <= 3 => {
+                Marker::new(node.name(), Some(badge.color))
+            }
+            (Some(badge), _) => Marker::new(badge.letter, Some(badge.color)),
+            (_, Some(ObjectKind::Account)) => Marker::new(capitalize(node.name()), None),
+            _ => Marker::unnamed(),
+        });
+    }
+    listing
+}
+
+/// The nodes that are inside this code after `events`, each with the index of its line.
+pub fn current_lines<'a>(
+    lines: &[ListingLine],
+    events: impl Iterator<Item = &'a TraceEvent>,
+) -> Vec<(NodeId, usize)> {
+    let mut current = Vec::<(NodeId, usize)>::new();
+    let has_renew_line = lines.iter().any(|it| it.operation.as_deref() == Some(Line::Renew.name()));
+    let mut renewal = None;
+    for event in events {
+        // A watchdog's renewal leaves its client on the same line.
+        if let TraceKind::RequestSent { operation, .. } = &event.kind
+            && operation == Line::Renew.name()
+            && !has_renew_line
+        {
+            renewal = event.request.as_ref();
+        }
+        if renewal.is_some() && renewal == event.request.as_ref() {
+            continue;
+        }
+        let at = |node: &NodeId| current.iter().find(|(own, _)| own == node).map(|(_, at)| *at);
+        let (node, line) = if event.node.is_client() {
+            (&event.node, client_line(lines, at(&event.node), &event.kind))
+        } else {
+            let Some((node, name)) = activity(event) else { continue };
+            let line = lines.iter().position(|line| line.activity.as_deref() == Some(name));
+            // A resent decision does not take the coordinator back to its first send.
+            (node, line.and(line.max(at(node))))
+        };
+        // The code follows one transfer, and a participant has left it once that is done.
+        if let TraceKind::TransactionDone { .. } = event.kind {
+            current.retain(|(other, _)| other.object_kind() != Some(ObjectKind::Account));
+        }
+        current.retain(|(other, _)| other != node);
+        current.extend(line.map(|line| (node.clone(), line)));
+    }
+    current
+}
+
+/// The line of a client's open request, or else the next line that sends one. A client whose last
+/// request is not in the listing has no line.
+fn client_line(lines: &[ListingLine], at: Option<usize>, event: &TraceKind) -> Option<usize> {
+    use TraceKind::*;
+    let mut requests = (0..lines.len()).filter(|index| lines[*index].operation.is_some());
+    let sent = |index: usize| Line::sending(lines[index].operation.as_ref()?);
+    match event {
+        // A write on the way to the `finally` block is an error handler's, which has no marked line.
+        RequestSent { operation, .. }
+            if Line::sending(operation) == Some(Line::Write)
+                && at.and_then(sent) == Some(Line::Release) =>
+        {
+            None
+        }
+        RequestSent { operation, .. } => {
+            let sends = |index: &usize| lines[*index].operation.as_ref() == Some(operation);
+            at.filter(sends).or_else(|| requests.find(sends))
+        }
+        ReplyReceived { outcome, .. } if Code::decode(outcome).is_success() => {
+            requests.find(|index| at.is_some_and(|at| *index > at))
+        }
+        // A failed acquire is repeated. Any other failure skips to the `finally` block.
+        ReplyReceived { .. } | ReplyDropped { .. } | ReplyFailed { .. } | RequestDropped { .. } => {
+            match sent(at?) {
+                Some(Line::Acquire) => at,
+                _ => {
+                    requests.find(|index| Some(*index) > at && sent(*index) == Some(Line::Release))
+                }
+            }
+        }
+        // A client that pauses before its first request is about to send it.
+        ClientPaused => at.or_else(|| requests.next()),
+        _ => at,
+    }
+}
+
+/// The coordinator or participant that `event` moves, and the name of what it is doing.
+fn activity(event: &TraceEvent) -> Option<(&NodeId, &'static str)> {
+    use TraceKind::*;
+    let name = match &event.kind {
+        PreparingRecorded { .. } => "prepare",
+        DecisionRecorded { decision: Decision::Commit, .. } => "log-commit",
+        DecisionRecorded { .. } => "log-abort",
+        TransactionDone { .. } => "done",
+        Prepared { .. } => "vote-yes",
+        PrepareRefused { .. } => "vote-no",
+        HoldCommitted { .. } => "apply",
+        HoldAborted { .. } => "cancel",
+        MessageDelivered { from, operation } => match operation.as_str() {
+            "prepare" => return Some((from, "collect")),
+            "commit" | "abort" => return Some((from, "announce")),
+            "ack" => "resend",
+            _ => return None,
+        },
+        _ => return None,
+    };
+    Some((&event.node, name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::test_logs::{COURSE, lesson};
+
+    /// Each position that a client takes in a lesson's function, as the line's operation.
+    fn trail(slug: &str, variant: &str, client: &str) -> String {
+        let index = COURSE.lessons.iter().position(|it| it.entry.slug == slug).unwrap();
+        let lines = &COURSE.focus[index].listings_at(variant, 1)[0].lines;
+        let log = lesson(slug, variant);
+        let mut trail: Vec<_> = (0..=log.len())
+            .map(|cursor| {
+                let current = current_lines(lines, log.events().take(cursor));
+                let own = current.into_iter().find(|(node, _)| node.name() == client);
+                own.map_or("-", |(_, line)| lines[line].operation.as_deref().unwrap())
+            })
+            .collect();
+        trail.dedup();
+        trail.join(" ")
+    }
+
+    #[test]
+    fn clients_move_through_the_function_as_the_log_advances() {
+        let turn = "acquire read write release -";
+        assert_eq!(trail("the-paused-holder", "unguarded", "B"), format!("- {turn} {turn}"));
+        assert_eq!(trail("the-paused-holder", "strict", "A"), format!("- {turn} {turn}"));
+    }
+
+    #[test]
+    fn a_client_has_left_a_write_whose_rejection_is_drawn() {
+        let lines = &COURSE.focus[2].listings_at("strict", 1)[0].lines;
+        let log = lesson("the-paused-holder", "strict");
+        let rejection =
+            log.events().position(|it| matches!(it.kind, TraceKind::WriteRefused { .. }));
+        let cursor = log.after_response(rejection.unwrap() + 1);
+        let current = current_lines(lines, log.events().take(cursor));
+        assert_eq!(lines[current[0].1].operation.as_deref(), Some("release"));
+    }
+
+    #[test]
+    fn an_error_handlers_write_is_not_marked_as_the_functions() {
+        assert_eq!(trail("the-fence", "per-key", "A"), "- acquire read write release -");
+    }
+
+    #[test]
+    fn a_paused_client_stays_on_the_line_that_it_runs_next() {
+        let lines = &COURSE.focus[2].listings_at("unguarded", 1)[0].lines;
+        let log = lesson("the-paused-holder", "unguarded");
+        let resume = log.events().position(|it| matches!(it.kind, TraceKind::ClientResumed { .. }));
+        let current = current_lines(lines, log.events().take(resume.unwrap()));
+        let [(client, line)] = current.as_slice() else { panic!("{current:?}") };
+        assert_eq!((client.name(), lines[*line].operation.as_deref()), ("A", Some("write")));
+    }
+
+    #[test]
+    fn each_activity_in_a_listing_is_reached_by_its_own_kind_of_node() {
+        let log = lesson("two-accounts-one-decision", "repaired");
+        let mut n_checked = 0;
+        for listing in COURSE.focus.iter().flat_map(|focus| &focus.listings) {
+            for (index, line) in
+                listing.lines.iter().enumerate().filter(|it| it.1.activity.is_some())
+            {
+                let mut seen = (0..=log.len())
+                    .flat_map(|n| current_lines(&listing.lines, log.events().take(n)));
+                let (node, _) = seen.find(|(_, at)| *at == index).expect(&line.html);
+                assert_eq!(
+                    node.name().starts_with("tx"),
+                    listing.title == "The coordinator",
+                    "{}",
+                    line.html
+                );
+                n_checked += 1;
+            }
+        }
+        assert!(n_checked >= 10);
+    }
+}

@@ -1,0 +1,188 @@
+//! Which system runs, and with which fixes. A fix edits the program and the rules.
+
+use lessons::script::{TimedScript, parse_timed};
+use protocol::ids::ObjectKind;
+use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
+
+use super::Actor;
+use super::moves::{object, operator};
+use crate::engine::program::{Line, Program};
+use crate::playback::{Playback, Snapshot};
+
+pub(super) const TOTAL: i64 = 200;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Design {
+    /// Two clients keep updating one balance.
+    Deposits { guard: Guard, has_keys: bool },
+    /// Two accounts keep paying each other by two-phase commit.
+    Transfers,
+}
+
+/// What is meant to keep two updates apart. Shared links contain the names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumIter, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Guard {
+    /// A lock with a TTL, as in Redis. The clients ignore the lease's token.
+    Lock,
+    Watchdog,
+    Check,
+    Fencing,
+    CompareAndSwap,
+    OneObject,
+}
+
+impl Guard {
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Lock => "A Redis-style lock",
+            Self::Watchdog => "A watchdog",
+            Self::Check => "Check before writing",
+            Self::Fencing => "Fencing tokens",
+            Self::CompareAndSwap => "Compare-and-swap",
+            Self::OneObject => "One Durable Object",
+        }
+    }
+
+    /// The guard in a sentence.
+    pub(super) fn phrase(self) -> &'static str {
+        match self {
+            Self::Lock => "a Redis-style lock",
+            Self::Watchdog => "a watchdog",
+            Self::Check => "a check before writing",
+            Self::Fencing => "a fencing token",
+            Self::CompareAndSwap => "compare-and-swap",
+            Self::OneObject => "one Durable Object",
+        }
+    }
+
+    pub(super) fn program(self, has_keys: bool) -> Program {
+        let locking = Program::locking();
+        let program = match self {
+            Self::Lock => locking,
+            Self::Watchdog => Program { has_watchdog: true, ..locking },
+            Self::Check => locking.with(Line::Renew),
+            Self::Fencing => locking.fenced(),
+            Self::CompareAndSwap => Program { sends_version: true, ..locking },
+            Self::OneObject => Program::adding(),
+        };
+        Program { sends_key: has_keys, resends: has_keys, ..program }
+    }
+
+    fn setup(self, balance: i64) -> String {
+        if self == Self::OneObject {
+            return format!(
+                "shard ledger\nrules ledger repaired check_map_epoch=off\n\
+                 A apply ledger balance={balance}"
+            );
+        }
+        // A fencing token comes from a counter that restarts after a storage loss, like Redis's `INCR`.
+        // Otherwise it only identifies the owner, and like a Redis lock's random value it never repeats.
+        let (counter, fence) = match self {
+            Self::Fencing => ("notice_lost_storage=off", "rules ledger guard=claimed"),
+            _ => ("", ""),
+        };
+        format!(
+            "lease lock\nresource ledger\nrules lock repaired {counter}\n\
+             rules ledger repaired guard=none fence_reads=off\n\
+             A write ledger balance={balance} token=none\n{fence}"
+        )
+    }
+}
+
+impl Design {
+    pub const LOCK: Self = Self::Deposits { guard: Guard::Lock, has_keys: false };
+
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        let both = |guard| [false, true].map(|has_keys| Self::Deposits { guard, has_keys });
+        Guard::iter().flat_map(both).chain([Self::Transfers])
+    }
+
+    pub fn has_keys(self) -> bool {
+        matches!(self, Self::Deposits { has_keys: true, .. })
+    }
+
+    pub fn has_lock(self) -> bool {
+        matches!(self, Self::Deposits { guard, .. } if guard != Guard::OneObject)
+    }
+
+    /// Its name in a record.
+    pub fn id(self) -> String {
+        let Self::Deposits { guard, has_keys } = self else { return "transfer".to_owned() };
+        format!("{}{}", <&str>::from(guard), if has_keys { "-keys" } else { "" })
+    }
+
+    pub fn title(self) -> String {
+        let Self::Deposits { guard, has_keys } = self else { return "Two-phase commit".to_owned() };
+        format!("{}{}", guard.title(), if has_keys { ", with keys" } else { "" })
+    }
+
+    /// The setup, and an empty step for the moves. `balance` is the ledger's, or Alice's.
+    pub(super) fn script(self, balance: i64) -> TimedScript {
+        let setup = match self {
+            Self::Deposits { guard, .. } => format!("clients A B\n{}", guard.setup(balance)),
+            Self::Transfers => accounts_setup(balance),
+        };
+        let text =
+            format!("title \"{}\"\n{setup}\nstep experiment-program-1 \"The run\"", self.title());
+        let mut script = parse_timed(&text).expect("every design has a valid setup");
+        script.holds_time = self != Self::Transfers;
+        script
+    }
+
+    /// An empty log that knows the cast.
+    pub fn playback(self) -> Playback {
+        Playback::for_script(&self.script(0), "")
+    }
+
+    /// What the diagram draws after `cursor` events.
+    pub fn snapshot(self, log: &Playback, cursor: usize) -> Snapshot {
+        let mut snapshot = log.snapshot_at(cursor);
+        let emphasis = &mut snapshot.emphasis;
+        (emphasis.is_paced, emphasis.hides_epochs) = (true, true);
+        emphasis.scenario_start = log.steps_before(cursor).first().map_or(0, |step| step.start);
+        match self {
+            Self::Deposits { guard, .. } => {
+                emphasis.hides_tokens = guard != Guard::Fencing;
+                emphasis.renews_to_check = guard == Guard::Check;
+                // The lock service rejects an acquire in every round, so that is no result to show.
+                emphasis.consequences.retain(|it| Actor::of(&it.node) != Some(Actor::Lock));
+                if guard == Guard::CompareAndSwap {
+                    snapshot.compared.push(object(ObjectKind::Resource, "ledger"));
+                }
+            }
+            Self::Transfers => show_latest(log, &mut snapshot),
+        }
+        snapshot
+    }
+}
+
+fn accounts_setup(alice: i64) -> String {
+    format!(
+        "clients App\naccount alice bob\ntransaction tx-1\n\
+         rules alice repaired\nrules tx-1 repaired\nrules bob repaired\n\
+         App open alice balance={alice}\nApp open bob balance={}\n\
+         alarm alice suppress\nalarm bob suppress\ndelivery manual",
+        TOTAL - alice
+    )
+}
+
+/// Draws only the latest transfer, so that the coordinator's card and its button stay in one place.
+fn show_latest(log: &Playback, snapshot: &mut Snapshot) {
+    let all = snapshot.objects.iter().filter(|object| object.kind == ObjectKind::Transaction);
+    let mut earlier: Vec<_> = all.map(|object| object.node.clone()).collect();
+    let Some(position) = earlier.iter().rposition(|node| Actor::of(node).is_some()) else { return };
+    let shown = earlier.split_off(position);
+    snapshot.objects.retain(|object| !earlier.contains(&object.node));
+    let emphasis = &mut snapshot.emphasis;
+    if let Some(last) = (0..snapshot.cursor).rfind(|index| earlier.contains(&log.at(*index).node)) {
+        emphasis.scenario_start = last + 1;
+        emphasis.consequences.retain(|shown| shown.since.is_none_or(|since| since > last));
+    }
+    let operator = operator();
+    if (emphasis.scenario_start..snapshot.cursor).all(|index| log.at(index).node != operator) {
+        snapshot.clients.retain(|client| client.node != operator);
+    }
+    let names = ["the coordinator", "coordinator 2"].map(String::from);
+    emphasis.names.set_story(&shown.into_iter().zip(names).collect::<Vec<_>>());
+}

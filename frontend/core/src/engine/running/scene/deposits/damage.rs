@@ -1,0 +1,157 @@
+//! Says what a write has destroyed and why, and offers the fixes.
+
+use strum::IntoEnumIterator as _;
+
+use crate::engine::running::deposits::Damage;
+use crate::engine::running::deposits::Deposits;
+use crate::engine::running::moves::Cue;
+use crate::engine::running::plan::{Fix, Plan};
+use crate::engine::running::scene::{Need, Rating, Report};
+use crate::engine::running::{Actor, Design, Fault, Guard, Press};
+use crate::engine::stage::Control;
+use crate::playback::Tone;
+use crate::wording::dollars;
+
+type Offer = Control<Plan>;
+
+impl Deposits {
+    pub(super) fn damage(&self, damage: Damage, opening_balance: i64) -> Report {
+        let Damage { client, lost, is_repeat } = damage;
+        let amount = self.settings.amount(client);
+        let expected = self.balance + lost - if is_repeat { amount } else { 0 };
+        let (other, each) = (client.peer(), self.settings.amount(client.peer()));
+        let erased = match lost.checked_div(each).map(usize::try_from) {
+            Some(Ok(n @ 2..)) => {
+                format!("{} of {} are lost", self.updates_of(other, n), dollars(each.abs()))
+            }
+            _ => format!("{} is lost", money(other, lost)),
+        };
+        let repeated = format!("{} landed twice", money(client, amount));
+        let (what, causes) = match (lost, is_repeat) {
+            (0, _) => {
+                let noun = self.settings.noun(client);
+                let unknown = format!("Nothing told the ledger that this was the same {noun}.");
+                (repeated, vec![format!("{client} got no response, so it retried."), unknown])
+            }
+            (_, false) => (erased, self.causes_of_loss(client)),
+            (_, true) => (format!("{erased}, and {repeated}"), self.causes_of_loss(client)),
+        };
+        let headline = match expected == self.balance {
+            true => format!("{what}."),
+            false => format!("{what}: {} instead of {}.", dollars(self.balance), dollars(expected)),
+        };
+        let mut n_updates = self.n_landed;
+        n_updates[client.index()] -= usize::from(is_repeat);
+        // Any damage takes two writes, and the headline explains only those.
+        let tally = (self.n_landed.iter().sum::<usize>() > 2)
+            .then(|| self.tally(opening_balance, n_updates));
+        let offer = |fix: Offer| {
+            fix.map(|plan| Press::Replay(Plan { before: Some(headline.clone()), ..plan }))
+        };
+        let fixes = self.fixes(lost == 0).into_iter().map(offer).collect();
+        let others = if lost == 0 { Vec::new() } else { self.alternatives() };
+        let report = Report {
+            need: Some(Need::Fix(fixes)),
+            offers: others.into_iter().map(offer).collect(),
+            rating: self.only_pause().map(|gap| (gap.before, Rating::Harmful)),
+            entry: self.cell(),
+            ..Report::new(Tone::Harm, &headline).because_of(causes).noting(tally)
+        };
+        if lost == 0 { report } else { self.with_token_source(report) }
+    }
+
+    fn advisable_guards(&self) -> impl Iterator<Item = Guard> {
+        // Tokens from a lock service that loses its storage would be no advice for production.
+        let has_bad_tokens = self.faults().contains(&Fault::LostStorage);
+        let all = (!has_bad_tokens).then_some(Guard::Fencing).into_iter();
+        all.chain([Guard::CompareAndSwap]).filter(|guard| *guard != self.guard)
+    }
+
+    /// The changes that may remove the damage, smallest first.
+    fn fixes(&self, is_only_repeat: bool) -> Vec<Offer> {
+        let fix = if is_only_repeat { Fix::Keys } else { Fix::Guard };
+        let plan = |guard, has_keys| Plan {
+            design: Design::Deposits { guard, has_keys },
+            fix: Some(fix),
+            ..self.story()
+        };
+        let has_keys = self.program.sends_key;
+        let mut all = Vec::new();
+        if is_only_repeat {
+            all.push(Offer::new("Resend with an idempotency key", plan(self.guard, true)));
+        }
+        for guard in self.advisable_guards() {
+            let name = guard.phrase();
+            if !is_only_repeat {
+                all.push(Offer::new(format!("Fix it with {name}"), plan(guard, has_keys)));
+            }
+            if !has_keys {
+                all.push(Offer::new(format!("Fix it with {name} and a key"), plan(guard, true)));
+            }
+        }
+        all
+    }
+
+    /// Other designs to try against the same faults, which may well fail. The next one comes first: at
+    /// first that is the watchdog, which a Redis user expects.
+    fn alternatives(&self) -> Vec<Offer> {
+        let with =
+            |guard| Plan { design: self.with_guard(guard), fix: Some(Fix::Guard), ..self.story() };
+        let has_long_pause = self.story.expired.is_some() && self.story.cues.contains(&Cue::Elapse);
+        let longer = self.settings.with_longer_ttl().filter(|_| has_long_pause);
+        let advised = self.advisable_guards().next();
+        let (later, earlier): (Vec<_>, Vec<_>) = Guard::iter()
+            .filter(|it| ![Guard::Lock, self.guard].contains(it) && Some(*it) != advised)
+            .partition(|it| *it > self.guard);
+        let guards = later.into_iter().chain(earlier);
+        guards
+            .map(|guard| Offer::new(format!("Try {}", guard.phrase()), with(guard)))
+            .chain(
+                longer.map(|settings| {
+                    Offer::new("Try a longer TTL", Plan { settings, ..self.story() })
+                }),
+            )
+            .collect()
+    }
+
+    fn causes_of_loss(&self, writer: Actor) -> Vec<String> {
+        let read = dollars(self.balance - self.settings.amount(writer));
+        // If the writer has held the lock since its read, the write that it erased was the stale one.
+        let stale = if self.lock.holder == Some(writer) { writer.peer() } else { writer };
+        let was_forgotten = self.story.was_forgotten[stale.index()];
+        let cause = match self.guard {
+            Guard::Fencing => {
+                let cause = "The lock service restarted its counter, like Redis without \
+                    persistence, so A and B had the same token.";
+                return vec![cause.to_owned()];
+            }
+            Guard::Watchdog if was_forgotten => format!(
+                "The lock service had forgotten {stale}'s lock, and a watchdog can neither renew such \
+                 a lock nor stop a write"
+            ),
+            Guard::Check if was_forgotten => {
+                format!("{stale}'s check passed, and then the lock service forgot the lock")
+            }
+            _ if was_forgotten => {
+                format!("{stale} kept going after the lock service had forgotten the lock")
+            }
+            Guard::Watchdog if self.story.lapse != Some(stale) => format!(
+                "A watchdog renews the lock during slow work, but it pauses with its process, so \
+                 {stale}'s lock expired"
+            ),
+            Guard::Check => {
+                format!("{stale}'s lock expired after its check had passed")
+            }
+            _ => format!("{stale} kept going after its lock had expired"),
+        };
+        let write = format!("{writer}'s write was based on an outdated read of {read}.");
+        let aside =
+            self.is_storage_loss_idle().then(|| "The storage loss didn't cause this.".to_owned());
+        [format!("{cause}."), write].into_iter().chain(aside).collect()
+    }
+}
+
+/// `B's $20` or `A's $5 debit`, as the diagram names them.
+fn money(client: Actor, amount: i64) -> String {
+    format!("{client}'s {}{}", dollars(amount.abs()), if amount < 0 { " debit" } else { "" })
+}
