@@ -206,7 +206,7 @@ fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     on_cleanup(move || handle.remove());
     view! {
         {picker("Start from", stop, options)}
-        <p class="soft">"Scenarios that you edit in the " <a href="/lab#scripts" target="_blank">"Sandbox"</a> " appear first in this list. Leases expire while you talk, so use long TTLs."</p>
+        <p class="soft">"Scenarios that you edit in the " <a href="/lab#scripts" target="_blank">"Sandbox"</a> " appear first in this list. Unless the script declares " <code>"time held"</code> ", its leases expire while you talk."</p>
         {title_field("Title", stop)}
         <div class="room-script" spellcheck="false">{text_area("Script", stop, body)}</div>
     }
