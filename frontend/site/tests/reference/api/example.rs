@@ -1,4 +1,4 @@
-//! Renders each call's curl example with its expected result.
+//! Renders each call's shell example with its expected result.
 //!
 //! The examples run in page order in one lab. `worker/tests/docs.test.mjs` checks the results.
 
@@ -9,7 +9,8 @@ use super::text;
 pub(super) fn render(operation: &Json, status: &str) -> String {
     let id = text(&operation["operationId"]);
     let curl = text(&operation["x-codeSamples"][0]["source"]);
-    let curl = curl.replace(" -H ", " \\\n  -H ").replace(" -d ", " \\\n  -d ");
+    let curl = as_post(curl)
+        .unwrap_or_else(|| curl.replace(" -H ", " \\\n  -H ").replace(" -d ", " \\\n  -d "));
     let capture = |variable: &str, field: &str| {
         format!("{variable}=$({curl} |\n  sed 's/.*\"{field}\":\"\\([^\"]*\\)\".*/\\1/')")
     };
@@ -31,6 +32,21 @@ pub(super) fn render(operation: &Json, status: &str) -> String {
     let result = format!("# {status} {outcome}");
     let (introduction, setup) = (introduction(id), setup(id).trim_start());
     format!("{introduction}```sh\n{setup}{command}\n{}\n```", result.trim_end())
+}
+
+/// One example that makes all of these GETs to the lab's Kubernetes API.
+pub(super) fn render_loop<'a>(routes: impl Iterator<Item = &'a str>) -> String {
+    let path = |route: &'a str| route.strip_prefix("GET /api/labs/{lab}/kubernetes/").expect(route);
+    let paths = routes.map(path).collect::<Vec<_>>().join(" ");
+    let curl = r#"curl -s "$HOST/api/labs/$LAB/kubernetes/$call"; echo"#;
+    format!("```sh\nfor call in {paths}; do\n  {curl}\ndone\n```")
+}
+
+/// The same request through the page's `post` function, if it posts JSON to the lab.
+fn as_post(curl: &str) -> Option<String> {
+    let rest = curl.strip_prefix(r#"curl -s -X POST "$HOST/api/labs/$LAB/"#)?;
+    let (path, body) = rest.split_once(r#"" -H 'content-type: application/json' -d "#)?;
+    Some(format!("post {path} {body}"))
 }
 
 /// Explains a [`setup`] whose purpose is not obvious.
