@@ -60,10 +60,16 @@ pub(crate) fn coverage() -> String {
     let list = |kinds: &[ObjectKind]| {
         kinds.iter().map(|kind| format!("`{}`", kind.as_str())).collect::<Vec<_>>().join(", ")
     };
-    let rows = Invariant::ALL.iter().map(|invariant| {
+    // Invariants with the same coverage share a row.
+    let mut rows: Vec<[String; 3]> = Vec::new();
+    for invariant in Invariant::ALL {
         let name = format!("`{}`", invariant.keyword());
-        [name, list(invariant.checked_kinds()), invariant.checked_from().to_owned()]
-    });
+        let row = [name, list(invariant.checked_kinds()), invariant.checked_from().to_owned()];
+        match rows.iter_mut().find(|other| other[1..] == row[1..]) {
+            Some(other) => other[0] += &format!(", {}", row[0]),
+            None => rows.push(row),
+        }
+    }
     let mut unchecked = ObjectKind::ALL.to_vec();
     unchecked.retain(|kind| !Invariant::ALL.iter().any(|one| one.checked_kinds().contains(kind)));
     format!(
