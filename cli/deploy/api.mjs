@@ -28,9 +28,10 @@ export class ApiError extends Error {
     const reasons = errors.map(({ code, message }) => `\n  ${message} [code: ${code}]`);
     super(`${request} returned HTTP ${status}.${reasons.join("")}`);
     this.code = errors[0]?.code;
+    this.isDenied = status === 401 || status === 403;
     if (this.code === EMAIL_UNVERIFIED) {
       this.message += `\n${EMAIL_ADVICE}`;
-    } else if (status === 401 || status === 403) {
+    } else if (this.isDenied) {
       this.message += `\nCloudflare denied access. Set CLOUDFLARE_API_TOKEN to ${TOKEN_ADVICE}`;
     }
   }

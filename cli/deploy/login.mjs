@@ -24,7 +24,11 @@ export async function logIn() {
   );
 }
 
-/** Returns the user's account, or undefined if they are not logged in. */
+/**
+ * Prints and returns the user's account, or returns undefined if they are not logged in.
+ *
+ * A forgotten login or variable can select an account without a question, so every command names it first.
+ */
 export async function currentAccount() {
   const token = process.env.CLOUDFLARE_API_TOKEN;
   // `fetch` strips surrounding whitespace. It rejects an invalid header with an error that quotes the token.
@@ -36,12 +40,19 @@ export async function currentAccount() {
   const api = new Api(
     login.token ? { authorization: `Bearer ${login.token}` } : { "x-auth-key": login.key, "x-auth-email": login.email },
   );
+  const givenId = process.env.CLOUDFLARE_ACCOUNT_ID;
   const accounts = await api.list("/accounts").catch((error) => {
+    // With a given ID, the list supplies only the name, which a token can deploy without.
+    if (givenId && error instanceof ApiError && error.isDenied) return [];
     if (!token || !(error instanceof ApiError)) throw error;
     const [cause] = error.message.split("\n");
     refuse(`Could not log in with CLOUDFLARE_API_TOKEN: ${cause} If it is invalid or expired, create ${TOKEN_ADVICE}`);
   });
-  return new Account(api, process.env.CLOUDFLARE_ACCOUNT_ID || (await chooseAccount(accounts)));
+  const id = givenId || (await chooseAccount(accounts));
+  const name = accounts.find((account) => account.id === id)?.name;
+  const label = name ? `${name} (ID ${id})` : `ID ${id} (Cloudflare did not return its name)`;
+  console.log(`Cloudflare account: ${label}${givenId ? ", from CLOUDFLARE_ACCOUNT_ID" : ""}`);
+  return new Account(api, id);
 }
 
 /** Whether the user would see a browser that opens on this computer. */

@@ -16,6 +16,7 @@ export class TemporaryAccount {
         "  https://www.cloudflare.com/terms/\n  https://www.cloudflare.com/privacypolicy/",
     );
     if (!(await confirm("Continue?"))) refuse("Canceled. Nothing was uploaded.");
+    console.log("Cloudflare account: a temporary one. Wrangler prints its name and claim URL before the upload.");
     return new TemporaryAccount();
   }
 

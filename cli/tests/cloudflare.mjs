@@ -44,6 +44,8 @@ export class Cloudflare {
   /** Custom domains by hostname. The account's only zone is example.test. */
   domains = new Map();
   dnsRecords = new Set();
+  /** What the login can list. The mock serves only the account `ours`. */
+  accounts = [ACCOUNT];
   /** The workers.dev subdomain. A new account has none. */
   subdomain = "ours";
   /** The method and URL of every request, including those to a deployed Worker. */
@@ -149,6 +151,7 @@ export class Cloudflare {
     const token = request.headers.authorization?.replace("Bearer ", "");
     if (token === "expired" || (token === "no-d1" && route.includes("/d1/")))
       reject(401, 10000, "Authentication error");
+    if (token === "no-account-list" && route === "GET /accounts") reject(403, 9109, "Unauthorized");
     if (!this.isEmailVerified && route.startsWith("PUT /workers/")) reject(403, 10034, "Email not verified");
     if (this.failing?.test(route)) reject(400, 10001, "Injected failure");
     if (this.#stalling?.pattern.test(route)) {
@@ -178,7 +181,7 @@ export class Cloudflare {
       },
       "GET /user": () => ({ id: "user", email: "user@example.test" }),
       "GET /user/tokens/verify": () => ({ id: "token", status: "active" }),
-      "GET /accounts": () => [ACCOUNT],
+      "GET /accounts": () => this.accounts,
       "GET /memberships": () => [{ account: ACCOUNT }],
       "POST /provisioning/previews/challenge": () => ({
         challengeToken: "easy",

@@ -5,30 +5,9 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, wr
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { Cloudflare } from "../cloudflare.mjs";
 import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
-// The Worker that the `deploy` command of that release left in the mock account.
-import released from "./deployed-e3e6d91.json" with { type: "json" };
+import { LOGGED_OUT, addReleased, answer, setUp } from "./deploy-support.mjs";
 import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request, stop } from "./support.mjs";
-
-const LOGGED_OUT = { CLOUDFLARE_API_TOKEN: undefined };
-
-async function setUp(t) {
-  const cloudflare = await Cloudflare.start(t);
-  return { cloudflare, computer: new Computer(t, cloudflare.env) };
-}
-
-/** Runs the computer's later commands in a terminal, in which the user gives these answers. */
-function answer(computer, ...answers) {
-  computer.launcher = [process.execPath, "--import", import.meta.resolve("../terminal.mjs"), computer.launcher.at(-1)];
-  Object.assign(computer.env, { CI: undefined, KEYS: JSON.stringify(answers.map((line) => `${line}\n`)) });
-}
-
-function addReleased(cloudflare, name) {
-  cloudflare.addDatabase("fencepost");
-  cloudflare.workers.set(name, structuredClone(released));
-  return cloudflare.workers.get(name);
-}
 
 function setVariable(worker, name, text) {
   worker.bindings = [...worker.bindings.filter((binding) => binding.name !== name), { name, type: "plain_text", text }];
@@ -321,6 +300,8 @@ test("a temporary account gets a deployment and a claim URL", LIMIT, async (t) =
   const { stdout, stderr } = await computer.run("deploy --temporary", { env: LOGGED_OUT });
   assert.match(stdout, /#access=\w+\n[^]* deploy --name fencepost --temporary --new-access-code\n$/);
   assert.equal((await createLab(await cloudflare.runtime("fencepost"))).status, 401);
+  assert.match(stdout, /Cloudflare account: a temporary one[^]*Creating deployment/);
+  assert.match(stderr, /Account: Ours/);
   assert.match(stderr, /Claim URL: https:\/\/dash\.example\.test\/claim/);
   assert.match(stdout, /you accept Cloudflare's terms[^]*Fencepost is on https:[^]*deleted within the hour/);
   const files = Object.keys(cloudflare.assets.manifests.get("fencepost")).length;
