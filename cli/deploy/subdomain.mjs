@@ -6,6 +6,8 @@ import { ApiError } from "./api.mjs";
 import { prompt } from "./prompt.mjs";
 
 const NAME_TAKEN = 10031;
+const DNS_LABEL = /^(?!-)[a-z0-9-]{1,63}(?<!-)$/;
+const SPELLING_ADVICE = "Use up to 63 lowercase letters, digits and hyphens, with no hyphen at either end.";
 
 export const NO_SUBDOMAIN = "Your account has no workers.dev subdomain.";
 
@@ -17,6 +19,10 @@ export async function chooseSubdomain(account) {
   for (;;) {
     const subdomain = await prompt("Subdomain to register (lowercase letters, digits and hyphens): ");
     if (!subdomain) throw new Error(`No subdomain was entered. ${advice}`);
+    if (!DNS_LABEL.test(subdomain)) {
+      console.log(`Invalid subdomain "${subdomain}". ${SPELLING_ADVICE}`);
+      continue;
+    }
     try {
       return await account.registerSubdomain(subdomain);
     } catch (error) {

@@ -12,6 +12,7 @@ import { buffer } from "node:stream/consumers";
 
 import { start } from "../../worker/server.mjs";
 import { Assets } from "./cloudflare-assets.mjs";
+import { redirectProblems } from "./cloudflare-redirects.mjs";
 
 const ACCOUNT = { id: "ours", name: "Ours" };
 
@@ -197,6 +198,8 @@ export class Cloudflare {
       [`GET /workers/subdomains/${id}`]: () => reject(404, 10032, "The subdomain is available"),
       "PUT /workers/subdomain": async () => {
         const { subdomain } = await body.json();
+        // Wrangler accepts only a DNS label. The real code for this error is unknown.
+        if (!/^(?!-)[a-z\d-]{1,63}(?<!-)$/.test(subdomain)) reject(400, 10001, "Invalid subdomain");
         this.subdomain = subdomain === "taken" ? reject(409, 10031, "The subdomain is unavailable") : subdomain;
         return { subdomain };
       },
@@ -310,6 +313,8 @@ export class Cloudflare {
   async #readUpload(name, body) {
     const form = await body.formData();
     const metadata = JSON.parse(form.get("metadata"));
+    const problems = await redirectProblems(metadata.assets?.config ?? {});
+    if (problems.length > 0) reject(400, 100324, `Invalid _redirects configuration: ${problems.join("\n")}`);
     const build = mkdtempSync(join(this.#folder, "version-"));
     for (const [file, content] of form) {
       if (file !== "metadata") writeFileSync(join(build, file), await content.bytes());

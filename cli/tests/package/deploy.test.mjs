@@ -333,7 +333,8 @@ test("a new account's first deployment survives an unverified email address and 
   await computer.failsInOneLine("deploy", /Canceled\. Nothing was changed/);
   assert.deepEqual(cloudflare.writes, []);
 
-  answer(computer, "2", "taken", "chosen");
+  const misspelled = ["My Lab", "lab.workers.dev", "-lab", "lab-", "a".repeat(64)];
+  answer(computer, "2", ...misspelled, "taken", "chosen");
   // Both the subdomain and the upload need the email address.
   cloudflare.isEmailVerified = false;
   for (cloudflare.subdomain of ["ours", undefined]) {
@@ -354,6 +355,7 @@ test("a new account's first deployment survives an unverified email address and 
   ];
   const { stdout } = await computer.run("deploy");
   assert.deepEqual(cloudflare.placeholders, []);
+  assert.deepEqual(stdout.match(/(?<=Invalid subdomain ").*(?="\. Use up to 63)/g), misspelled);
   assert.match(stdout, /"taken" is unavailable[^]*Retrying for a minute[^]*Smoke test passed/);
   assert.match(stdout, /Fencepost is on https:\/\/fencepost\.chosen\.workers\.dev/);
   assert.match(stdout, /QR code has the public link[^]*safe to post\. Visitors get live labs/);
