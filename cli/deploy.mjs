@@ -11,10 +11,11 @@ import { chooseProtection, generateCode } from "./deploy/audience.mjs";
 import { describeBudgets } from "./deploy/budgets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { withProgress } from "./deploy/progress.mjs";
-import { adoptDatabase, withUrl } from "./deploy/resume.mjs";
+import { adoptDatabase, confirmReplacement, deleteEmptyWorker, withUrl } from "./deploy/resume.mjs";
 import { applyChanges, describe, parseChanges, settingsOf, wranglerConfig } from "./deploy/settings.mjs";
 import { NO_SUBDOMAIN, chooseSubdomain } from "./deploy/subdomain.mjs";
 import { TemporaryAccount } from "./deploy/temporary.mjs";
+import { confirmLogs, deleteLeftovers } from "./deploy/uploaded.mjs";
 import { verify } from "./deploy/verify.mjs";
 import { upload } from "./deploy/wrangler.mjs";
 import { parseName } from "./flags.mjs";
@@ -85,7 +86,10 @@ async function dryRun(name, changes, isTemporary) {
  */
 async function plan(account, requestedName, requested, { isDryRun = false } = {}) {
   const name = requestedName ?? (account instanceof Account ? await existingName(account) : DEFAULT_NAME);
-  const worker = account && (await findDeployment(account, name));
+  const found = account && (await findDeployment(account, name));
+  const replacesEmpty = Boolean(found?.isEmpty);
+  if (replacesEmpty) await confirmReplacement(name, isDryRun);
+  const worker = replacesEmpty ? undefined : found;
   const databases = (await account?.databases()) ?? [];
   const database = databaseOf(worker, databases) ?? (await adoptDatabase(name, databases, Boolean(worker), isDryRun));
   const current = settingsOf(worker);
@@ -103,7 +107,19 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   }
   const summary = describe(worker && current, settings, changes) + (chosen ? `\n${describeBudgets(chosen)}` : "");
   const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
-  return { name, worker, database, changes, generatedCode, settings, newDomain, needsSubdomain, config, summary };
+  return {
+    name,
+    worker,
+    replacesEmpty,
+    database,
+    changes,
+    generatedCode,
+    settings,
+    newDomain,
+    needsSubdomain,
+    config,
+    summary,
+  };
 }
 
 /**
@@ -143,17 +159,20 @@ function rejectDowngrade(name, deployed = "") {
  * @param {Plan} plan
  * @param {object} config
  */
-async function publish(account, { name, worker, database, changes }, config) {
+async function publish(account, { name, worker, replacesEmpty, database, changes }, config) {
+  // Wrangler reads an existing Worker's secrets before it uploads, and would stop at the error for an empty one.
+  if (replacesEmpty) await deleteEmptyWorker(account, name);
   const isTemporary = account instanceof TemporaryAccount;
   const flags = isTemporary ? ["--temporary"] : [];
   const { targets, errorCode } = await withProgress(() =>
     upload(config, changes.accessCode, flags, worker?.wasEditedElsewhere),
   );
   if (targets) return targets;
-  if (!worker && !database && !(await account.worker(name))) {
-    // `plan` found no database with this name, so Wrangler has just created it. It would block the next attempt.
-    const leftover = (await account.databases()).find((other) => other.name === name);
-    if (leftover) await account.deleteDatabase(leftover);
+  if (!worker) {
+    // The upload's own error is the one to end with.
+    await deleteLeftovers(account, name, Boolean(database)).catch((error) => {
+      console.error(`Warning: a Worker or database "${name}" may be left behind. ${error.message}`);
+    });
   }
   if (errorCode === EMAIL_UNVERIFIED) throw new Error(EMAIL_ADVICE);
   const advice =
@@ -182,12 +201,7 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
     for (const domain of worker?.domains ?? []) {
       if (!settings.domains.includes(domain.hostname)) await account.detachDomain(domain);
     }
-    // Wrangler reports success even if it could not update this setting.
-    if (changes.logs !== undefined) {
-      const { logs, traces } = settingsOf(await account.worker(name));
-      if (logs !== changes.logs) throw new Error(`Logs are still ${logs ? "on" : "off"}. Run this command again.`);
-      if (traces && !settings.traces) throw new Error("Traces are still on. Run this command again.");
-    }
+    if (changes.logs !== undefined) await confirmLogs(account, name, settings);
   }
   if (!url)
     throw new Error("The Worker has no URL. Deploy again with --domain, or with --no-domain to turn on workers.dev.");

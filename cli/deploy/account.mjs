@@ -16,11 +16,16 @@ import { ApiError } from "./api.mjs";
  * @property {boolean} hasWorkersDev
  * @property {Record<string, any>} [settings] its other settings, as the API returns them
  * @property {boolean} [wasEditedElsewhere] whether its last change came from the dashboard or the API
+ * @property {boolean} [isEmpty] whether it has no version, and so no code or bindings that show what it is for
  */
 
 export const NO_SUCH_WORKER = 10007;
+export const NO_VERSIONS = 10222;
 const NO_SUCH_SUBDOMAIN = 10007;
 const UNAUTHORIZED = 10000;
+
+/** @type {Worker} */
+export const EMPTY_WORKER = { bindings: [], domains: [], hasWorkersDev: false, isEmpty: true };
 
 /**
  * @param {Worker | undefined} worker
@@ -43,14 +48,14 @@ export function databaseOf(worker, databases) {
 }
 
 /**
- * Returns the deployment with this name, if any. Throws if the name belongs to an unrelated Worker.
+ * Returns the deployment or empty Worker with this name, if any. Throws if the name belongs to an unrelated Worker.
  *
  * @param {Pick<Account, "worker">} account
  * @param {string} name
  */
 export async function findDeployment(account, name) {
   const worker = await account.worker(name);
-  if (!worker || isFencepost(worker)) return worker;
+  if (!worker || worker.isEmpty || isFencepost(worker)) return worker;
   throw new Error(
     `The Worker "${name}" in your account is not a Fencepost deployment. Choose another name with --name.\n` +
       `If a failed Deploy to Cloudflare button left it as a "Hello world" Worker, delete it: ${NPX} wrangler delete --name ${name}`,
@@ -81,10 +86,14 @@ export class Account {
    */
   async worker(name) {
     const script = `${this.#path}/workers/scripts/${name}`;
-    const settings = await this.#api.call("GET", `${script}/settings`).catch((error) => {
-      if (!(error instanceof ApiError && error.code === NO_SUCH_WORKER)) throw error;
-    });
-    if (!settings) return undefined;
+    let settings;
+    try {
+      settings = await this.#api.call("GET", `${script}/settings`);
+    } catch (error) {
+      if (error instanceof ApiError && error.code === NO_SUCH_WORKER) return undefined;
+      if (error instanceof ApiError && error.code === NO_VERSIONS) return EMPTY_WORKER;
+      throw error;
+    }
     const [scriptSettings, subdomain, service, domains] = await Promise.all([
       this.#api.call("GET", `${script}/script-settings`),
       this.#api.call("GET", `${script}/subdomain`),

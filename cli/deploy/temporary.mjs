@@ -1,9 +1,12 @@
 // A temporary one-hour account. Wrangler does not reveal its token, so every operation is a Wrangler command.
 
 import { refuse } from "../refuse.mjs";
-import { NO_SUCH_WORKER } from "./account.mjs";
+import { EMPTY_WORKER, NO_SUCH_WORKER, NO_VERSIONS } from "./account.mjs";
 import { confirm } from "./prompt.mjs";
 import { query, wrangler } from "./wrangler.mjs";
+
+/** Wrangler's errors for a Worker without a version. */
+const IS_EMPTY = new RegExp(`has no deployments|code: ${NO_VERSIONS}]`);
 
 export class TemporaryAccount {
   /** Asks for consent here, because Wrangler cannot prompt while its output is captured. */
@@ -25,7 +28,13 @@ export class TemporaryAccount {
    * @returns {Promise<import("./account.mjs").Worker | undefined>}
    */
   async worker(name) {
-    const deployment = read(["deployments", "status", "--name", name]);
+    let deployment;
+    try {
+      deployment = read(["deployments", "status", "--name", name]);
+    } catch (error) {
+      if (IS_EMPTY.test(String(error))) return EMPTY_WORKER;
+      throw error;
+    }
     if (!deployment) return undefined;
     const version = read(["versions", "view", deployment.versions[0].version_id, "--name", name]);
     // Wrangler cannot read the log setting. Leaving it out turns logs off, which is the safe choice.
@@ -40,6 +49,11 @@ export class TemporaryAccount {
   /** @param {import("./account.mjs").Database} database */
   async deleteDatabase({ name }) {
     run(["d1", "delete", name]);
+  }
+
+  /** @param {string} name */
+  async deleteWorker(name) {
+    run(["delete", "--name", name]);
   }
 
   /** @param {string} name */

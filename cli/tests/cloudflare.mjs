@@ -57,6 +57,10 @@ export class Cloudflare {
   isEmailVerified = true;
   /** Responses from machines that lack the new version. In turn, each answers a path that matches its `pattern`. */
   placeholders = [];
+  /** Error codes. In turn, each answers a read of the settings of a Worker that has a version. */
+  staleReads = [];
+  /** Whether a new Worker exists without a version from the start of its upload. */
+  createsEmptyWorkers = false;
 
   #folder = mkdtempSync(join(tmpdir(), "fencepost-cloudflare-"));
   #server = createServer((request, response) => this.#respond(request, response));
@@ -99,6 +103,11 @@ export class Cloudflare {
   addDatabase(name) {
     this.databases.set(name, { uuid: `id-of-${name}`, name, version: "production" });
     return this.databases.get(name);
+  }
+
+  /** Adds a Worker without a version. */
+  addEmptyWorker(name) {
+    this.workers.set(name, { bindings: [], isEmpty: true });
   }
 
   /** The folder with a Worker's Durable Objects. */
@@ -238,11 +247,15 @@ export class Cloudflare {
     const worker = () => this.#worker(name);
     // A secret's value cannot be read back.
     const bindings = () =>
-      worker().bindings.map((binding) => (binding.type === "secret_text" ? { ...binding, text: undefined } : binding));
+      this.#versioned(name).bindings.map((binding) =>
+        binding.type === "secret_text" ? { ...binding, text: undefined } : binding,
+      );
     const subdomain = () => ({ enabled: Boolean(worker().hasWorkersDev), previews_enabled: false });
     const environment = () => ({
       environment: "production",
-      script: pick(worker(), ["migration_tag", "last_deployed_from", "limits", ...SCRIPT_SETTINGS]),
+      script: worker().isEmpty
+        ? null
+        : pick(worker(), ["migration_tag", "last_deployed_from", "limits", ...SCRIPT_SETTINGS]),
     });
     return {
       "GET /": () => ({ id: name, subdomain: subdomain(), default_environment: environment() }),
@@ -265,24 +278,28 @@ export class Cloudflare {
       },
       "GET /references": () => ({}),
       "DELETE /": () => worker() && this.workers.delete(name),
-      "POST /assets-upload-session": async () => this.assets.startUpload(name, (await body.json()).manifest),
+      "POST /assets-upload-session": async () => {
+        if (this.createsEmptyWorkers && !this.workers.has(name)) this.addEmptyWorker(name);
+        return this.assets.startUpload(name, (await body.json()).manifest);
+      },
       "POST /versions": async () => {
         const id = randomUUID();
         this.#versions.set(id, (await this.#readUpload(name, body)).version);
         return { id, resources: { script: {} } };
       },
       "GET /versions/current": () => ({ id: "current", resources: { bindings: bindings() } }),
-      "GET /deployments": () =>
-        worker() && { deployments: [{ id: "latest", versions: [{ version_id: "current", percentage: 100 }] }] },
+      "GET /deployments": () => ({
+        deployments: worker().isEmpty ? [] : [{ id: "latest", versions: [{ version_id: "current", percentage: 100 }] }],
+      }),
       "POST /deployments": async () => {
         const { versions, code_update_strategy } = await body.json();
         await this.#update(name, { ...this.#versions.get(versions[0].version_id), code_update_strategy });
       },
-      "GET /settings": () => ({
-        ...pick(worker(), VERSION_SETTINGS),
-        placement: worker().placement ?? {},
-        bindings: bindings(),
-      }),
+      "GET /settings": () => {
+        const version = this.#versioned(name);
+        if (this.staleReads.length > 0) reject(404, this.staleReads.shift(), "Stale read");
+        return { ...pick(version, VERSION_SETTINGS), placement: version.placement ?? {}, bindings: bindings() };
+      },
       "GET /script-settings": () =>
         Object.fromEntries(SCRIPT_SETTINGS.map((field) => [field, worker()[field] ?? null])),
       "PATCH /script-settings": async () => {
@@ -304,9 +321,15 @@ export class Cloudflare {
     return this.workers.get(name) ?? reject(404, 10007, "No such Worker");
   }
 
+  /** Cloudflare returns this error for settings. The mock assumes the same for bindings and secrets. */
+  #versioned(name) {
+    const worker = this.#worker(name);
+    return worker.isEmpty ? reject(404, 10222, "This Worker has no versions") : worker;
+  }
+
   async #update(name, changes) {
     await this.#stopRuntime(name);
-    this.workers.set(name, { ...this.workers.get(name), ...changes });
+    this.workers.set(name, { ...this.workers.get(name), ...changes, isEmpty: false });
   }
 
   /** An upload replaces all bindings, except those that it inherits or whose type it keeps. */
