@@ -15,6 +15,7 @@ import { openDataFolder } from "./serve/data.mjs";
 import { checkRuntime, refuseStart } from "./serve/runtime.mjs";
 import { siteWorker } from "./serve/site.mjs";
 import { watchRuntimes } from "./serve/watchdog.mjs";
+import { isBehindWslNat, wslAdvice } from "./serve/wsl.mjs";
 
 const here = import.meta.dirname;
 
@@ -29,10 +30,11 @@ async function freePort() {
   return port;
 }
 
-async function showForRoom(port, publicUrl) {
+async function showForRoom(port, publicUrl, isBehindNat) {
   const { renderUnicodeCompact } = await import("uqr");
   const [first, ...others] = publicUrl ? [publicUrl] : addresses(port);
   if (!first) return console.log("No external IPv4 address found. Connect to a network so that attendees can join.");
+  if (isBehindNat && !publicUrl) return console.log(wslAdvice(first, port));
   console.log(`\n${renderUnicodeCompact(first)}\n\nAttendees can open ${[first, ...others].join(" or ")}`);
   if (!publicUrl) console.log("Many guest networks block traffic between devices. If attendees can't connect, try another network.");
 }
@@ -41,7 +43,7 @@ async function showForRoom(port, publicUrl) {
  * Starts the runtime, with the labs in the folder `data`. Quiet, it keeps its own log to itself.
  * With `site`, the pages offer the CLI as a download, and use `site.origin` if it is known.
  */
-export async function start({ port: asked, host = false, data, vars = {}, site, isQuiet = false }) {
+export async function start({ port: asked, host = false, isBehindNat = false, data, vars = {}, site, isQuiet = false }) {
   checkRuntime();
   watchRuntimes();
   // Offline, the runtime would wait for a file that describes a data center.
@@ -61,7 +63,7 @@ export async function start({ port: asked, host = false, data, vars = {}, site, 
         assets: { ...options.assets, directory: join(here, "page") },
         bindings: { ...options.bindings, ...vars, LOCAL_SERVER: "1" },
         // For a room's invitation. A variable would go stale when this computer joins another network.
-        serviceBindings: { ...options.serviceBindings, ...(host && { ADDRESSES: () => Response.json(addresses(asked)) }) },
+        serviceBindings: { ...options.serviceBindings, ...(host && { ADDRESSES: () => Response.json(isBehindNat ? [] : addresses(asked)) }) },
       }, pages),
       host: host ? "0.0.0.0" : "127.0.0.1",
       port: asked,
@@ -93,14 +95,15 @@ export async function serve(args) {
   // With --host, the Worker needs to know its port before it starts.
   const chosen = args.host && asked === 0 ? await freePort() : asked;
   const loopback = chosen === 0 ? undefined : `http://127.0.0.1:${chosen}`;
-  const origin = vars.PUBLIC_URL ?? (args.host ? addresses(chosen)[0] : undefined) ?? loopback;
-  const { port, url } = await start({ port: chosen, host: args.host, data: args.data, vars, site: { origin } });
+  const isBehindNat = args.host && isBehindWslNat();
+  const origin = vars.PUBLIC_URL ?? (args.host && !isBehindNat ? addresses(chosen)[0] : undefined) ?? loopback;
+  const { port, url } = await start({ port: chosen, host: args.host, isBehindNat, data: args.data, vars, site: { origin } });
   const warnings = recordControls(args.data, vars);
   console.log(`Fencepost is on ${url}\nLabs are stored in ${args.data} and deleted after 24 idle hours. Press Ctrl+C to stop.`);
   if (vars.ACCESS_CODE) console.log(`New ${vars.GUEST_BUDGET ? "rooms" : "labs and rooms"} need the access code. For an invitation link, enter it at ${url}/status`);
   if (vars.DAILY_BUDGET) console.log(`The daily budget is ${inMeasures(vars.DAILY_BUDGET)}, whichever comes first. It resets at 00:00 UTC.`);
   if (vars.GUEST_BUDGET) console.log(`Visitors without the code can use ${inMeasures(vars.GUEST_BUDGET)} a day.`);
-  if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL);
+  if (args.host || vars.PUBLIC_URL) await showForRoom(port, vars.PUBLIC_URL, isBehindNat);
   for (const warning of warnings) console.error(`\n${warning}`);
   if (process.stdout.isTTY && !args["no-open"]) openBrowser(url);
   // On Ctrl+C, Miniflare stops the runtime and exits.
