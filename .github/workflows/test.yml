@@ -122,11 +122,22 @@ jobs:
 
   macos:
     runs-on: macos-15
-    timeout-minutes: 45
+    # Without a cache, it compiles the build tools, both builds and the tests.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - run: cargo check --workspace --all-targets
-      - run: cargo xtask build
+      # Only the release build, which `deploy` uploads, runs the wasm splitter and wasm-opt.
+      - run: cargo xtask package
+      # The quick tier, on the development build. The runner image already has Chrome.
+      - run: cargo xtask test
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-macos
+          path: .fencepost/logs
+          include-hidden-files: true
+          overwrite: true
