@@ -93,8 +93,8 @@ impl Addresses {
             none if none.is_empty() => Some(view! {
                 <p class="notice inline" data-kind="amber" role="note">
                     <span>
-                        "Other devices can't open this server. Restart it with "
-                        <code>"--host"</code> ", or " <a href="/docs/deployment">"deploy it"</a> "."
+                        "Other devices can't open this server. Start it with "
+                        <code>"--host"</code> " and follow its instructions, or " <a href="/docs/deployment">"deploy it"</a> "."
                     </span>
                 </p>
             }.into_any()),
