@@ -513,6 +513,7 @@ impl Client {
     }
 
     pub(crate) fn log_event(&mut self, now_ms: u64, request: Option<&MessageId>, kind: TraceKind) {
+        self.count_lock_value(&kind);
         self.lamport += 1;
         self.local_seq += 1;
         self.unreported.push(TraceEvent {

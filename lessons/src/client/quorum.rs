@@ -39,6 +39,13 @@ impl Client {
         Label::try_from(value).unwrap_or_else(|_| self.name.clone())
     }
 
+    /// Uses up the next value if this event sends it, as a plain `lock` does by default. A Redlock
+    /// attempt sends the same value to every server, and so counts once.
+    pub(super) fn count_lock_value(&mut self, event: &TraceKind) {
+        let Some(value) = event.lock_value() else { return };
+        self.n_locks += u64::from(value.as_str() == format!("{}-{}", self.name, self.n_locks + 1));
+    }
+
     /// Returns whether the client holds the lock, and logs the result.
     ///
     /// As in the Redlock specification, the validity time is the TTL minus the time since

@@ -47,11 +47,7 @@ impl Client {
                 self.tokens.insert(lease.clone(), token);
                 self.last_lease = Some(lease.clone());
             }
-            kind if let Some(value) = kind.lock_value() => {
-                // A Redlock attempt sends the same value to every server, and counts once.
-                let next_value = format!("{}-{}", self.name, self.n_locks + 1);
-                self.n_locks += u64::from(value.as_str() == next_value);
-            }
+            kind @ TraceKind::RequestSent { .. } => self.count_lock_value(kind),
             TraceKind::BeliefLost { lease: NodeId::Object(_, lease), .. } => {
                 self.beliefs.remove(lease);
             }

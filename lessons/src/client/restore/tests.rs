@@ -73,6 +73,11 @@ fn reported_storage_losses_are_restored() {
 }
 
 #[test]
+fn a_plain_lock_uses_up_its_value_with_and_without_a_reload() {
+    assert_restored_after_each(&["A lock north ttl=1h", "A lock south ttl=1h", "A redlock ttl=1h"]);
+}
+
+#[test]
 fn observed_elections_are_restored() {
     assert_restored_after_each(&[
         "A elect jobs ttl=2s",
