@@ -27,10 +27,12 @@ pub(super) fn describe(snapshot: &Snapshot, node: &NodeId) -> String {
         if let Some(majority) = &client.majority {
             let is_true = snapshot.has_majority(majority, snapshot.at_ms);
             let verb = if is_true { "holds" } else { "wrongly believes it still holds" };
-            parts.push(format!(
-                "{verb} the lock that {} of {} servers granted",
-                majority.n_locked, majority.n_servers
-            ));
+            parts.push(match (majority.n_locked, majority.n_servers) {
+                (_, 1) => format!("{verb} the lock"),
+                (n, n_servers) => {
+                    format!("{verb} the lock that {n} of {n_servers} servers granted")
+                }
+            });
         }
         match &client.activity {
             Activity::Idle => {}
