@@ -51,16 +51,17 @@ pub(crate) fn build(project: &Project, profile: Profile) -> Result<()> {
 /// Installs what is missing, and builds incrementally.
 pub(crate) fn prepare(project: &Project, profile: Profile) -> Result<Prepared> {
     let javascript = setup::ensure_rust(project)?;
-    let (compiled, published) = in_parallel(
+    // It takes seconds, so an error in a lesson or the manual doesn't wait for the compiler.
+    let published = publish::run(project)?;
+    let (compiled, ()) = in_parallel(
         || bundles::compile(project, profile),
         || {
             javascript.ensure(project)?;
-            let published = publish::run(project)?;
             tools::worker_build(project)?;
             if profile == Profile::Release {
                 tools::WASM_SPLIT.ensure(project)?;
             }
-            Ok(published)
+            Ok(())
         },
     )?;
     // Both are mostly single-threaded.

@@ -1,7 +1,7 @@
 //! `cargo xtask test`: the project's checks, in three tiers. CI runs the first two.
 //!
-//! All stages run even if one fails. The last line is `N passed, N failed`. No test is rerun,
-//! because a second attempt could hide a race.
+//! Provided that the course has no errors, all stages run even if one fails. The last line is
+//! `N passed, N failed`. No test is rerun, because a second attempt could hide a race.
 
 mod context;
 mod node;
@@ -117,6 +117,8 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     let launch = Launch::read();
     let stages = options.stages()?;
     let profile = options.profile(env::var(PROFILE_VARIABLE).ok().as_deref())?;
+    // Hundreds of tests load the course, and their failures would bury its errors.
+    site::check_course(&project.path(""))?;
     let needs_browser = stages.iter().any(|stage| matches!(stage.name, "browser" | "deploy"));
     if needs_browser {
         browsers::check(project)?;

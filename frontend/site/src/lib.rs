@@ -62,13 +62,18 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     Ok(files)
 }
 
+/// Fails with every error in the lessons at `root`. It needs none of their generated files.
+pub fn check_course(root: &Path) -> Result<()> {
+    load_course(root).map(drop)
+}
+
 fn load_course(root: &Path) -> Result<Course> {
     let mut prose = BTreeMap::new();
     for source in SOURCES {
         let file = root.join(PROSE).join(format!("{}.md", source.slug));
         let text =
             fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;
-        // A `Source` holds static text. Each process generates the site only once.
+        // A `Source` holds static text. A process loads the course only a few times.
         prose.insert(source.slug, &*text.leak());
     }
     Course::load_with_prose(|source| prose[source.slug]).context("the course has errors")
