@@ -12,6 +12,9 @@ use crate::runner::{Runner, StepReport};
 use crate::script::{Predict, Script, Step, TimedScript};
 use crate::sim_driver::{SimDriver, block_on};
 
+const NO_OUTCOME: &str = "the step has no outcome. A single lock server's reply doesn't count, \
+    so ask about stored state: predict ID by OBJECT.FIELD";
+
 /// Collects validation errors.
 #[derive(Default)]
 struct Errors(Vec<String>);
@@ -163,7 +166,7 @@ fn outcomes(
     let Some(right) = right else { return };
     // A repair has no outcome, and neither has its step.
     errors.require(right.outcome == report.answer.as_deref().unwrap_or_default(), || {
-        let (step, actual) = (&report.step, report.answer.as_deref().unwrap_or("no reply"));
+        let (step, actual) = (&report.step, report.answer.as_deref().unwrap_or(NO_OUTCOME));
         format!("[{variant}] step {step}: the right answer is {}, but: {actual}", right.outcome)
     });
 }

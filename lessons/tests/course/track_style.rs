@@ -50,7 +50,7 @@ impl Played {
 fn a_track_lesson_has_at_most_seven_steps() {
     let counts = Played::in_tracks().map(|it| (it.steps().len(), it.lesson.entry.slug));
     let too_long: Vec<_> = counts.filter(|(n_steps, _)| *n_steps > STEPS_MAX).collect();
-    assert!(too_long.is_empty(), "{too_long:?}");
+    assert!(too_long.is_empty(), "a track's lesson has at most {STEPS_MAX} steps: {too_long:?}");
 }
 
 /// A goal is exempt, because its moves have their own buttons.
@@ -68,7 +68,7 @@ fn every_track_step_that_runs_commands_names_its_action() {
             }
         }
     }
-    assert!(unnamed.is_empty(), "{unnamed:#?}");
+    assert!(unnamed.is_empty(), "add an @action to each of these steps: {unnamed:#?}");
 }
 
 #[test]

@@ -20,12 +20,15 @@ fn every_lesson_is_listed_exactly_once() {
 #[test]
 fn a_lesson_shows_its_place_and_keeps_its_released_number() {
     let course = publish::catalogue(&COURSE.lessons);
-    for (slug, number, name, place) in [
-        ("lost-replies", 8, "One-hour path", "3 of 6"),
-        ("redlock", 12, "Your lock", "1 of 4"),
-        ("one-hot-key", 16, "Durable Objects", "4 of 4"),
-        ("the-fence-of-a-coordinator", 0, "Appendix", "3 of 3"),
+    for (slug, number, name, position) in [
+        ("lost-replies", 8, "One-hour path", 3),
+        ("redlock", 12, "Your lock", 1),
+        ("one-hot-key", 16, "Durable Objects", 4),
+        ("the-fence-of-a-coordinator", 0, "Appendix", 3),
     ] {
+        let track = track::all().find(|track| track.name == name);
+        let n_lessons = track.map_or(path::lessons().count(), |track| track.lessons.len());
+        let place = format!("{position} of {n_lessons}");
         let entry = catalogue::find(&course, slug).unwrap();
         assert_eq!(entry.number, number);
         assert_eq!(entry.label(), format!("{place} · {}", entry.title));

@@ -14,7 +14,11 @@ fn every_lesson_that_turns_a_rule_on_shows_a_snippet() {
     for source in SOURCES {
         let (slug, rules) = (source.slug, changed_rules(&parse(source.script).unwrap()));
         let has_snippet = source.markdown.contains("\nsnippet ");
-        assert_eq!(has_snippet, !rules.is_empty(), "{slug}: add ## fix for one of {rules:?}");
+        let advice = match has_snippet {
+            true => "remove its `snippet` line, because it changes no rule".to_owned(),
+            false => format!("add a `snippet` line to its ## fix, for one of {rules:?}"),
+        };
+        assert!(has_snippet != rules.is_empty(), "{slug}: {advice}");
     }
 }
 

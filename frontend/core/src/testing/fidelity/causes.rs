@@ -112,7 +112,7 @@ fn no_goal_is_won_without_its_faults() {
 
 /// Reports a run that has no fault, or that `ends_alike` without one of them.
 fn needless(name: &str, faults: Faults, ends_alike: impl Fn(&mut Faults) -> bool) -> Vec<String> {
-    let none = faults.seen.is_empty().then(|| format!("{name}: no fault"));
+    let none = faults.seen.is_empty().then(|| format!("{name}: no fault in its own steps"));
     let needless = faults.seen.into_iter().filter(|it| ends_alike(&mut Faults::without(*it)));
     needless.map(|fault| format!("{name}: needs no {fault:?}")).chain(none).collect()
 }

@@ -88,5 +88,7 @@ pub(super) fn assert_exempt(found: impl IntoIterator<Item = String>, exemptions:
     let parts = exemptions.iter().flat_map(|it| it.0);
     let unused: Vec<_> = parts.filter(|part| found.iter().all(|it| !it.contains(*part))).collect();
     found.retain(|finding| !is_exempt(finding, exemptions));
-    assert!(found.is_empty() && unused.is_empty(), "{found:#?}\nunused exemptions: {unused:?}");
+    let file = file!();
+    assert!(found.is_empty(), "fix these, or list them with a reason in {file}: {found:#?}");
+    assert!(unused.is_empty(), "remove these unused exemptions from {file}: {unused:#?}");
 }
