@@ -14,6 +14,9 @@ const READ_MS = 2200;
 const DURATION_MAX_MS = 30_000;
 const BYTES_MAX = 1_500_000;
 
+/** Playwright otherwise scrolls the page when it retries a button that is not ready yet. */
+const IN_PLACE = /** @type {const} */ ({ scroll: "none" });
+
 /** A screenshot has no pointer, so a ring shows what is about to be pressed. */
 const STYLES = ".running button:hover { outline: 4px solid var(--amber); outline-offset: 2px; }";
 
@@ -27,13 +30,16 @@ export async function recordAnimation(page) {
   /** @type {Frame[]} */
   const frames = [];
   /** @param {number} delayMs */
-  const capture = async (delayMs) => frames.push({ image: await page.screenshot(), delayMs });
+  const capture = async (delayMs) => {
+    if (await page.evaluate("scrollY")) throw new Error(`The page has scrolled before frame ${frames.length + 1}.`);
+    frames.push({ image: await page.screenshot(), delayMs });
+  };
   for (const [name, result] of THREE_FAULTS) {
     const button = page.getByRole("button", { name, exact: true }).first();
-    await button.hover();
+    await button.hover(IN_PLACE);
     await capture(READ_MS);
     let url = page.url();
-    await button.click();
+    await button.click(IN_PLACE);
     await page.mouse.move(0, 0);
     // Each move changes the record in the URL, and gets one frame.
     while (!(await system.report.getByText(result).isVisible())) {
