@@ -7,8 +7,6 @@ use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::project::{Profile, Project};
-
 /// No tool gets these. A name that ends in `_` is a prefix.
 const HIDDEN: &[&str] = &[
     // Both make npm skip packages.
@@ -39,15 +37,12 @@ pub(crate) fn set_for_tool(command: &mut Command) {
     hide(command, HIDDEN);
 }
 
-pub(crate) fn set_for_wasm(command: &mut Command, project: &Project, profile: Profile) {
+pub(crate) fn set_for_wasm(command: &mut Command) {
     hide(command, HIDDEN_FROM_WASM);
-    // Incremental compilation slows down the first build, and only pays off after an edit. It starts
-    // with the second development build, or with `--watch`.
-    if profile == Profile::Release || (project.edit().is_none() && !project.dist(profile).exists())
-    {
-        command.env("CARGO_INCREMENTAL", "0");
-    }
-    if let (Profile::Release, Some(flags)) = (profile, registry_remapping()) {
+}
+
+pub(crate) fn remap_registry_paths(command: &mut Command) {
+    if let Some(flags) = registry_remapping() {
         // Cargo appends these to the flags in `.cargo/config.toml`.
         command.env(WASM_FLAGS, flags);
     }

@@ -144,6 +144,19 @@ impl Project {
         command
     }
 
+    /// Sets the environment of a `command` that compiles wasm.
+    pub(crate) fn set_for_wasm(&self, command: &mut Command, profile: Profile) {
+        environment::set_for_wasm(command);
+        // Incremental compilation slows down the first build, and only pays off after an edit. It starts
+        // with the second development build, or with `--watch`.
+        if profile == Profile::Release || (self.edit().is_none() && !self.dist(profile).exists()) {
+            command.env("CARGO_INCREMENTAL", "0");
+        }
+        if profile == Profile::Release {
+            environment::remap_registry_paths(command);
+        }
+    }
+
     /// Like [`Self::command`], for a program that runs the user's own code.
     pub(crate) fn command_with_shell_settings(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);

@@ -12,7 +12,6 @@ use std::{fs, iter};
 use anyhow::{Context as _, Result};
 
 use crate::build::{chunks, worker};
-use crate::environment;
 use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::parallel::in_parallel;
@@ -165,7 +164,7 @@ fn run_cargo(project: &Project, profile: Profile, label: &str) -> Result<PathBuf
     let mut command = project.cargo();
     command.args(["build", "--target", TARGET, "--profile", profile.name()]);
     command.args(worker::WASM_PACKAGES);
-    environment::set_for_wasm(&mut command, project, profile);
+    project.set_for_wasm(&mut command, profile);
     progress::run(project, &format!("{label}: cargo build"), &mut command)?;
     Ok(project.target()?.join(TARGET).join(profile.cargo_folder()))
 }

@@ -4,7 +4,6 @@ use std::fs;
 
 use anyhow::{Context as _, Result};
 
-use crate::environment;
 use crate::progress;
 use crate::project::{Profile, Project};
 
@@ -14,7 +13,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 pub(crate) fn compile(project: &Project) -> Result<()> {
     let mut command = project.cargo();
     command.args(["build", "--release", "--package", "checker", "--target", TARGET]);
-    environment::set_for_wasm(&mut command, project, Profile::Release);
+    project.set_for_wasm(&mut command, Profile::Release);
     progress::run(project, "checker: cargo build", &mut command)?;
 
     let compiled = project.target()?.join(TARGET).join("release/checker.wasm");

@@ -8,7 +8,6 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result};
 
-use crate::environment;
 use crate::fingerprint::{Fingerprint, MANIFESTS, Stamp};
 use crate::install;
 use crate::progress;
@@ -83,7 +82,7 @@ pub(crate) fn compile(project: &Project, profile: Profile) -> Result<Built> {
 /// A worker-build command that writes to `output`.
 pub(super) fn worker_build(project: &Project, profile: Profile, output: &Path) -> Result<Command> {
     let mut command = project.command(tools::worker_build(project)?);
-    environment::set_for_wasm(&mut command, project, profile);
+    project.set_for_wasm(&mut command, profile);
     command
         .env("WASM_BINDGEN_BIN", tools::wasm_bindgen(project)?)
         .env("WASM_OPT_BIN", project.node_bin("wasm-opt"))
