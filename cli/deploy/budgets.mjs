@@ -13,7 +13,7 @@ const GUEST_BUDGET = 30_000;
 /** The one-hour path, missing each goal once. */
 const ROWS_PER_LEARNER = 1250;
 /** A two-minute visit to the home page. */
-const ROWS_PER_VISITOR = 430;
+const ROWS_PER_VISITOR = 431;
 
 /**
  * Fills in the budgets that no flag has set or removed.
