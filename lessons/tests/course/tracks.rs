@@ -20,15 +20,17 @@ fn every_lesson_is_listed_exactly_once() {
 #[test]
 fn a_lesson_shows_its_place_and_keeps_its_released_number() {
     let course = publish::catalogue(&COURSE.lessons);
-    for (slug, number, name, position) in [
-        ("lost-replies", 8, "One-hour path", 3),
-        ("redlock", 12, "Your lock", 1),
-        ("one-hot-key", 16, "Durable Objects", 4),
-        ("the-fence-of-a-coordinator", 0, "Appendix", 3),
+    // A contributor can add a lesson to a track, but the path's length is fixed.
+    let in_track = |position: usize, name| {
+        let track = track::all().find(|track| track.name == name).unwrap();
+        (name, format!("{position} of {}", track.lessons.len()))
+    };
+    for (slug, number, (name, place)) in [
+        ("lost-replies", 8, ("One-hour path", "3 of 6".to_owned())),
+        ("redlock", 12, in_track(1, "Your lock")),
+        ("one-hot-key", 16, in_track(4, "Durable Objects")),
+        ("the-fence-of-a-coordinator", 0, in_track(3, "Appendix")),
     ] {
-        let track = track::all().find(|track| track.name == name);
-        let n_lessons = track.map_or(path::lessons().count(), |track| track.lessons.len());
-        let place = format!("{position} of {n_lessons}");
         let entry = catalogue::find(&course, slug).unwrap();
         assert_eq!(entry.number, number);
         assert_eq!(entry.label(), format!("{place} · {}", entry.title));
