@@ -35,15 +35,18 @@ impl Client {
     /// Returns a unique value for the next lock attempt.
     pub fn next_lock_value(&mut self) -> Label {
         self.n_locks += 1;
-        let value = format!("{}-{}", self.name, self.n_locks);
-        Label::try_from(value).unwrap_or_else(|_| self.name.clone())
+        Label::try_from(self.lock_value(self.n_locks)).unwrap_or_else(|_| self.name.clone())
+    }
+
+    fn lock_value(&self, attempt: u64) -> String {
+        format!("{}-{attempt}", self.name)
     }
 
     /// Uses up the next value if this event sends it, as a plain `lock` does by default. A Redlock
     /// attempt sends the same value to every server, and so counts once.
     pub(super) fn count_lock_value(&mut self, event: &TraceKind) {
         let Some(value) = event.lock_value() else { return };
-        self.n_locks += u64::from(value.as_str() == format!("{}-{}", self.name, self.n_locks + 1));
+        self.n_locks += u64::from(value.as_str() == self.lock_value(self.n_locks + 1));
     }
 
     /// Returns whether the client holds the lock, and logs the result.
