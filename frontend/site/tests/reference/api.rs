@@ -127,8 +127,7 @@ impl<'a> Page<'a> {
             return;
         }
         let n_words = rows.iter().flatten().flat_map(|cell| cell.split_whitespace()).count();
-        let lines: Vec<_> = rows.iter().map(|row| format!("| {} |", row.join(" | "))).collect();
-        let table = format!("| {} |\n|---|---|---|\n{}", header.join(" | "), lines.join("\n"));
+        let table = table(header, rows);
         let first = self.first_call(table.clone(), title);
         self.blocks.push(if first == title || n_words <= REPEATED_WORDS_MAX {
             table
