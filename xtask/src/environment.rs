@@ -41,6 +41,8 @@ pub(crate) fn set_for_wasm(command: &mut Command) {
     hide(command, HIDDEN_FROM_WASM);
 }
 
+/// Removes the registry's folder from panic locations. Otherwise the wasm names the builder's home
+/// folder, and its size depends on that path.
 pub(crate) fn remap_registry_paths(command: &mut Command) {
     if let Some(flags) = registry_remapping() {
         // Cargo appends these to the flags in `.cargo/config.toml`.
@@ -64,8 +66,6 @@ fn is_listed(name: &str, names: &[&str]) -> bool {
         .any(|listed| name == *listed || (listed.ends_with('_') && name.starts_with(listed)))
 }
 
-/// Removes the registry's folder from panic locations. Otherwise the wasm names the builder's home
-/// folder, and its size depends on that path.
 fn registry_remapping() -> Option<String> {
     let home = env::var_os("CARGO_HOME").map(PathBuf::from);
     let home = home.or_else(|| Some(env::home_dir()?.join(".cargo")))?;
