@@ -209,9 +209,9 @@ impl Deposits {
         self.story.cues.push(Cue::Line(actor, line));
         self.turn = actor.peer();
         self.lock.n_unrenewed += 1;
-        let verdicts = effect.events.iter().map(|event| self.observe(actor, line, &event.kind));
+        let reasons = effect.events.iter().map(|event| self.observe(actor, line, &event.kind));
         let reason =
-            verdicts.fold(None, Option::or).or(Damage::of(actor, effect).map(StopReason::Damage));
+            reasons.fold(None, Option::or).or(Damage::of(actor, effect).map(StopReason::Damage));
 
         let outcome = effect.outcome?;
         let response = Response::from(outcome);
