@@ -79,6 +79,8 @@ test("on a phone, Deliver is a 44 px target, and More actions shows Duplicate wi
     await action("Duplicate").waitFor();
     assert.equal((await action("Deliver").boundingBox()).x, before.x);
     await assertAccessible(page, "all of a held message's buttons");
+    // Duplicate has taken the place of More actions, so without a tap in between this could count as a double tap.
+    await page.getByRole("heading", { name: CAROL_IS_TOLD.title }).tap();
     await action("Duplicate").tap();
     await action("Deliver").nth(1).waitFor();
   }));

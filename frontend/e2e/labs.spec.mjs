@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { GONE } from "./errors.mjs";
+import { goBackAndReload } from "./history.mjs";
 import { assertAccessible, assertAccessibleInBothThemes, baseURL, browserForTests, openTab } from "./pages.mjs";
 
 const browser = browserForTests();
@@ -179,7 +180,7 @@ for (const [path, input] of [
       await page.goto(path);
       await page.getByLabel(input).setInputFiles(recording("writes-without-ids"));
       await page.getByTestId("verdict").waitFor();
-      await page.goBack();
+      await goBackAndReload(page);
       await page.getByLabel(input).waitFor({ state: "attached" });
     }));
 }

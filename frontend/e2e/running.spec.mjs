@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { watchLabs } from "./faults.mjs";
+import { goBackAndReload } from "./history.mjs";
 import { assertAccessibleInBothThemes, browserForTests, rowsIn } from "./pages.mjs";
 import { LAPTOP, PHONE, RunningPage, isOnScreen } from "./running-page.mjs";
 
@@ -104,7 +105,7 @@ test("a run's record serves a link, Undo, a reload and a script, and its next mo
     assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
     await page.getByRole("link", { name: "Running system" }).click();
     await system.says("is lost");
-    await page.goBack();
+    await goBackAndReload(page);
     assert.match(await page.getByLabel("Scenario script").inputValue(), /resume A/);
     assert.equal(labs.length, 2);
     await system.open("/#run=1.lock.100.jump");

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { OFFLINE } from "./errors.mjs";
 import { unreadableText } from "./geometry.mjs";
+import { goBackAndReload } from "./history.mjs";
 import { LessonPage, assertAccessible, assertAccessibleInBothThemes, browserForTests } from "./pages.mjs";
 import {
   CLOSING,
@@ -71,7 +72,7 @@ test("one click starts the demo in full screen, and a clicker gives it live with
       requests.filter((url) => url.includes("/api/rooms")),
       [],
     );
-    await page.goBack();
+    await goBackAndReload(page);
     await button(page, "Start the 10-minute demo").click();
     await sees(page, "Two failures in ten minutes");
 
