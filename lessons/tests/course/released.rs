@@ -36,6 +36,17 @@ fn every_released_variant_and_step_opens() {
     }
 }
 
+/// A room stores its presenter's step as a number, so it depends on the steps before that one.
+#[test]
+fn every_released_step_keeps_its_number() {
+    for record in records(include_str!("released/step-order.txt")) {
+        let [slug, variant, ref released @ ..] = record[..] else { panic!("{record:?}") };
+        let script = parse(&lesson(slug).script).unwrap();
+        let current: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
+        assert!(current.starts_with(released), "{slug} {variant}: migrate the step of stored rooms");
+    }
+}
+
 #[test]
 fn every_released_question_grades_a_stored_answer_as_before() {
     let has_changed = |record: &Vec<&str>| {
