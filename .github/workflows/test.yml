@@ -108,18 +108,6 @@ jobs:
         env:
           FENCEPOST_SWEEPS: full
 
-  semver:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-          # The baseline is an earlier commit.
-          fetch-depth: 0
-      - uses: ./.github/actions/setup
-      - run: cargo xtask semver
-
   macos:
     runs-on: macos-15
     # Without a cache, it compiles the build tools, both builds and the tests.

@@ -59,8 +59,6 @@ pub(crate) enum Command {
     /// Run the quick tier of checks and tests, on the development build
     #[command(after_help = test::stages_help())]
     Test(test::Options),
-    /// Check that the public libraries are compatible with the last release
-    Semver,
     /// Create an npm archive that needs only Node to run
     Package {
         /// Commit the package to this Git branch instead

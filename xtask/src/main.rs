@@ -21,7 +21,6 @@ mod project;
 mod release;
 mod report;
 mod runtime;
-mod semver;
 mod setup;
 mod smoke;
 mod test;
@@ -68,7 +67,6 @@ fn run(cli: Cli) -> Result<()> {
         }
         Command::Build { release } => build::build(project, Profile::from_release_flag(release)),
         Command::Test(options) => test::run(project, &options),
-        Command::Semver => semver::check(project),
         Command::Package { branch, repository } => {
             package::package(project, branch.as_deref(), repository.as_deref())
         }

@@ -1,7 +1,6 @@
 //! The releases before this build, from `cli/releases.json`.
 //!
-//! A site keeps serving the CLI under each one's archive name, and `cargo xtask semver` compares
-//! the libraries with the last.
+//! A site keeps serving the CLI under each one's archive name.
 
 use serde::Deserialize;
 

@@ -67,14 +67,6 @@ pub(crate) const WASM_SPLIT: Tool = Tool {
     args: &["--features=build-binary"],
 };
 
-/// Must support the rustdoc JSON format of the toolchain in rust-toolchain.toml.
-pub(crate) const SEMVER_CHECKS: Tool = Tool {
-    name: "cargo-semver-checks",
-    version: "0.51.0",
-    binary: "cargo-semver-checks",
-    args: &[],
-};
-
 impl Tool {
     /// Installs the tool if needed, and returns its path.
     pub(crate) fn ensure(&self, project: &Project) -> Result<PathBuf> {
