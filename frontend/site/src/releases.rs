@@ -36,7 +36,7 @@ mod tests {
     #[test]
     fn the_manual_names_the_last_release() {
         let Release { version, commit } = all().pop().unwrap();
-        let newest = format!("the newest, `{commit}` ({version})");
-        assert!(include_str!("../../../docs/compatibility.md").contains(&newest), "{newest}");
+        let last = format!("the last release, `{commit}` ({version})");
+        assert!(include_str!("../../../docs/compatibility.md").contains(&last), "{last}");
     }
 }
