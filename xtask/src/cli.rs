@@ -26,9 +26,8 @@ impl Cli {
             args.remove(2);
         }
         // Decided here, because clap drops a leading `--`.
-        if let [_, command, rest @ ..] = args.as_mut_slice()
-            && command == "deploy"
-            && deploy::is_for_wrangler(rest)
+        if let [_, command, separator, _, ..] = args.as_mut_slice()
+            && (command.as_str(), separator.as_str()) == ("deploy", "--")
         {
             *command = "wrangler-deploy".to_owned();
         }
@@ -82,6 +81,9 @@ pub(crate) enum Command {
         /// Show what would be deleted
         #[arg(long)]
         dry_run: bool,
+        /// Delete without asking
+        #[arg(long)]
+        yes: bool,
     },
     /// Run the project's version of Wrangler, for example `login` or `tail`
     #[command(disable_help_flag = true)]
@@ -175,14 +177,14 @@ mod tests {
     }
 
     #[test]
-    fn deploy_is_guarded_unless_its_arguments_are_for_wrangler() {
-        for args in ["", "--name x", "--name=x", "--dry-run", "--temporary", "--no-logs"] {
+    fn deploy_is_guarded_unless_its_arguments_follow_a_separator() {
+        for args in ["", "--name x", "--name my_lab", "--dry-run", "--budgte 5", "--minify"] {
             let Ok(Some(Command::Deploy(rest))) = parse(&format!("deploy {args}")) else {
                 panic!("{args}")
             };
             assert_eq!(rest.args.join(" "), args);
         }
-        for args in ["-- --dry-run", "-- --name x", "--minify", "--dry-run --outdir out"] {
+        for args in ["-- --dry-run", "-- --name x"] {
             let Ok(Some(Command::WranglerDeploy(rest))) = parse(&format!("deploy {args}")) else {
                 panic!("{args}")
             };

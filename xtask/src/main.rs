@@ -72,7 +72,7 @@ fn run(cli: Cli) -> Result<()> {
         }
         Command::Deploy(rest) => deploy::deploy(project, &rest.args),
         Command::WranglerDeploy(rest) => deploy::with_wrangler(project, &rest.args),
-        Command::Remove { name, dry_run } => deploy::remove(project, &name, dry_run),
+        Command::Remove { name, dry_run, yes } => deploy::remove(project, &name, dry_run, yes),
         Command::Wrangler(rest) => deploy::wrangler(project, &rest.args),
         Command::Trial(rest) => package::run(project, "trial", &rest.args),
         Command::Init(rest) => package::run_from_source(project, "init", &rest.args),

@@ -142,11 +142,12 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
             bail!("unknown lesson `{lesson}`; choose one of\n  {}", names.join("\n  "));
         }
     }
-    if !lab::has_bucket(url)? {
+    let health = lab::health(url)?;
+    if !health.has_bucket {
         jobs = skip_bucket_jobs(jobs)?;
     }
     let code = options.access_code();
-    let access = lab::access_header(url, code.as_deref())?;
+    let access = lab::access_header(url, &health, code.as_deref())?;
     let n_jobs = jobs.len();
     let queue = Mutex::new(jobs);
     let n_failed = Mutex::new(0);

@@ -24,10 +24,6 @@ const SETTINGS: &[&str] = &[
     "bucket",
     "logs",
 ];
-/// The settings that Wrangler has too.
-const SHARED_SETTINGS: &[&str] = &["name", "domain"];
-/// Flags without a value that both the package and Wrangler accept.
-const SHARED_SWITCHES: &[&str] = &["--dry-run", "--temporary", "--help", "-h"];
 
 /// The rest of `deploy --help`.
 pub(crate) fn help() -> String {
@@ -37,37 +33,6 @@ pub(crate) fn help() -> String {
          `deploy -- ARGS` runs plain `wrangler deploy ARGS`, with no guards.",
         SETTINGS.join(", --")
     )
-}
-
-/// Whether the arguments of `deploy` are Wrangler's.
-///
-/// Version 0.1.0 passed all arguments to Wrangler, with or without `--`. Those commands must keep
-/// working, so the package gets only the ones that it accepts too, and those with a newer setting.
-pub(crate) fn is_for_wrangler(args: &[String]) -> bool {
-    match args {
-        [first, rest @ ..] if first == "--" => !rest.is_empty(),
-        _ => !args.iter().any(|arg| is_package_only(arg)) && !are_shared(args),
-    }
-}
-
-fn is_package_only(arg: &str) -> bool {
-    let flag = arg.split('=').next().and_then(|flag| flag.strip_prefix("--")).unwrap_or_default();
-    SETTINGS.contains(&flag.trim_start_matches("no-")) && !SHARED_SETTINGS.contains(&flag)
-}
-
-fn are_shared(args: &[String]) -> bool {
-    let mut args = args.iter().map(String::as_str).filter(|arg| !SHARED_SWITCHES.contains(arg));
-    let mut seen = Vec::new();
-    while let Some(arg) = args.next() {
-        let (flag, value) = arg.split_once('=').unwrap_or_else(|| (arg, args.next().unwrap_or("")));
-        let flag = flag.strip_prefix("--").unwrap_or_default();
-        // Only Wrangler accepts several domains, or a name with an underscore.
-        if !SHARED_SETTINGS.contains(&flag) || seen.contains(&flag) || value.contains('_') {
-            return false;
-        }
-        seen.push(flag);
-    }
-    true
 }
 
 pub(crate) fn deploy(project: &Project, args: &[String]) -> Result<()> {
@@ -88,11 +53,13 @@ pub(crate) fn with_wrangler(project: &Project, args: &[String]) -> Result<()> {
 }
 
 /// Runs the CLI from its sources, because removing needs no build.
-pub(crate) fn remove(project: &Project, name: &str, dry_run: bool) -> Result<()> {
+pub(crate) fn remove(project: &Project, name: &str, dry_run: bool, yes: bool) -> Result<()> {
     setup::ensure(project)?;
     let mut command = project.command("node");
     command.args(["cli/fencepost.mjs", "remove", &format!("--name={name}")]);
-    run("the removal", command.args(dry_run.then_some("--dry-run")))
+    command.env("FENCEPOST_CALLED_AS", "cargo xtask");
+    command.args(dry_run.then_some("--dry-run")).args(yes.then_some("--yes"));
+    run("the removal", &mut command)
 }
 
 pub(crate) fn wrangler(project: &Project, args: &[String]) -> Result<()> {
@@ -117,32 +84,4 @@ pub(crate) fn command(project: &Project) -> Command {
     let mut command = project.wrangler();
     command.arg("deploy").arg("--config").arg(project.path("worker/wrangler.toml"));
     command
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn wrangler_gets_the_released_commands_that_the_package_would_reject() {
-        for (line, expected) in [
-            ("--name x --minify", true),
-            ("--keep-vars --domain=a.test", true),
-            ("--domain a.test --domain b.test", true),
-            ("--domain a.test b.test", true),
-            ("--name my_lab", true),
-            ("--name x --dry-run=false", true),
-            ("worker/build/index.js --name x", true),
-            ("--", false),
-            ("--name", false),
-            ("--name=x --dry-run --domain a.test", false),
-            ("--no-domain", false),
-            ("--name x --new-access-code", false),
-            // Wrangler must not see the access code, which it could log.
-            ("--minify --access-code=open-sesame", false),
-        ] {
-            let args: Vec<String> = line.split(' ').map(String::from).collect();
-            assert_eq!(is_for_wrangler(&args), expected, "{line}");
-        }
-    }
 }

@@ -10,8 +10,10 @@ use protocol::ids::NodeId;
 use protocol::object::{Reply, RequestBody};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use ureq::http::Uri;
 use ureq::{Agent, Proxy};
 
 use super::cost::Cost;
@@ -19,8 +21,6 @@ use super::cost::Cost;
 /// Exceeds the longest request: a transaction with a ten-minute vote timeout.
 const TIMEOUT: Duration = Duration::from_secs(11 * 60);
 const ACCESS_HEADER: &str = "fencepost-access-token";
-/// Older releases read only this header, which Cloudflare does not redact in its logs.
-const LEGACY_ACCESS_HEADER: &str = "fencepost-access";
 const PAGE: usize = 1_000;
 
 /// A header's name and value.
@@ -42,9 +42,13 @@ struct ParsedResponse {
     body: Value,
 }
 
+fn is_loopback(server: &str) -> bool {
+    let uri = server.parse::<Uri>().ok();
+    matches!(uri.as_ref().and_then(Uri::host), Some("127.0.0.1" | "localhost" | "[::1]"))
+}
+
 fn agent(server: &str) -> Agent {
-    let is_local = server.starts_with("http://127.0.0.1") || server.starts_with("http://localhost");
-    let proxy = if is_local { None } else { Proxy::try_from_env() };
+    let proxy = if is_loopback(server) { None } else { Proxy::try_from_env() };
     // Rejections and injected faults are valid responses, so HTTP errors must stay readable.
     let config = Agent::config_builder()
         .proxy(proxy)
@@ -52,34 +56,48 @@ fn agent(server: &str) -> Agent {
         // Disable keep-alive: reuse can race with the server closing the connection, and state
         // machine requests are not safe to retry.
         .max_idle_connections(0)
+        // A redirect would carry the access code to another host.
+        .max_redirects(0)
         .http_status_as_error(false);
     config.build().into()
 }
 
-/// Whether the deployment has an R2 bucket. Older releases omit the field.
-pub(super) fn has_bucket(server: &str) -> Result<bool> {
-    let url = format!("{server}/api/health");
-    let response = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
-    Ok(ParsedResponse::read(response)?.expect(200)?["has_bucket"] == true)
+/// What a deployment says about itself.
+#[derive(Deserialize)]
+pub(super) struct Health {
+    pub(super) has_bucket: bool,
+    needs_access_code: bool,
 }
 
-/// The header in which the server accepts the access code. Fails if the code is missing or wrong.
-pub(super) fn access_header<'a>(server: &str, code: Option<&'a str>) -> Result<Option<Header<'a>>> {
-    let url = format!("{server}/api/access");
-    for name in [ACCESS_HEADER, LEGACY_ACCESS_HEADER] {
-        let request = agent(server).get(&url).header(name, code.unwrap_or_default());
-        let response = request.call().with_context(|| format!("GET {url}"))?;
-        // Releases without access codes respond with 404.
-        if !matches!(response.status().as_u16(), 401 | 429) {
-            return Ok(code.map(|code| (name, code)));
-        }
-        // Only a release that reads the newer header gives a reason.
-        if ParsedResponse::read(response)?.expect(401)?["reason"].is_string() {
-            break;
-        }
+pub(super) fn health(server: &str) -> Result<Health> {
+    let url = format!("{server}/api/health");
+    let response = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
+    Ok(serde_json::from_value(ParsedResponse::read(response)?.expect(200)?)?)
+}
+
+/// The header with the access code, for a server that asks for one. Fails if the code is missing or
+/// wrong, or would cross a network unencrypted.
+pub(super) fn access_header<'a>(
+    server: &str,
+    health: &Health,
+    code: Option<&'a str>,
+) -> Result<Option<Header<'a>>> {
+    const ADVICE: &str = "set FENCEPOST_ACCESS_CODE to the code from its owner";
+    if !health.needs_access_code {
+        return Ok(None);
     }
-    let cause = if code.is_some() { "rejected the" } else { "needs an" };
-    bail!("{server} {cause} access code; set FENCEPOST_ACCESS_CODE to the code from its owner");
+    let code = code.with_context(|| format!("{server} needs an access code; {ADVICE}"))?;
+    if !server.starts_with("https://") && !is_loopback(server) {
+        bail!("{server} needs the access code, which plain HTTP would expose; use its HTTPS URL");
+    }
+    let url = format!("{server}/api/access");
+    let request = agent(server).get(&url).header(ACCESS_HEADER, code);
+    let response = ParsedResponse::read(request.call().with_context(|| format!("GET {url}"))?)?;
+    if response.status == 401 {
+        bail!("{server} rejected the access code; {ADVICE}");
+    }
+    response.expect(200)?;
+    Ok(Some((ACCESS_HEADER, code)))
 }
 
 impl Lab {
@@ -203,5 +221,23 @@ impl ParsedResponse {
             bail!("status {} instead of {status}: {detail}", self.status);
         }
         Ok(self.body)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_access_code_is_not_sent_unasked_or_over_plain_http() {
+        let header = |server, needs_access_code| {
+            access_header(server, &Health { has_bucket: false, needs_access_code }, Some("sesame"))
+        };
+        assert_eq!(header("https://lab.invalid", false).unwrap(), None);
+        for server in ["http://lab.invalid", "http://localhost.invalid", "http://127.0.0.1.invalid"]
+        {
+            let error = header(server, true).unwrap_err().to_string();
+            assert!(error.contains("plain HTTP"), "{error}");
+        }
     }
 }
