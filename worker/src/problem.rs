@@ -71,6 +71,8 @@ pub(crate) enum Problem {
     Overloaded,
     /// The account has looked up too many Durable Objects, so the request was not delivered.
     Throttled,
+    /// A newer release stored the lab, room or object. The text names both format versions.
+    NewerFormat(String),
     /// The disk or the database is full.
     StorageFull,
     /// Storage failed for another reason.
@@ -100,6 +102,15 @@ pub(crate) enum Problem {
 impl Problem {
     pub(crate) fn daily_quota() -> Self {
         Self::DailyQuota { until_ms: quota_reset_ms() }
+    }
+
+    pub(crate) fn newer_format(stored: u64, supported: u64) -> Self {
+        Self::NewerFormat(format!(
+            "A newer release stored this data in format {stored}, and Fencepost {} reads only up \
+             to format {supported}. The data is unchanged. Retry if an upgrade is in progress. \
+             Otherwise the owner must run the newer release again.",
+            env!("CARGO_PKG_VERSION")
+        ))
     }
 
     pub(crate) fn log_full() -> Self {
@@ -321,6 +332,9 @@ impl Problem {
                  same idempotency key."
                     .to_owned(),
             ),
+            Self::NewerFormat(detail) => {
+                (503, "newer-format", "Stored by a newer release", detail.clone())
+            }
             Self::StorageFull => (
                 503,
                 "interrupted",

@@ -43,7 +43,10 @@ fn every_released_step_keeps_its_number() {
         let [slug, variant, ref released @ ..] = record[..] else { panic!("{record:?}") };
         let script = parse(&lesson(slug).script).unwrap();
         let current: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
-        assert!(current.starts_with(released), "{slug} {variant}: migrate the step of stored rooms");
+        assert!(
+            current.starts_with(released),
+            "{slug} {variant}: migrate the step of stored rooms"
+        );
     }
 }
 

@@ -54,7 +54,7 @@ const NOTE_PREFIX: &str = "remark/";
 /// The checkpoint interval. It is long because a row read costs a fiftieth of a row write.
 const CHECKPOINT_BATCHES: usize = 512;
 
-/// The current version of the lab's tables.
+/// The current version of the lab's stored data. Raise it when you add a column or a field.
 pub(super) const SCHEMA: u64 = 2;
 
 /// A lab's metadata, stored as JSON in the `about` column. Field names must not change.
@@ -179,7 +179,7 @@ impl StoredLab {
         }
         let rows: Vec<MetadataRow> = select(state, SELECT_METADATA, Vec::new())?;
         let Some(row) = rows.first() else { return Ok(None) };
-        let mut metadata: Metadata = serde_json::from_str(&row.about)?;
+        let mut metadata: Metadata = migrate::parse_metadata(&row.about, SCHEMA)?;
         if metadata.schema != SCHEMA {
             migrate::migrate_lab(state)?;
             metadata.schema = SCHEMA;

@@ -166,6 +166,7 @@ impl<M: Addressed> StoredObject<M> {
         else {
             return Ok(None);
         };
+        migrate::reject_newer(schema.unwrap_or(1), migrate::SCHEMA)?;
         if schema != Some(migrate::SCHEMA) {
             migrate::migrate_object(state)?;
         }

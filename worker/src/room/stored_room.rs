@@ -16,6 +16,7 @@ use crate::room::connection::Connection;
 use crate::room::history;
 use crate::runtime::clock::now_ms;
 use crate::runtime::crash::abort_soon;
+use crate::storage::migrate::parse_metadata;
 use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
 use crate::storage::usage::Usage;
 
@@ -32,13 +33,13 @@ const SELECT_METADATA: &str = "SELECT about FROM room";
 const SELECT_SEATS: &str = "SELECT seat, secret, connection, leads FROM seats";
 const SELECT_VOTES: &str = "SELECT seat, answer FROM votes WHERE poll = ?";
 
-/// The current version of the room's stored data.
-const SCHEMA: u32 = 1;
+/// The current version of the room's stored data. Raise it when you add a column or a field.
+const SCHEMA: u64 = 1;
 
 /// A room's metadata, stored as JSON in the `about` column. Field names must not change.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Metadata {
-    pub(super) schema: u32,
+    pub(super) schema: u64,
     /// The secret that makes an attendee a host.
     pub(super) key: String,
     pub(super) active_at_ms: u64,
@@ -136,7 +137,7 @@ impl StoredRoom {
         }
         let rows: Vec<MetadataRow> = select(state, SELECT_METADATA, Vec::new())?;
         let Some(row) = rows.first() else { return Ok(None) };
-        let metadata: Metadata = serde_json::from_str(&row.about)?;
+        let metadata = Metadata { schema: SCHEMA, ..parse_metadata(&row.about, SCHEMA)? };
         let seats: Vec<SeatRow> = select(state, SELECT_SEATS, Vec::new())?;
         let poll = integer(metadata.record.n_polls().into());
         let votes: Vec<VoteRow> = select(state, SELECT_VOTES, vec![poll])?;

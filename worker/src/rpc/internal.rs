@@ -48,8 +48,14 @@ impl From<RpcError> for Problem {
         let known = match &error {
             RpcError::Transport(error) => Self::from_call_error(*error),
             RpcError::Unexpected { body, .. } => {
-                let causes =
-                    [Self::StorageFull, Self::StorageFailed, Self::Interrupted, Self::Overloaded];
+                let problem: serde_json::Value = serde_json::from_str(body).unwrap_or_default();
+                let causes = [
+                    Self::StorageFull,
+                    Self::StorageFailed,
+                    Self::Interrupted,
+                    Self::Overloaded,
+                    Self::NewerFormat(problem["detail"].as_str().unwrap_or_default().to_owned()),
+                ];
                 causes.into_iter().find(|cause| cause.to_json() == *body)
             }
             RpcError::Unavailable(_) | RpcError::Codec(_) => None,

@@ -1,21 +1,41 @@
 //! Schema migrations for data stored by earlier releases.
 //!
 //! Invariant: tables and columns are only added, never renamed, changed or dropped, and new fields
-//! in stored JSON have defaults. Migrations are forward-only. During a rolling deploy, old code
-//! that reads new data must fail so that its caller retries, rather than continue from a stale
-//! record. That is why schema 5 leaves the old `record` column empty. The state machine's record is
-//! versioned separately, in `record_json.rs`.
+//! in stored JSON have defaults. Migrations are forward-only: after a rollback or during a rolling
+//! deploy, old code rejects newer data, because its next write would drop the new fields. Schema 5
+//! leaves the old `record` column empty, so that even code without that check fails. The state
+//! machine's record is versioned separately, in `record_json.rs`.
 
 use std::collections::BTreeSet;
 
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use worker::State;
 
 use crate::problem::Problem;
 use crate::storage::sql::{AlarmUpdate, Writes, integer, select};
 
-/// The current version of the `host` table. The first release's was 1.
+/// The current version of the `host` table. Raise it when you add a column, or a field to its JSON.
 pub(crate) const SCHEMA: u64 = 7;
+
+/// Fails if a newer release stored this data. Call it before the data is parsed or migrated.
+pub(crate) fn reject_newer(stored: u64, supported: u64) -> Result<(), Problem> {
+    if stored > supported { Err(Problem::newer_format(stored, supported)) } else { Ok(()) }
+}
+
+/// Parses a lab's or a room's metadata, unless its `schema` is newer than `supported`.
+pub(crate) fn parse_metadata<T: DeserializeOwned>(
+    json: &str,
+    supported: u64,
+) -> Result<T, Problem> {
+    #[derive(Deserialize)]
+    struct Versioned {
+        #[serde(default)]
+        schema: u64,
+    }
+    reject_newer(serde_json::from_str::<Versioned>(json)?.schema, supported)?;
+    Ok(serde_json::from_str(json)?)
+}
 
 /// Adds the columns that an object's `host` table lacks.
 pub(crate) fn migrate_object(state: &State) -> Result<(), Problem> {
@@ -88,7 +108,7 @@ mod tests {
         }
     }
 
-    /// If you added a column, add it here and keep a fixture of the old format in
+    /// If you added a column, add it here, raise `record_json::FORMAT`, and record a fixture in
     /// `worker/tests/stored`. Removing or renaming a column loses data in existing labs.
     #[test]
     fn the_stored_schema_of_every_kind_is_pinned() {

@@ -16,6 +16,7 @@ use serde_json::{Map, Value, json};
 use worker::State;
 
 use crate::problem::Problem;
+use crate::storage::migrate::reject_newer;
 use crate::storage::sql::{has_table, select};
 
 type Row = Map<String, Value>;
@@ -66,10 +67,8 @@ pub(crate) fn restore(
 /// Parses tables according to the current schema.
 fn read(schema: &[TableSchema], text: &str) -> Result<Vec<Rows>, Problem> {
     let mut fields: Map<String, Value> = serde_json::from_str(text)?;
-    if fields.remove(FORMAT_KEY).and_then(|format| format.as_u64()) > Some(FORMAT) {
-        // Either a rolling deploy is in progress and a retry will succeed, or this is a rollback.
-        return Err(Problem::Interrupted);
-    }
+    let format = fields.remove(FORMAT_KEY).and_then(|format| format.as_u64());
+    reject_newer(format.unwrap_or(1), FORMAT)?;
     let stored: BTreeMap<String, Vec<Row>> = serde_json::from_value(Value::Object(fields))?;
     let rows = |table: &TableSchema| {
         let rows = stored.get(table.name).into_iter().flatten();
@@ -135,7 +134,7 @@ mod tests {
 
     #[test]
     fn a_newer_format_is_rejected() {
-        assert_eq!(read(&[ACCOUNT], r#"{"format":3}"#), Err(Problem::Interrupted));
+        assert_eq!(read(&[ACCOUNT], r#"{"format":3}"#), Err(Problem::newer_format(3, 2)));
     }
 
     #[test]
