@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, test } from "node:test";
 
+import { codeFor } from "../trial/access.mjs";
 import { TASKS } from "../trial/cases.mjs";
 import { launch, mockServer } from "./trial/mock.mjs";
 
@@ -124,9 +125,13 @@ test("the replay command reproduces the case, its options and its arguments", LI
 
 test("the access code goes only to lab creation, never to the client or the report", LIMIT, async (t) => {
   const sentTo = new Set();
-  const server = await mockServer(t, ({ url, headers }) => {
-    if (headers["fencepost-access-token"] === "open-sesame") sentTo.add(url);
-  });
+  const server = await mockServer(
+    t,
+    ({ url, headers }) => {
+      if (headers["fencepost-access-token"] === "open-sesame") sentTo.add(url);
+    },
+    { needs_access_code: true },
+  );
   const client = ["sh", "-c", 'echo "code=[$FENCEPOST_ACCESS_CODE]"'];
   const env = { FENCEPOST_ACCESS_CODE: "open-sesame" };
   const { output } = await trial(t, server, "count --only many --access-code open-sesame", client, env).result;
@@ -135,21 +140,29 @@ test("the access code goes only to lab creation, never to the client or the repo
   assert.doesNotMatch(output, /open-sesame/);
 });
 
-test("only an older deployment gets the access code in the header that is logged", LIMIT, async (t) => {
-  for (const [reason, expected] of [
-    [undefined, [undefined, "open-sesame"]],
-    ["incorrect", [undefined]],
+test("the access code is not sent to a site that needs none, or again in another header", LIMIT, async (t) => {
+  for (const [health, expected] of [
+    [{ needs_access_code: false }, []],
+    [{ needs_access_code: true }, ["fencepost-access-token"]],
   ]) {
     const received = [];
-    const server = await mockServer(t, ({ url, headers }, response) => {
-      if (url !== "/api/labs") return false;
-      received.push(headers["fencepost-access"]);
-      if (headers["fencepost-access"]) return false;
-      return response.writeHead(401).end(JSON.stringify({ type: "urn:fencepost:problem:access-code", reason }));
-    });
-    const { output } = await trial(t, server, "count --only quiet --access-code open-sesame", ["true"]).result;
+    const rejectLabs = ({ url, headers }, response) => {
+      received.push(...Object.keys(headers).filter((name) => headers[name] === "open-sesame"));
+      return url === "/api/labs" && response.writeHead(401).end('{"type":"urn:fencepost:problem:access-code"}');
+    };
+    const server = await mockServer(t, rejectLabs, health);
+    await trial(t, server, "count --only quiet", ["true"], { FENCEPOST_ACCESS_CODE: "open-sesame" }).result;
     assert.deepEqual(received, expected);
-    assert.equal(output.includes("rejected the access code"), Boolean(reason), output);
+  }
+});
+
+test("the access code travels over plain HTTP only on this computer", () => {
+  const send = (address) => codeFor(address, { needs_access_code: true }, "open-sesame");
+  for (const address of ["https://lab.example.test", "http://localhost:8787", "http://127.0.0.1", "http://[::1]:9"]) {
+    assert.equal(send(address), "open-sesame");
+  }
+  for (const address of ["http://192.0.2.7:8787", "http://localhost.example.test", "http://127.0.0.1.example.test"]) {
+    assert.throws(() => send(address), /was not sent, because .* uses plain HTTP/);
   }
 });
 

@@ -33,10 +33,7 @@ export class Lab {
   static async create(address, accessCode) {
     // A redirect would carry the access code to another host.
     const redirect = accessCode ? "manual" : "follow";
-    const post = (headers) => call(address, "/api/labs", { method: "POST", headers, redirect });
-    let answer = await post(accessHeaders(accessCode));
-    // An older deployment gives no `reason`, and reads only a header that Cloudflare does not redact in its logs.
-    if (accessCode && answer.status === 401 && !answer.json.reason) answer = await post({ "fencepost-access": accessCode });
+    const answer = await call(address, "/api/labs", { method: "POST", headers: accessHeaders(accessCode), redirect });
     if (answer.status === 401) {
       const cause = accessCode ? "rejected the access code" : "needs an access code";
       throw new Error(`${address} ${cause}. Set FENCEPOST_ACCESS_CODE to the code from its owner.`);

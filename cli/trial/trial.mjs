@@ -14,6 +14,7 @@ import { judgeOf } from "../player/player.js";
 import { Refusal, refuse } from "../refuse.mjs";
 import { shutDown } from "../shutdown.mjs";
 import { TASKS, casesOf, fitted, picker, settings, timesOf } from "./cases.mjs";
+import { codeFor } from "./access.mjs";
 import { Door } from "./door.mjs";
 import { EXIT, STOP_SIGNALS, describeExit, signalCode } from "./exit.mjs";
 import { Lab, call } from "./lab.mjs";
@@ -55,10 +56,12 @@ async function playground(asked, version, folder, accessCode) {
     const missing = `No Fencepost server responded at ${address}. Set --at to the URL of its home page.`;
     const health = await healthOf(address).catch((error) => refuse(`${missing}\n${error.message}`));
     if (!health.version) refuse(missing);
-    return { address, end: async () => {} };
+    return { address, accessCode: codeFor(address, health, accessCode), end: async () => {} };
   }
   const health = await healthOf(USUAL).catch(() => null);
-  if (health?.version === version && (accessCode || !health.needs_access_code)) return { address: USUAL, end: async () => {} };
+  if (health?.version === version && (accessCode || !health.needs_access_code)) {
+    return { address: USUAL, accessCode: codeFor(USUAL, health, accessCode), end: async () => {} };
+  }
   const { start } = await import("../serve.mjs");
   const { url, end } = await start({ port: 0, data: join(folder, "labs"), isQuiet: true });
   return { address: url, end, isOwn: true };
@@ -161,7 +164,7 @@ export async function trial([name, ...more], options, command, version) {
   }
   const began = Date.now();
   const place = await playground(options.at, version, folder, accessCode);
-  const session = new Trial(name, command, place.address, folder, startMs, accessCode);
+  const session = new Trial(name, command, place.address, folder, startMs, place.accessCode);
   const results = [];
   const take = (result) => {
     results.push(result);

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
 /** Serves until the test ends. `handle(request, response)` returns a truthy value if it responds itself. */
-export async function mockServer(t, handle = () => false) {
+export async function mockServer(t, handle = () => false, health = {}) {
   const events = [];
   const server = createServer(async (request, response) => {
     const body = await text(request).catch(() => "");
@@ -15,7 +15,9 @@ export async function mockServer(t, handle = () => false) {
     if (report) events.push(...JSON.parse(report).events);
     response.writeHead(request.url === "/api/labs" ? 201 : 200, { "content-type": "application/json" });
     const spec = { holderIdentity: "host-1" };
-    response.end(JSON.stringify({ version: "0", lab: "x", view: "y", outcome: "granted", token: 1, spec, events }));
+    response.end(
+      JSON.stringify({ ...health, version: "0", lab: "x", view: "y", outcome: "granted", token: 1, spec, events }),
+    );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
