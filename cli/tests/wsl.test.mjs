@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { isBehindWslNat } from "../serve/wsl.mjs";
+import { isBehindWslNat, wslAdvice } from "../serve/wsl.mjs";
 
 const WSL_1 = "4.4.0-19041-Microsoft";
 const WSL_2 = "6.6.87.2-microsoft-standard-WSL2";
@@ -26,4 +26,15 @@ test("only WSL 2 in NAT mode counts as behind NAT", () => {
 
 test("other systems start no wslinfo", () => {
   assert.equal(isBehindWslNat("6.8.0-generic", {}, assert.fail), false);
+});
+
+test("each firewall rule admits only local networks, and comes with the command that removes it", () => {
+  const advice = wslAdvice("http://172.20.1.2:9000", 9000);
+  assert.match(advice, /New-NetFirewallRule -Name Fencepost9000 .* -RemoteAddress LocalSubnet\n/);
+  assert.match(advice, /New-NetFirewallHyperVRule -Name Fencepost9000 .* -RemoteAddresses 10\.0\.0\.0\/8,\S+\n/);
+  assert.match(
+    advice,
+    /Remove-NetFirewallHyperVRule -Name Fencepost9000\n[^]*Remove-NetFirewallRule -Name Fencepost9000\n/,
+  );
+  assert.match(advice, /portproxy delete v4tov4 listenaddress=0\.0\.0\.0 listenport=9000$/);
 });
