@@ -41,7 +41,7 @@ export function init(args) {
   if (args.length !== 2) refuse("init needs a language and a folder: init rust|typescript FOLDER");
   if (language !== "rust" && language !== "typescript")
     refuse(`Unknown language "${language}". Use rust or typescript.`);
-  scaffold(folder, projectFiles(language));
+  scaffold(folder, projectFiles(language), [".dev.vars"]);
 
   const { title, setup } = LANGUAGES[language];
   const commands = [...setup, `${NPM} install`, `${NPM} test`, `${NPM} run dev`]

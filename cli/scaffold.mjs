@@ -43,8 +43,9 @@ export function readFiles(folder, prefix = "") {
  *
  * @param {string} folder created if it does not exist
  * @param {Files} files
+ * @param {string[]} [secrets] the files that only their owner may read
  */
-export function scaffold(folder, files) {
+export function scaffold(folder, files, secrets = []) {
   /** @type {(() => void)[]} */
   const undo = [];
 
@@ -69,7 +70,7 @@ export function scaffold(folder, files) {
       const path = resolve(folder, name);
       createFolder(dirname(path));
       // "wx" fails if another process has created the file since the check above.
-      const file = openSync(path, "wx");
+      const file = openSync(path, "wx", secrets.includes(name) ? 0o600 : 0o666);
       undo.push(() => unlinkSync(path));
       try {
         writeFileSync(file, contents);
