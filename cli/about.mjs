@@ -11,3 +11,13 @@ export const about = JSON.parse(readFileSync(manifest, "utf8"));
 
 /** For example, `0.2.0 (1a2b3c4)`. */
 export const release = about.commit ? `${about.version} (${about.commit})` : about.version;
+
+/** @param {string} text a version, which may be followed by a commit as in `release` */
+export const versionIn = (text) => text.split(/[ -]/)[0];
+
+/**
+ * @param {string} version
+ * @param {string} other
+ */
+export const isNewer = (version, other) =>
+  versionIn(version).localeCompare(versionIn(other), "en", { numeric: true }) > 0;

@@ -30,16 +30,20 @@ each to N. For forty learners on the one-hour path, --budget 50000 is enough.
 
 ${SECRECY}`;
 
-const ACCESS_CODE = { value: "CODE", help: "Require this code to create a lab or room" };
-const BUDGET = { value: "N", help: "Stop new labs and rooms once a UTC day's usage is N" };
-const GUEST_BUDGET = { value: "N", help: "Let visitors without the code use N of the budget" };
+/** @type {Record<string, Option>} */
+const ACCESS = {
+  "access-code": { value: "CODE", canUndo: true, help: "Require this code to create a lab or room" },
+  "new-access-code": { help: "Generate a code, and print its invitation link" },
+  budget: { value: "N", canUndo: true, help: "Stop new labs and rooms once a UTC day's usage is N" },
+  "guest-budget": { value: "N", canUndo: true, help: "Let visitors without the code use N of the budget" },
+};
 const JUNIT = { value: "FILE", help: "Write a JUnit XML report" };
 
 /** @type {Record<string, Command>} */
 export const COMMANDS = {
   serve: {
     summary: "Run Fencepost on this computer (the default command)",
-    details: USAGE_CONTROLS,
+    details: `With --host or --public-url, it generates an access code. The data folder keeps\nthe code, the budgets and the public URL for the next start.\n\n${USAGE_CONTROLS}`,
     options: {
       port: { value: "N", default: "8787", help: "Port to listen on, or 0 for any free port (default: 8787)" },
       host: { help: "Accept connections from your network, for a workshop" },
@@ -49,10 +53,8 @@ export const COMMANDS = {
         help: "Where to store labs (default: ~/.fencepost)",
       },
       "no-open": { help: "Don't open a browser" },
-      "access-code": ACCESS_CODE,
-      budget: BUDGET,
-      "guest-budget": GUEST_BUDGET,
-      "public-url": { value: "URL", help: "The URL that attendees use, behind a proxy or tunnel" },
+      ...ACCESS,
+      "public-url": { value: "URL", canUndo: true, help: "The URL that attendees use, behind a proxy or tunnel" },
     },
     example: "--host --port 9000",
     errorCode: 1,
@@ -103,18 +105,16 @@ export const COMMANDS = {
   },
   deploy: {
     summary: "Deploy to your Cloudflare account, or upgrade",
-    details: `In a terminal, a first deployment asks who the site is for, then generates an\naccess code and chooses budgets. A code or --no-access-code skips all that.\n\nAn upgrade keeps the labs, and every setting that you don't name.\n--no-logs also turns off traces.\n\n${USAGE_CONTROLS}`,
+    details: `A first deployment asks who the site is for, and generates an access code.\nWithout a terminal, it needs a code or --no-access-code, which opens the site\nto everyone. The default budget is 80000.\n\nAn upgrade keeps the labs, and every setting that you don't name.\n--no-logs also turns off traces.\n\n${USAGE_CONTROLS}`,
     options: {
       name: { value: "NAME", help: "Name of the Worker (default: yours, or fencepost)" },
       domain: { value: "HOST", canUndo: true, help: "Serve on this custom domain" },
-      "access-code": { ...ACCESS_CODE, canUndo: true },
-      "new-access-code": { help: "Generate a code, and print its invitation link" },
-      budget: { ...BUDGET, canUndo: true },
-      "guest-budget": { ...GUEST_BUDGET, canUndo: true },
+      ...ACCESS,
       bucket: { value: "NAME", canUndo: true, help: "Use this R2 bucket, creating it if needed" },
-      logs: { canUndo: true, help: "Keep logs at Cloudflare (the default)" },
+      logs: { canUndo: true, help: "Keep logs at Cloudflare, which can contain room codes" },
       "dry-run": { help: "Show what would change" },
       temporary: { help: "Try a one-hour account, which may lack required features" },
+      yes: { help: "Accept Cloudflare's terms for --temporary without asking" },
     },
     example: "--name workshop --budget 50000 --dry-run",
     errorCode: 1,
@@ -124,6 +124,7 @@ export const COMMANDS = {
     options: {
       name: { value: "NAME", default: "fencepost", help: "Name of the deployment (default: fencepost)" },
       "dry-run": { help: "Show what would be deleted" },
+      yes: { help: "Delete without asking" },
     },
     example: "--name workshop --dry-run",
     errorCode: 1,

@@ -2,12 +2,12 @@
 //
 // Invariant: `plan` only reads, and it rejects a name or domain that belongs to anything else.
 
-import { about } from "./about.mjs";
+import { about, isNewer, versionIn } from "./about.mjs";
 import { Account, bindingOf, databaseOf, findDeployment } from "./deploy/account.mjs";
 import { announce } from "./deploy/announce.mjs";
 import { EMAIL_ADVICE, EMAIL_UNVERIFIED } from "./deploy/api.mjs";
 import { checkTemporaryLimit, prepareAssets } from "./deploy/assets.mjs";
-import { chooseProtection, generateCode } from "./deploy/audience.mjs";
+import { chooseProtection, hasUnusableCode } from "./deploy/audience.mjs";
 import { describeBudgets } from "./deploy/budgets.mjs";
 import { currentAccount, logIn } from "./deploy/login.mjs";
 import { withProgress } from "./deploy/progress.mjs";
@@ -18,7 +18,7 @@ import { TemporaryAccount } from "./deploy/temporary.mjs";
 import { confirmLogs, deleteLeftovers } from "./deploy/uploaded.mjs";
 import { verify } from "./deploy/verify.mjs";
 import { upload } from "./deploy/wrangler.mjs";
-import { parseName } from "./flags.mjs";
+import { generateCode, parseName } from "./flags.mjs";
 import { failWith, refuse } from "./refuse.mjs";
 
 /**
@@ -38,7 +38,7 @@ export async function deploy(flags) {
   if (flags.temporary) checkTemporaryLimit();
   if (flags["dry-run"]) return dryRun(name, changes, flags.temporary).catch(failUnchanged);
 
-  const account = await (flags.temporary ? TemporaryAccount.create() : logIn()).catch(failUnchanged);
+  const account = await (flags.temporary ? TemporaryAccount.create(flags.yes) : logIn()).catch(failUnchanged);
   const planned = await plan(account, name, changes).catch(failUnchanged);
   console.log(
     planned.worker
@@ -94,7 +94,11 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   const database = databaseOf(worker, databases) ?? (await adoptDatabase(name, databases, Boolean(worker), isDryRun));
   const current = settingsOf(worker);
   rejectDowngrade(name, current.vars.FENCEPOST_RELEASE);
-  const chosen = worker ? undefined : await chooseProtection(requested, isDryRun);
+  if (current.hasAccessCode && account instanceof Account) {
+    const host = current.hasWorkersDev ? await account.workersDevHost(name) : current.domains[0];
+    current.hasAccessCode = !(await hasUnusableCode(host));
+  }
+  const chosen = await chooseProtection(requested, worker && current, isDryRun);
   // A code that the user supplied is never printed.
   const generatedCode = (chosen ?? requested).wantsNewCode ? generateCode() : undefined;
   const changes = { ...requested, ...chosen, accessCode: generatedCode ?? requested.accessCode };
@@ -105,7 +109,8 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
     config.account_id = account.id;
     if (newDomain) await account.zoneFor(newDomain);
   }
-  const summary = describe(worker && current, settings, changes) + (chosen ? `\n${describeBudgets(chosen)}` : "");
+  const summary =
+    describe(worker && current, settings, changes) + (chosen?.wantsNewCode ? `\n${describeBudgets(chosen)}` : "");
   const needsSubdomain = settings.hasWorkersDev && account instanceof Account && (await account.subdomain()) === null;
   return {
     name,
@@ -113,6 +118,7 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
     replacesEmpty,
     database,
     changes,
+    changesLogs: changes.logs !== undefined || settings.logs !== current.logs,
     generatedCode,
     settings,
     newDomain,
@@ -145,10 +151,9 @@ async function existingName(account) {
  * @param {string} deployed
  */
 function rejectDowngrade(name, deployed = "") {
-  const [version] = deployed.split(/[ -]/);
-  if (version.localeCompare(about.version, "en", { numeric: true }) <= 0) return;
+  if (!isNewer(deployed, about.version)) return;
   throw new Error(
-    `Deployment "${name}" runs ${deployed}, and ${about.version} may not read its data. Use ${version} or newer.`,
+    `Deployment "${name}" runs ${deployed}, and ${about.version} may not read its data. Use ${versionIn(deployed)} or newer.`,
   );
 }
 
@@ -187,7 +192,7 @@ async function publish(account, { name, worker, replacesEmpty, database, changes
  * @param {Plan} plan
  * @param {string[]} targets
  */
-async function finish(account, { name, worker, changes, settings, newDomain }, targets) {
+async function finish(account, { name, worker, changes, changesLogs, settings, newDomain }, targets) {
   const custom = settings.domains.map((domain) => `https://${domain}`).at(0);
   // Prefer workers.dev for the check, because a new domain may have no certificate yet.
   const url = targets.find((target) => target.startsWith("https://")) ?? custom;
@@ -201,7 +206,7 @@ async function finish(account, { name, worker, changes, settings, newDomain }, t
     for (const domain of worker?.domains ?? []) {
       if (!settings.domains.includes(domain.hostname)) await account.detachDomain(domain);
     }
-    if (changes.logs !== undefined) await confirmLogs(account, name, settings);
+    if (changesLogs) await confirmLogs(account, name, settings);
   }
   if (!url)
     throw new Error("The Worker has no URL. Deploy again with --domain, or with --no-domain to turn on workers.dev.");

@@ -1,11 +1,56 @@
 // Validates flag values. Each parser returns the normalized value, or ends the command.
 
+import { randomBytes } from "node:crypto";
 import { domainToASCII } from "node:url";
 
 import { refuse } from "./refuse.mjs";
 
+/**
+ * @typedef {string | null | undefined} Change a new value, null to remove the setting, or undefined to keep it
+ * @typedef {{ accessCode: Change, wantsNewCode?: boolean, budget: Change, guestBudget: Change }} AccessChanges
+ */
+
 const DNS_LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const BUDGET_MAX = 1_000_000_000;
+
+/**
+ * Parses a flag that has a `--no-` form.
+ *
+ * @param {Record<string, any>} flags
+ * @param {string} flag
+ * @param {(text: string, flag: string) => string} parse
+ * @returns {Change}
+ */
+export function parseChange(flags, flag, parse) {
+  if (flags[`no-${flag}`]) return null;
+  return flags[flag] === undefined ? undefined : parse(flags[flag], flag);
+}
+
+/**
+ * Parses the flags that `serve` and `deploy` share.
+ *
+ * @param {Record<string, any>} flags
+ * @returns {AccessChanges}
+ */
+export function parseAccessChanges(flags) {
+  for (const flag of Object.keys(flags)) {
+    if (flags[`no-${flag}`]) refuse(`--${flag} and --no-${flag} conflict. Use only one.`);
+  }
+  const accessCode = takeAccessCode(flags["access-code"]);
+  const wantsNewCode = flags["new-access-code"];
+  if (wantsNewCode && (accessCode || flags["no-access-code"])) {
+    refuse("--new-access-code conflicts with --access-code, --no-access-code and FENCEPOST_ACCESS_CODE. Use only one.");
+  }
+  return {
+    accessCode: flags["no-access-code"] ? null : accessCode,
+    wantsNewCode,
+    budget: parseChange(flags, "budget", parseBudget),
+    guestBudget: parseChange(flags, "guest-budget", parseBudget),
+  };
+}
+
+/** Hexadecimal needs no escaping in a URL or a shell. */
+export const generateCode = () => randomBytes(12).toString("hex");
 
 /** @param {string} text */
 export function parseName(text) {
@@ -25,7 +70,7 @@ export function parseBucket(text) {
  * @param {string} text
  * @param {string} flag
  */
-export function parseBudget(text, flag) {
+function parseBudget(text, flag) {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= BUDGET_MAX) return text;
   refuse(`Invalid --${flag} "${text}". Use a whole number from 1 to ${BUDGET_MAX}.`);
 }

@@ -2,20 +2,20 @@
 
 import { bindingOf, databaseOf, findDeployment, leftoverDatabaseAdvice } from "./deploy/account.mjs";
 import { logIn } from "./deploy/login.mjs";
-import { confirm } from "./deploy/prompt.mjs";
+import { requireConsent } from "./deploy/prompt.mjs";
 import { confirmDatabaseDeletion, deleteEmptyWorker, explainEmptyWorker } from "./deploy/resume.mjs";
 import { parseName } from "./flags.mjs";
-import { failWith, refuse } from "./refuse.mjs";
+import { failWith } from "./refuse.mjs";
 import { NPX } from "./shell.mjs";
 
-/** @param {{ name: string, "dry-run"?: boolean }} flags */
+/** @param {{ name: string, "dry-run"?: boolean, yes?: boolean }} flags */
 export async function remove(flags) {
   const name = parseName(flags.name);
   const isDryRun = Boolean(flags["dry-run"]);
   const { account, isEmpty, database, summary } = await plan(name, isDryRun).catch(failWith("Nothing was deleted."));
   console.log(summary);
   if (isDryRun) return console.log("Dry run: nothing was changed.");
-  if (!(await confirm("This cannot be undone. Continue?"))) refuse("Canceled. Nothing was deleted.");
+  await requireConsent("This cannot be undone. Continue?", flags.yes, "Nothing was deleted.");
   const deletion = isEmpty ? deleteEmptyWorker(account, name) : account.deleteWorker(name);
   await deletion.catch(failWith(`Could not delete deployment "${name}".`));
   if (database) {

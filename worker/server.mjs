@@ -30,9 +30,9 @@ import { finished } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
-import { refuse } from "../cli/refuse.mjs";
 import { withCompressedAssets } from "../cli/serve/compression.mjs";
-import { FolderInUse, lockFolder } from "../cli/serve/lock.mjs";
+import { openDataFolder, tidyDataFolder } from "../cli/serve/data.mjs";
+import { bindDatabases } from "../cli/serve/databases.mjs";
 
 const here = fileURLToPath(import.meta.url);
 const root = resolve(dirname(here), "..");
@@ -71,6 +71,7 @@ const STOP_WITHIN_MS = 5_000;
  * @param {string} [options.persist] state folder, kept; default a new one that `stop()` removes
  * @param {number} [options.port] default a free one
  * @param {Record<string, string>} [options.vars] plain-text bindings of the Worker
+ * @param {boolean} [options.isLocal] false for the defaults and checks of a deployment on Cloudflare
  * @param {boolean} [options.hasBucket] false for a copy without R2
  * @param {boolean} [options.log] also print what the Worker logs; default FENCEPOST_LOG
  * @returns {Promise<Server>}
@@ -96,6 +97,7 @@ export async function start(options = {}) {
     // The runtime takes a free one itself: one that is looked for before may be gone by then.
     port: options.port || 0,
     vars: options.vars ?? {},
+    isLocal: options.isLocal ?? true,
     hasBucket: options.hasBucket ?? true,
     log: options.log ?? Boolean(process.env.FENCEPOST_LOG),
   });
@@ -268,7 +270,13 @@ async function runAsChild() {
     const options = convertV4MiniflareOptions({
       workers: withCompressedAssets({
         ...workerOptions,
-        bindings: { ...workerOptions.bindings, LAB_REQUESTS_PER_HOUR: "0", LOCAL_SERVER: "1", ...settings.vars },
+        bindings: {
+          ...workerOptions.bindings,
+          LAB_REQUESTS_PER_HOUR: "0",
+          ...(settings.isLocal && { LOCAL_SERVER: "loopback" }),
+          ...settings.vars,
+        },
+        serviceBindings: { ...workerOptions.serviceBindings, ...(settings.isLocal && bindDatabases(settings.persist)) },
         // Not in the configuration: an account without a payment card could not deploy it.
         r2Buckets: settings.hasBucket ? { FILES: "fencepost" } : {},
         name: "fencepost",
@@ -367,11 +375,9 @@ async function runAsProgram() {
   const { values } = parseArgs({
     options: { port: { type: "string" }, persist: { type: "string" } },
   });
-  try {
-    if (values.persist) lockFolder(values.persist);
-  } catch (error) {
-    if (!(error instanceof FolderInUse)) throw error;
-    refuse(`${error.message} Stop it first.`);
+  if (values.persist) {
+    openDataFolder(values.persist, "");
+    tidyDataFolder(values.persist);
   }
   const server = await start({ port: Number(values.port ?? 0), persist: values.persist });
   const end = async () => {

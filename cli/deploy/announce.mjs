@@ -1,9 +1,7 @@
 // Prints the end of a successful deploy: where the site is, and who can use it.
 
-import { renderUnicodeCompact } from "uqr";
-
 import { launcher } from "../launcher.mjs";
-import { DAILY_BUDGET } from "./budgets.mjs";
+import { renderQrCode } from "../qr-code.mjs";
 
 /**
  * @param {string} url
@@ -19,11 +17,13 @@ export function announce(url, { name, settings, newDomain, generatedCode }, isTe
   const scanned = invitation && !hasGuests ? invitation : url;
   const label =
     scanned === url ? "This QR code has the public link." : "This QR code is private: it has the access code.";
-  console.log(`\n${renderUnicodeCompact(scanned)}\n${label}\n\nFencepost is on ${url}`);
+  console.log(`\n${renderQrCode(scanned)}\n${label}\n\nFencepost is on ${url}`);
   if (settings.hasAccessCode) {
     console.log(
       `That link is safe to post. Visitors get ${hasGuests ? "live labs, within the guest budget" : "simulated labs"}.`,
     );
+  } else {
+    console.log(`Anyone with that link can create labs and rooms. To end that, run:\n  ${redeploy} --new-access-code`);
   }
   if (newDomain) console.log("A new domain can take a few minutes to get its certificate.");
   if (settings.hasAccessCode && !invitation) {
@@ -41,11 +41,5 @@ Open this private invitation link, and save it:
 It contains the access code, so share it only with people you invite.
 
 ${replacing}`);
-  }
-  if (!settings.hasAccessCode) {
-    console.error(`
-Warning: this site is open. Anyone with its URL can create labs and rooms, which count toward your quota or bill.
-To protect it, set FENCEPOST_ACCESS_CODE to a code of your choice and run:
-  ${redeploy}${Number(settings.vars.DAILY_BUDGET) > 0 ? "" : ` --budget ${DAILY_BUDGET}`}`);
   }
 }

@@ -5,7 +5,7 @@ import { refuse } from "../refuse.mjs";
 /** @typedef {Pick<import("./settings.mjs").Changes, "budget" | "guestBudget">} Budgets */
 
 const FREE_QUOTA = 100_000;
-/** Below the quota, because existing labs keep running after the budget is reached. */
+/** Below the quota, because existing labs keep running after the budget is reached. The Worker has the same default. */
 export const DAILY_BUDGET = 80_000;
 const GUEST_BUDGET = 30_000;
 

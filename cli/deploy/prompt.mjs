@@ -24,9 +24,21 @@ export async function prompt(question) {
 }
 
 /**
- * Asks for confirmation in an interactive terminal. Elsewhere, running the command counts as consent.
+ * Asks a yes-or-no question. Call it only in an interactive terminal.
  *
  * @param {string} question
  */
-export const confirm = async (question) =>
-  !process.stdin.isTTY || /^y(es)?$/i.test(await prompt(`${question} (yes/no) `));
+export const confirm = async (question) => /^y(es)?$/i.test(await prompt(`${question} (yes/no) `));
+
+/**
+ * Ends the command unless the user agrees, at the prompt or with `--yes`.
+ *
+ * @param {string} question
+ * @param {boolean | undefined} hasYesFlag
+ * @param {string} outcome what a refusal means, such as "Nothing was deleted."
+ */
+export async function requireConsent(question, hasYesFlag, outcome) {
+  if (hasYesFlag) return;
+  if (!isInteractive()) refuse(`${outcome} There is no terminal in which to ask you. To agree, add --yes.`);
+  if (!(await confirm(question))) refuse(`Canceled. ${outcome}`);
+}

@@ -4,33 +4,43 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { release } from "../about.mjs";
-import { checkGuestBudget, parseBucket, parseBudget, parseDomain, takeAccessCode } from "../flags.mjs";
+import { isNewer, release } from "../about.mjs";
+import { checkGuestBudget, parseAccessChanges, parseBucket, parseChange, parseDomain } from "../flags.mjs";
 import { refuse } from "../refuse.mjs";
 import { bindingOf } from "./account.mjs";
+import { DAILY_BUDGET } from "./budgets.mjs";
 import { isInteractive } from "./prompt.mjs";
 import { keepUnmanaged, logExports, withoutBinding, withoutNulls } from "./unmanaged.mjs";
 
 /**
  * @typedef {import("./account.mjs").Worker} Worker
- * @typedef {string | null | undefined} Change a new value, null to remove the setting, or undefined to keep it
- * @typedef {{ domain: Change, accessCode: Change, budget: Change, guestBudget: Change, bucket: Change, logs?: boolean, wantsNewCode?: boolean }} Changes
+ * @typedef {import("../flags.mjs").Change} Change
+ * @typedef {import("../flags.mjs").AccessChanges & { domain: Change, bucket: Change, logs?: boolean }} Changes
  *
  * @typedef {object} Settings
  * @property {string[]} domains
  * @property {boolean} hasWorkersDev
  * @property {boolean} hasAccessCode
+ * @property {boolean} isOpen whether the owner chose to need no code
+ * @property {Change} budget null if the owner turned it off, or undefined if it is not set
  * @property {{ bucket_name: string, jurisdiction?: string } | undefined} bucket
  * @property {boolean} logs
  * @property {boolean} traces
  * @property {import("./account.mjs").Observability} observability kept whole, unless `logs` or `traces` changes
  * @property {Record<string, any>} unmanaged the Wrangler configuration that keeps all other settings
- * @property {Record<string, any>} vars the Worker's variables, including its budget and release
+ * @property {Record<string, any>} vars the Worker's variables, including its release
  */
 
 const BUDGET_UNIT = "requests, row writes or active seconds";
 /** @type {Record<string, string>} */
 const UNITS = { "Daily budget": BUDGET_UNIT, "Guest budget": BUDGET_UNIT, "Hourly limit": "requests per lab" };
+
+/**
+ * Whether a deployment may predate 0.3.0, and so have no budget by default, and logs that its owner never asked for.
+ *
+ * @param {Record<string, any>} vars
+ */
+const hasOldDefaults = (vars) => isNewer("0.3.0", vars.FENCEPOST_RELEASE ?? "0");
 
 const PACKAGE = join(import.meta.dirname, "..");
 
@@ -53,29 +63,14 @@ const STOCK_VARS = new Map([["LAB_REQUESTS_PER_HOUR", "10000"]]);
  * @returns {Changes}
  */
 export function parseChanges(flags) {
-  for (const flag of Object.keys(flags)) {
-    if (flags[`no-${flag}`]) refuse(`--${flag} and --no-${flag} conflict. Use only one.`);
-  }
-  /** @type {(flag: string, parse: (text: string, flag: string) => string) => Change} */
-  const change = (flag, parse) => {
-    if (flags[`no-${flag}`]) return null;
-    return flags[flag] === undefined ? undefined : parse(flags[flag], flag);
-  };
-  const accessCode = takeAccessCode(flags["access-code"]);
-  const wantsNewCode = flags["new-access-code"];
-  if (wantsNewCode && (accessCode || flags["no-access-code"])) {
-    refuse("--new-access-code conflicts with --access-code, --no-access-code and FENCEPOST_ACCESS_CODE. Use only one.");
-  }
-  if (wantsNewCode && !isInteractive()) {
+  const access = parseAccessChanges(flags);
+  if (access.wantsNewCode && !isInteractive()) {
     refuse("--new-access-code prints the code, so it needs a terminal. In a script or CI, set FENCEPOST_ACCESS_CODE.");
   }
   return {
-    wantsNewCode,
-    domain: change("domain", parseDomain),
-    accessCode: flags["no-access-code"] ? null : accessCode,
-    budget: change("budget", parseBudget),
-    guestBudget: change("guest-budget", parseBudget),
-    bucket: change("bucket", parseBucket),
+    ...access,
+    domain: parseChange(flags, "domain", parseDomain),
+    bucket: parseChange(flags, "bucket", parseBucket),
     logs: flags["no-logs"] ? false : flags.logs,
   };
 }
@@ -102,18 +97,32 @@ function observabilityOf({ observability: current, logs, traces }) {
 export function settingsOf(worker) {
   const observability = withoutNulls((worker ? worker.settings?.observability : BASE.observability) ?? {});
   const bucket = bindingOf(worker, "FILES");
-  const vars = worker?.bindings.filter(({ type }) => type === "plain_text" || type === "json") ?? [];
+  const variables = worker?.bindings.filter(({ type }) => type === "plain_text" || type === "json") ?? [];
+  const vars = Object.fromEntries(variables.map(({ name, text, json }) => [name, text ?? json]));
   return {
     domains: worker?.domains.map(({ hostname }) => hostname) ?? [],
     hasWorkersDev: worker?.hasWorkersDev ?? BASE.workers_dev,
-    hasAccessCode: Boolean(bindingOf(worker, "ACCESS_CODE")),
+    hasAccessCode: Boolean(bindingOf(worker, "ACCESS_CODE")) && vars.ACCESS_CODE !== "",
+    isOpen: String(vars.OPEN_ACCESS) === "true",
+    budget: budgetIn(vars) === undefined && !hasOldDefaults(vars) ? String(DAILY_BUDGET) : budgetIn(vars),
     bucket: bucket && { bucket_name: bucket.bucket_name, jurisdiction: bucket.jurisdiction },
     logs: hasLogs(observability),
     traces: Boolean(observability.traces?.enabled),
     observability,
     unmanaged: keepUnmanaged(worker, MANAGED_BINDINGS),
-    vars: Object.fromEntries(vars.map(({ name, text, json }) => [name, text ?? json])),
+    vars,
   };
+}
+
+/**
+ * Reads the daily budget as the Worker does, which ignores any other value.
+ *
+ * @param {Record<string, any>} vars
+ */
+function budgetIn({ DAILY_BUDGET: value }) {
+  const text = String(value).trim();
+  if (text === "off") return null;
+  return /^\d+$/.test(text) && Number(text) > 0 ? text : undefined;
 }
 
 /**
@@ -128,7 +137,7 @@ export function applyChanges(current, { domain, accessCode, budget, guestBudget,
     ...current,
     vars,
     bucket: current.bucket ?? BASE.r2_buckets?.[0],
-    logs: logs ?? (current.logs && Boolean(BASE.observability?.enabled)),
+    logs: logs ?? (current.logs && !hasOldDefaults(current.vars)),
     // Traces contain URLs too. `--logs` does not turn them on, because they are off by default.
     traces: current.traces && logs !== false,
   };
@@ -140,14 +149,18 @@ export function applyChanges(current, { domain, accessCode, budget, guestBudget,
   }
   if (accessCode !== undefined) {
     next.hasAccessCode = accessCode !== null;
+    next.isOpen = accessCode === null;
+    vars.OPEN_ACCESS = next.isOpen ? "true" : undefined;
     // The owner may have entered the old code in the dashboard as a plain variable or another kind of binding.
     delete vars.ACCESS_CODE;
     next.unmanaged = withoutBinding(current.unmanaged, "ACCESS_CODE");
   }
-  if (budget !== undefined) vars.DAILY_BUDGET = budget ?? undefined;
+  const chosenBudget = budget === undefined ? budgetIn(vars) : budget;
+  next.budget = chosenBudget === undefined ? String(DAILY_BUDGET) : chosenBudget;
+  vars.DAILY_BUDGET = next.budget ?? "off";
   if (guestBudget !== undefined) vars.GUEST_BUDGET = guestBudget ?? undefined;
   // Values that were set in the dashboard must not block an upgrade.
-  if ([accessCode, budget, guestBudget].some((change) => change !== undefined)) {
+  if (chosenBudget === undefined || [accessCode, budget, guestBudget].some((change) => change !== undefined)) {
     checkGuestBudget(vars, next.hasAccessCode);
   }
   if (bucket !== undefined && bucket !== next.bucket?.bucket_name) {
@@ -168,7 +181,7 @@ export function describe(current, next, changes) {
   if (current?.hasAccessCode && changes.accessCode) after["Access code"] = "replaced";
   const lines = Object.entries(after).map(([label, value]) => {
     const from = before[label] === value ? "" : `${before[label]} -> `;
-    const unit = label in UNITS && value !== "none" ? ` (${UNITS[label]})` : "";
+    const unit = label in UNITS && Number(value) > 0 ? ` (${UNITS[label]})` : "";
     return `  ${label.padEnd(16)}${from}${value}${unit}`;
   });
   return lines.join("\n");
@@ -178,15 +191,16 @@ export function describe(current, next, changes) {
  * @param {Settings} settings
  * @returns {Record<string, string>}
  */
-function rows({ domains, hasWorkersDev, hasAccessCode, bucket, logs, traces, unmanaged, vars }) {
+function rows({ domains, hasWorkersDev, hasAccessCode, isOpen, budget, bucket, logs, traces, unmanaged, vars }) {
   /** @param {unknown} value */
   const limit = (value) => (Number(value) > 0 ? String(value) : "none");
+  const withoutCode = isOpen ? "none (open to everyone)" : "none";
   return {
     Version: vars.FENCEPOST_RELEASE ?? "unknown",
     "Custom domain": domains.join(", ") || "none",
     "workers.dev": hasWorkersDev ? "on" : "off",
-    "Access code": hasAccessCode ? "set" : "none",
-    "Daily budget": limit(vars.DAILY_BUDGET),
+    "Access code": hasAccessCode ? "set" : withoutCode,
+    "Daily budget": budget === null ? "off" : (budget ?? "not set"),
     "Guest budget": limit(vars.GUEST_BUDGET),
     "Hourly limit": limit(vars.LAB_REQUESTS_PER_HOUR),
     "R2 bucket": bucket?.bucket_name ?? "none",

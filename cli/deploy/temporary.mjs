@@ -2,15 +2,19 @@
 
 import { refuse } from "../refuse.mjs";
 import { EMPTY_WORKER, NO_SUCH_WORKER, NO_VERSIONS } from "./account.mjs";
-import { confirm } from "./prompt.mjs";
+import { requireConsent } from "./prompt.mjs";
 import { query, wrangler } from "./wrangler.mjs";
 
 /** Wrangler's errors for a Worker without a version. */
 const IS_EMPTY = new RegExp(`has no deployments|code: ${NO_VERSIONS}]`);
 
 export class TemporaryAccount {
-  /** Asks for consent here, because Wrangler cannot prompt while its output is captured. */
-  static async create() {
+  /**
+   * Asks for consent here, because Wrangler cannot prompt while its output is captured.
+   *
+   * @param {boolean | undefined} hasYesFlag
+   */
+  static async create(hasYesFlag) {
     if (process.env.CLOUDFLARE_API_TOKEN) {
       refuse("CLOUDFLARE_API_TOKEN is set, so you already have an account. Omit --temporary.");
     }
@@ -18,7 +22,7 @@ export class TemporaryAccount {
       "This creates a temporary account for one hour. By continuing, you accept Cloudflare's terms and privacy policy:\n" +
         "  https://www.cloudflare.com/terms/\n  https://www.cloudflare.com/privacypolicy/",
     );
-    if (!(await confirm("Continue?"))) refuse("Canceled. Nothing was uploaded.");
+    await requireConsent("Continue?", hasYesFlag, "Nothing was uploaded.");
     console.log("Cloudflare account: a temporary one. Wrangler prints its name and claim URL before the upload.");
     return new TemporaryAccount();
   }

@@ -82,7 +82,10 @@ async function findMismatch(url, { needsCode, code }) {
   const health = await probe(`${url}/api/health`);
   if (health.version !== about.version || health.commit !== about.commit) return `It is not serving ${release} yet.`;
   const oldCode = "Its access code has not changed yet.";
-  if (health.needs_access_code !== needsCode) return oldCode;
+  if (code === undefined && health.closed_because) {
+    throw new Error(`${health.closed_because}\nDeploy again with --new-access-code, or set FENCEPOST_ACCESS_CODE.`);
+  }
+  if (code !== undefined && health.needs_access_code !== needsCode) return oldCode;
   if (!code) return undefined;
   const { ok, type, detail } = await probe(`${url}/api/access`, { headers: accessHeaders(code) });
   if (type === "urn:fencepost:problem:access-limit") throw new Blocked(detail);
@@ -121,16 +124,9 @@ async function repeatSmokeTest(url, expected) {
  * @param {Expected} expected
  */
 async function smokeTest(url, { needsCode, code }) {
-  if (needsCode && !code) {
-    const { type, detail } = await probe(`${url}/api/access`);
-    if (type === "urn:fencepost:problem:misconfigured") {
-      console.log(`Smoke test skipped: ${detail} Set FENCEPOST_ACCESS_CODE and deploy again.`);
-      return;
-    }
-    if (!(await probe(`${url}/api/usage`)).guest_budget) {
-      console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
-      return;
-    }
+  if (needsCode && !code && !(await probe(`${url}/api/usage`)).guest_budget) {
+    console.log(`Smoke test skipped: it needs the access code. Run the self-test at ${url}/status instead.`);
+    return;
   }
   const headers = accessHeaders(code);
   const { lab, type, reason, detail } = await probe(`${url}/api/labs`, { method: "POST", headers });

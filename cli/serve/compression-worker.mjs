@@ -10,6 +10,10 @@ const cache = new Map();
 /** @type {Map<string, Headers>} The headers of immutable files, by path. They save a call to the site. */
 const immutable = new Map();
 
+/** @type {Set<string | null>} The `Host` headers that the API has accepted. */
+const trustedHosts = new Set();
+const TRUSTED_HOSTS_MAX = 100;
+
 export default {
   /**
    * @param {Request & { cf?: { clientAcceptEncoding?: string } }} request
@@ -17,6 +21,8 @@ export default {
    * @param {{ waitUntil(work: Promise<unknown>): void }} context
    */
   async fetch(request, { SITE }, context) {
+    const rejection = await checkHost(request, SITE);
+    if (rejection) return rejection;
     const prefersGzip = /^gzip(,|$)/.test(request.cf?.clientAcceptEncoding ?? "");
     if (request.method !== "GET" || !prefersGzip) return SITE.fetch(request);
 
@@ -46,6 +52,21 @@ export default {
     return new Response(await cache.get(etag), init);
   },
 };
+
+/**
+ * Rejects a host name that the API rejects, so that its visitor reads why instead of getting pages that cannot work.
+ *
+ * @param {Request} request
+ * @param {{ fetch: typeof fetch }} site
+ */
+async function checkHost({ url, headers }, site) {
+  const host = headers.get("host");
+  if (trustedHosts.has(host)) return undefined;
+  const health = await site.fetch(new URL("/api/health", url), { headers: { host: host ?? "" } });
+  if (health.status === 403) return new Response((await health.json()).detail, { status: 403 });
+  if (trustedHosts.size < TRUSTED_HOSTS_MAX) trustedHosts.add(host);
+  return undefined;
+}
 
 /**
  * @param {Response} response

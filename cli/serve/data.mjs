@@ -1,42 +1,84 @@
-// Opens the folder in which a local server stores its labs.
+// Opens the folder in which a local server stores its labs. Only its owner can read it, because it has the keys of rooms.
 
-import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
+import { accessSync, chmodSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { cleanUp } from "../cleanup.mjs";
-import { deletePath, whyUnwritable } from "../files.mjs";
+import { whyUnwritable } from "../files.mjs";
 import { refuse } from "../refuse.mjs";
+import { deleteEmptyDatabases } from "./databases.mjs";
 import { FolderInUse, lockFolder } from "./lock.mjs";
 
-/** What a server writes. The folder may have other files, which don't matter. */
-const ENTRIES = ["lock", "in-use", "do", "d1", "r2"];
-/** A killed server of version 0.2.0 can leave a copy of the pages here. */
-const LEGACY_SITE = ".fencepost-site";
+export const SETTINGS_FILE = "fencepost-settings.json";
+/** Version 0.2 recorded here which settings a server had, but not their values. */
+export const CONTROLS_FILE = "fencepost-controls";
+
+/** What a server writes. The folder may have other files, which are left alone. */
+const ENTRIES = ["lock", "in-use", "do", "d1", "r2", "cache", "runtime.log", SETTINGS_FILE, CONTROLS_FILE];
 const READ_WRITE = constants.R_OK | constants.W_OK;
+const GROUP_AND_OTHERS = 0o077;
+
+/** @type {number | undefined} */
+let usersUmask;
 
 /**
- * Creates and locks the folder, or ends the command.
+ * Creates and locks the folder, or ends the command. From now on, this process and its runtime create private files.
  *
  * @param {string} folder
+ * @param {string} [otherFolder] how the user can choose another
  */
-export function openDataFolder(folder) {
+export function openDataFolder(folder, otherFolder = ", or choose another folder with --data") {
+  usersUmask ??= process.umask(GROUP_AND_OTHERS);
   try {
     // One run with sudo leaves files that belong to root, which SQLite would report as a disk error.
     if (existsSync(folder)) accessSync(folder, READ_WRITE);
-    for (const name of ENTRIES) checkAccess(join(folder, name));
+    for (const name of ENTRIES) visit(join(folder, name), (path) => accessSync(path, READ_WRITE));
     lockFolder(folder);
   } catch (error) {
-    if (error instanceof FolderInUse) refuse(`${error.message} Stop it, or choose another folder with --data.`);
-    refuse(`Cannot store labs in ${folder}: ${whyUnwritable(error)}. Fix that, or choose another folder with --data.`);
+    if (error instanceof FolderInUse) refuse(`${error.message} Stop it${otherFolder}.`);
+    refuse(`Cannot store labs in ${folder}: ${whyUnwritable(error)}. Fix that${otherFolder}.`);
   }
-  cleanUp(() => deletePath(join(folder, LEGACY_SITE)));
 }
 
-/** @param {string} path checked with all that it contains, if it exists */
-function checkAccess(path) {
+/**
+ * Deletes empty databases, and makes private what an earlier version left readable.
+ *
+ * @param {string} folder one that is open
+ */
+export function tidyDataFolder(folder) {
+  cleanUp(() => deleteEmptyDatabases(folder));
+  // Some file systems, such as FAT, have no permissions.
+  cleanUp(() => {
+    if (readdirSync(folder).every((name) => ENTRIES.includes(name))) makePrivate(folder);
+    for (const name of ENTRIES) visit(join(folder, name), makePrivate);
+  });
+}
+
+/**
+ * Starts a program of the user's, which must not inherit the server's umask.
+ *
+ * @param {() => void} launch
+ */
+export function withUsersUmask(launch) {
+  const own = process.umask(usersUmask ?? GROUP_AND_OTHERS);
+  launch();
+  process.umask(own);
+}
+
+/** @param {string} path */
+function makePrivate(path) {
+  const { mode } = statSync(path);
+  if (mode & GROUP_AND_OTHERS) chmodSync(path, mode & ~GROUP_AND_OTHERS);
+}
+
+/**
+ * @param {string} path visited with all that it contains, if it exists
+ * @param {(path: string) => void} action
+ */
+function visit(path, action) {
   try {
-    accessSync(path, READ_WRITE);
-    if (statSync(path).isDirectory()) for (const name of readdirSync(path)) checkAccess(join(path, name));
+    action(path);
+    if (statSync(path).isDirectory()) for (const name of readdirSync(path)) visit(join(path, name), action);
   } catch (error) {
     if (/** @type {NodeJS.ErrnoException} */ (error).code !== "ENOENT") throw error;
   }

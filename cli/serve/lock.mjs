@@ -8,6 +8,7 @@ import { join } from "node:path";
 
 import { releaseOnExit } from "../cleanup.mjs";
 import { deletePath } from "../files.mjs";
+import { loadSqlite } from "./sqlite.mjs";
 
 const SQLITE_BUSY = 5;
 /** How long to wait for a server that is still shutting down. */
@@ -24,7 +25,7 @@ export class FolderInUse extends Error {}
  */
 export function lockFolder(folder) {
   mkdirSync(folder, { recursive: true });
-  // Only for the error message, and for version 0.1.0, which treats this file as the lock.
+  // Only for the error message.
   const pidFile = join(folder, "in-use");
   const lock = tryLock(join(folder, "lock"), "NORMAL");
   if (!lock) {
@@ -61,16 +62,5 @@ function tryLock(file, mode) {
     database.close();
     if (Object(error).errcode === SQLITE_BUSY) return undefined;
     throw error;
-  }
-}
-
-/** Loads `node:sqlite` without Node 22's warning that it is experimental. */
-function loadSqlite() {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return process.getBuiltinModule("node:sqlite");
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }

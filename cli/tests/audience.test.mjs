@@ -5,17 +5,17 @@ import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { generateCode } from "../deploy/audience.mjs";
 import { chooseBudgets, describeBudgets } from "../deploy/budgets.mjs";
+import { generateCode } from "../flags.mjs";
 
 const MANUAL = readFileSync(new URL("../../docs/access.md", import.meta.url), "utf8");
 const TYPED = "a\\b$HOME'*!";
 
-function choose({ changes = {}, keys = [], isDryRun = false, setup = "" }) {
+function choose({ changes = {}, current, keys = [], isDryRun = false, setup = "" }) {
   const script = `
     import { chooseProtection } from ${JSON.stringify(import.meta.resolve("../deploy/audience.mjs"))};
     ${setup};
-    const result = await chooseProtection(${JSON.stringify(changes)}, ${isDryRun}).catch(({ message }) => message);
+    const result = await chooseProtection(${JSON.stringify(changes)}, ${JSON.stringify(current)}, ${isDryRun}).catch(({ message }) => message);
     console.error(JSON.stringify(result ?? null));`;
   const args = ["--import", import.meta.resolve("./terminal.mjs"), "--input-type=module", "--eval", script];
   const env = { KEYS: JSON.stringify(keys) };
@@ -38,16 +38,31 @@ test("Ctrl+C, Ctrl+D and the end of input cancel", () => {
   for (const keys of [["\x03"], ["\x04"], []]) assert.equal(choose({ keys }).result, "Canceled. Nothing was changed.");
 });
 
-test("a script, a given code and --no-access-code get no question and no defaults", () => {
+test("a script is stopped, and told both ways to decide", () => {
+  for (const setup of ["process.stdin.isTTY = false", "process.stdout.isTTY = false", "process.env.CI = 'true'"]) {
+    for (const current of [undefined, {}]) {
+      assert.match(choose({ setup, current }).result, /Set FENCEPOST_ACCESS_CODE .* or add --no-access-code/);
+    }
+  }
+});
+
+test("an owner who has decided gets no question", () => {
   for (const options of [
-    { setup: "process.stdin.isTTY = false" },
-    { setup: "process.stdout.isTTY = false" },
-    { setup: "process.env.CI = 'true'" },
     { changes: { accessCode: "open-sesame" } },
     { changes: { accessCode: null } },
+    { current: { hasAccessCode: true } },
+    { current: { isOpen: true } },
+    { current: {}, changes: { wantsNewCode: true } },
   ]) {
     assert.deepEqual(choose(options), { stdout: "", result: null });
   }
+});
+
+test("only an upgrade offers to stay open, and the other answers keep its budget", () => {
+  assert.match(choose({ keys: ["3\n", "1\n"] }).stdout, /not one of the choices/);
+  assert.equal(choose({ current: {}, keys: ["3\n"] }).result.accessCode, null);
+  const { result } = choose({ current: { budget: "8000" }, keys: ["2\n"] });
+  assert.deepEqual(result, { budget: "8000", guestBudget: "3000", wantsNewCode: true });
 });
 
 test("a dry run and the guest budget's flags get a code without a question", () => {

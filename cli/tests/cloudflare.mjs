@@ -121,7 +121,10 @@ export class Cloudflare {
       const { build, bindings } = this.#worker(name);
       const vars = Object.fromEntries(bindings.filter(({ text }) => text).map(({ name, text }) => [name, text]));
       const hasBucket = bindings.some(({ type }) => type === "r2_bucket");
-      this.#runtimes.set(name, start({ build, dist: null, persist: this.storage(name), vars, hasBucket }));
+      this.#runtimes.set(
+        name,
+        start({ build, dist: null, persist: this.storage(name), vars, hasBucket, isLocal: false }),
+      );
     }
     return this.#runtimes.get(name);
   }

@@ -69,13 +69,15 @@ test("a deployment that is rate limiting access codes from this address says so"
   assert.match(stdout, /could not be checked\. Too many incorrect access codes/);
 });
 
-test("a kept access code that is misconfigured is reported", async (t) => {
-  const problem = { type: "urn:fencepost:problem:misconfigured", detail: "The secret is blank." };
-  const { url } = await listen(t, (request, response) => {
-    if (request.url === "/api/health") response.end(HEALTH);
-    else response.writeHead(500).end(JSON.stringify(problem));
+test("a kept access code that is unusable fails the deploy after one request", async (t) => {
+  let requests = 0;
+  const { url } = await listen(t, (_, response) => {
+    requests += 1;
+    response.end(JSON.stringify({ ...JSON.parse(HEALTH), closed_because: "The secret is too short." }));
   });
-  assert.match((await verify(url)).stdout, /The secret is blank\. Set FENCEPOST_ACCESS_CODE/);
+  const { stdout, code } = await verify(url);
+  assert.match(stdout, /The secret is too short\.\nDeploy again with --new-access-code/);
+  assert.deepEqual([code, requests], [1, 1]);
 });
 
 test("a guest's smoke test is skipped once the guest budget is used up", async (t) => {

@@ -11,6 +11,7 @@ const CODE = "horse&100%#<b>";
 const INVITATION = `#access=${encodeURIComponent(CODE)}`;
 
 const holder = serverForTests({ ACCESS_CODE: CODE, DAILY_BUDGET: "50000" });
+const closed = serverForTests({}, { isLocal: false });
 const browser = browserForTests();
 
 const visit = (networkErrors, act) => browser.visit({ baseURL: holder.server.url, networkErrors }, act);
@@ -74,6 +75,7 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
     await page.goto("/status#access=%E0%A4");
     await page.getByText("invitation link is incorrect").waitFor();
     await page.goto(`/status${INVITATION}`);
+    await page.getByText("Live, on Durable Objects").waitFor();
     await page.getByText("Show the invitation link").click();
     await page.getByText(`${holder.server.url}/${INVITATION}`).waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
@@ -98,6 +100,7 @@ test("the status page shows the deployment, and its self-test finds blocked WebS
     await page.getByRole("link", { name: "fall back to polling" }).waitFor();
 
     await press(page, "Remove the code");
+    await page.getByText("Simulated in your browser. This browser has no access code.").waitFor();
     await page.getByRole("button", { name: "Enter access code" }).waitFor();
   }));
 
@@ -117,6 +120,21 @@ test("on Cloudflare, the status page shows the quota, and a lesson names the bud
     await page.route("**/api/labs", (route) => route.fulfill({ status: 429, json }));
     await startLesson(page);
     assert.match(await page.getByTestId("trouble").innerText(), reached);
+  }));
+
+test("a deployment without an access code simulates its labs, and its status page says why", () =>
+  browser.visit({ baseURL: closed.server.url, networkErrors: [500] }, async (page) => {
+    const attempts = [];
+    page.on("request", (request) => request.url().endsWith("/api/labs") && attempts.push(request));
+    await startLesson(page);
+    await badge(page, "simulated");
+    assert.match(await page.getByTestId("trouble").innerText(), /has no valid access code\. .* at \/status/);
+    assert.equal(attempts.length, 1, "a retry could not succeed");
+    await page.goto("/status");
+    await page.getByText(/^Simulated in your browser\. .*`?ACCESS_CODE`? secret is not set/).waitFor();
+    await page.getByText(/--new-access-code, or with --no-access-code/).waitFor();
+    assert.equal(await page.getByRole("button", { name: "Enter access code" }).count(), 0);
+    await assertAccessible(page, "the status page");
   }));
 
 test("at the spending limit, a lesson is simulated and says that the owner can raise the limit", () =>

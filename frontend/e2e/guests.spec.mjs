@@ -54,16 +54,18 @@ test(
       await own.getByRole("link", { name: "Create a lab" }).waitFor();
       await own.getByText(/^Event (\d{3}) of \1$/).waitFor();
       await own.close();
-      await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_usage >= 500);
+      await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_available === 0);
 
       // An object learns of the limit from its next report, so one more step can succeed.
       const notice = guest.getByTestId("trouble");
       while (!(await notice.isVisible())) await lesson.advance();
       await badge(guest, "simulated");
-      assert.match(await notice.innerText(), /Visitors without an access code have reached today's budget/);
+      assert.match(await notice.innerText(), /Visitors without an access code have reached their budget/);
       await notice.getByRole("button", { name: "Enter access code" }).waitFor();
       await guest.goto("/status");
-      await guest.getByText(/of 500 used\. New labs need the access code/).waitFor();
+      await guest
+        .getByText(/^Simulated in your browser\. Visitors without the access code have used or reserved/)
+        .waitFor();
 
       await visit(async (owner) => {
         await owner.goto(`/room#access=${CODE}`);

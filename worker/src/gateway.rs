@@ -3,6 +3,7 @@
 mod access;
 mod admission;
 mod status;
+mod trusted_hosts;
 
 use std::time::Duration;
 
@@ -13,14 +14,15 @@ use wasm_bindgen_futures::JsFuture;
 use worker::worker_sys::web_sys::{Request, Response};
 use worker::{Delay, Env, Headers, ResponseBuilder};
 
-use crate::http::request::ApiRequest;
+use crate::http::request::{ApiRequest, header};
 use crate::http::response::{ApiResponse, respond};
 use crate::http::routes::{
-    GatewayAction, LabAction, ObjectAction, RoomAction, Route, is_read_only_id, path_and_query,
-    request_target, route,
+    GatewayAction, LabAction, ObjectAction, RoomAction, Route, path_and_query, request_target,
+    route,
 };
 use crate::kubernetes::{self, Call};
 use crate::problem::Problem;
+use crate::rpc::existence;
 use crate::rpc::lab::LabCall;
 use crate::rpc::room::{RoomCall, RoomReply};
 use crate::rpc::transport::{ATTEMPTS_MAX, back_off, send, send_with_retry, stub};
@@ -57,7 +59,7 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     let method = if is_head { "GET" } else { &method };
     let target = &*request_target(&url);
     let (path, query) = path_and_query(target);
-    let route = route(method, path);
+    let route = checked_route(request, env, method, path).await;
     let socket = match route {
         Ok(Route::Lab { lab, action: LabAction::Socket }) => Some((bindings::LABS, lab)),
         Ok(Route::Room { code, action: RoomAction::Socket }) => Some((bindings::ROOMS, code)),
@@ -80,6 +82,9 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
             forward(&incoming, env, (bindings::LABS, lab), false).await
         }
         (Ok(Route::Room { action: RoomAction::Socket, .. }), _) => Err(Problem::UpgradeRequired),
+        (Ok(Route::Room { code, action: RoomAction::Delete }), _) => {
+            delete_room(request, env, code).await
+        }
         (Ok(Route::Room { code, .. }), Ok(incoming)) => {
             forward(&incoming, env, (bindings::ROOMS, code), false).await
         }
@@ -104,6 +109,25 @@ async fn dispatch(request: &Request, env: &Env) -> worker::Result<Response> {
     Ok(respond(response)?.into())
 }
 
+/// Parses the route, and rejects a request that must not reach a Durable Object.
+async fn checked_route<'a>(
+    request: &Request,
+    env: &Env,
+    method: &str,
+    path: &'a str,
+) -> Result<Route<'a>, Problem> {
+    trusted_hosts::check(request, env)?;
+    let route = route(method, path)?;
+    match route {
+        Route::Lab { lab, .. } => existence::check_lab(env, lab).await?,
+        Route::Object { lab, .. } => existence::check_objects(env, lab).await?,
+        Route::Room { code, .. } => existence::check_room(env, code).await?,
+        // The Kubernetes API checks for itself, because its errors have another format.
+        Route::Gateway(_) | Route::Kubernetes { .. } => {}
+    }
+    Ok(route)
+}
+
 /// Whether the request is a WebSocket upgrade. The runtime cannot complete a handshake that
 /// offers a list of protocols, so that gets a 426.
 fn is_upgrade(request: &Request) -> worker::Result<bool> {
@@ -117,20 +141,12 @@ fn is_crash(action: ObjectAction) -> bool {
     matches!(action, ObjectAction::Control(ControlKind::Crash | ControlKind::Alarm))
 }
 
-/// Whether `lab` has the form of a read-only lab ID but is not a valid ID in this deployment.
-fn is_invalid_read_only_id(env: &Env, lab: &str) -> worker::Result<bool> {
-    Ok(is_read_only_id(lab) && env.durable_object(bindings::LABS)?.id_from_string(lab).is_err())
-}
-
 /// Passes a WebSocket upgrade through to a lab or room, retrying on transient errors.
 async fn open_socket(
     request: &Request,
     env: &Env,
     (binding, name): (&str, &str),
 ) -> worker::Result<Response> {
-    if is_invalid_read_only_id(env, name)? {
-        return Ok(respond(Err(Problem::UnknownLab))?.into());
-    }
     let mut n_attempts = 0;
     loop {
         let object = stub(env, binding, name)?;
@@ -153,9 +169,6 @@ async fn forward(
     (binding, name): (&str, &str),
     expects_crash: bool,
 ) -> Result<ApiResponse, Problem> {
-    if is_invalid_read_only_id(env, name)? {
-        return Err(Problem::UnknownLab);
-    }
     // Only GETs are retried. Other methods may not be idempotent.
     let response = if request.method == "GET" {
         send_with_retry(env, binding, name, request).await
@@ -177,8 +190,9 @@ async fn create_lab(
     incoming: &ApiRequest,
     env: &Env,
 ) -> Result<ApiResponse, Problem> {
-    let audience = admission::admit_lab(request, env).await?;
-    let (options, lab) = (incoming.json()?.to_owned(), random::secret()?);
+    let lab = random::url_secret()?;
+    let audience = admission::admit_lab(request, env, &lab).await?;
+    let options = incoming.json()?.to_owned();
     let create = LabCall::Create { lab: lab.clone(), audience, options }.encode()?;
     forward(&create, env, (bindings::LABS, &lab), false).await
 }
@@ -205,6 +219,11 @@ async fn open_room(request: &Request, env: &Env) -> Result<ApiResponse, Problem>
     Err(Problem::Internal(format!("could not open a room in {ROOM_CODE_ATTEMPTS} attempts")))
 }
 
+async fn delete_room(request: &Request, env: &Env, code: &str) -> Result<ApiResponse, Problem> {
+    let key = header(request, "fencepost-key-token")?.unwrap_or_default();
+    forward(&RoomCall::Delete { key }.encode(), env, (bindings::ROOMS, code), false).await
+}
+
 /// Serves the OpenAPI document, which is built as a static asset.
 async fn openapi(env: &Env) -> Result<worker::Response, Problem> {
     // An API-only deployment has no assets binding.
@@ -229,7 +248,7 @@ fn preflight() -> worker::Result<worker::Response> {
     headers.set(
         "access-control-allow-headers",
         "content-type, fencepost-trace, fencepost-from, fencepost-access-token, \
-         fencepost-room-token, fencepost-presenter-token, fencepost-access, fencepost-room",
+         fencepost-room-token, fencepost-presenter-token, fencepost-key-token",
     )?;
     headers.set("access-control-max-age", "86400")?;
     Ok(ResponseBuilder::new().with_status(204).with_headers(headers).empty())

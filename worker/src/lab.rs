@@ -11,6 +11,7 @@ mod hourly_count;
 mod activity;
 mod dispatch;
 mod events;
+mod guest_allowance;
 mod instance;
 mod lifecycle;
 mod log;

@@ -30,19 +30,23 @@ pub(crate) enum Problem {
     /// The deployment has an access code, and the request has none.
     MissingAccessCode,
     WrongAccessCode,
-    /// The deployment's own access code is unusable. The text says why, and never quotes the code.
+    /// The deployment's own access code is missing or unusable. The text never quotes the code.
     MisconfiguredAccessCode(&'static str),
     /// The client's address has tried too many wrong access codes.
     TooManyWrongCodes {
         until_ms: u64,
     },
+    /// A local server does not serve this host name or origin, which the text names.
+    ForeignHost(String),
+    /// The request needs the room's key.
+    WrongRoomKey,
     /// No endpoint has this path.
     UnknownRoute,
     /// The request needs the read-write lab ID, but used the read-only one.
     ReadOnly,
     /// The lab never existed, was deleted or has expired.
     UnknownLab,
-    /// The room never existed or has expired.
+    /// The room never existed, was deleted or has expired.
     UnknownRoom,
     /// The lab has no object with this node ID.
     UnknownObject(String),
@@ -58,7 +62,7 @@ pub(crate) enum Problem {
     RoomFull {
         sockets_max: usize,
     },
-    /// The lab has reached its hourly request limit, or a guest's lab its lifetime limit.
+    /// The lab has reached its hourly request limit, or a guest's lab its usage limit.
     RateLimited {
         /// When the limit resets, in Unix milliseconds, or [`NEVER_MS`].
         until_ms: u64,
@@ -87,7 +91,7 @@ pub(crate) enum Problem {
         budget: u64,
         until_ms: u64,
     },
-    /// Visitors without the access code have used their part of the daily budget.
+    /// Visitors without the access code have used or reserved their part of the daily budget.
     GuestBudget {
         until_ms: u64,
     },
@@ -181,8 +185,9 @@ impl Problem {
                 "misconfigured",
                 "Access code misconfigured",
                 format!(
-                    "This deployment's `ACCESS_CODE` secret {flaw}. Its owner must set it to 8 to \
-                     128 printable ASCII characters, with no spaces."
+                    "This deployment creates no labs or rooms, because its `ACCESS_CODE` secret \
+                     {flaw}. Its owner must set it to 8 to 128 printable ASCII characters, with \
+                     no spaces."
                 ),
             ),
             Self::TooManyWrongCodes { .. } => (
@@ -191,6 +196,23 @@ impl Problem {
                 "Too many incorrect access codes",
                 "Too many incorrect access codes came from your network address. Retry in 10 \
                  minutes, or from another network."
+                    .to_owned(),
+            ),
+            Self::ForeignHost(source) => (
+                403,
+                "foreign-host",
+                "Host or origin not allowed",
+                format!(
+                    "This local server does not accept requests {source}. Use the URL that it \
+                     printed. To allow another URL, its owner can start it with --public-url."
+                ),
+            ),
+            Self::WrongRoomKey => (
+                403,
+                "room-key",
+                "Incorrect room key",
+                "The room's key is missing or incorrect. Send the part of the presenter link after \
+                 `#` in the `fencepost-key-token` header."
                     .to_owned(),
             ),
             Self::UnknownRoute => (
@@ -219,8 +241,8 @@ impl Problem {
                 404,
                 "unknown-room",
                 "Room not found",
-                "No room has this code. It never existed, or it has expired. Check the code, or \
-                 open a new room: POST /api/rooms."
+                "No room has this code. It never existed, was deleted or has expired. Check the \
+                 code, or open a new room: POST /api/rooms."
                     .to_owned(),
             ),
             Self::UnknownObject(node) => (
@@ -374,8 +396,9 @@ impl Problem {
                 429,
                 "used-up",
                 "Guest budget reached",
-                "Visitors without the access code have reached their daily budget. It resets at \
-                 00:00 UTC. If you have the code, send it in the `fencepost-access-token` header."
+                "Visitors without the access code have used or reserved their daily budget. Retry \
+                 at `until_ms`. If you have the code, send it in the `fencepost-access-token` \
+                 header."
                     .to_owned(),
             ),
             Self::UsageUnknown => (
@@ -436,6 +459,11 @@ impl Problem {
             body["until_ms"] = json!(until_ms);
         }
         body.to_string()
+    }
+
+    /// The cause and the next step.
+    pub(crate) fn detail(&self) -> String {
+        self.parts().3
     }
 
     /// The HTTP status.

@@ -10,6 +10,7 @@ mod allowance;
 mod attachment;
 mod broadcast;
 mod connection;
+mod expiry;
 mod history;
 mod instance;
 mod joining;

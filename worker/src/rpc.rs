@@ -6,6 +6,7 @@
 //! The wire format must not change, because two releases call each other during a rolling deploy.
 //! `rpc/tests.rs` pins it.
 
+pub(crate) mod existence;
 pub(crate) mod internal;
 pub(crate) mod lab;
 pub(crate) mod object;

@@ -9,7 +9,7 @@ import { assertProblem, call, serverForTests } from "./support.mjs";
 const CODE = "correct-horse";
 const WRONG_CODES_MAX = 20;
 
-const holder = serverForTests({ ACCESS_CODE: CODE });
+const holder = serverForTests({ ACCESS_CODE: CODE, THROTTLE_MS: 1 }, { isLocal: false });
 
 function send(address, route, code, headers) {
   const [method, path] = route.split(" ");
@@ -33,11 +33,7 @@ test("after 20 wrong codes, an address gets the same 429 for a right and a wrong
     const wrong = await send(address, route, "wrong");
     assert.equal(assertProblem(wrong, 429).type, "urn:fencepost:problem:access-limit");
     assert.ok(Number(wrong.headers.get("retry-after")) <= 600);
-    for (const right of [
-      await send(address, route, CODE),
-      await send(address, route, CODE, forged),
-      await send(address, route, "", { "fencepost-access": CODE }),
-    ]) {
+    for (const right of [await send(address, route, CODE), await send(address, route, CODE, forged)]) {
       assert.equal(right.text, wrong.text);
       assert.deepEqual([...right.headers.keys()], [...wrong.headers.keys()]);
     }

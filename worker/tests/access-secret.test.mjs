@@ -1,4 +1,4 @@
-// Values of `ACCESS_CODE` that the CLI rejects, but that an owner can set in the dashboard or with Wrangler.
+// What the Worker makes of settings that the CLI rejects, but that the dashboard, the button and Wrangler accept.
 
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -9,14 +9,14 @@ import { after, before, test } from "node:test";
 import { placesOf, start } from "../server.mjs";
 import { assertProblem, call } from "./support.mjs";
 
-/** Takes the secret from a header, which saves starting a server for each value. */
+/** Takes the variables from a header, which saves starting a server for each value. */
 const WRAPPER = `
   import Worker from "./worker.mjs";
   export * from "./worker.mjs";
   export default {
     fetch(request, env, context) {
-      const ACCESS_CODE = JSON.parse(decodeURIComponent(request.headers.get("test-secret")));
-      return new Worker(context, { ...env, ACCESS_CODE, LOCAL_SERVER: "" }).fetch(request);
+      const vars = JSON.parse(decodeURIComponent(request.headers.get("test-vars")));
+      return new Worker(context, { ...env, ...vars }).fetch(request);
     },
   };`;
 const WRONG_CODES_MAX = 20;
@@ -27,51 +27,47 @@ before(async () => {
   cpSync(process.env.FENCEPOST_BUILD ?? placesOf().build, build, { recursive: true });
   renameSync(join(build, "index.js"), join(build, "worker.mjs"));
   writeFileSync(join(build, "index.js"), WRAPPER);
-  server = await start({ build, dist: null });
+  server = await start({ build, dist: null, isLocal: false });
 });
 after(async () => {
   await server?.stop();
   rmSync(build, { recursive: true });
 });
 
-function send(secret, code, route = "GET /api/access") {
-  const headers = { "test-secret": encodeURIComponent(JSON.stringify(secret)), "fencepost-access-token": code };
+function sendWith(vars, route, code = "") {
+  const headers = { "test-vars": encodeURIComponent(JSON.stringify(vars)), "fencepost-access-token": code };
   return call(server, ...route.split(" "), undefined, headers);
 }
-/** `fetch` sends each character of a header as one byte. */
-const utf8 = (text) => Buffer.from(text).toString("latin1");
+const send = (secret, code, route = "GET /api/access") => sendWith({ ACCESS_CODE: secret }, route, code);
 
-test("a code that is padded, short, numeric or not ASCII still admits a client that sends it", async () => {
+test("a code that is padded or numeric still admits a client that sends it", async () => {
   for (const [secret, code] of [
-    [" sesame\r\n", "sesame"],
+    [" open-sesame\r\n", "open-sesame"],
     ["open sesame", "open sesame"],
-    ["x", "x"],
     [12345678, "12345678"],
-    ["sesame-ü", utf8("sesame-ü")],
-    ["\ufeffsesame", utf8("\ufeffsesame")],
-    ["\ufeffsesame", "sesame"],
+    // `fetch` sends each character of a header as one byte.
+    ["\ufeffopen-sesame", Buffer.from("\ufeffopen-sesame").toString("latin1")],
+    ["\ufeffopen-sesame", "open-sesame"],
   ]) {
     assert.equal((await send(secret, code)).status, 200, JSON.stringify(secret));
     assertProblem(await send(secret, `${code}x`), 401);
   }
 });
 
-test("an empty secret means no code, and the deployment says so", async () => {
-  assert.equal((await send("", "", "GET /api/health")).body.needs_access_code ?? false, false);
-  assert.equal((await send("", "", "POST /api/labs")).status, 201);
-});
-
-test("an unusable code is reported as misconfigured, admits no caller and locks no caller out", async () => {
+test("a missing, empty or unusable code closes a deployment, and locks no caller out", async () => {
   for (const [flaw, secrets] of [
+    [/is not set/, [undefined, ""]],
+    [/is too short/, ["x", "sesame", " sesame7 ", 1234567]],
     [/is not text/, [true, false, null, { code: "sesame" }, ["sesame"], 1.5, -1, 1e30]],
     [/is only whitespace/, [" \n"]],
-    [/line break or a NUL/, ["open\nsesame", "sesame\0"]],
-    [/not printable ASCII/, ["sesame-ü", "sesame\u200b"]],
+    [/not printable ASCII/, ["open\nsesame", "sesame\0", "sesame-ü", "sesame\u200b"]],
   ]) {
     for (const secret of secrets) {
-      assert.equal((await send(secret, "", "GET /api/health")).body.needs_access_code, true);
+      const { body: health } = await send(secret, "", "GET /api/health");
+      assert.equal(health.needs_access_code, true);
+      assert.match(health.closed_because, flaw);
       for (const route of ["GET /api/access", "POST /api/labs", "POST /api/rooms"]) {
-        for (const code of ["", "0", "sesame-ü"]) {
+        for (const code of ["", "x", "sesame", "sesame-ü"]) {
           const response = await send(secret, code, route);
           assert.equal(assertProblem(response, 500, flaw).type, "urn:fencepost:problem:misconfigured");
           assert.doesNotMatch(response.text, /sesame/);
@@ -84,7 +80,38 @@ test("an unusable code is reported as misconfigured, admits no caller and locks 
   assert.doesNotMatch(server.log(), /sesame/);
 });
 
-test("guesses that could match a non-ASCII code are rate limited", async () => {
-  for (let n = 0; n < WRONG_CODES_MAX; n += 1) await send("sesame-ü", utf8(`ü-${n}`));
-  assertProblem(await send("sesame-ü", utf8("sesame-ü")), 429);
+test("a site without a code is open only on purpose, or on loopback", async () => {
+  for (const [vars, status] of [
+    [{ OPEN_ACCESS: "true" }, 201],
+    [{ OPEN_ACCESS: true, ACCESS_CODE: "" }, 201],
+    [{ OPEN_ACCESS: "false" }, 500],
+    [{ OPEN_ACCESS: "true", ACCESS_CODE: "x" }, 500],
+    [{ OPEN_ACCESS: "true", ACCESS_CODE: "open-sesame" }, 401],
+    [{ GUEST_BUDGET: "5000" }, 500],
+    [{ LOCAL_SERVER: "loopback" }, 201],
+    [{ LOCAL_SERVER: "loopback", PUBLIC_URL: "https://lab.example.test" }, 500],
+    [{ LOCAL_SERVER: "network" }, 500],
+  ]) {
+    assert.equal((await sendWith(vars, "POST /api/labs")).status, status, JSON.stringify(vars));
+  }
+});
+
+test("a room's code admits nobody to a closed deployment", async () => {
+  const { code } = (await sendWith({ OPEN_ACCESS: "true" }, "POST /api/rooms")).body;
+  const headers = { "test-vars": "{}", "fencepost-room-token": code };
+  assertProblem(await call(server, "POST", "/api/labs", undefined, headers), 500, /is not set/);
+});
+
+test("a deployment has a daily budget unless its owner turned it off", async () => {
+  for (const [vars, budget] of [
+    [{}, 80_000],
+    [{ DAILY_BUDGET: "" }, 80_000],
+    [{ DAILY_BUDGET: "0" }, 80_000],
+    [{ DAILY_BUDGET: "50,000" }, 80_000],
+    [{ DAILY_BUDGET: 500 }, 500],
+    [{ DAILY_BUDGET: "off" }, null],
+    [{ LOCAL_SERVER: "loopback" }, null],
+  ]) {
+    assert.equal((await sendWith(vars, "GET /api/usage")).body.budget, budget, JSON.stringify(vars));
+  }
 });

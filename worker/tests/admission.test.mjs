@@ -61,12 +61,9 @@ test("an open room's code admits labs, but not rooms", async () => {
   presenter.close();
 });
 
-test("the headers of older clients still work, also across origins", async () => {
-  const { code } = (await create(locked, "rooms", { "fencepost-access": CODE })).body;
-  assert.equal((await create(locked, "labs", { "fencepost-room": code })).status, 201);
-  const allowed = (await call(locked.server, "OPTIONS", "/api/labs")).headers.get("access-control-allow-headers");
-  for (const name of ["fencepost-access", "fencepost-room"])
-    assert.ok(allowed.includes(`${name}-token`) && allowed.split(", ").includes(name), allowed);
+test("the access code and a room's code are not accepted in headers that Cloudflare logs", async () => {
+  const { code } = (await create(locked, "rooms", WITH_CODE)).body;
+  assertProblem(await create(locked, "labs", { "fencepost-access": CODE, "fencepost-room": code }), 401);
 });
 
 test("reading the usage writes nothing to D1, and a missing table counts as zero", async () => {

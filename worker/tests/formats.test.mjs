@@ -5,12 +5,12 @@ import { execFile } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
 import manifest from "../../package.json" with { type: "json" };
 import { start } from "../server.mjs";
+import { changeAll, databasesIn, withDatabase } from "./databases.mjs";
 import { assertProblem, call, until } from "./support.mjs";
 
 const STORED = join(import.meta.dirname, "stored");
@@ -20,8 +20,6 @@ const JSON_COLUMNS = ["about", "json", "host"];
 
 const numberOf = (fixture) => Number(fixture.split("-")[1]);
 const newest = (kind) => globSync(`${kind}-*`, { cwd: STORED }).toSorted((a, b) => numberOf(b) - numberOf(a))[0];
-const databasesIn = (folder, className = "*") =>
-  globSync(join(folder, `do/fencepost-${className}/*.sqlite`)).filter((file) => basename(file) !== "metadata.sqlite");
 
 function temporaryFolder(t) {
   const folder = mkdtempSync(join(tmpdir(), "fencepost-formats-"));
@@ -30,11 +28,11 @@ function temporaryFolder(t) {
 }
 
 /** Each table's rows, without the runtime's own tables. */
-function contents(file) {
-  using database = new DatabaseSync(file);
-  const tables = database.prepare("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB '_cf_*'");
-  return Object.fromEntries(tables.all().map(({ name }) => [name, database.prepare(`SELECT * FROM ${name}`).all()]));
-}
+const contents = (file) =>
+  withDatabase(file, (database) => {
+    const tables = database.prepare("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB '_cf_*'");
+    return Object.fromEntries(tables.all().map(({ name }) => [name, database.prepare(`SELECT * FROM ${name}`).all()]));
+  });
 
 for (const [className, kind, change, pathOf] of [
   ["Lab", "format", "lab SET about = json_set(about, '$.schema', 99, '$.preset', 'new')", ({ lab }) => `labs/${lab}`],
@@ -47,10 +45,7 @@ for (const [className, kind, change, pathOf] of [
     const [fixture, persist] = [join(STORED, newest(kind)), temporaryFolder(t)];
     cpSync(join(fixture, "do"), join(persist, "do"), { recursive: true });
     const files = databasesIn(persist, className);
-    for (const file of files) {
-      using database = new DatabaseSync(file);
-      database.exec(`UPDATE ${change}`);
-    }
+    changeAll(persist, className, `UPDATE ${change}`);
     const before = files.map(contents);
     const ids = JSON.parse(readFileSync(globSync(join(fixture, "*.json"))[0], "utf8"));
 
@@ -72,10 +67,7 @@ test("expiry does not delete a newer room", async (t) => {
   await call(server, "POST", "/api/rooms");
   await server.kill();
   const [file] = databasesIn(server.persist, "Room");
-  {
-    using database = new DatabaseSync(file);
-    database.exec("UPDATE room SET about = json_set(about, '$.schema', 99)");
-  }
+  changeAll(server.persist, "Room", "UPDATE room SET about = json_set(about, '$.schema', 99)");
   const before = contents(file);
   await server.restart();
   await until(() => /an alarm failed.*NewerFormat/.test(server.log()));

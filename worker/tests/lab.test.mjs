@@ -25,7 +25,7 @@ function filesWith(persist, text) {
 test("a lab is created with its defaults, and says what it is", async () => {
   const answer = await call(holder.server, "POST", "/api/labs");
   assert.equal(answer.status, 201);
-  assert.match(answer.body.lab, /^[a-z2-7]{26}$/);
+  assert.match(answer.body.lab, /^[0-9a-f]{32}$/);
   const day = answer.body.expires_at_ms - answer.body.now_ms;
   assert.equal(day, 86_400_000);
   const lab = new Lab(holder.server, answer.body.lab);

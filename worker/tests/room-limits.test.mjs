@@ -76,7 +76,7 @@ test("only the presenter of an open room creates labs beyond the budget, and onl
   const { server } = budgeted;
   const { code, key, join } = await openRoom(budgeted);
   const create = (token) =>
-    call(server, "POST", "/api/labs", undefined, { "fencepost-room": code, "fencepost-presenter-token": token });
+    call(server, "POST", "/api/labs", undefined, { "fencepost-room-token": code, "fencepost-presenter-token": token });
   const tokenOf = ({ seated }) => `${code}:${seated.secret}`;
   const [presenter, attendee] = [await join({ key }), await join()];
   await until(async () => (await call(server, "GET", "/api/usage")).body.requests >= 1);

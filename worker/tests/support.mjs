@@ -19,13 +19,14 @@ const WAIT_MS = 60_000;
 export const UNHURRIED = { vote_within_ms: 120_000 };
 
 /** A server for the tests of one file, there before the first and gone after the last. */
-export function serverForTests(vars = {}) {
+export function serverForTests(vars = {}, options = {}) {
   const holder = {};
   before(async () => {
     holder.server = await start({
       vars,
       build: process.env.FENCEPOST_BUILD,
       dist: process.env.FENCEPOST_DIST,
+      ...options,
     });
   });
   after(() => holder.server?.stop());

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Cloudflare } from "../cloudflare.mjs";
-import { Computer, LIMIT, ROOT, createLab } from "../package/support.mjs";
+import { Computer, LIMIT, ROOT, createLab, request } from "../package/support.mjs";
 
 /** The computer has an empty home folder, but must find the installed tools. */
 const TOOLS = {
@@ -21,17 +21,21 @@ test("a checkout deploys with settings or with Wrangler's flags, and removes bot
   const cloudflare = await Cloudflare.start(t);
   const xtask = new Computer(t, { ...TOOLS, ...cloudflare.env }, [process.env.XTASK]);
 
-  const guarded = await xtask.run("deploy --name class --budget 50000");
+  await xtask.fails("deploy --name my_lab", /Invalid --name "my_lab"/);
+  const guarded = await xtask.run("deploy --name class --budget 50000 --no-access-code");
   assert.match(guarded.stdout, /Creating deployment "class"[^]*Daily budget +50000[^]*Smoke test passed/);
-  assert.match(guarded.stderr, /this site is open[^]*\n {2}cargo xtask deploy --name class\n/);
+  assert.match(guarded.stdout, /Anyone with that link.*\n {2}cargo xtask deploy --name class --new-access-code\n/);
 
-  const plain = await xtask.run("deploy --name plain --minify");
+  const plain = await xtask.run("deploy -- --name plain --minify");
   assert.match(plain.stdout, /warning: plain `wrangler deploy`/);
-  assert.equal((await createLab(await cloudflare.runtime("plain"))).status, 201);
+  const server = await cloudflare.runtime("plain");
+  assert.match((await createLab(server)).detail, /`ACCESS_CODE` secret is not set/);
+  assert.equal((await request(server, "/api/usage")).budget, 80_000);
+  assert.equal(cloudflare.workers.get("plain").observability.enabled, false);
 
   await xtask.run("remove --name class --dry-run");
   assert.deepEqual([...cloudflare.workers.keys()], ["class", "plain"]);
-  for (const name of ["class", "plain"]) await xtask.run(`remove --name ${name}`);
+  for (const name of ["class", "plain"]) await xtask.run(`remove --name ${name} --yes`);
   assert.equal(cloudflare.workers.size, 0);
   assert.deepEqual([...cloudflare.databases.keys()], ["fencepost"], "a database that may be shared is kept");
 });

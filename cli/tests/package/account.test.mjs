@@ -14,7 +14,7 @@ test("each command names the account before its first change", LIMIT, async (t) 
   assert.equal(firstLine(await computer.run("deploy --dry-run")), "Cloudflare account: Ours (ID ours)");
   // No write can succeed, so the line must come first.
   cloudflare.failing = /^(?!GET)/;
-  for (const args of ["deploy", "remove"]) {
+  for (const args of ["deploy --no-access-code", "remove --yes"]) {
     assert.equal(firstLine(await computer.run(args, { code: 1 })), "Cloudflare account: Ours (ID ours)");
   }
 });

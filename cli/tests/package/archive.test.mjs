@@ -93,7 +93,7 @@ test(
     );
     assert.doesNotMatch(stdout, / -> /, "no setting changes");
     assert.equal((await request(await cloudflare.runtime(name), `/api/labs/${lab}`)).status, 200);
-    await owner.run(`remove --name ${name}`);
+    await owner.run(`remove --name ${name} --yes`);
     assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
   },
 );
@@ -127,7 +127,9 @@ test("commands copied from a site solve an exercise, start a second site, and de
     assert.equal((await checking.until(VERDICT))[0], "survived");
     await stop(checking);
 
-    const { stdout } = await visitor.run([await copyCommand(page, `${second}/docs/deployment`, "deploy")]);
+    const { stdout } = await visitor.run([await copyCommand(page, `${second}/docs/deployment`, "deploy")], {
+      env: { FENCEPOST_ACCESS_CODE: CODE },
+    });
     assert.match(stdout, /Creating deployment "fencepost"/);
     assert.match(stdout, /Smoke test passed: "The paused holder: stale writes"/);
     assert.match(stdout, /Fencepost is on https:\/\/fencepost\.ours\.workers\.dev/);
@@ -137,7 +139,7 @@ test("commands copied from a site solve an exercise, start a second site, and de
     await assertOffersRelease(page, third);
     assert.match(String(await download(`${third}/trial`)), / https:\/\/fencepost\.ours\.workers\.dev\/cli\//);
 
-    await visitor.run([await copyCommand(page, `${second}/docs/deployment`, "remove")]);
+    await visitor.run([`${(await copyCommand(page, `${second}/docs/deployment`, "remove")).trim()} --yes`]);
     assert.deepEqual([cloudflare.workers.size, cloudflare.databases.size], [0, 0]);
   });
 });

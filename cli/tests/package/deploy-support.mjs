@@ -23,3 +23,21 @@ export function addReleased(cloudflare, name) {
   cloudflare.workers.set(name, structuredClone(released));
   return cloudflare.workers.get(name);
 }
+
+export function setVariable(worker, name, text, type = "plain_text") {
+  worker.bindings = [...worker.bindings.filter((binding) => binding.name !== name), { name, type, text }];
+}
+
+/** A deployment's settings, as the account has them. */
+export function settings(cloudflare, name) {
+  const { bindings, observability } = cloudflare.workers.get(name);
+  const binding = (name, type) => bindings.find((other) => other.name === name && other.type === type);
+  return {
+    domains: [...cloudflare.domains.keys()],
+    code: binding("ACCESS_CODE", "secret_text")?.text,
+    budget: binding("DAILY_BUDGET", "plain_text")?.text,
+    guests: binding("GUEST_BUDGET", "plain_text")?.text,
+    bucket: binding("FILES", "r2_bucket")?.bucket_name,
+    logs: observability.enabled,
+  };
+}

@@ -6,26 +6,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import stored from "../../../worker/tests/stored/format-8/lab.json" with { type: "json" };
-import { LOGGED_OUT, addReleased, answer, setUp } from "./deploy-support.mjs";
+import { LOGGED_OUT, addReleased, answer, setUp, setVariable, settings } from "./deploy-support.mjs";
 import { ARCHIVE, CODE, Computer, LIMIT, MANIFEST, PACKAGE, ROOT, createLab, request, stop } from "./support.mjs";
-
-function setVariable(worker, name, text) {
-  worker.bindings = [...worker.bindings.filter((binding) => binding.name !== name), { name, type: "plain_text", text }];
-}
-
-/** A deployment's settings, as the account has them. */
-function settings(cloudflare, name) {
-  const { bindings, observability } = cloudflare.workers.get(name);
-  const binding = (name, type) => bindings.find((other) => other.name === name && other.type === type);
-  return {
-    domains: [...cloudflare.domains.keys()],
-    code: binding("ACCESS_CODE", "secret_text")?.text,
-    budget: binding("DAILY_BUDGET", "plain_text")?.text,
-    guests: binding("GUEST_BUDGET", "plain_text")?.text,
-    bucket: binding("FILES", "r2_bucket")?.bucket_name,
-    logs: observability.enabled,
-  };
-}
 
 function filesContaining({ home }, text) {
   const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -108,7 +90,7 @@ test(
     assert.deepEqual(settings(cloudflare, "class"), {
       domains: [],
       code: undefined,
-      budget: undefined,
+      budget: "off",
       guests: undefined,
       bucket: undefined,
       logs: true,
@@ -153,11 +135,10 @@ test(
       recursive: true,
     });
 
-    const { stdout, stderr } = await computer.run("deploy");
+    const { stdout, stderr } = await computer.run("deploy --no-access-code --logs");
     assert.match(stdout, /Upgrading deployment "fencepost"\. Existing labs are kept[^]*Smoke test passed/);
     assert.match(stdout, /last changed outside this command\. Its settings are kept/);
-    // This is the only warning: Wrangler does not say that it overrides the dashboard.
-    assert.match(stderr, /^\nWarning: this site is open.*\n.*\n.* deploy --name fencepost --budget 80000\n$/);
+    assert.equal(stderr, "", "Wrangler does not say that it overrides the dashboard");
     const upgraded = cloudflare.workers.get("fencepost");
     for (const [field, value] of Object.entries(dashboard)) assert.deepEqual(upgraded[field], value, field);
     assert.deepEqual(upgraded.code_update_strategy, { mode: "immediate" });
@@ -175,7 +156,7 @@ test(
       "deploy --no-domain --no-logs --budget 5 --access-code new-sesame",
       /Injected failure[^]*Deployment failed/,
     );
-    await computer.fails("deploy --name second", /Injected failure[^]*Deployment failed/);
+    await computer.fails("deploy --name second --no-access-code", /Injected failure[^]*Deployment failed/);
     assert.deepEqual(snapshot(), before);
     assert.doesNotMatch(computer.output, /sesame/);
     assert.deepEqual(filesContaining(computer, "sesame"), []);
@@ -222,8 +203,8 @@ test("deploy and remove leave an unrelated Worker or database alone", LIMIT, asy
     ],
     ["remove --name shop", /Worker "shop" in your account is not a Fencepost deployment/],
     ["deploy --name ledger-59", /has a database "ledger-59" but no such deployment\. Choose another name/],
-    ["deploy --name one --domain shop.example.test", /belongs to the Worker "shop"/],
-    ["deploy --name one --domain lab.other.test", /Found no zone for lab\.other\.test/],
+    ["deploy --name one --no-access-code --domain shop.example.test", /belongs to the Worker "shop"/],
+    ["deploy --name one --no-access-code --domain lab.other.test", /Found no zone for lab\.other\.test/],
     ["deploy --name two", /runs 10\.0\.0 .* Use 10\.0\.0 or newer/],
     ["deploy", /several deployments: one, two\. Choose one with --name/],
     ["remove", /no deployment named "fencepost"\. Choose one with --name: one, two/],
@@ -238,7 +219,7 @@ test("deploy and remove leave an unrelated Worker or database alone", LIMIT, asy
   const checkout = new Computer(t, cloudflare.env, [process.execPath, join(ROOT, "cli/fencepost.mjs")]);
   for (const name of ["one", "two", "fencepost"]) {
     assert.ok(cloudflare.databases.has("fencepost"));
-    await checkout.run(`remove --name ${name}`);
+    await checkout.run(`remove --name ${name} --yes`);
   }
   assert.deepEqual([...cloudflare.workers.keys(), ...cloudflare.databases.keys()], ["shop", ...unrelated]);
 });
@@ -326,7 +307,7 @@ test("a site with too many files is rejected before a temporary account is creat
 test("a new account's first deployment survives an unverified email address and a slow rollout", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   cloudflare.subdomain = undefined;
-  await computer.fails("deploy", /no workers\.dev subdomain\. Register one at https:/);
+  await computer.fails("deploy --no-access-code", /no workers\.dev subdomain\. Register one at https:/);
   assert.deepEqual(cloudflare.writes, []);
 
   answer(computer);
@@ -366,7 +347,7 @@ test("a new account's first deployment survives an unverified email address and 
     new RegExp(`40 invited learners[^]*code is ${code}\n[^]*workers.dev/#access=${code}\n[^]*lost code`),
   );
   assert.deepEqual(filesContaining(computer, code), []);
-  assert.doesNotMatch(computer.output, /this site is open/);
+  assert.doesNotMatch(computer.output, /Anyone with that link/);
   const home = await (await fetch(await cloudflare.site(t, "fencepost"))).text();
   assert.match(home, /"og:image" content="https:\/\/fencepost\.chosen\.workers\.dev\//);
 });

@@ -91,7 +91,7 @@ test("another Worker without a version does not block a deployment's removal", L
   const { cloudflare, computer } = await setUp(t);
   addReleased(cloudflare, "fencepost");
   cloudflare.workers.set("other", { bindings: [{ name: "LABS", class_name: "Lab" }], isEmpty: true });
-  await computer.run("remove");
+  await computer.run("remove --yes");
   assert.deepEqual([...cloudflare.workers.keys()], ["other"]);
 });
 
@@ -99,11 +99,14 @@ test("a failed first upload deletes its empty Worker and its database, and repor
   const { cloudflare, computer } = await setUp(t);
   Object.assign(cloudflare, { createsEmptyWorkers: true, isEmailVerified: false });
   const cause = /Deployment failed\.\nCloudflare requires a verified email address/;
-  await computer.fails("deploy", cause);
+  await computer.fails("deploy --no-access-code", cause);
   assert.deepEqual(counts(cloudflare), { workers: 0, databases: 0 });
 
   cloudflare.failing = /^DELETE/;
-  assert.match(await computer.fails("deploy", cause), /Warning: a Worker or database "fencepost" may be left behind/);
+  assert.match(
+    await computer.fails("deploy --no-access-code", cause),
+    /Warning: a Worker or database "fencepost" may be left behind/,
+  );
 
   // A database that existed before the upload is never a leftover.
   Object.assign(cloudflare, { isEmailVerified: true, failing: UPLOAD });
@@ -115,18 +118,21 @@ test("a failed first upload deletes its empty Worker and its database, and repor
 test("a stale read after a late failure does not delete the uploaded Worker or its database", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   Object.assign(cloudflare, { failing: /^POST .*\/subdomain$/, staleReads: [NO_SUCH_WORKER, NO_VERSIONS] });
-  await computer.fails("deploy", /Injected failure[^]*Deployment failed/);
+  await computer.fails("deploy --no-access-code", /Injected failure[^]*Deployment failed/);
   assert.deepEqual(counts(cloudflare), { workers: 1, databases: 1 });
 });
 
 test("the check of --no-logs retries a stale read, and otherwise calls the setting unconfirmed", LIMIT, async (t) => {
   const { cloudflare, computer } = await setUp(t);
   cloudflare.staleReads = [NO_SUCH_WORKER, NO_VERSIONS];
-  assert.match((await computer.run("deploy --no-logs")).stdout, /Smoke test passed/);
+  assert.match((await computer.run("deploy --no-access-code --no-logs")).stdout, /Smoke test passed/);
   assert.deepEqual(cloudflare.staleReads, []);
 
-  await computer.run("remove");
+  await computer.run("remove --yes");
   cloudflare.staleReads = Array(100).fill(NO_SUCH_WORKER);
-  const stderr = await computer.fails("deploy --no-logs", /new version is deployed[^]*log setting is unconfirmed/);
+  const stderr = await computer.fails(
+    "deploy --no-access-code --no-logs",
+    /new version is deployed[^]*log setting is unconfirmed/,
+  );
   assert.doesNotMatch(stderr, /still on/);
 });

@@ -40,7 +40,7 @@ test("serve applies its flags, reports one version everywhere, and rejects bad i
   }
 });
 
-test("a data folder has one runtime at most, survives any kill, and notices a dropped code", LIMIT, async (t) => {
+test("a data folder has one runtime at most, and keeps its labs and its code after any kill", LIMIT, async (t) => {
   const computer = new Computer(t);
   const data = join(computer.home, ".fencepost");
   const race = await Promise.allSettled([computer.serve(), computer.serve()]);
@@ -57,8 +57,8 @@ test("a data folder has one runtime at most, survives any kill, and notices a dr
   writeFileSync(join(data, "in-use"), String(process.pid));
   const third = await computer.serve();
   assert.equal((await request(third, `/api/labs/${lab}`)).status, 200);
+  assert.equal((await createLab(third)).status, 401);
   await stop(third);
-  assert.match(await third.stderr, /Warning: .* runs without:\n {2}an access code/);
 
   // An idle runtime that has no launcher, and so no lock file.
   const orphan = await start({ persist: data, dist: null });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -143,3 +143,7 @@ export const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex"
 
 export const createLab = (server, code) =>
   request(server, "/api/labs", { method: "POST", headers: code ? { "fencepost-access-token": code } : {} });
+
+/** The paths in a folder, and `.` for itself, that users other than the owner have any access to. */
+export const readableByOthers = (folder) =>
+  [".", ...readdirSync(folder, { recursive: true })].filter((name) => statSync(join(folder, name)).mode & 0o077);

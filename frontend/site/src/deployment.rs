@@ -2,11 +2,12 @@
 
 use crate::layout::{Kind, Page};
 
-const SCRIPTS: [(&str, &str); 5] = [
+const SCRIPTS: [(&str, &str); 6] = [
     ("access.js", include_str!("../scripts/deployment/access.js")),
     ("api.js", include_str!("../scripts/deployment/api.js")),
     ("cli.js", include_str!("../scripts/deployment/cli.js")),
     ("self-test.js", include_str!("../scripts/deployment/self-test.js")),
+    ("simulation.js", include_str!("../scripts/deployment/simulation.js")),
     ("status.js", include_str!("../scripts/deployment/status.js")),
 ];
 
@@ -16,6 +17,6 @@ pub(crate) fn status_page() -> Page {
     Page::new(Kind::Static, "status", "Deployment status", description, html)
 }
 
-pub(crate) fn scripts() -> [(String, String); 5] {
+pub(crate) fn scripts() -> [(String, String); 6] {
     SCRIPTS.map(|(name, source)| (format!("deployment/{name}"), source.to_owned()))
 }

@@ -149,6 +149,12 @@ pub(crate) async fn room(code: &str) -> Result<RoomState, ApiError> {
     json(call("GET", &format!("/api/rooms/{code}"), None, TIMEOUT_MS).await?).await
 }
 
+/// `DELETE /api/rooms/{code}`
+pub(crate) async fn delete_room(code: &str, key: &str) -> Result<(), ApiError> {
+    let (path, key) = (format!("/api/rooms/{code}"), Some(("fencepost-key-token", key)));
+    require_success(fetch(LAB_TIMEOUT_MS, "DELETE", &path, None, key).await?).await.map(drop)
+}
+
 /// `DELETE /api/labs/{lab}`
 pub(crate) async fn delete_lab(lab: &str) -> Result<(), ApiError> {
     call("DELETE", &format!("/api/labs/{lab}"), None, TIMEOUT_MS).await.map(drop)
@@ -227,7 +233,8 @@ pub(crate) async fn operate(
     let json = serde_json::to_string(body).map_err(malformed)?;
     // Leave a margin, so that the object's own deadline passes first.
     let timeout_ms = TIMEOUT_MS.max(request.response_timeout_ms() as u32 + TIMEOUT_MS / 4);
-    let trace = Some(envelope.to_header());
+    let trace = envelope.to_header();
+    let trace = Some(("fencepost-trace", trace.as_str()));
 
     let (exchange, started_ms) = (traffic.start(to, envelope, body), clock::uptime_ms());
     let on_error = |_: &ApiError| traffic.finish(exchange, Received::NetworkError);
@@ -325,7 +332,10 @@ async fn call(
     body: Option<String>,
     timeout_ms: u32,
 ) -> Result<Response, ApiError> {
-    let response = fetch(timeout_ms, method, path, body, None).await?;
+    require_success(fetch(timeout_ms, method, path, body, None).await?).await
+}
+
+async fn require_success(response: Response) -> Result<Response, ApiError> {
     if response.ok() {
         return Ok(response);
     }
@@ -349,7 +359,7 @@ async fn fetch(
     method: &str,
     path: &str,
     body: Option<String>,
-    trace: Option<String>,
+    header: Option<(&str, &str)>,
 ) -> Result<Response, ApiError> {
     let js = |_| ApiError::Malformed("the browser rejected the request".to_owned());
     let window = web_sys::window().ok_or(ApiError::Unreachable)?;
@@ -358,8 +368,8 @@ async fn fetch(
     if body.is_some() {
         headers.set("content-type", "application/json").map_err(js)?;
     }
-    if let Some(trace) = &trace {
-        headers.set("fencepost-trace", trace).map_err(js)?;
+    if let Some((name, value)) = header {
+        headers.set(name, value).map_err(js)?;
     }
     if matches!(path, "/api/labs" | "/api/rooms") {
         add_credentials(&headers);

@@ -11,6 +11,7 @@ mod closed;
 mod closing;
 mod credentials;
 mod current_stop;
+mod delete_button;
 mod dialogs;
 mod entrance;
 mod frame;

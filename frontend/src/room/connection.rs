@@ -23,8 +23,10 @@ use crate::client::reconnect::ConnectionState;
 /// Why the connection was closed permanently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CloseReason {
-    /// The room does not exist, or has expired.
+    /// The room does not exist, was deleted or has expired.
     Ended,
+    /// The room has been idle, and admits no attendees until a host joins.
+    Closed,
     /// The same attendee connected from another tab.
     Replaced,
     /// The room is at capacity.

@@ -179,6 +179,7 @@ impl Endpoint for RoomEndpoint {
 
     fn is_final_close(&self, code: u16) -> bool {
         let reason = match code {
+            4403 => CloseReason::Closed,
             4404 => CloseReason::Ended,
             4409 => CloseReason::Replaced,
             4429 => CloseReason::Full,

@@ -7,8 +7,6 @@ use leptos::prelude::window;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The length of the list at `/room`.
-const HOSTED_ROOMS_MAX: usize = 30;
 /// A tab stores this in place of a key that the browser has saved, so [`forget`] leaves no copy.
 const SAVED_KEY: &str = "saved";
 
@@ -129,7 +127,6 @@ pub(crate) fn remember(room: HostedRoom) {
     let mut rooms = hosted_rooms();
     rooms.retain(|other| other.code != room.code);
     rooms.insert(0, room);
-    rooms.truncate(HOSTED_ROOMS_MAX);
     Scope::Browser.save("rooms", &rooms);
 }
 

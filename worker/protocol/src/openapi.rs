@@ -128,6 +128,7 @@ fn security_schemes() -> Json {
     json!({
         "accessCode": header("fencepost-access-token", "The deployment's access code, if it has one."),
         "roomCode": header("fencepost-room-token", "The code of an open workshop room."),
+        "roomKey": header("fencepost-key-token", "The key of a workshop room."),
     })
 }
 

@@ -15,27 +15,22 @@ use worker::worker_sys::web_sys::Request;
 use crate::http::request::header;
 use crate::http::response::ApiResponse;
 use crate::problem::Problem;
-use crate::runtime::settings;
+use crate::runtime::settings::{self, Access, Hosting};
 
-/// Succeeds if the request has the access code, or if the deployment has none.
+/// Succeeds if the request has the access code, or if the site is open.
 pub(super) async fn check(request: &Request, env: &Env) -> Result<(), Problem> {
-    let Some(expected) = settings::access_code(env) else { return Ok(()) };
-    let expected = expected.map_err(Problem::MisconfiguredAccessCode)?;
-    let given = credential(request, "fencepost-access")?;
-    let given = given.as_deref().map(settings::trim_code);
-    // Only a client that sends UTF-8 can match such a code, and a browser cannot. A guess that
-    // could match must still be counted, or guessing would be unlimited.
-    let cannot_match =
-        |code: &str| is_printable_ascii(code) || code.contains(char::REPLACEMENT_CHARACTER);
-    if !is_printable_ascii(&expected) && given.is_none_or(cannot_match) {
-        return Err(Problem::MisconfiguredAccessCode("is not printable ASCII"));
-    }
-    let given = given.ok_or(Problem::MissingAccessCode)?;
+    let expected = match settings::access(env) {
+        Access::Open => return Ok(()),
+        Access::Code(code) => code,
+        Access::Closed(flaw) => return Err(Problem::MisconfiguredAccessCode(flaw)),
+    };
+    let given = header(request, "fencepost-access-token")?.filter(|given| !given.is_empty());
+    let given = settings::trim_code(given.as_deref().ok_or(Problem::MissingAccessCode)?);
     let is_correct = constant_time_eq(given, &expected);
     if !device_cookie::is_valid(request, env, &expected).await? {
         // The hash includes the access code, so that a client cannot find guesses that collide.
         let hash = hash(&expected, given);
-        let address = header(request, "cf-connecting-ip")?.unwrap_or_default();
+        let address = client_address(request, env)?.unwrap_or_default();
         guess_limit::attempt(env, &address, (!is_correct).then_some(hash.as_str())).await?;
     }
     if is_correct { Ok(()) } else { Err(Problem::WrongAccessCode) }
@@ -45,21 +40,21 @@ pub(super) async fn check(request: &Request, env: &Env) -> Result<(), Problem> {
 pub(super) async fn verify(request: &Request, env: &Env) -> Result<ApiResponse, Problem> {
     check(request, env).await?;
     let mut response = ApiResponse::ok(r#"{"ok":true}"#);
-    if let Some(Ok(code)) = settings::access_code(env) {
+    if let Access::Code(code) = settings::access(env) {
         response.set_cookie = device_cookie::issue(env, &code).await;
     }
     Ok(response)
 }
 
-/// Reads the header `{name}-token`, or else `{name}`, which older clients send. Cloudflare redacts
-/// a header in its logs if the header's name contains `token`.
-pub(super) fn credential(request: &Request, name: &str) -> Result<Option<String>, Problem> {
-    let values = [header(request, &format!("{name}-token"))?, header(request, name)?];
-    Ok(values.into_iter().flatten().find(|value| !value.is_empty()))
-}
-
-fn is_printable_ascii(code: &str) -> bool {
-    code.bytes().all(|byte| matches!(byte, b' '..=b'~'))
+/// Reads `CF-Connecting-IP` only if every request passes a proxy, because a client that connects
+/// directly could send a new value with each guess. Clients without an address share one limit.
+fn client_address(request: &Request, env: &Env) -> Result<Option<String>, Problem> {
+    let is_behind_proxy = match settings::hosting(env) {
+        Hosting::Cloudflare => true,
+        Hosting::Loopback => settings::public_url(env).is_some(),
+        Hosting::Network => false,
+    };
+    if is_behind_proxy { header(request, "cf-connecting-ip") } else { Ok(None) }
 }
 
 /// The SHA-256 hash of a secret and a text, in hexadecimal.

@@ -7,30 +7,51 @@ use worker::Env;
 use worker::worker_sys::web_sys::Request;
 
 use super::access;
-use crate::http::request::{ApiRequest, header};
+use crate::http::request::header;
 use crate::http::routes::is_room_code;
 use crate::problem::Problem;
-use crate::rpc::internal::RpcError;
+use crate::rpc::existence;
 use crate::rpc::room::{RoomCall, RoomReply};
 use crate::rpc::transport::{send, send_with_retry};
 use crate::runtime::call_error::quota_reset_ms;
+use crate::runtime::clock::now_ms;
 use crate::runtime::{bindings, settings};
+use crate::storage::guest_reservations::{self, MARGIN};
 use crate::storage::usage::{self, Audience, DailyUsage};
 
 /// A new lab needs the access code, the code of an open room, or a guest budget.
-pub(super) async fn admit_lab(request: &Request, env: &Env) -> Result<Audience, Problem> {
-    if let Err(rejection) = access::check(request, env).await
-        && !is_attendee(request, env).await?
-    {
+pub(super) async fn admit_lab(
+    request: &Request,
+    env: &Env,
+    lab: &str,
+) -> Result<Audience, Problem> {
+    match access::check(request, env).await {
+        Ok(()) => {}
+        Err(closed @ Problem::MisconfiguredAccessCode(_)) => return Err(closed),
+        Err(_) if is_attendee(request, env).await? => {}
         // A wrong code is reported, so that its sender does not mistake guest access for their own.
-        if rejection != Problem::MissingAccessCode || settings::guest_budget(env).is_none() {
-            return Err(rejection);
+        Err(rejection) => {
+            let budget = settings::guest_budget(env);
+            let budget = budget.filter(|_| rejection == Problem::MissingAccessCode);
+            admit_guest(env, lab, budget.ok_or(rejection)?).await?;
+            return Ok(Audience::Guests);
         }
-        return check_budget(env, Audience::Guests).await.map(|()| Audience::Guests);
     }
     match check_budget(env, Audience::Members).await {
         Err(problem) if !has_presenter_allowance(request, env).await? => Err(problem),
         _ => Ok(Audience::Members),
+    }
+}
+
+async fn admit_guest(env: &Env, lab: &str, budget: u64) -> Result<(), Problem> {
+    check_budget(env, Audience::Guests).await?;
+    match guest_reservations::reserve(env, lab, budget).await {
+        None => Err(Problem::UsageUnknown),
+        // The rest of the budget is reserved, and every current reservation has ended by then.
+        Some(0) => {
+            Err(Problem::GuestBudget { until_ms: now_ms() + settings::dormant_after_ms(env) })
+        }
+        Some(_) => Ok(()),
     }
 }
 
@@ -41,23 +62,14 @@ pub(super) async fn admit_room(request: &Request, env: &Env) -> Result<(), Probl
 }
 
 async fn is_attendee(request: &Request, env: &Env) -> Result<bool, Problem> {
-    let code =
-        access::credential(request, "fencepost-room")?.unwrap_or_default().to_ascii_lowercase();
-    if !is_room_code(&code) {
+    let code = header(request, "fencepost-room-token")?.unwrap_or_default().to_ascii_lowercase();
+    if !is_room_code(&code) || existence::check_room(env, &code).await.is_err() {
         return Ok(false);
     }
-    let (method, path) = ("GET".to_owned(), format!("/api/rooms/{code}"));
-    let inspect = ApiRequest { method, path, ..ApiRequest::default() };
-    let response = send_with_retry(env, bindings::ROOMS, &code, &inspect).await;
+    let call = RoomCall::AdmitAttendee;
+    let response = send_with_retry(env, bindings::ROOMS, &code, &call.encode()).await;
     let response = response.map_err(|error| Problem::from_failed_call(&error))?;
-    match response.status {
-        200 => {
-            let room: serde_json::Value = serde_json::from_str(&response.body)?;
-            Ok(room["workshop"]["has_ended"] != true)
-        }
-        404 => Ok(false),
-        _ => Err(RpcError::from(response).into()),
-    }
+    Ok(matches!(call.decode_reply(response)?, RoomReply::LabAllowed))
 }
 
 /// Asks the room whether its presenter may create a lab beyond the budget. The call is not
@@ -68,6 +80,9 @@ async fn has_presenter_allowance(request: &Request, env: &Env) -> Result<bool, P
     else {
         return Ok(false);
     };
+    if existence::check_room(env, code).await.is_err() {
+        return Ok(false);
+    }
     let call = RoomCall::AllowLab { secret: secret.to_owned() };
     let response = send(env, bindings::ROOMS, code, &call.encode()).await;
     Ok(response
@@ -95,15 +110,15 @@ impl Budgets {
         Self { daily: settings::daily_budget(env), guests: settings::guest_budget(env) }
     }
 
-    /// The usage that the daily budget is compared with. Existing labs can take guests past their
-    /// own budget, and that excess must not lock out members.
+    /// The usage that the daily budget is compared with. Rejected requests can take guests past
+    /// their own budget, and that excess must not lock out members.
     pub(super) fn counted(self, used: DailyUsage) -> u64 {
         let total = used.total().against_budget();
         self.guests.map_or(total, |budget| total.min(used.members.against_budget() + budget))
     }
 
     fn check(self, used: DailyUsage, audience: Audience, until_ms: u64) -> Result<(), Problem> {
-        let is_reached = |budget| used.guests.against_budget() >= budget;
+        let is_reached = |budget| used.guests.against_budget() + MARGIN >= budget;
         if audience == Audience::Guests && self.guests.is_some_and(is_reached) {
             return Err(Problem::GuestBudget { until_ms });
         }
@@ -121,26 +136,26 @@ mod tests {
     use super::*;
     use crate::storage::usage::Usage;
 
-    /// Whether a member and a guest are admitted, when 40 of a budget of 100 are for guests.
+    /// Whether a member and a guest are admitted, when 4,000 of a budget of 10,000 are for guests.
     fn admits(members: u64, guests: u64) -> [bool; 2] {
         let rows = |rows_written| Usage { rows_written, ..Usage::default() };
         let used = DailyUsage { members: rows(members), guests: rows(guests) };
-        let budgets = Budgets { daily: Some(100), guests: Some(40) };
+        let budgets = Budgets { daily: Some(10_000), guests: Some(4_000) };
         [Audience::Members, Audience::Guests]
             .map(|audience| budgets.check(used, audience, 0).is_ok())
     }
 
     #[test]
     fn members_keep_the_remainder_whatever_guests_use() {
-        assert_eq!(admits(0, 39), [true, true]);
-        assert_eq!(admits(0, 40), [true, false]);
-        assert_eq!(admits(59, 5_000), [true, false]);
-        assert_eq!(admits(60, 5_000), [false, false]);
+        assert_eq!(admits(0, 3_999 - MARGIN), [true, true]);
+        assert_eq!(admits(0, 4_000 - MARGIN), [true, false]);
+        assert_eq!(admits(5_999, 50_000), [true, false]);
+        assert_eq!(admits(6_000, 50_000), [false, false]);
     }
 
     #[test]
     fn members_can_use_what_guests_have_left() {
-        assert_eq!(admits(89, 10), [true, true]);
-        assert_eq!(admits(90, 10), [false, false]);
+        assert_eq!(admits(8_999, 1_000), [true, true]);
+        assert_eq!(admits(9_000, 1_000), [false, false]);
     }
 }

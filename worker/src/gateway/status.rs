@@ -5,18 +5,25 @@ use worker::Env;
 
 use super::admission::Budgets;
 use crate::http::response::ApiResponse;
-use crate::runtime::settings;
-use crate::storage::external;
+use crate::problem::Problem;
+use crate::runtime::settings::{self, Access, Hosting};
 use crate::storage::usage::{self, DailyUsage, Usage};
+use crate::storage::{external, guest_reservations};
 
 pub(super) async fn health(env: &Env) -> ApiResponse {
+    let access = settings::access(env);
+    let closed_because = match access {
+        Access::Closed(flaw) => Some(Problem::MisconfiguredAccessCode(flaw).detail()),
+        Access::Open | Access::Code(_) => None,
+    };
     let health = json!({
         "ok": true,
         "version": env!("CARGO_PKG_VERSION"),
         "commit": settings::commit(),
-        "is_local": settings::is_local(env),
+        "is_local": settings::hosting(env) != Hosting::Cloudflare,
         "has_bucket": external::has_bucket(env),
-        "needs_access_code": settings::access_code(env).is_some(),
+        "needs_access_code": !matches!(access, Access::Open),
+        "closed_because": closed_because,
         "addresses": settings::addresses(env).await,
     });
     ApiResponse::ok(health.to_string())
@@ -27,6 +34,10 @@ pub(super) async fn usage_today(env: &Env) -> ApiResponse {
     let day = usage::today();
     let daily = usage::read(env, &day).await;
     let (used, budgets) = (daily.map(DailyUsage::total), Budgets::of(env));
+    let guest_available = match budgets.guests.zip(daily) {
+        Some((budget, daily)) => Some(guest_reservations::available(env, budget, daily).await),
+        None => None,
+    };
     let body = json!({
         "day": day,
         "requests": used.map(|used| used.requests),
@@ -37,6 +48,7 @@ pub(super) async fn usage_today(env: &Env) -> ApiResponse {
         "budget_usage": daily.map(|daily| budgets.counted(daily)),
         "guest_budget": budgets.guests,
         "guest_usage": daily.map(|daily| daily.guests.against_budget()),
+        "guest_available": guest_available,
     });
     ApiResponse::ok(body.to_string())
 }

@@ -70,6 +70,7 @@ pub(crate) enum LabAction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RoomAction {
     Inspect,
+    Delete,
     Socket,
     /// Long polling, for networks that block WebSockets.
     Messages,
@@ -101,6 +102,7 @@ pub(crate) fn route<'a>(method: &str, path: &'a str) -> Result<Route<'a>, Proble
         ["access"] => entry(&["GET"], GatewayAction::CheckAccess),
         ["labs"] => entry(&["POST"], GatewayAction::CreateLab),
         ["rooms"] => entry(&["POST"], GatewayAction::OpenRoom),
+        ["rooms", code] if method == "DELETE" => room_route(method, code, RoomAction::Delete),
         ["rooms", code] => room_route(method, code, RoomAction::Inspect),
         ["rooms", code, "socket"] => room_route(method, code, RoomAction::Socket),
         ["rooms", code, "messages"] => room_route(method, code, RoomAction::Messages),
@@ -197,7 +199,8 @@ fn lab_action(method: &str, segment: &str) -> Result<LabAction, Problem> {
 fn room_route<'a>(method: &str, code: &'a str, action: RoomAction) -> Result<Route<'a>, Problem> {
     match action {
         RoomAction::Messages => require_method(method, &["GET", "POST", "DELETE"])?,
-        _ => require_method(method, &["GET"])?,
+        RoomAction::Inspect | RoomAction::Delete => require_method(method, &["GET", "DELETE"])?,
+        RoomAction::Socket => require_method(method, &["GET"])?,
     }
     // Reject a malformed code here, without instantiating a Durable Object.
     if is_room_code(code) { Ok(Route::Room { code, action }) } else { Err(Problem::UnknownRoom) }
@@ -234,14 +237,17 @@ fn object_route<'a>(
     Ok(Route::Object { lab, kind, name, action })
 }
 
-/// Requires a well-formed read-write lab ID.
+/// Requires a well-formed read-write lab ID. Labs from before 0.3.0 have one in base32.
 fn check_lab(lab: &str) -> Result<(), Problem> {
     if is_read_only_id(lab) {
         return Err(Problem::ReadOnly);
     }
-    let is_base32 =
-        lab.bytes().all(|byte| byte.is_ascii_lowercase() || (b'2'..=b'7').contains(&byte));
-    if lab.len() == 26 && is_base32 { Ok(()) } else { Err(Problem::UnknownLab) }
+    let is_valid = match lab.len() {
+        32 => lab.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')),
+        26 => lab.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'2'..=b'7')),
+        _ => false,
+    };
+    if is_valid { Ok(()) } else { Err(Problem::UnknownLab) }
 }
 
 fn find_kind(

@@ -11,6 +11,7 @@ use super::status::Status;
 use super::write::{Outcome, Write};
 use crate::http::request::ApiRequest;
 use crate::problem::Problem;
+use crate::rpc::existence;
 use crate::rpc::transport::send;
 use crate::runtime::bindings::{binding, object_name};
 
@@ -68,6 +69,8 @@ impl Backend {
 
     async fn send(&self, path: &str, body: &str, from: Option<String>) -> Result<String, Status> {
         let Self { env, lab, trace } = self;
+        let exists = existence::check_objects(env, lab).await;
+        exists.map_err(|problem| Status::from_problem(&problem))?;
         let request = ApiRequest::post(format!("/api/labs/{lab}/{path}"), body);
         let request = ApiRequest { trace: trace.clone(), from, ..request };
         let object = object_name(lab, ObjectKind::Apiserver, apiserver::NAME);

@@ -5,8 +5,8 @@
 
 use worker::console_warn;
 
+use crate::lab::guest_allowance::guest_limit;
 use crate::lab::instance::LabObject;
-use crate::lab::rate_limit::guest_limit;
 use crate::lab::stored_lab::StoredLab;
 use crate::problem::Problem;
 use crate::rpc::object::ObjectCall;
@@ -20,6 +20,7 @@ impl LabObject {
         let awake = self.awake.guard();
         yield_if_busy(|idle| self.state.wait_until(idle)).await;
         self.meter();
+        self.renew_reservation().await;
         awake
     }
 

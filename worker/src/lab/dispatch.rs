@@ -12,9 +12,9 @@ use crate::http::response::{ApiResponse, respond};
 use crate::http::routes::{
     LabAction, Route, is_read_only_id, path_and_query, query_number, request_target, route,
 };
+use crate::lab::guest_allowance::guest_usage_left;
 use crate::lab::instance::LabObject;
 use crate::lab::log::object_node;
-use crate::lab::rate_limit::guest_usage_left;
 use crate::problem::Problem;
 use crate::rpc::lab::{LabCall, LabReply};
 use crate::runtime::clock::now_ms;

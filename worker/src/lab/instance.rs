@@ -1,7 +1,9 @@
 //! [`LabObject`], and guarded access to its state.
 
 use core::cell::{Cell, RefCell, RefMut};
+use std::rc::Rc;
 
+use futures_util::lock::Mutex;
 use worker::{Env, State};
 
 use crate::lab::records::RecordReader;
@@ -25,6 +27,8 @@ pub(crate) struct LabObject {
     pub(super) dormant_after_ms: u64,
     pub(super) touch_every_ms: u64,
     pub(super) is_deleting: Cell<bool>,
+    /// Orders a guest's changes to its reservation, so that earlier usage does not reduce a new one.
+    pub(super) reservation_lock: Rc<Mutex<()>>,
     pub(super) requests_per_hour: Option<u64>,
     pub(super) is_metered: bool,
     /// The requests that this instance has handled.
@@ -51,6 +55,7 @@ impl LabObject {
             dormant_after_ms,
             touch_every_ms,
             is_deleting,
+            reservation_lock: Rc::default(),
             requests_per_hour,
             is_metered,
             n_handled: Cell::new(0),

@@ -13,6 +13,7 @@ use crate::lab::hourly_count::HourlyCount;
 use crate::lab::instance::LabObject;
 use crate::lab::stored_lab::{Metadata, SCHEMA, StoredLab};
 use crate::problem::Problem;
+use crate::rpc::existence;
 use crate::rpc::lab::LabReply;
 use crate::rpc::object::ObjectCall;
 use crate::runtime::clock::now_ms;
@@ -82,10 +83,15 @@ impl LabObject {
             let sequenced = stored.log.append_own(now_ms, TraceKind::LabCreated)?;
             self.commit_events(&mut stored, &sequenced)?;
         }
-        *memory = Some(stored);
         if self.is_metered {
-            self.add_to_daily_total(audience, counted);
+            self.add_to_daily_total(&stored.metadata, counted);
         }
+        if audience == Audience::Guests {
+            // If no request follows, nothing else counts these rows before the reservation expires.
+            self.flush_usage(&mut stored)?;
+        }
+        *memory = Some(stored);
+        existence::remember_lab(&self.env, lab);
         let body = json!({ "lab": lab, "expires_at_ms": now_ms + self.idle_ms, "now_ms": now_ms });
         Ok(LabReply::Created(body.to_string()))
     }
@@ -144,11 +150,13 @@ impl LabObject {
             let mut memory = self.restored()?;
             let stored = memory.as_mut().ok_or(Problem::UnknownLab)?;
             stored.metadata.forgotten = true;
+            existence::forget_lab(&stored.metadata.lab);
             let backoff_ms = DELETE_RETRY_FIRST_MS << stored.metadata.n_deletions_failed.min(16);
             stored.metadata.n_deletions_failed += 1;
             // The calls below must be counted before the last flush.
             stored.metadata.used.requests += stored.objects.len() as u64;
-            self.add_to_daily_total(stored.metadata.audience, stored.metadata.take_uncounted());
+            let used = stored.metadata.take_uncounted();
+            self.add_to_daily_total(&stored.metadata, used);
             let retry_at_ms = now_ms() + backoff_ms.min(DELETE_RETRY_MAX_MS);
             stored.write_metadata(&self.state, Some(retry_at_ms))?;
             (stored.metadata.lab.clone(), stored.objects.clone())

@@ -2,19 +2,23 @@
 //!
 //! The counters are stored with each batch of events, so most requests need no write of their own.
 
+use std::rc::Rc;
+
 use worker::console_warn;
 
 use crate::lab::instance::LabObject;
-use crate::lab::stored_lab::StoredLab;
+use crate::lab::stored_lab::{Metadata, StoredLab};
 use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
+use crate::storage::guest_reservations;
 use crate::storage::usage::{self, Audience, Usage, is_batch_due};
 
 /// A lab adds its usage to the daily total after this many requests, rows or seconds awake.
 const FLUSH_REQUESTS: u64 = 100;
 /// The threshold when no limit or budget is set, and the total is only informational.
 const FLUSH_REQUESTS_UNMETERED: u64 = 500;
-/// A lab without WebSockets adds any remainder after this time. Others do when a socket closes.
+/// A lab without WebSockets adds any remainder after this time. Others do when a socket closes,
+/// except a guest's lab, whose reservation would expire first.
 const FLUSH_DELAY_MS: u64 = 60_000;
 
 impl LabObject {
@@ -59,7 +63,10 @@ impl LabObject {
         if !self.is_metered {
             return Ok(());
         }
-        if stored.metadata.flush_at_ms <= now_ms() && self.state.get_websockets().is_empty() {
+        let needs_alarm = || {
+            stored.metadata.audience == Audience::Guests || self.state.get_websockets().is_empty()
+        };
+        if stored.metadata.flush_at_ms <= now_ms() && needs_alarm() {
             let at_ms = now_ms() + FLUSH_DELAY_MS.min(self.touch_every_ms);
             stored.metadata.flush_at_ms = at_ms;
             return stored.write_metadata(&self.state, Some(at_ms));
@@ -75,11 +82,24 @@ impl LabObject {
     pub(super) fn flush_usage(&self, stored: &mut StoredLab) -> Result<(), Problem> {
         let used = stored.metadata.take_uncounted();
         stored.write_metadata(&self.state, None)?;
-        self.add_to_daily_total(stored.metadata.audience, used);
+        self.add_to_daily_total(&stored.metadata, used);
         Ok(())
     }
 
-    pub(super) fn add_to_daily_total(&self, audience: Audience, used: Usage) {
-        self.state.wait_until(usage::add(self.env.clone(), audience, used));
+    /// Runs in the background. For a guest's lab, it also reduces or releases the reservation.
+    pub(super) fn add_to_daily_total(&self, metadata: &Metadata, used: Usage) {
+        let env = self.env.clone();
+        if metadata.audience == Audience::Members {
+            return self.state.wait_until(usage::add(env, Audience::Members, used));
+        }
+        let (lab, is_deleted) = (metadata.lab.clone(), metadata.forgotten);
+        let lock = Rc::clone(&self.reservation_lock);
+        self.state.wait_until(async move {
+            let _guard = lock.lock().await;
+            match is_deleted {
+                true => guest_reservations::release(&env, &lab, used).await,
+                false => guest_reservations::spend(&env, &lab, used).await,
+            }
+        });
     }
 }

@@ -1,19 +1,17 @@
-//! The lab's hourly request limit, and the lifetime limit of a guest's lab.
+//! The lab's hourly request limit, and the check that also applies a guest's limit.
 //!
 //! Invariant: eviction never lifts an hourly limit that was reached. Viewers have a separate hourly
 //! count, so a read-only ID cannot be used to lock out a member. In a guest's lab, viewers count too,
 //! or the guest could continue with the read-only ID.
 
+use crate::lab::guest_allowance::guest_limit;
 use crate::lab::instance::LabObject;
 use crate::lab::stored_lab::StoredLab;
-use crate::problem::{NEVER_MS, Problem};
+use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
-use crate::storage::usage::Audience;
 
 /// The viewers' limit as a multiple of the lab's. A whole room may poll its presenter's lab.
 const VIEWER_LIMIT_FACTOR: u64 = 4;
-/// The requests, rows or seconds awake that a guest's lab may use. A lesson's lab uses at most about 200.
-const GUEST_LAB_USAGE_MAX: u64 = 1_000;
 
 impl LabObject {
     /// Counts `n` requests in memory.
@@ -48,15 +46,4 @@ impl LabObject {
         stored.has_unsaved_limit |= stored.metadata.viewer_hour.add(1, limit, now_ms());
         stored.metadata.viewer_hour.exceeded_until(limit, now_ms())
     }
-}
-
-/// Objects enforce a guest's limit as they do the hourly one, so it is a rate limit that never resets.
-pub(super) fn guest_limit(stored: &StoredLab) -> Option<u64> {
-    (guest_usage_left(stored) == Some(0)).then_some(NEVER_MS)
-}
-
-/// `None` unless this is a guest's lab.
-pub(super) fn guest_usage_left(stored: &StoredLab) -> Option<u64> {
-    let left = GUEST_LAB_USAGE_MAX.saturating_sub(stored.metadata.used.against_budget());
-    (stored.metadata.audience == Audience::Guests).then_some(left)
 }

@@ -11,6 +11,7 @@ use protocol::trace::DeliveryMode;
 use serde::{Deserialize, Serialize};
 use worker::State;
 
+use crate::lab::guest_allowance::Reservation;
 use crate::lab::hourly_count::HourlyCount;
 use crate::lab::log::{Log, Sequenced, object_node, paginate};
 use crate::problem::Problem;
@@ -166,6 +167,7 @@ pub(super) struct StoredLab {
     pub(super) unsaved_viewer_requests: u64,
     /// An hourly limit was exceeded since the metadata was persisted.
     pub(super) has_unsaved_limit: bool,
+    pub(super) reservation: Reservation,
     /// Changes since the last checkpoint.
     since_checkpoint: BTreeMap<String, u64>,
     batches_since_checkpoint: usize,
@@ -216,6 +218,7 @@ impl StoredLab {
             requests_written: metadata.used.requests,
             unsaved_viewer_requests: 0,
             has_unsaved_limit: false,
+            reservation: Reservation::None,
             metadata,
             objects,
             unconfirmed: BTreeSet::new(),
@@ -238,6 +241,7 @@ impl StoredLab {
             requests_written: metadata.used.requests,
             unsaved_viewer_requests: 0,
             has_unsaved_limit: false,
+            reservation: Reservation::None,
             metadata,
             objects: BTreeSet::new(),
             unconfirmed: BTreeSet::new(),

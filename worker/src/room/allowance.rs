@@ -1,7 +1,8 @@
-//! Lets a workshop finish after the deployment's daily budget has run out.
+//! The labs that an open room allows: its attendees need no access code, and its presenter can
+//! finish after the deployment's daily budget has run out.
 //!
-//! Only the presenter of an open room is exempt, and only for a fixed number of labs. The count is
-//! persisted before the lab is created, and resetting the room does not renew it.
+//! The presenter is exempt only for a fixed number of labs. The count is persisted before the lab is
+//! created, and resetting the room does not renew it.
 
 use crate::problem::Problem;
 use crate::room::instance::RoomObject;
@@ -14,6 +15,14 @@ use crate::storage::usage::today;
 const LABS_PER_DAY: u32 = 30;
 
 impl RoomObject {
+    pub(super) fn admit_attendee(&self) -> Result<RoomReply, Problem> {
+        self.with_room(|stored| {
+            stored.used.requests += 1;
+            self.record_usage(stored, None)?;
+            Ok(if self.is_open(stored) { RoomReply::LabAllowed } else { RoomReply::LabDenied })
+        })
+    }
+
     /// Takes one lab from today's allowance, if `secret` is the presenter's.
     pub(super) fn allow_lab(&self, secret: &str) -> Result<RoomReply, Problem> {
         self.with_room(|stored| {
@@ -21,7 +30,10 @@ impl RoomObject {
             let day = today();
             let earlier = stored.metadata.allowance.as_ref().filter(|earlier| earlier.day == day);
             let n_labs = earlier.map_or(0, |earlier| earlier.n_labs) + 1;
-            let reply = if n_labs <= LABS_PER_DAY && stored.is_presenting(secret) {
+            let presenter = stored.room.record().presenter();
+            let is_presenter =
+                stored.seats.get(secret).is_some_and(|seat| presenter == Some(*seat));
+            let reply = if n_labs <= LABS_PER_DAY && is_presenter && self.is_open(stored) {
                 stored.metadata.allowance = Some(Allowance { day, n_labs });
                 stored.write_metadata(&self.state, Writes::default())?;
                 RoomReply::LabAllowed
@@ -32,12 +44,8 @@ impl RoomObject {
             Ok(reply)
         })
     }
-}
 
-impl StoredRoom {
-    fn is_presenting(&self, secret: &str) -> bool {
-        let presenter = self.room.record().presenter();
-        self.seats.get(secret).is_some_and(|seat| presenter == Some(*seat))
-            && !self.snapshot().workshop.has_ended
+    fn is_open(&self, stored: &StoredRoom) -> bool {
+        !self.is_closed(stored) && !stored.snapshot().workshop.has_ended
     }
 }

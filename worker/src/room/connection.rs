@@ -11,6 +11,8 @@ use crate::runtime::websocket;
 
 /// The attendee has a newer connection.
 pub(super) const CLOSE_REPLACED: u16 = 4409;
+/// The room admits no attendees until a host joins.
+pub(super) const CLOSE_CLOSED: u16 = 4403;
 pub(super) const CLOSE_FULL: u16 = 4429;
 /// The client should join again.
 pub(super) const CLOSE_SERVICE_RESTART: u16 = 1012;

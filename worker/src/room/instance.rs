@@ -1,9 +1,9 @@
-//! [`RoomObject`] and its lifecycle: opening, restoring and expiry.
+//! [`RoomObject`]: opening it, restoring it, and routing its requests.
 
 use core::cell::{RefCell, RefMut};
 use std::rc::Rc;
 
-use worker::{Env, Response, State};
+use worker::{Env, State};
 
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
@@ -11,13 +11,8 @@ use crate::problem::Problem;
 use crate::room::polling_clients::PollingClients;
 use crate::room::stored_room::StoredRoom;
 use crate::rpc::room::{RoomCall, RoomReply};
-use crate::runtime::clock::now_ms;
 use crate::runtime::settings::idle_ms;
 use crate::runtime::websocket::enable_auto_pong;
-use crate::storage::sql::{AlarmUpdate, Writes, reschedule_failed_alarm};
-
-/// How much longer a room with a plan is kept, so that it can be prepared ahead.
-const PREPARATION_MS: u64 = 14 * 86_400_000;
 
 /// The Durable Object of one room.
 pub(crate) struct RoomObject {
@@ -43,6 +38,8 @@ impl RoomObject {
         match RoomCall::decode(&incoming) {
             Some(RoomCall::Open { key }) => return Ok(self.open(key)?.encode()),
             Some(RoomCall::AllowLab { secret }) => return Ok(self.allow_lab(&secret)?.encode()),
+            Some(RoomCall::AdmitAttendee) => return Ok(self.admit_attendee()?.encode()),
+            Some(RoomCall::Delete { key }) => return Ok(self.delete_with(&key).await?.encode()),
             None => {}
         }
         if let Some(response) = self.handle_polling(&incoming).await {
@@ -65,38 +62,7 @@ impl RoomObject {
         Ok(RoomReply::Opened)
     }
 
-    /// The alarm handler. Deletes the room if it is empty and has expired.
-    pub(crate) async fn alarm(&self) -> worker::Result<Response> {
-        match self.run_alarm().await {
-            Ok(()) | Err(Problem::UnknownRoom) => {}
-            Err(problem) => reschedule_failed_alarm(&self.state, &problem).await?,
-        }
-        Response::empty()
-    }
-
-    async fn run_alarm(&self) -> Result<(), Problem> {
-        self.expire_polling_clients();
-        let is_in_use = self.with_room(|stored| {
-            let now_ms = now_ms();
-            let has_plan = !stored.room.plan().stops.is_empty();
-            let lifetime_ms = self.idle_ms + if has_plan { PREPARATION_MS } else { 0 };
-            let is_expired = now_ms >= stored.metadata.active_at_ms + lifetime_ms;
-            if is_expired && stored.present.is_empty() {
-                return Ok(false);
-            }
-            let next_ms =
-                if is_expired { now_ms } else { stored.metadata.active_at_ms } + lifetime_ms;
-            Writes::default().commit(&self.state, AlarmUpdate::At(next_ms))?;
-            Ok(true)
-        })?;
-        if !is_in_use {
-            *self.borrow_state()? = None;
-            self.state.storage().delete_all().await?;
-        }
-        Ok(())
-    }
-
-    fn borrow_state(&self) -> Result<RefMut<'_, Option<StoredRoom>>, Problem> {
+    pub(super) fn borrow_state(&self) -> Result<RefMut<'_, Option<StoredRoom>>, Problem> {
         let memory = self.stored.try_borrow_mut();
         memory.map_err(|_| Problem::Internal("the room's state is already borrowed".to_owned()))
     }

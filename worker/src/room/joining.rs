@@ -7,7 +7,7 @@ use protocol::room::{
 use crate::problem::Problem;
 use crate::room::attachment::Attachment;
 use crate::room::broadcast::send_message;
-use crate::room::connection::{CLOSE_FULL, CLOSE_REPLACED, Connection};
+use crate::room::connection::{CLOSE_CLOSED, CLOSE_FULL, CLOSE_REPLACED, Connection};
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::random;
@@ -31,6 +31,13 @@ impl RoomObject {
         let existing = known.as_ref().map(|(seat, _)| *seat);
         let was_host = existing.is_some_and(|seat| stored.hosts.contains(&seat));
         let leads = was_host || key.is_some_and(|key| key == stored.metadata.key);
+        if self.is_closed(stored) {
+            if !leads {
+                socket.close(CLOSE_CLOSED, "the room is closed until its presenter joins");
+                return Ok(());
+            }
+            self.reopen(stored)?;
+        }
         if socket.is_polling() && !leads && !stored.can_poll(existing) {
             let reason =
                 format!("the room has {POLLING_ATTENDEES_MAX} polling clients: use a WebSocket");

@@ -92,7 +92,8 @@ pub(super) async fn call(
     request: &ApiRequest,
 ) -> RpcResult<ApiResponse> {
     send_with_retry(env, binding, name, request).await.map_err(|error| {
-        console_warn!("{binding} {name} did not respond to {}: {error}", request.path);
+        // The name contains the lab's ID, and Cloudflare does not redact console messages.
+        console_warn!("an object in {binding} did not respond to {}: {error}", request.path);
         RpcError::Transport(CallError::from(&error))
     })
 }

@@ -8,8 +8,12 @@ use crate::rpc::internal::{self, RpcResult};
 pub(crate) enum RoomCall {
     /// Creates the room, with the key that identifies its hosts.
     Open { key: String },
+    /// Asks whether the room's code lets an attendee create a lab.
+    AdmitAttendee,
     /// Asks for a lab beyond the daily budget, with the secret of the presenter's session.
     AllowLab { secret: String },
+    /// Deletes the room, if this is its key. The gateway relays the response.
+    Delete { key: String },
 }
 
 #[derive(Debug)]
@@ -19,6 +23,7 @@ pub(crate) enum RoomReply {
     CodeTaken,
     LabAllowed,
     LabDenied,
+    Deleted,
 }
 
 impl RoomCall {
@@ -26,6 +31,8 @@ impl RoomCall {
         match self {
             Self::Open { key } => internal::request("open", key),
             Self::AllowLab { secret } => internal::request("allow-lab", secret),
+            Self::AdmitAttendee => internal::request("admit-attendee", ""),
+            Self::Delete { key } => internal::request("delete", key),
         }
     }
 
@@ -34,6 +41,8 @@ impl RoomCall {
         match internal::target(request)? {
             ("open", "") => Some(Self::Open { key: request.body.clone() }),
             ("allow-lab", "") => Some(Self::AllowLab { secret: request.body.clone() }),
+            ("admit-attendee", "") => Some(Self::AdmitAttendee),
+            ("delete", "") => Some(Self::Delete { key: request.body.clone() }),
             _ => None,
         }
     }
@@ -42,8 +51,8 @@ impl RoomCall {
         match (self, response.status) {
             (Self::Open { .. }, 201) => Ok(RoomReply::Opened),
             (Self::Open { .. }, 409) => Ok(RoomReply::CodeTaken),
-            (Self::AllowLab { .. }, 201) => Ok(RoomReply::LabAllowed),
-            (Self::AllowLab { .. }, 403) => Ok(RoomReply::LabDenied),
+            (Self::AllowLab { .. } | Self::AdmitAttendee, 201) => Ok(RoomReply::LabAllowed),
+            (Self::AllowLab { .. } | Self::AdmitAttendee, 403 | 404) => Ok(RoomReply::LabDenied),
             _ => Err(response.into()),
         }
     }
@@ -55,6 +64,7 @@ impl RoomReply {
             Self::Opened | Self::LabAllowed => ApiResponse::with_status(201, ""),
             Self::CodeTaken => ApiResponse::with_status(409, ""),
             Self::LabDenied => ApiResponse::with_status(403, ""),
+            Self::Deleted => ApiResponse::ok(r#"{"outcome":"forgotten"}"#),
         }
     }
 }

@@ -8,6 +8,9 @@ pub(crate) const LABS: &str = "LABS";
 /// The binding of the `Room` class.
 pub(crate) const ROOMS: &str = "ROOMS";
 
+/// Says which Durable Objects have a file on a local server. See `cli/serve/databases.mjs`.
+pub(crate) const DATABASES: &str = "DATABASES";
+
 /// The binding of the class that hosts this kind of state machine.
 pub(crate) const fn binding(kind: ObjectKind) -> &'static str {
     match kind {

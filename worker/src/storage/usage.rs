@@ -13,7 +13,7 @@ use worker::{D1Database, Env, console_warn};
 use crate::runtime::clock::now_ms;
 use crate::storage::external::TABLES;
 
-const CREATE: &str = "CREATE TABLE IF NOT EXISTS usage \
+pub(super) const CREATE: &str = "CREATE TABLE IF NOT EXISTS usage \
      (day TEXT PRIMARY KEY, requests INTEGER NOT NULL, rows_written INTEGER NOT NULL, \
      awake_ms INTEGER NOT NULL DEFAULT 0) STRICT";
 /// Migrates a table from before this column existed.
@@ -107,7 +107,7 @@ pub(crate) enum Audience {
 }
 
 impl Audience {
-    fn row_key(self, day: &str) -> String {
+    pub(super) fn row_key(self, day: &str) -> String {
         match self {
             Self::Members => day.to_owned(),
             Self::Guests => format!("{day} guests"),
@@ -139,19 +139,33 @@ struct Row {
 
 /// Adds to today's total. A failure is logged, and does not fail the request that caused it.
 pub(crate) async fn add(env: Env, audience: Audience, used: Usage) {
+    add_with(&env, audience, used, &[]).await;
+}
+
+/// A statement and its parameters.
+pub(super) type Statement<'a> = (&'a str, &'a [JsValue]);
+
+/// Like [`add`], and runs more statements in the same transaction.
+pub(super) async fn add_with(env: &Env, audience: Audience, used: Usage, more: &[Statement<'_>]) {
     let Ok(tables) = env.d1(TABLES) else { return };
-    if let Err(error) = try_add(&tables, audience.row_key(&today()), used).await {
+    if let Err(error) = try_add(&tables, audience.row_key(&today()), used, more).await {
         console_warn!("could not record {used:?}: {error}");
     }
 }
 
-async fn try_add(tables: &D1Database, key: String, used: Usage) -> worker::Result<()> {
+async fn try_add(
+    tables: &D1Database,
+    key: String,
+    used: Usage,
+    more: &[Statement<'_>],
+) -> worker::Result<()> {
     let numbers = [used.requests, used.rows_written, used.awake_ms];
     let numbers = numbers.map(|number| JsValue::from(number as f64));
     let values: Vec<JsValue> = [key.into()].into_iter().chain(numbers).collect();
     let add = async || {
-        let add = tables.prepare(ADD).bind(&values)?;
-        tables.batch(vec![tables.prepare(CREATE), add]).await.map(drop)
+        let statements = [&[(CREATE, &[][..]), (ADD, &values)], more].concat();
+        let batch = statements.into_iter().map(|(sql, values)| tables.prepare(sql).bind(values));
+        tables.batch(batch.collect::<Result<_, _>>()?).await.map(drop)
     };
     match add().await {
         // The table may lack the column. If adding it fails, the original error stands.

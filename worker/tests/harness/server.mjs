@@ -51,7 +51,7 @@ function worker(name, index) {
     compatibilityFlags: ["unsafe_module"],
     durableObjects: Object.fromEntries(durableObjects),
     r2Buckets: { FILES: "fencepost" },
-    bindings: { ...config.bindings, CONDITIONS: { ...conditions, skewMs } },
+    bindings: { ...config.bindings, OPEN_ACCESS: "true", DAILY_BUDGET: "off", CONDITIONS: { ...conditions, skewMs } },
   };
 }
 

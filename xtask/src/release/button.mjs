@@ -36,7 +36,7 @@ const release = manifest.commit ? `${manifest.version} (${manifest.commit})` : m
 const flags = Object.entries({ ...vars, FENCEPOST_RELEASE: release }).map(([name, text]) => `--var "${name}:${text}"`);
 const description =
   "Visitors need this code to create a lab or a workshop room. " +
-  "Use 8 to 128 printable ASCII characters, with no spaces. **Save it**: it cannot be read back.";
+  "Use 8 to 128 printable ASCII characters, with no spaces, or every lab is simulated. **Save it**: it cannot be read back.";
 writeJson("package.json", {
   ...manifest,
   scripts: { ...manifest.scripts, build: "node site/build.mjs", deploy: `wrangler deploy ${flags.join(" ")}` },

@@ -30,7 +30,7 @@ pub(crate) fn help() -> String {
     format!(
         "Settings (see docs/deployment.md): --{}\n\
          Add --dry-run to show what would change, or --temporary for a one-hour account.\n\
-         `deploy -- ARGS` runs plain `wrangler deploy ARGS`, with no guards.",
+         `deploy -- ARGS` runs plain `wrangler deploy ARGS`, without the name check or the smoke test.",
         SETTINGS.join(", --")
     )
 }

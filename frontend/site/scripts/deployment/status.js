@@ -3,6 +3,7 @@
 import { askForCode } from "./access.js";
 import { HttpError, isAccepted, messageOf, request, saveAccessCode, savedAccessCode } from "./api.js";
 import { CHECKS } from "./self-test.js";
+import { whySimulated } from "./simulation.js";
 
 const LOOPBACK = ["localhost", "127.0.0.1", "[::1]"];
 
@@ -28,7 +29,9 @@ async function showDeployment() {
   show("bucket", health.has_bucket ? "Connected" : "None");
   for (const row of document.querySelectorAll("[data-cloudflare]")) row.toggleAttribute("hidden", health.is_local);
   show("access", health.needs_access_code ? "Required" : "Not required");
-  const code = health.needs_access_code ? savedAccessCode() : null;
+  if (health.closed_because) show("access", "Missing or invalid", "bad");
+  const acceptsCode = health.needs_access_code && !health.closed_because;
+  const code = acceptsCode ? savedAccessCode() : null;
   const hasAccess = code !== null && (await isAccepted(code));
   if (hasAccess) show("access", "Required, and saved in this browser");
   // An invitation link may have replaced the code in the meantime.
@@ -36,10 +39,11 @@ async function showDeployment() {
     saveAccessCode(null);
     show("access", "Required. This browser's code was out of date, and has been removed.");
   }
-  element("enter-code").hidden = hasAccess || !health.needs_access_code;
+  element("enter-code").hidden = hasAccess || !acceptsCode;
   element("has-code").hidden = !hasAccess;
   const origin = (LOOPBACK.includes(location.hostname) && health.addresses[0]) || location.origin;
   show("invitation-link", hasAccess ? `${origin}/#access=${encodeURIComponent(code)}` : "");
+  return { health, hasAccess };
 }
 
 /**
@@ -57,8 +61,8 @@ function showBudget(id, budget, used, whenReached) {
   else show(id, `${text}. ${whenReached} It resets at 00:00 UTC.`, "bad");
 }
 
-async function showUsage() {
-  const usage = await request("GET", "usage");
+/** @param {Record<string, any>} usage */
+function showUsage(usage) {
   const { requests, rows_written, awake_ms, share_of_free_day } = usage;
   if (requests === null) throw new Error("Today's usage is unavailable. Check the deployment's D1 database.");
   show("requests", format(requests));
@@ -68,6 +72,14 @@ async function showUsage() {
   showBudget("budget", usage.budget, usage.budget_usage, "This deployment has reached its daily budget.");
   element("guests-row").hidden = !usage.guest_budget;
   showBudget("guests", usage.guest_budget, usage.guest_usage, "New labs need the access code.");
+}
+
+/** @param {ReturnType<typeof whySimulated>} reason */
+function showLabs(reason) {
+  if (reason) show("labs", `Simulated in your browser. ${reason.cause}`, "bad");
+  else show("labs", "Live, on Durable Objects.", "good");
+  element("labs-fix").hidden = !reason;
+  show("labs-advice", reason?.advice ?? "");
 }
 
 async function copyInvitation() {
@@ -83,7 +95,11 @@ async function copyInvitation() {
 }
 
 async function refresh() {
-  const results = await Promise.allSettled([showDeployment(), showUsage()]);
+  const [deployment, usage] = [showDeployment(), request("GET", "usage")];
+  const labs = Promise.all([deployment, usage]).then(([{ health, hasAccess }, usage]) =>
+    showLabs(whySimulated(health, usage, hasAccess)),
+  );
+  const results = await Promise.allSettled([labs, usage.then(showUsage)]);
   const failure = results.find((result) => result.status === "rejected");
   show("status-error", failure ? messageOf(failure.reason) : "", "bad");
 }

@@ -18,7 +18,7 @@ pub(crate) fn labs() -> String {
         ("Objects in total", count(worker("lab/registry.rs", "OBJECTS_HARD_MAX"))),
         (
             "Requests, rows or seconds of active time, in a guest's lab",
-            count(worker("lab/rate_limit.rs", "GUEST_LAB_USAGE_MAX")),
+            count(worker("lab/guest_allowance.rs", "LIFETIME_USAGE_MAX")),
         ),
         ("WebSockets with the secret lab ID", count(worker("lab/sockets.rs", "SOCKETS_MAX"))),
         ("WebSockets with the read-only ID", count(worker("lab/sockets.rs", "VIEWERS_MAX"))),
@@ -34,7 +34,7 @@ pub(crate) fn settings() -> String {
         ("LAB_REQUESTS_PER_HOUR", count(rate), "Requests per lab, including calls between objects"),
         ("THROTTLE_MS", default("THROTTLE_MS"), "Delay before a 429 response"),
         ("LAB_REST_MS", default("DORMANT_AFTER_MS"), "Idle time until a lab suspends its alarms"),
-        ("LAB_IDLE_MS", default("IDLE_MS"), "Idle time until a lab or room is deleted"),
+        ("LAB_IDLE_MS", default("IDLE_MS"), "Idle time until a lab is deleted, or a room closes"),
     ];
     let rows = rows.map(|(name, value, meaning)| [format!("`{name}`"), value, meaning.to_owned()]);
     table(["Variable", "Default", "Meaning"], rows)

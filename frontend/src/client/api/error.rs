@@ -23,14 +23,16 @@ pub(crate) enum ApiError {
     QuotaExceeded(u64),
     /// The deployment has reached the daily budget that its owner set.
     BudgetReached,
-    /// Visitors without the access code have used their part of the daily budget.
+    /// Visitors without the access code have used or reserved their part of the daily budget.
     GuestBudgetReached,
-    /// This lab was created without the access code, and has reached its lifetime limit.
+    /// This lab was created without the access code, and has reached its usage limit.
     GuestLabUsedUp,
     /// The Cloudflare account has reached its spending limit.
     SpendingLimit,
     /// The deployment is private, and this browser has no valid access code.
     AccessRequired,
+    /// The deployment creates no labs or rooms, because its own access code is missing or unusable.
+    Misconfigured,
     /// Too many wrong access codes came from this address, so the server did not check the code.
     TooManyWrongCodes,
     /// This lab has reached its hourly rate limit. Holds the reset time in Unix milliseconds.
@@ -72,7 +74,8 @@ impl fmt::Display for ApiError {
                 f.write_str("This deployment has reached its daily budget. It resets at 00:00 UTC.")
             }
             Self::GuestBudgetReached => f.write_str(
-                "Visitors without an access code have reached today's budget. It resets at 00:00 UTC.",
+                "Visitors without an access code have reached their budget. It resets at 00:00 UTC, \
+                 and part of it may be released sooner.",
             ),
             Self::GuestLabUsedUp => f.write_str(
                 "This lab has reached the usage limit for guests. Start over in a new lab.",
@@ -84,6 +87,9 @@ impl fmt::Display for ApiError {
                 "This deployment has reached its spending limit. Its owner can raise it.",
             ),
             Self::AccessRequired => f.write_str("This deployment requires an access code."),
+            Self::Misconfigured => f.write_str(
+                "This deployment has no valid access code. Its owner can find the fix at /status.",
+            ),
             Self::RateLimited(until_ms) => write!(
                 f,
                 "This lab has reached its hourly limit. Wait until {}, or start over in a new lab.",
@@ -162,6 +168,7 @@ fn classify_error(status: u16, mut problem: Problem, next_day_ms: u64) -> ApiErr
         (_, Some("interrupted"), ..) => return ApiError::Unreachable,
         (429, Some("busy"), _, Some(until_ms)) => return ApiError::RateLimited(until_ms),
         (401, Some("access-code"), ..) => return ApiError::AccessRequired,
+        (500, Some("misconfigured"), ..) => return ApiError::Misconfigured,
         (429, Some("access-limit"), ..) => return ApiError::TooManyWrongCodes,
         (429, _, Some("budget"), _) => return ApiError::BudgetReached,
         (429, _, Some("guest-budget"), _) => return ApiError::GuestBudgetReached,

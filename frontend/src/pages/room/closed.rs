@@ -43,10 +43,14 @@ fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
     let link = |href: &'static str, label: &'static str| {
         view! { <p><a href=href>{label}</a></p> }.into_any()
     };
+    let retry = || {
+        view! { {button("Try again", move || connection.reconnect())} {link("/", "All lessons")} }
+            .into_any()
+    };
     let (title, text, action) = match reason {
         CloseReason::Ended => (
             "Room not found",
-            "This room does not exist, or it has expired. Check the code.",
+            "This room does not exist, was deleted or has expired. Check the code.",
             link("/room", "Join or create a room"),
         ),
         CloseReason::Full => (
@@ -57,7 +61,12 @@ fn explain(connection: RoomConnection, reason: CloseReason) -> AnyView {
                  your own.",
                 thousands(ATTENDEES_MAX)
             ),
-            view! { {button("Try again", move || connection.reconnect())} {link("/", "All lessons")} }.into_any(),
+            retry(),
+        ),
+        CloseReason::Closed => (
+            "The room is closed",
+            "It has been idle, and opens again when its presenter returns.",
+            retry(),
         ),
         CloseReason::Replaced => (
             "You joined this room in another tab",

@@ -8,6 +8,7 @@ use protocol::room::plan::{Choices, Content, Stop};
 use super::course::with_course;
 use super::credentials::PRESENT;
 use super::current_stop::CurrentStop;
+use super::delete_button::delete_button;
 use super::lobby::{lesson_list, script_link};
 use super::notes::current_notes;
 use super::plan_editor::{Editor, plan_editor};
@@ -17,6 +18,7 @@ use super::schedule::stop_list;
 use super::speaker_window;
 use super::stop_form::{StopForm, discard_draft};
 use super::what_if_list::what_if_list;
+use crate::browser::history::go_to;
 use crate::browser::scroll;
 use crate::components::copy_button::CopyButton;
 use crate::components::keys::Dialog;
@@ -172,6 +174,7 @@ fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {
             {stop_list(connection)}
             <div class="room-actions">
                 {open("Edit plan", Panel::Plan)} {script_link(connection)} {export_button(connection)} {button("Reset room", reset)}
+                {connection.key.get_value().map(|key| delete_button("Delete room", (connection.code.get_value(), key), connection.error, || go_to("/room")))}
             </div>
             {connection.key.get_value().map(|key| private_links(connection, &key))}
         </Show>

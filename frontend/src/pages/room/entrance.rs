@@ -6,6 +6,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
 use super::credentials::PRESENT;
+use super::delete_button::delete_button;
 use super::{DEMO, TALK, script, talk};
 use crate::browser::focus::focus_in_place;
 use crate::browser::history::go_to;
@@ -143,7 +144,13 @@ fn parse_code(typed: &str) -> Option<String> {
 #[component]
 fn HostedRooms() -> impl IntoView {
     let rooms = RwSignal::new(storage::hosted_rooms());
-    let row = move |HostedRoom { code, title, .. }| {
+    let problem = RwSignal::new(None::<String>);
+    let refresh = move || {
+        rooms.try_set(storage::hosted_rooms());
+        focus_in_place("main");
+    };
+    let row = move |HostedRoom { code, key, title }| {
+        let credentials = (code.clone(), key);
         let (name, href) = (code.to_uppercase(), format!("/room/{code}#{PRESENT}"));
         let room_code = code.clone();
         let is_gone = start_loading(async move {
@@ -155,16 +162,18 @@ fn HostedRooms() -> impl IntoView {
                 || window().confirm_with_message(warning) == Ok(true)
             {
                 storage::forget(&code);
-                rooms.set(storage::hosted_rooms());
-                focus_in_place("main");
+                refresh();
             }
         };
         view! {
             <li>
                 <span><b class="mono">{name}</b> " " <bdi>{title}</bdi></span>
                 {move || match is_gone.get() {
-                    Some(true) => "Expired".into_any(),
-                    _ => view! { <a class="button" href=href.clone()>"Present"</a> }.into_any(),
+                    Some(true) => "Expired or deleted".into_any(),
+                    _ => view! {
+                        <a class="button" href=href.clone()>"Present"</a>
+                        {delete_button("Delete", credentials.clone(), problem, refresh)}
+                    }.into_any(),
                 }}
                 {button("Forget", forget)}
             </li>
@@ -173,6 +182,7 @@ fn HostedRooms() -> impl IntoView {
     view! {
         <Show when=move || !rooms.read().is_empty()>
             <h2 class="eyebrow room-heading">"Your rooms"</h2>
+            {alert(problem)}
             <ul class="room-list">{move || rooms.get().into_iter().map(row).collect_view()}</ul>
         </Show>
     }

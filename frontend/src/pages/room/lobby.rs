@@ -99,8 +99,8 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
             "Each question is put to a show of hands. The plan is saved in this browser.".to_owned()
         }
         false => {
-            "A plan leads you from stop to stop, with notes. An idle room expires after a day, or \
-             after 15 days if it has a plan."
+            "A plan leads you from stop to stop, with notes. A room with a plan or votes is kept \
+             until you delete it."
                 .to_owned()
         }
     };

@@ -92,6 +92,12 @@ impl Endpoint {
         self.errors(&[401, 429])
     }
 
+    pub(super) fn requires_room_key(mut self) -> Self {
+        self.operation["security"] = json!([{ "roomKey": [] }]);
+        self.example_flags = r#" -H "fencepost-key-token: $KEY""#.to_owned();
+        self.errors(&[403])
+    }
+
     pub(super) fn websocket(mut self) -> Self {
         self.operation["responses"]["101"] = json!({ "description": meaning(101) });
         self.example_flags = " -N --http1.1 -H 'connection: upgrade' -H 'upgrade: websocket' \
@@ -168,8 +174,10 @@ impl Endpoint {
     fn path_parameter(&self, name: &str) -> Json {
         let text = |pattern: &str| json!({ "type": "string", "pattern": pattern });
         let schema = match name {
-            "lab" if self.accepts_read_only_id => text("^([a-z2-7]{26}|[0-9a-f]{64})$"),
-            "lab" => text("^[a-z2-7]{26}$"),
+            "lab" if self.accepts_read_only_id => {
+                text("^([0-9a-f]{32}|[a-z2-7]{26}|[0-9a-f]{64})$")
+            }
+            "lab" => text("^([0-9a-f]{32}|[a-z2-7]{26})$"),
             "code" => text("^[a-hjkmnp-z]{6}$"),
             "kind" => text(&format!("^({})$", ObjectKind::ALL.map(ObjectKind::as_str).join("|"))),
             "id" => json!({ "type": "integer", "minimum": 1, "maximum": MAX_SAFE_INTEGER }),

@@ -125,8 +125,8 @@ pub(super) fn administration(api: &mut Api) {
             "GET /api/access",
             "check-access",
             "Check an access code",
-            "Succeeds if the `fencepost-access-token` header is correct, or if the deployment has \
-             no access code. Sets a cookie that exempts the client from the limit on wrong codes.",
+            "Succeeds if the `fencepost-access-token` header is correct, or if the deployment is \
+             open to everyone. Sets a cookie that exempts the client from the limit on wrong codes.",
         )
         .secured_by(&["accessCode"])
         .returns(200, api.schema::<super::responses::Admitted>()),
@@ -151,6 +151,14 @@ pub(super) fn administration(api: &mut Api) {
             "Delete a lab",
             "Deletes the lab, its objects and its event log.",
         )
+        .returns(200, api.schema::<Forgotten>()),
+        Endpoint::new(
+            "DELETE /api/rooms/{code}",
+            "delete-room",
+            "Delete a room",
+            "Deletes the room with its plan and results, and disconnects its attendees.",
+        )
+        .requires_room_key()
         .returns(200, api.schema::<Forgotten>()),
     ];
     api.section("Administration", "Monitor the deployment and clean up.", endpoints);

@@ -93,7 +93,7 @@ pub(super) struct Usage {
     share_of_free_day: f64,
 }
 
-/// The lab was deleted.
+/// The lab or room was deleted.
 #[derive(JsonSchema)]
 pub(super) struct Forgotten {
     /// Always `forgotten`.
@@ -233,6 +233,8 @@ pub(super) struct Today {
     guest_budget: Option<u64>,
     /// The requests, rows or seconds of active time of those visitors, whichever is most.
     guest_usage: Option<u64>,
+    /// How much of the guest budget a new lab could reserve, or `null` if there is no such budget.
+    guest_available: Option<u64>,
 }
 
 /// The access code was accepted.
@@ -253,6 +255,8 @@ pub(super) struct Health {
     commit: Option<String>,
     /// Whether creating a lab or room requires an access code.
     needs_access_code: bool,
+    /// Why the deployment creates no labs or rooms, or `null` if it does. Do not parse it.
+    closed_because: Option<String>,
     /// Whether this is a local server, to which Cloudflare's quotas do not apply.
     is_local: bool,
     /// Whether the deployment has a bucket, which `store=bucket` requires.

@@ -161,6 +161,13 @@ impl Room {
         &self.archive
     }
 
+    /// Whether deleting the room would lose a plan, a vote or a win.
+    pub fn has_plan_or_results(&self) -> bool {
+        let has_votes =
+            !self.votes.is_empty() || self.archive.iter().any(|round| !round.votes.is_empty());
+        self.plan != Plan::default() || has_votes || !self.wins_after(0).is_empty()
+    }
+
     /// Returns what must be persisted besides the record. Call it after each message.
     pub fn take_changes(&mut self) -> Changes {
         core::mem::take(&mut self.unsaved)

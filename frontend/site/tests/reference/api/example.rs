@@ -11,13 +11,18 @@ pub(super) fn render(operation: &Json, status: &str) -> String {
     let curl = text(&operation["x-codeSamples"][0]["source"]);
     let curl = as_post(curl)
         .unwrap_or_else(|| curl.replace(" -H ", " \\\n  -H ").replace(" -d ", " \\\n  -d "));
-    let capture = |variable: &str, field: &str| {
-        format!("{variable}=$({curl} |\n  sed 's/.*\"{field}\":\"\\([^\"]*\\)\".*/\\1/')")
+    let capture = |variable: &str, source: &str, field: &str| {
+        format!("{variable}=$({source}sed 's/.*\"{field}\":\"\\([^\"]*\\)\".*/\\1/')")
     };
+    let response = format!("{curl} |\n  ");
     let command = match id {
-        "create-lab" => capture("LAB", "lab"),
-        "open-room" => capture("CODE", "code"),
-        "send-room-message" => capture("CONNECTION", "connection"),
+        "create-lab" => capture("LAB", &response, "lab"),
+        "open-room" => {
+            let [code, key] = [("CODE", "code"), ("KEY", "key")]
+                .map(|(variable, field)| capture(variable, r#"echo "$ROOM" | "#, field));
+            format!("ROOM=$({curl})\n{code}\n{key}")
+        }
+        "send-room-message" => capture("CONNECTION", &response, "connection"),
         _ => curl,
     };
     let outcome = match id {
