@@ -7,6 +7,7 @@ import { test } from "node:test";
 import pg from "pg";
 
 import { SCHEMA, adjust } from "../../keep/adjust.mjs";
+import { assertSays } from "./harness/advice.mjs";
 import { startWithFault } from "./harness/faults.mjs";
 import { codeBlocks, temporaryFolder } from "./harness/files.mjs";
 import { Operation, verify } from "./harness/oracle.mjs";
@@ -51,6 +52,11 @@ for (const program of [ADJUST, SWAP, LEASE, REDIS]) {
 }
 
 test("every recipe runs concurrently on the released tables", async (t) => {
+  assertSays(
+    "articles/in-our-system.md",
+    "Only the recipes write to their data, and nothing is deleted.",
+    "The six PostgreSQL recipes share their keys and their fence, so none can overwrite another's update.",
+  );
   const world = await World.create(t, stores, { tables: RELEASED });
   const operations = [...MIXABLE, ...MIXABLE, ...MIXABLE].map((program, n) => new Operation(world, program, n, n));
   await Promise.all(operations.flatMap(({ attempt }) => [attempt(), attempt()]));
@@ -102,6 +108,11 @@ test("the outbox stores nothing for bad input or a reused key", async (t) => {
 });
 
 test("a Redis crash grants the lock twice and repeats an INCR, but loses no update", async (t) => {
+  assertSays(
+    "articles/in-our-system/redis-lock.md",
+    "Only the client that read last can write, so no update is lost, even if Redis crashes and grants the lock twice.",
+    "The token comes from the row because Redis's `INCR` can repeat a number after a crash.",
+  );
   t.mock.method(console, "warn", () => {});
   const folder = temporaryFolder();
   let redis = await startRedis(folder);
@@ -119,6 +130,10 @@ test("a Redis crash grants the lock twice and repeats an INCR, but loses no upda
 });
 
 test("the page's experiment shows what PostgreSQL answers to three fenced writes", async (t) => {
+  assertSays(
+    "articles/in-our-system/fenced-lease.md",
+    "A newer claim or another recipe's write ends that claim, so a holder that pauses past its TTL changes no row.",
+  );
   const world = await World.create(t, stores);
   const { recipes, other: anna, shop: ben } = world;
   let answers = "";

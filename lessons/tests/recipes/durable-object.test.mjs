@@ -8,6 +8,7 @@ import { test } from "node:test";
 
 import { Response } from "miniflare";
 
+import { assertSays } from "./harness/advice.mjs";
 import { ROOT, codeBlocks, download } from "./harness/files.mjs";
 import { OBJECT } from "./harness/programs.mjs";
 import { injectEachFault } from "./harness/schedules.mjs";
@@ -91,6 +92,10 @@ test("concurrent operations are all applied, and concurrent duplicates only once
 });
 
 test("a retry after a lost reply is a duplicate, even if the object has restarted", async (t) => {
+  assertSays(
+    "articles/in-our-system/durable-object.md",
+    "The caller retries with the same key and arguments until it gets an outcome.",
+  );
   const crashAfterCommit = `async ${METHOD}
     const outcome = this.original(id, amount);
     await this.ctx.storage.sync();
@@ -131,6 +136,7 @@ test("a bad request or a reused key changes nothing", async (t) => {
 });
 
 test("names that differ in case are two accounts", async (t) => {
+  assertSays("articles/in-our-system/durable-object.md", "Every caller spells the name the same way.");
   const { adjust, balance } = await start(t);
   await adjust("refund-7", 20, "shop");
   await adjust("refund-7", 5, "Shop");
@@ -138,6 +144,10 @@ test("names that differ in case are two accounts", async (t) => {
 });
 
 test("an outside call between the read and the write loses an update", async (t) => {
+  assertSays(
+    "articles/in-our-system/durable-object.md",
+    "The object calls no other service between its read and its write.",
+  );
   const edits = [
     [METHOD, `async ${METHOD} const old = this.balance(); ${CALL}`],
     ["this.balance() + amount", "old + amount"],

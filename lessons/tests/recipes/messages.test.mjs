@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { assertSays } from "./harness/advice.mjs";
 import { SLOW_COMMIT, startWithFault } from "./harness/faults.mjs";
 import { startStores } from "./harness/services.mjs";
 import { World } from "./harness/world.mjs";
@@ -19,6 +20,11 @@ async function withMessages(t, keys) {
 }
 
 test("a sender skips the message that another is taking, so the second can arrive first", async (t) => {
+  assertSays(
+    "articles/in-our-system/outbox.md",
+    "This outbox keeps no order.",
+    "A later message overtakes one that fails, or that another sender is slow to deliver.",
+  );
   const world = await withMessages(t, ["first", "second"]);
   const slow = await startWithFault(world, world.sendNext, SLOW_COMMIT, 1);
   assert.deepEqual([await world.sendNext(), await world.sendNext()], [true, false]);
@@ -28,6 +34,11 @@ test("a sender skips the message that another is taking, so the second can arriv
 
 for (const status of [302, 400, 500]) {
   test(`after a ${status}, a message is overtaken, and is sent again until it is accepted`, async (t) => {
+    assertSays(
+      "articles/in-our-system/outbox.md",
+      "The receiver eventually accepts every message.",
+      "One that it keeps rejecting is logged and resent every 30 seconds, and the others take turns with it.",
+    );
     const world = await withMessages(t, ["first", "second"]);
     world.receiver.refusal = status;
     await assert.rejects(world.sendNext(), { message: `Message first: HTTP ${status}` });

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { describe, mock, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 
+import { assertSays } from "./harness/advice.mjs";
 import { intercept } from "./harness/faults.mjs";
-import { PAGES } from "./harness/files.mjs";
 import { Operation, verify } from "./harness/oracle.mjs";
 import { checkout } from "./harness/payments.mjs";
 import { ADJUST, LEASE, MESSAGE, PAYMENT, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
@@ -65,7 +65,12 @@ async function start(t, program, fault, step, edits) {
 const PROGRAMS = [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE, PAYMENT];
 
 describe("a service stops responding", { concurrency: true }, () => {
-  test("the page states the limit", () => assert.ok(PAGES.includes(`at most ${LIMIT_SECONDS} seconds`)));
+  test("the page states the limit", () =>
+    assertSays(
+      "articles/in-our-system/run.md",
+      "Pass this pool as `db`, so that each statement commits on its own and has a timeout: a plain `pg.Pool` waits forever for a locked row.",
+      `If a service stops responding, a call then waits for it for at most ${LIMIT_SECONDS} seconds.`,
+    ));
 
   for (const program of PROGRAMS) {
     test(`${program.name} ends in time and recovers, whichever request gets no response`, async (t) => {

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { test } from "node:test";
 
+import { assertSays } from "./harness/advice.mjs";
 import { LEASE, REDIS } from "./harness/programs.mjs";
 import { pauseInCompute } from "./harness/scenarios.mjs";
 import { startStores } from "./harness/services.mjs";
@@ -42,6 +43,10 @@ async function startWork(t, program, network = (send) => send()) {
 
 for (const program of [LEASE, REDIS]) {
   test(`${program.name} finishes ten minutes of work beside another caller, and then stops renewing`, async (t) => {
+    assertSays(
+      "articles/in-our-system/fenced-lease.md",
+      "`compute` finishes within 10 minutes, when the renewals stop.",
+    );
     const network = t.mock.fn((send) => send());
     const { pass, compete, finish } = await startWork(t, program, network);
     for (const seconds of [40, 550]) {
@@ -68,6 +73,10 @@ for (const program of [LEASE, REDIS]) {
     ["a renewal hangs", 40, () => new Promise(() => {})],
   ]) {
     test(`${program.name} loses its lock and no update if ${title}`, async (t) => {
+      assertSays(
+        "articles/in-our-system/fenced-lease.md",
+        "If renewals fail or hang, the lease expires, which can waste the work but loses no data.",
+      );
       const { world, pass, compete, finish } = await startWork(t, program, network);
       await pass(seconds);
       assert.deepEqual([await compete(), await finish()], ["applied", "LeaseError"]);

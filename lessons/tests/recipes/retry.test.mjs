@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 
+import { assertSays } from "./harness/advice.mjs";
 import { intercept } from "./harness/faults.mjs";
 import { startPgBouncer } from "./harness/pgbouncer.mjs";
 import { ADJUST, LEASE, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
@@ -13,6 +14,10 @@ const stores = await startStores();
 const warn = mock.method(console, "warn", () => {});
 
 test("a permanent error has a code, and is not retried", async (t) => {
+  assertSays(
+    "articles/in-our-system/run.md",
+    "The loop stops at once at an error whose `code` says that the same call would fail again:",
+  );
   const { recipes, db, clients, shop } = await World.create(t, stores);
   const used = { account: shop, id: "used", amount: 5 };
   const move = (changes) => recipes.transfer(db, { from: shop, to: "missing", id: "new", amount: 1, ...changes });
@@ -45,6 +50,10 @@ test("a permanent error has a code, and is not retried", async (t) => {
 });
 
 test("the loop gets every recipe an outcome despite contention and a lost request", async (t) => {
+  assertSays(
+    "articles/in-our-system/run.md",
+    "It retries a timeout, a lost connection, a `LeaseError` and a `ConflictError`, and passes each one to `onRetry`, which logs it by default.",
+  );
   const world = await World.create(t, stores);
   await ADJUST.run(world, world.clients, { id: "funds", amount: 100 });
   const calls = [ADJUST, TRANSFER, PURCHASE, SWAP, SWAP, LEASE, LEASE, REDIS, REDIS].map((program, n) => {
@@ -56,6 +65,7 @@ test("the loop gets every recipe an outcome despite contention and a lost reques
 });
 
 test("the loop throws a programming error after five attempts, and reports the first four", async (t) => {
+  assertSays("articles/in-our-system/run.md", "A likely bug, such as a `ReferenceError`, gets only five attempts.");
   const { recipes } = await World.create(t, stores);
   const bugs = [
     [ReferenceError, new Function("refnud")],
@@ -99,6 +109,10 @@ test("the loop throws the last error when its time is up", async (t) => {
 
 for (const mode of ["session", "transaction"]) {
   test(`behind PgBouncer in ${mode} mode, the first error has settings that make the pool work`, async (t) => {
+    assertSays(
+      "articles/in-our-system/run.md",
+      "Behind PgBouncer, the first call fails at once with the two settings to change.",
+    );
     const world = await World.create(t, stores);
     const { recipes, db, schema } = world;
     await db.query(`CREATE ROLE ${schema} LOGIN SUPERUSER`);

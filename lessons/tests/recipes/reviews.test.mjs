@@ -7,9 +7,11 @@ import { test } from "node:test";
 
 import { Redis } from "ioredis";
 
+import { assertSays } from "./harness/advice.mjs";
 import { startRedis } from "./harness/services.mjs";
 import { compile as compileWith, overlap, readLesson, startDatabase, tagged } from "./harness/sql.mjs";
 
+const PAGE = "content/do-you-need-a-lock.md";
 const lesson = readLesson("do-you-need-a-lock");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code.replace(/ \/\/ @\w+$/gm, ""));
 const [reportCode, adjustCode, remindCode, stockCode, depositCode, cleanUpCode, ...others] = blocks;
@@ -51,6 +53,11 @@ test("every code block in the last lesson is run", () => {
 });
 
 test("review 1: a second build starts a minute into the first, unless the TTL outlasts it", async () => {
+  assertSays(
+    PAGE,
+    "[x] 2: Reject. The lock expires during a healthy run.",
+    "Keep renewing the lock, or make its TTL outlast the build and release it afterward.",
+  );
   await sql`INSERT INTO locks VALUES ('report')`;
   async function countBuilds(code) {
     await sql`UPDATE locks SET until = '-infinity'`;
@@ -71,6 +78,7 @@ test("review 1: a second build starts a minute into the first, unless the TTL ou
 });
 
 test("review 1: of two overlapping calls, one gets the lock", async (t) => {
+  assertSays(PAGE, "One node wins, but its lock expires long before it finishes.");
   await sql`INSERT INTO locks VALUES ('report') ON CONFLICT (name) DO UPDATE SET until = '-infinity'`;
   const build = t.mock.fn();
   const buildReport = (db) => compile(reportCode, { sql: tagged(db), report: { build } })();
@@ -79,6 +87,7 @@ test("review 1: of two overlapping calls, one gets the lock", async (t) => {
 });
 
 test("review 1: a long TTL stalls the job after a healthy run too, unless the lock is released", async () => {
+  assertSays(PAGE, "Keep renewing the lock, or make its TTL outlast the build and release it afterward.");
   let nBuilds = 0;
   const buildReport = compile(reportCode.replace("30 seconds", "15 minutes"), { report: { build: () => nBuilds++ } });
   const release = () => sql`INSERT INTO locks VALUES ('report') ON CONFLICT (name) DO UPDATE SET until = '-infinity'`;
@@ -93,6 +102,11 @@ test("review 1: a long TTL stalls the job after a healthy run too, unless the lo
 });
 
 test("review 2: a stale holder is fenced, whether it pauses before or after its claim", async () => {
+  assertSays(
+    PAGE,
+    "[x] fenced: Approve. It claims as it reads, and the write checks the claim.",
+    "Every writer uses this function, whose lease lives in a second database, a DynamoDB table in one region.",
+  );
   await sql`INSERT INTO accounts VALUES ('fenced')`;
   const adjust = compile(adjustCode, { lock: expiringLock() });
   const stale = await adjust("fenced", async (row) => {
@@ -106,6 +120,10 @@ test("review 2: a stale holder is fenced, whether it pauses before or after its 
 });
 
 test("review 2: a stale write is fenced between the new holder's read and write", async () => {
+  assertSays(
+    PAGE,
+    "A can pause in `compute` for as long as it likes, because once B has claimed, A's write matches no row.",
+  );
   await sql`INSERT INTO accounts VALUES ('gap')`;
   const adjust = compile(adjustCode, { lock: expiringLock() });
   const hasRead = Promise.withResolvers();
@@ -123,6 +141,7 @@ test("review 2: a stale write is fenced between the new holder's read and write"
 });
 
 test("review 2: a claim waits for the old holder's uncommitted write, and reads it", async () => {
+  assertSays(PAGE, "This is claiming before you read, in SQL.");
   await sql`INSERT INTO accounts VALUES ('slow')`;
   const lock = expiringLock();
   const add = (amount) => (db) => compile(adjustCode, { sql: tagged(db), lock })("slow", (row) => row.balance + amount);
@@ -130,6 +149,11 @@ test("review 2: a claim waits for the old holder's uncommitted write, and reads 
 });
 
 test("review 2: a counter that repeats a number loses an update", async () => {
+  assertSays(
+    PAGE,
+    "Each grant atomically increments a counter there, which is never deleted, and `acquire` returns it.",
+    "Their counter can live elsewhere if it never repeats a number, and each holder claims the row.",
+  );
   await sql`INSERT INTO accounts VALUES ('repeated')`;
   const adjust = compile(adjustCode, { lock: { acquire: () => 1 } });
   const addDuringPause = async (row) => {
@@ -140,6 +164,11 @@ test("review 2: a counter that repeats a number loses an update", async () => {
 });
 
 test("review 3: a holder that pauses after its claim sends a second email", async () => {
+  assertSays(
+    PAGE,
+    "[x] 2: Reject. The effect is in a system that checks nothing.",
+    "The fence guards the row, but the email service checks no token, so A can claim, pause, and send after B has.",
+  );
   await sql`INSERT INTO invoices VALUES ('healthy'), ('paused')`;
   const sent = [];
   const globals = { lock: expiringLock(), mailer: { send: (id) => sent.push(id) } };
@@ -151,6 +180,10 @@ test("review 3: a holder that pauses after its claim sends a second email", asyn
 });
 
 test("review 3: setting `sent` in the claim prevents the duplicate, but a crash loses the email", async () => {
+  assertSays(
+    PAGE,
+    "Unless the provider deduplicates, you must choose: set `sent` in the claim and risk losing an email, or set it last and risk a duplicate.",
+  );
   await sql`INSERT INTO invoices VALUES ('once'), ('lost')`;
   const code = remindCode.replace("SET token =", "SET sent = true, token =");
   const sent = [];
@@ -164,6 +197,7 @@ test("review 3: setting `sent` in the claim prevents the duplicate, but a crash 
 });
 
 test("review 4: a holder whose lock expires loses an update, whichever client writes last", async (t) => {
+  assertSays(PAGE, "[x] 105: Reject. An expired holder can still write its old sum.");
   const server = await startRedis();
   const redis = new Redis(server.path);
   t.after(() => Promise.all([redis.disconnect(), server.crash()]));
@@ -190,6 +224,7 @@ test("review 4: a holder whose lock expires loses an update, whichever client wr
 });
 
 test("review 4: overlapping calls of the one statement need no lock", async () => {
+  assertSays(PAGE, "`SET units = units + ${n}` would need no lock at all, only a key for retries.");
   await sql`INSERT INTO stock VALUES ('atomic')`;
   const [, fix] = /`(SET units = units .*?)`/.exec(lesson);
   const add = (n) => (db) => compile(`sql\`UPDATE stock ${fix} WHERE id = 'atomic'\``, { sql: tagged(db), n });
@@ -199,6 +234,12 @@ test("review 4: overlapping calls of the one statement need no lock", async () =
 
 for (const end of ["COMMIT", "ROLLBACK"]) {
   test(`review 5: a deposit is credited once, if its second delivery waits for a ${end} of the first`, async () => {
+    assertSays(
+      PAGE,
+      "[x] 20: Approve. The deposit's ID and the credit commit together.",
+      "The account exists, and its other writers also add in one statement.",
+      "In PostgreSQL, the primary key makes the second `INSERT` wait for the first, and then do nothing.",
+    );
     await sql`INSERT INTO accounts VALUES (${end})`;
     const deposit = { id: `${end}-1`, account: end, amount: 20 };
     const deliver = (db, changes) => compile(depositCode, { sql: tagged(db) })({ deposit: { ...deposit, ...changes } });
@@ -211,6 +252,7 @@ for (const end of ["COMMIT", "ROLLBACK"]) {
 }
 
 test("review 5: using the event's ID as the key credits one deposit twice", async () => {
+  assertSays(PAGE, "The key must be the deposit's ID: with the event's ID, each event would be credited.");
   await sql`INSERT INTO accounts VALUES ('by-event')`;
   const onDeposit = compile(depositCode);
   for (const id of ["event-4", "event-5"]) await onDeposit({ deposit: { id, account: "by-event", amount: 20 } });
@@ -228,6 +270,11 @@ async function prepareTransfer(payer, payee) {
 const rollBackPrepared = (gid) => postgres.sql`ROLLBACK PREPARED ${gid}`;
 
 test("review 6: the cleanup job rolls back one side of a committed transfer", async () => {
+  assertSays(
+    PAGE,
+    "[x] committed: Reject. The coordinator may have logged COMMIT.",
+    "Alice pays, the coordinator crashes, and the job rolls back Bob's side, so $30 is gone.",
+  );
   await prepareTransfer("alice", "bob");
   await sql`COMMIT PREPARED 'alice'`;
   const cleanUp = compile(cleanUpCode, { rollBackPrepared });
@@ -239,6 +286,7 @@ test("review 6: the cleanup job rolls back one side of a committed transfer", as
 });
 
 test("review 6: a rollback before any decision loses the money too, because the coordinator can still commit", async () => {
+  assertSays(PAGE, "It may roll back only once the coordinator has logged ABORT.");
   await prepareTransfer("carol", "dave");
   // Only the job on the payee's database has run so far.
   await compile(cleanUpCode, { rollBackPrepared: (gid) => gid === "dave" && rollBackPrepared(gid) })("0 seconds");

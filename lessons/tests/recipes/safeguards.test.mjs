@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { assertSays } from "./harness/advice.mjs";
 import { codeBlocks } from "./harness/files.mjs";
 import * as payments from "./harness/payments.mjs";
 import * as programs from "./harness/programs.mjs";
@@ -187,6 +188,10 @@ for (const [file, safeguards] of Object.entries(SAFEGUARDS)) {
 }
 
 test("the Redis page's first function overwrites the next holder's update", async (t) => {
+  assertSays(
+    "articles/in-our-system/redis-lock.md",
+    "Without the fence: if the lock expires during `compute`, this function overwrites the next holder's update.",
+  );
   const world = await World.create(t, stores);
   const code = codeBlocks("mjs").find((block) => block.includes("function unsafeAdjust"));
   const unsafeAdjust = new Function("{ withLock, readBalance }", `return ${code}`)(world.recipes);

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 
 import { SCHEMA, adjust } from "../../keep/adjust.mjs";
+import { assertSays } from "./harness/advice.mjs";
 import { compile, listing, overlap, readLesson, startDatabase, transaction } from "./harness/sql.mjs";
 
 const [ledgerTable] = /CREATE TABLE IF NOT EXISTS ledger [^;]+/.exec(readLesson("somebody-elses-store"));
@@ -24,6 +25,11 @@ const balanceOf = async (db, id, lock = "") =>
 const setAlice = (db, balance) => db.query("UPDATE accounts SET balance = $1 WHERE id = 'alice'", [balance]);
 
 test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and a plain read loses it", async () => {
+  assertSays(
+    "content/the-paused-holder.md",
+    "You may be wondering why we didn't just use `SELECT … FOR UPDATE`.",
+    "For existing rows in one database, you often should: the lock and the write share a transaction, so whatever takes the lock away also aborts the write.",
+  );
   for (const [lock, expected] of [
     ["FOR UPDATE", [115, 115]],
     ["", [120, 95]],
@@ -43,6 +49,7 @@ test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and
 });
 
 test("lost-replies: two overlapping statements that add both count", async () => {
+  assertSays("content/lost-replies.md", "If the store reads and writes in one step, you need no lock.");
   const [assignment] = /SET balance = balance \+ 20/.exec(readLesson("lost-replies"));
   const add = run(`UPDATE accounts ${assignment} WHERE id = 'alice'`);
   await overlap(pool, add, add);
@@ -65,6 +72,10 @@ test("lost-replies: one statement that checks another row must lock it", async (
 
 for (const order of ["AB", "BA"]) {
   test(`redlock: a random value that is stored before the read rejects the earlier reader (${order})`, async () => {
+    assertSays(
+      "content/redlock.md",
+      "Redlock's author, antirez, replies that the random value can serve for a compare-and-swap: store it before reading, and write only if it is unchanged.",
+    );
     const claim = "UPDATE accounts SET holder = $1 WHERE id = 'alice' RETURNING balance";
     const writes = {};
     for (const [holder, amount] of Object.entries({ A: -5, B: 20 })) {
@@ -80,6 +91,12 @@ const upsert = (db, key, value, token) =>
   db.query(listing("somebody-elses-store", "upsert"), ["shop", key, value, token]);
 
 test("somebody-elses-store: counting rows stops a stale holder that writes last, and the row still needs a claim", async () => {
+  assertSays(
+    "content/somebody-elses-store.md",
+    "A fence in a `WHERE` clause rejects silently.",
+    "It protects the row, and only the row count tells the client to stop.",
+    "The row still needs a claim.",
+  );
   const buy = (price, token) => async (db) => {
     const scope = {
       // Both clients read before either wrote.
@@ -98,12 +115,21 @@ test("somebody-elses-store: counting rows stops a stale holder that writes last,
 });
 
 test("the-fence: a token column fences only its own row", async () => {
+  assertSays(
+    "content/the-fence.md",
+    "But this ledger keeps a high-water mark in each row, as a `token` column in SQL does.",
+    "A mark in each row protects only the rows that the new holder has claimed or written.",
+  );
   await upsert(pool, "balance", 40, 2);
   const counts = [(await upsert(pool, "balance", 95, 1)).rowCount, (await upsert(pool, "canceled", 1, 1)).rowCount];
   assert.deepEqual(counts, [0, 1]);
 });
 
 test("two-accounts-one-decision: a reader sees no half transfer only if it keeps its first lock", async () => {
+  assertSays(
+    "content/two-accounts-one-decision.md",
+    "Databases add that by holding locks until the decision arrives, provided that readers lock too, and keep their locks until they have read both accounts.",
+  );
   const transfer = run(`
     UPDATE accounts SET balance = balance - 30 WHERE id = 'alice';
     UPDATE accounts SET balance = balance + 30 WHERE id = 'bob'`);
@@ -123,6 +149,10 @@ test("two-accounts-one-decision: a reader sees no half transfer only if it keeps
 });
 
 test("two-accounts-one-decision: a prepared transaction's ID doesn't stop a retry, and a key does", async () => {
+  assertSays(
+    "content/two-accounts-one-decision.md",
+    "And a committed one's ID is forgotten, so each needs an idempotency key too.",
+  );
   for (const [debit, expected] of [
     [(tx) => tx.query("UPDATE accounts SET balance = balance - 30 WHERE id = 'alice'"), 40],
     [(tx) => adjust(tx, { account: "alice", id: "t", amount: -30 }), 70],
@@ -137,6 +167,11 @@ test("two-accounts-one-decision: a prepared transaction's ID doesn't stop a retr
 });
 
 test("the-coordinator-dies: a log that accepts one decision gives a recovery and a slow coordinator the same", async () => {
+  assertSays(
+    "content/the-coordinator-dies.md",
+    "Recovery is simple as long as the log survives: the restarted coordinator carries out a logged decision, and otherwise logs ABORT.",
+    "The log must accept only one of the two.",
+  );
   await pool.query("CREATE TABLE decisions (id text PRIMARY KEY, decision text)");
   for (const [first, second] of [
     ["COMMIT", "ABORT"],
@@ -151,6 +186,11 @@ test("the-coordinator-dies: a log that accepts one decision gives a recovery and
 });
 
 test("the-coordinator-dies: the job moves the money once with the recipe's keys, whichever server finishes it", async () => {
+  assertSays(
+    "content/the-coordinator-dies.md",
+    "The queue gives the job to another server, Spare, which sends the same idempotency keys, one for each step.",
+    "The money arrives, provided that the job survives, both accounts keep their keys, and Bob can't reject a credit.",
+  );
   const job = (id, beforeCredit) => {
     const add = (account) => (key, amount) => adjust(pool, { account, id: key, amount });
     const bob = { add: (...credit) => Promise.resolve(beforeCredit?.()).then(() => add("bob")(...credit)) };
@@ -166,6 +206,11 @@ test("the-coordinator-dies: the job moves the money once with the recipe's keys,
 });
 
 test("a prepared transaction stops VACUUM in a table that it never touched", async () => {
+  assertSays("content/two-accounts-one-decision.md", "A stuck one stops `VACUUM`, so the whole database bloats.");
+  assertSays(
+    "content/do-you-need-a-lock.md",
+    "PostgreSQL lists its in-doubt transactions in `pg_prepared_xacts`, and they keep their row locks and stop `VACUUM`.",
+  );
   await pool.query("CREATE TABLE other WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 10000)");
   await transaction(pool, (tx) => setAlice(tx, 70), { end: "PREPARE TRANSACTION 'stuck'" });
   await pool.query("DELETE FROM other");

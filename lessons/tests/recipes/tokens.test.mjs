@@ -7,11 +7,13 @@ import { test } from "node:test";
 
 import { Redis } from "ioredis";
 
+import { assertSays } from "./harness/advice.mjs";
 import { ROOT, temporaryFolder } from "./harness/files.mjs";
 import { startRedis } from "./harness/services.mjs";
 import { listing, overlap, readLesson, startDatabase, statementsOf } from "./harness/sql.mjs";
 
 const LESSON = "before-the-first-write";
+const PAGE = `content/${LESSON}.md`;
 
 const { pool } = await startDatabase(`
   CREATE TABLE cards (id integer PRIMARY KEY, balance integer NOT NULL, token integer NOT NULL);
@@ -62,6 +64,12 @@ test("this file runs every SQL listing of the course", () => {
 });
 
 test("a token in the card's row loses no charge, in any order or overlap of the statements", async () => {
+  assertSays(
+    PAGE,
+    "[x] Add 1 to the card's own `token`, in the statement that reads it.",
+    "One `UPDATE` takes the token, claims the row and returns the balance.",
+    "The write then changes the row only if that token is still there.",
+  );
   for (const order of ["AABB", "ABAB", "ABBA", "BAAB", "BABA", "BBAA"]) {
     const overlaps = [0, 1, 2].filter((index) => order[index] !== order[index + 1]);
     for (const slow of [undefined, ...overlaps]) {
@@ -71,6 +79,11 @@ test("a token in the card's row loses no charge, in any order or overlap of the 
 });
 
 test("PostgreSQL returns the tokens and the results that the lesson's runs show", async () => {
+  assertSays(
+    PAGE,
+    "The card's row hasn't seen token 2, so both writes pass, and $60 is lost.",
+    "A starts over, and $10 is left.",
+  );
   for (const [id, order, isAPaid] of [
     ["separate", "AABBAB", true],
     ["numbering", "ABAB", false],
@@ -83,10 +96,16 @@ test("PostgreSQL returns the tokens and the results that the lesson's runs show"
 });
 
 test("a counter in another table loses a charge, but only if the stale holder writes first", async () => {
+  assertSays(
+    PAGE,
+    "That counter never repeats, but raising it tells the card's row nothing.",
+    "Without a claim in that row, the gap is open again.",
+  );
   assert.deepEqual([await race("separate", inOrder("AABBAB")), await race("separate", inOrder("AABBBA"))], [70, 10]);
 });
 
 test("a writer that takes no token is overwritten", async () => {
+  assertSays(PAGE, "Either way, every writer must take part: a plain `UPDATE` elsewhere can still be overwritten.");
   const deposit = "UPDATE cards SET balance = balance + 20";
   const schedule = async ({ A }) => {
     await A.next();
@@ -97,6 +116,7 @@ test("a writer that takes no token is overwritten", async () => {
 });
 
 test("a strict claim rejects a restarted counter's tokens until it has caught up", async () => {
+  assertSays(PAGE, "Two holders then pass this fence, and a strict `<` would lock clients out instead.");
   await pool.query("UPDATE cards SET token = 2");
   const [claim] = statementsOf(listing(LESSON, "counting").replace("<=", "<").replace(":id", "1"));
   const counts = [];
@@ -105,6 +125,7 @@ test("a strict claim rejects a restarted counter's tokens until it has caught up
 });
 
 test("tokens from INCR lose a charge in both orders, once Redis has crashed", async () => {
+  assertSays(PAGE, "Redis can forget recent writes in a restart, and issue a number again.");
   const folder = temporaryFolder();
   async function incrementAndCrash(times) {
     const server = await startRedis(folder);

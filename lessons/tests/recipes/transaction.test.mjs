@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { assertSays } from "./harness/advice.mjs";
 import { PAUSE, startWithFault } from "./harness/faults.mjs";
 import { ADJUST, LARGE_PURCHASE, PURCHASE, RIVAL_PURCHASE } from "./harness/programs.mjs";
 import { COMMIT_STEP, oppositeCartsFinish, pausedBuyerIsDisconnected } from "./harness/scenarios.mjs";
@@ -26,6 +27,10 @@ for (const [title, scenario, programs] of [
 }
 
 test("after a lost reply to COMMIT, a retry gets the stored result", async (t) => {
+  assertSays(
+    "articles/in-our-system/one-transaction.md",
+    "Its retry waits for the account's lock, and then either finds the stored result or makes the purchase.",
+  );
   const world = await World.create(t, stores);
   await startWithFault(world, (clients) => assert.rejects(buy(world, {}, clients)), "loses the reply to", COMMIT_STEP);
   const committed = await world.observe();

@@ -5,10 +5,12 @@ import { test } from "node:test";
 
 import pg from "pg";
 
+import { assertSays } from "./harness/advice.mjs";
 import { codeBlocks } from "./harness/files.mjs";
 import { startPgBouncer } from "./harness/pgbouncer.mjs";
 import { compile, overlap, readLesson, startDatabase, tagged, transaction } from "./harness/sql.mjs";
 
+const [REVIEW, RECIPE] = ["content/do-you-need-a-lock.md", "articles/in-our-system/one-transaction.md"];
 const lesson = readLesson("do-you-need-a-lock");
 const [bookCode] = /^async function book\([^]*?^}/m.exec(lesson);
 const [check, table, insert, advisoryLock, ...untested] = codeBlocks("sql");
@@ -58,6 +60,13 @@ test("this file runs every SQL block of the recipes", () => assert.deepEqual(unt
 
 for (const [name, book] of Object.entries({ "review 7": reviewed, "the page's check": checkAndInsert })) {
   test(`${name} double-books, also at REPEATABLE READ, and SERIALIZABLE aborts one caller`, async () => {
+    assertSays(
+      REVIEW,
+      "[x] 12: Reject. It can't lock a row that doesn't exist yet.",
+      "That keeps each caller's view from changing, so both still see a free room.",
+      "`SERIALIZABLE` would abort one of them.",
+    );
+    assertSays(RECIPE, "This is write skew, and `REPEATABLE READ` doesn't prevent it either.");
     assert.deepEqual(await race(book), twice("booked,booked"));
     assert.deepEqual(await race(book, { level: "REPEATABLE READ" }), twice("booked,booked"));
     for (const result of await race(book, { level: "SERIALIZABLE" })) assert.match(result, /40001/);
@@ -65,6 +74,10 @@ for (const [name, book] of Object.entries({ "review 7": reviewed, "the page's ch
 }
 
 test("review 7's constraint rejects the second insert", async () => {
+  assertSays(
+    REVIEW,
+    "Let the table enforce the rule with `EXCLUDE USING gist (room WITH =, during WITH &&)`, and only one insert can succeed.",
+  );
   assert.deepEqual(await race(reviewed, { schema: "fixed" }), twice("booked,23P01"));
 });
 
@@ -76,6 +89,7 @@ async function bookWithKey(db, ...booking) {
 }
 
 test("the page's constraint admits one of two overlapping bookings, its duplicate and an adjacent one", async () => {
+  assertSays(RECIPE, "So look up the `id` next, in a separate statement, and compare its room and time.");
   const keyed = (db, room, during) => bookWithKey(db, `${room} ${during}`, room, during);
   assert.deepEqual(await race(keyed, { schema: "public" }), twice("booked,taken"));
   for (const [second, end] of [
@@ -95,6 +109,7 @@ test("the page's constraint admits one of two overlapping bookings, its duplicat
 });
 
 test("the page's constraint books each room once among simultaneous callers, without a deadlock", async () => {
+  assertSays(RECIPE, "A booking then needs no check and no lock, only an idempotency key as its `id`:");
   for (let round = 0; round < 50; round += 1) {
     const room = ++lastRoom;
     const calls = [EARLY, LATE, EARLY, LATE].map((during, n) => bookWithKey(pool, `${room} ${n}`, room, during));
@@ -103,6 +118,12 @@ test("the page's constraint books each room once among simultaneous callers, wit
 });
 
 test("an advisory lock prevents the double booking, but not at REPEATABLE READ or in the check's statement", async () => {
+  assertSays(
+    RECIPE,
+    "If no constraint fits, have every writer lock something that stands for the missing rows.",
+    "The lock must be a statement of its own, because a statement sees only what was committed when it began, and that was before it waited for the lock.",
+    "For the same reason, this fails at `REPEATABLE READ`, where the whole transaction sees only what its first statement saw.",
+  );
   assert.deepEqual(await race(underAdvisoryLock), twice("booked,taken"));
   assert.deepEqual(await race(underAdvisoryLock, { level: "REPEATABLE READ" }), twice("booked,booked"));
   const inOneStatement = `
@@ -116,6 +137,11 @@ test("an advisory lock prevents the double booking, but not at REPEATABLE READ o
 });
 
 test("under an advisory lock, only the key tells a retry from a rival", async () => {
+  assertSays(
+    RECIPE,
+    "Then look up the idempotency key, check for a conflict, and insert.",
+    "Without the key, a retry would mistake its own booking for another's.",
+  );
   const withKey = async (tx, room, during) => {
     await tx.query(advisoryLock, [room]);
     const id = `${room} ${during}`;
@@ -132,6 +158,11 @@ test("under an advisory lock, only the key tells a retry from a rival", async ()
 });
 
 test("in PgBouncer's transaction mode, two clients both get a connection's lock, but not a transaction's", async (t) => {
+  assertSays(
+    RECIPE,
+    "Avoid `pg_advisory_lock`, which belongs to a connection instead.",
+    "In PgBouncer's transaction mode, clients share connections, so two of them can both get that lock.",
+  );
   const pooler = await startPgBouncer(postgres, "test", "pool_mode = transaction");
   const clients = [new pg.Client(pooler.url), new pg.Client(pooler.url)];
   t.after(() => Promise.all(clients.map((client) => client.end())).finally(pooler.stop));
