@@ -56,7 +56,11 @@ test("lost-replies: two overlapping statements that add both count", async () =>
   assert.equal(await balanceOf(pool, "alice"), 140);
 });
 
-test("lost-replies: one statement that checks another row must lock it", async () => {
+test("two-accounts-one-decision: one statement that checks another row must lock it", async () => {
+  assertSays(
+    "content/two-accounts-one-decision.md",
+    "And two accounts in one database need only one statement that locks both rows.",
+  );
   for (const [lock, nChanged] of [
     ["", 1],
     ["FOR UPDATE", 0],
