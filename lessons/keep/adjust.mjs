@@ -16,8 +16,12 @@
 // - A commit is never lost, as it can be in a failover or a restore.
 // - Only the recipes write to these tables, and no row is deleted.
 // - Each statement runs on the primary, at the default isolation level, and has
-//   committed before its outcome is reported. So pass a pool, and not a client
-//   inside a transaction of your own.
+//   committed before its outcome is reported. With a pool, it has. `adjust` and
+//   `transfer` can run inside your own transaction, as in messages.mjs, but
+//   then report their outcome only after its COMMIT.
+//
+// Rows are locked with FOR NO KEY UPDATE, because FOR UPDATE also blocks the
+// checks of your foreign keys, and can deadlock with them.
 
 export const SCHEMA = `
   CREATE TABLE accounts (
@@ -88,7 +92,7 @@ export async function adjust(db, operation) {
   // Ending the claim fences a lease holder that has read the old balance.
   const write = await db.query(
     `WITH target AS (
-       SELECT id FROM accounts WHERE id = $1 FOR UPDATE
+       SELECT id FROM accounts WHERE id = $1 FOR NO KEY UPDATE
      ), new AS (
        INSERT INTO operations (account, id, amount)
        SELECT id, $2, $3 FROM target
@@ -120,7 +124,7 @@ export async function transfer(db, { from, to, id, amount }) {
   const { rows } = await db.query(
     `WITH pair AS (
        SELECT id, balance FROM accounts WHERE id IN ($1, $2)
-       ORDER BY id FOR UPDATE
+       ORDER BY id FOR NO KEY UPDATE
      ), debit AS (
        INSERT INTO operations (account, id, amount)
        SELECT id, $3, CASE WHEN balance >= $5 THEN -$5 ELSE 0 END
@@ -354,11 +358,11 @@ export function coded(code, message) {
  */
 export async function fencedWrite(db, { account, id, amount }, token, balance) {
   checkComputed(balance);
-  // FOR UPDATE keeps a new claim from coming between the check and the commit.
+  // The row lock keeps out a new claim between the check and the commit.
   const write = await db.query(
     `WITH target AS (
        SELECT id FROM accounts
-       WHERE id = $1 AND token = $4 AND claimed FOR UPDATE
+       WHERE id = $1 AND token = $4 AND claimed FOR NO KEY UPDATE
      ), new AS (
        INSERT INTO operations (account, id, amount)
        SELECT id, $2, $3 FROM target

@@ -37,7 +37,7 @@ export async function compareAndSwap(db, operation, compute) {
 
   const write = await db.query(
     `WITH target AS (
-       SELECT id FROM accounts WHERE id = $1 AND balance = $4 FOR UPDATE
+       SELECT id FROM accounts WHERE id = $1 AND balance = $4 FOR NO KEY UPDATE
      ), new AS (
        INSERT INTO operations (account, id, amount)
        SELECT id, $2, $3 FROM target

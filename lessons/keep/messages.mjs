@@ -63,7 +63,7 @@ export async function sendNextMessage(db, send) {
     `UPDATE messages SET due_at = now() + interval '30 seconds'
      WHERE id = (
        SELECT id FROM messages WHERE sent_at IS NULL AND due_at <= now()
-       ORDER BY due_at LIMIT 1 FOR UPDATE SKIP LOCKED)
+       ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)
      RETURNING id, body`,
     [],
   );

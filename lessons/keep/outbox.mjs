@@ -107,6 +107,8 @@ export async function createOrder(db, { id, account, amount }) {
  */
 export async function checkout(db, { order, id, card }) {
   checkNames({ order, id, card });
+  // Changing the unique column `payment` takes FOR UPDATE. Upgrading to that
+  // from a weaker lock could deadlock.
   const found = await db.query(
     `WITH target AS (
        SELECT id, state FROM orders WHERE id = $1 FOR UPDATE
@@ -225,7 +227,7 @@ export async function recordOutcome(db, id, outcome) {
        RETURNING account, amount
      ), payee AS (
        SELECT account, amount FROM finished JOIN accounts ON id = account
-       WHERE $2 = 'paid' FOR UPDATE OF accounts
+       WHERE $2 = 'paid' FOR NO KEY UPDATE OF accounts
      ), due AS (
        INSERT INTO operations AS stored (id, account, amount)
        SELECT $1, account, amount FROM payee
@@ -256,7 +258,7 @@ async function takeDuePayment(db) {
        first_sent_at = coalesce(first_sent_at, now())
      FROM orders WHERE orders.id = order_id AND outbox.id = (
        SELECT id FROM outbox WHERE status = 'pending' AND due_at <= now()
-       ORDER BY due_at LIMIT 1 FOR UPDATE SKIP LOCKED)
+       ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)
      RETURNING outbox.id, card, amount,
        first_sent_at < now() - interval '12 hours' AS too_old`,
     [],

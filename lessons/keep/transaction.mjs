@@ -65,7 +65,7 @@ export async function purchase(pool, request) {
   return inTransaction(pool, async (tx) => {
     // 1. Lock the account. A duplicate waits here for the first attempt.
     const payer = await tx.query(
-      "SELECT balance FROM accounts WHERE id = $1 FOR UPDATE",
+      "SELECT balance FROM accounts WHERE id = $1 FOR NO KEY UPDATE",
       [account],
     );
     if (!payer.rows[0])
@@ -82,7 +82,7 @@ export async function purchase(pool, request) {
     // 3. Lock the products in a fixed order, so that two carts can't deadlock.
     const products = await tx.query(
       `SELECT id, price, stock FROM products WHERE id = ANY ($1)
-       ORDER BY id FOR UPDATE`,
+       ORDER BY id FOR NO KEY UPDATE`,
       [Object.keys(items)],
     );
     const result = decide(Number(payer.rows[0].balance), products.rows, items);

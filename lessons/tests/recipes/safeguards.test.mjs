@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import { assertSays } from "./harness/advice.mjs";
 import { codeBlocks } from "./harness/files.mjs";
+import * as foreignKeys from "./harness/foreign-keys.mjs";
 import * as payments from "./harness/payments.mjs";
 import * as programs from "./harness/programs.mjs";
 import * as scenarios from "./harness/scenarios.mjs";
@@ -27,8 +28,10 @@ const ORDER = "progress: an order reaches its final state";
 const RETRY = "progress: a retry gets an outcome";
 const KEEPS = "progress: a holder keeps its lock until the TTL";
 const FREES = "progress: a finished holder frees its lock";
+const { NO_DEADLOCK, NO_WAIT } = foreignKeys;
 
 const NO_KEY = ["SELECT id, $2, $3 FROM", "SELECT id, $2::text || random(), $3 FROM"];
+const STRONGER_LOCK = ["FOR NO KEY UPDATE", "FOR UPDATE"];
 const KEEP_CLAIM = [", claimed = false", ""];
 const [CLAIM, READ] = ["await claim(db, account, token);", "const old = await readBalance(db, account);"];
 
@@ -67,15 +70,18 @@ const SAFEGUARDS = {
       LARGE_TRANSFER,
       ADJUST,
     ],
-    "the row locks in transfer": [["ORDER BY id FOR UPDATE", ""], OVERDRAFT, interleave, TRANSFER, TRANSFER],
+    "the row locks in transfer": [["ORDER BY id FOR NO KEY UPDATE", ""], OVERDRAFT, interleave, TRANSFER, TRANSFER],
     "the lock order": [
       ["ORDER BY id", "ORDER BY id = $2"],
       "progress: transfers don't deadlock",
       scenarios.oppositeTransfersFinish,
     ],
+    "the lock mode in adjust": [STRONGER_LOCK, NO_DEADLOCK, foreignKeys.referenceThenCall, ADJUST],
+    "the lock mode in transfer": [STRONGER_LOCK, NO_DEADLOCK, foreignKeys.referenceThenCall, TRANSFER],
+    "the lock mode in a fenced write": [STRONGER_LOCK, NO_WAIT, foreignKeys.referenceBlocksNothing, LEASE],
     "the token check": [["token = $4", "token >= $4"], MONEY, interleave, LEASE, LEASE],
     "claiming before the read": [[`${CLAIM}\n    ${READ}`, READ + CLAIM], MONEY, interleave, LEASE, LEASE],
-    "the row lock in a fenced write": [["claimed FOR UPDATE", "claimed"], MONEY, interleave, LEASE, ADJUST],
+    "the row lock in a fenced write": [["claimed FOR NO KEY UPDATE", "claimed"], MONEY, interleave, LEASE, ADJUST],
     "the claim's token check": [[" AND token < $2", ""], MONEY, interleave, LEASE, REDIS],
     "the lease's expiry": [["leases.until < now()", "leases.until = '-infinity'"], RETRY, injectEachFault, LEASE],
     "the release": [
@@ -92,9 +98,9 @@ const SAFEGUARDS = {
     ],
   },
   "transaction.mjs": {
-    "the account's lock": [["$1 FOR UPDATE", "$1"], OVERDRAFT, interleave, TRANSFER, PURCHASE],
+    "the account's lock": [["$1 FOR NO KEY UPDATE", "$1"], OVERDRAFT, interleave, TRANSFER, PURCHASE],
     "the products' locks": [
-      ["id FOR UPDATE", "id"],
+      ["id FOR NO KEY UPDATE", "id"],
       "safety: nothing is oversold",
       interleave,
       PURCHASE,
@@ -105,6 +111,8 @@ const SAFEGUARDS = {
       "progress: carts don't deadlock",
       scenarios.oppositeCartsFinish,
     ],
+    "the account's lock mode": [STRONGER_LOCK, NO_WAIT, foreignKeys.referenceBlocksNothing, PURCHASE],
+    "the products' lock mode": [STRONGER_LOCK, NO_DEADLOCK, foreignKeys.cartIsSavedDuringPurchase],
     "the stored result": [["if (earlier.rows[0])", "if (false)"], RETRY, injectEachFault, PURCHASE],
     "storing a rejection": [
       ["const key =", "if (!result.paid) return result; const key ="],
@@ -123,7 +131,8 @@ const SAFEGUARDS = {
   },
   "compare-and-swap.mjs": {
     "the comparison": [["balance = $4", "$4 > 0"], MONEY, injectEachFault, SWAP, ADJUST],
-    "the row lock": [[" FOR UPDATE", ""], MONEY, interleave, SWAP, ADJUST],
+    "the row lock": [[" FOR NO KEY UPDATE", ""], MONEY, interleave, SWAP, ADJUST],
+    "the lock mode": [STRONGER_LOCK, NO_WAIT, foreignKeys.referenceBlocksNothing, SWAP],
     "the key": [NO_KEY, MONEY, injectEachFault, SWAP],
     "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, SWAP],
   },
@@ -155,6 +164,8 @@ const SAFEGUARDS = {
     "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PAYMENT],
     "checking the order's state": [["WHEN state = 'unpaid'", "WHEN true"], RETRY, injectEachFault, PAYMENT, PAYMENT],
     "the order's row lock": [["$1 FOR UPDATE", "$1"], RETRY, interleave, PAYMENT, PAYMENT],
+    "the order's lock mode": [STRONGER_LOCK.toReversed(), NO_DEADLOCK, foreignKeys.orderIsEditedDuringCheckout],
+    "the account's lock mode": [STRONGER_LOCK, NO_WAIT, foreignKeys.referenceBlocksNothing, PAYMENT],
     "finishing the order": [["SET state = $3", "SET state = coalesce(state, $3)"], ORDER, injectEachFault, PAYMENT],
     "reopening a declined order": [[': "unpaid"', ': "paying"'], ORDER, injectEachFault, DECLINE],
     "checking the order's payment": [["payment = $1 AND", ""], RETRY, scenarios.declinedOrderIsPaidAgain],

@@ -32,6 +32,7 @@ test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and
   );
   for (const [lock, expected] of [
     ["FOR UPDATE", [115, 115]],
+    ["FOR NO KEY UPDATE", [115, 115]],
     ["", [120, 95]],
   ]) {
     const add = (amount) => async (tx) => setAlice(tx, (await balanceOf(tx, "alice", lock)) + amount);
