@@ -212,15 +212,16 @@ export async function adjustWithLease(db, operation, compute, ttlMs = 30_000) {
  * @returns {Promise<string>}
  */
 async function acquire(db, account, ttlMs) {
+  // now() would be the time before any wait for the row's lock.
   const { rows } = await db.query(
     `WITH granted AS (
        INSERT INTO leases
-       SELECT id, token + 1, now() + $2 * interval '1 millisecond'
+       SELECT id, token + 1, clock_timestamp() + $2 * interval '1 millisecond'
        FROM accounts WHERE id = $1
        ON CONFLICT (account) DO UPDATE
        SET token = greatest(leases.token + 1, excluded.token),
-           until = excluded.until
-       WHERE leases.until < now() RETURNING token
+           until = clock_timestamp() + $2 * interval '1 millisecond'
+       WHERE leases.until < clock_timestamp() RETURNING token
      )
      SELECT (SELECT token FROM granted) AS token FROM accounts WHERE id = $1`,
     [account, ttlMs],
@@ -256,10 +257,14 @@ async function claim(db, account, token) {
  * @param {number} ttlMs
  */
 async function renew(db, account, token, ttlMs) {
-  // A renewal that arrives late must not undo the release.
+  // A renewal that arrives late must not undo the release. The subquery waits
+  // for the row's lock, because a plain UPDATE would read the clock first.
   await db.query(
-    `UPDATE leases SET until = now() + $3 * interval '1 millisecond'
-     WHERE account = $1 AND token = $2 AND until > '-infinity'`,
+    `UPDATE leases SET until = clock_timestamp() + $3 * interval '1 millisecond'
+     WHERE account = (
+       SELECT account FROM leases
+       WHERE account = $1 AND token = $2 AND until > '-infinity'
+       FOR NO KEY UPDATE)`,
     [account, token, ttlMs],
   );
 }

@@ -60,7 +60,7 @@ export async function sendNextMessage(db, send) {
   checkFunctions({ send });
   // Schedule the retry first, in case this process crashes or `send` fails.
   const { rows } = await db.query(
-    `UPDATE messages SET due_at = now() + interval '30 seconds'
+    `UPDATE messages SET due_at = clock_timestamp() + interval '30 seconds'
      WHERE id = (
        SELECT id FROM messages WHERE sent_at IS NULL AND due_at <= now()
        ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)

@@ -254,13 +254,13 @@ export async function recordOutcome(db, id, outcome) {
  */
 async function takeDuePayment(db) {
   const { rows } = await db.query(
-    `UPDATE outbox SET due_at = now() + interval '30 seconds',
-       first_sent_at = coalesce(first_sent_at, now())
+    `UPDATE outbox SET due_at = clock_timestamp() + interval '30 seconds',
+       first_sent_at = coalesce(first_sent_at, clock_timestamp())
      FROM orders WHERE orders.id = order_id AND outbox.id = (
        SELECT id FROM outbox WHERE status = 'pending' AND due_at <= now()
        ORDER BY due_at LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)
      RETURNING outbox.id, card, amount,
-       first_sent_at < now() - interval '12 hours' AS too_old`,
+       first_sent_at < clock_timestamp() - interval '12 hours' AS too_old`,
     [],
   );
   if (rows.length === 0) return undefined;

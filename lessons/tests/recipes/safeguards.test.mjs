@@ -83,7 +83,12 @@ const SAFEGUARDS = {
     "claiming before the read": [[`${CLAIM}\n    ${READ}`, READ + CLAIM], MONEY, interleave, LEASE, LEASE],
     "the row lock in a fenced write": [["claimed FOR NO KEY UPDATE", "claimed"], MONEY, interleave, LEASE, ADJUST],
     "the claim's token check": [[" AND token < $2", ""], MONEY, interleave, LEASE, REDIS],
-    "the lease's expiry": [["leases.until < now()", "leases.until = '-infinity'"], RETRY, injectEachFault, LEASE],
+    "the lease's expiry": [
+      ["leases.until < clock_timestamp()", "leases.until = '-infinity'"],
+      RETRY,
+      injectEachFault,
+      LEASE,
+    ],
     "the release": [
       ["await release(db, account, token)", "Promise.resolve()"],
       FREES,
@@ -151,7 +156,7 @@ const SAFEGUARDS = {
     ],
     "the receiver's key": [["encodeURIComponent(id)", "Math.random()"], MONEY, injectEachFault, MESSAGE],
     "marking only after the send": [["SET due_at =", "SET sent_at = now(), due_at ="], MONEY, injectEachFault, MESSAGE],
-    resending: [["now() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, MESSAGE],
+    resending: [["clock_timestamp() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, MESSAGE],
   },
   "outbox.mjs": {
     "the provider's key": [
@@ -169,8 +174,12 @@ const SAFEGUARDS = {
     "finishing the order": [["SET state = $3", "SET state = coalesce(state, $3)"], ORDER, injectEachFault, PAYMENT],
     "reopening a declined order": [[': "unpaid"', ': "paying"'], ORDER, injectEachFault, DECLINE],
     "checking the order's payment": [["payment = $1 AND", ""], RETRY, scenarios.declinedOrderIsPaidAgain],
-    resending: [["now() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, PAYMENT],
-    "taking turns": [["now() + interval '30 seconds'", "due_at"], ORDER, scenarios.failingPaymentBlocksNoOther],
+    resending: [["clock_timestamp() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, PAYMENT],
+    "taking turns": [
+      ["clock_timestamp() + interval '30 seconds'", "due_at"],
+      ORDER,
+      scenarios.failingPaymentBlocksNoOther,
+    ],
     "telling a refusal from a decline": [
       [
         'if (outcome === "refused") {',
@@ -182,7 +191,7 @@ const SAFEGUARDS = {
     "waiting for the last attempt": [["!rows[0].has_ended", "false"], MONEY, payments.refusalsLoseNothing],
     "the 12-hour limit": [["rows[0].too_old", "false"], ONE_CHARGE, scenarios.oldPaymentIsNotResent],
     "keeping the first attempt's time": [
-      ["coalesce(first_sent_at, now())", "now()"],
+      ["coalesce(first_sent_at, clock_timestamp())", "clock_timestamp()"],
       ONE_CHARGE,
       scenarios.oldPaymentIsNotResent,
     ],
