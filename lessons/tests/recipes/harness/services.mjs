@@ -83,13 +83,17 @@ async function listen(server) {
 }
 
 /** Runs the Durable Object recipe on workerd, with the settings in its Wrangler file. */
-export async function startWorker(edits, outboundService) {
+export function startWorker(edits, outboundService) {
+  return startScript(readSource("durable-object.mjs", edits), { outboundService });
+}
+
+/** Runs a Worker on workerd, with the recipe's settings unless `overrides` replaces them. */
+export async function startScript(script, overrides) {
   // These take a second to load, and most test files don't need them.
   const { Miniflare, convertV4MiniflareOptions } = await import("miniflare");
   const { unstable_getMiniflareWorkerOptions: readConfig } = await import("wrangler");
   const { compatibilityDate, durableObjects } = readConfig(join(KEEP, "durable-object.toml")).workerOptions;
-  const script = readSource("durable-object.mjs", edits);
-  const options = { modules: true, script, compatibilityDate, durableObjects, outboundService, cf: false };
+  const options = { modules: true, script, compatibilityDate, durableObjects, cf: false, ...overrides };
   const runtime = new Miniflare(convertV4MiniflareOptions({ ...options, handleStructuredLogs() {} }));
   return { url: await runtime.ready, stop: () => runtime.dispose() };
 }
