@@ -7,7 +7,8 @@
 // and GET /?account=shop reads it. After a 5xx response or none, the operation
 // may have been applied, or may still be, so retry with the same body.
 //
-// The Worker doesn't authenticate its callers.
+// durable-object.toml deploys it without a public URL. Authenticate users in
+// your own Worker, and call this one from there through a service binding.
 
 import { DurableObject } from "cloudflare:workers";
 

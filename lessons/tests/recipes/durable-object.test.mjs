@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Response } from "miniflare";
+import { unstable_readConfig as readConfig } from "wrangler";
 
 import { assertSays } from "./harness/advice.mjs";
-import { ROOT, codeBlocks, download } from "./harness/files.mjs";
+import { KEEP, ROOT, codeBlocks, download } from "./harness/files.mjs";
 import { OBJECT } from "./harness/programs.mjs";
 import { injectEachFault } from "./harness/schedules.mjs";
 import { startStores, startWorker, waitForOutput } from "./harness/services.mjs";
@@ -82,6 +83,18 @@ test("the page's Wrangler command serves the two downloaded files", async (t) =>
   t.after(() => child.kill() && once(child, "close"));
   const [, url] = await waitForOutput(child, /Ready on (http:\S+:\d+)/);
   assert.equal(await client(url).adjust("refund-7", 20), "200 applied");
+});
+
+test("the Wrangler file gives the Worker no public URL", () => {
+  const config = readConfig({ config: join(KEEP, "durable-object.toml") });
+  assert.deepEqual(
+    [config.workers_dev, config.preview_urls, config.route, config.routes],
+    [false, false, undefined, undefined],
+  );
+  assertSays(
+    "articles/in-our-system/durable-object.md",
+    "The Worker has no authentication, so that file deploys it without a public URL.",
+  );
 });
 
 test("concurrent operations are all applied, and concurrent duplicates only once", async (t) => {
