@@ -9,7 +9,8 @@
 -- change your tables, and you can run it repeatedly.
 --
 -- One transaction plays both clients, A and B, and expires a lease by moving its
--- deadline into the past.
+-- deadline into the past. Deadlines use clock_timestamp(), because now() is the time
+-- at which the transaction began.
 
 \set ON_ERROR_STOP on
 \set QUIET on
@@ -111,16 +112,16 @@ ROLLBACK TO sample_data;
 
 \echo '\n[2.1] The balance is $100 again. A acquires the lease and gets token 1.'
 UPDATE lease SET token = token + 1,
-  until = now() + interval '1 minute'
+  until = clock_timestamp() + interval '1 minute'
 WHERE name = 'orders'
-  AND until < now()
+  AND until < clock_timestamp()
 RETURNING token;
 
 \echo '\n[2.2] B cannot acquire the lease while A holds it.'
 UPDATE lease SET token = token + 1,
-  until = now() + interval '1 minute'
+  until = clock_timestamp() + interval '1 minute'
 WHERE name = 'orders'
-  AND until < now()
+  AND until < clock_timestamp()
 RETURNING token;
 
 \echo '\n[2.3] A writes $120 with idempotency key w1.'
@@ -163,19 +164,19 @@ WHERE write_id = :write_id FOR SHARE;
 
 \echo '\n[2.6] A renews its lease.'
 UPDATE lease
-SET until = now() + interval '1 minute'
+SET until = clock_timestamp() + interval '1 minute'
 WHERE name = 'orders'
   AND token = :mine
-  AND until > now();
+  AND until > clock_timestamp();
 
 \echo '\n[2.7] A pauses, and its lease expires.'
-UPDATE lease SET until = now() - interval '1 second' WHERE name = 'orders';
+UPDATE lease SET until = clock_timestamp() - interval '1 second' WHERE name = 'orders';
 
 \echo '\n[2.8] B acquires the lease and gets token 2.'
 UPDATE lease SET token = token + 1,
-  until = now() + interval '1 minute'
+  until = clock_timestamp() + interval '1 minute'
 WHERE name = 'orders'
-  AND until < now()
+  AND until < clock_timestamp()
 RETURNING token;
 
 \echo '\n[2.9] A resumes and sends $115. No row changes, even though B has not written yet.'
@@ -202,10 +203,10 @@ WHERE write_id = :write_id FOR SHARE;
 
 \echo '\n[2.11] A cannot renew either.'
 UPDATE lease
-SET until = now() + interval '1 minute'
+SET until = clock_timestamp() + interval '1 minute'
 WHERE name = 'orders'
   AND token = :mine
-  AND until > now();
+  AND until > clock_timestamp();
 
 \echo '\n[2.12] B writes $140 with token 2.'
 \set mine 2
@@ -267,8 +268,8 @@ SELECT 1 FROM runs WHERE job = 'payday' AND day = :day FOR SHARE;
 \echo '\n== 5. A long payroll job =='
 
 \echo '\n[5.1] A acquires the lease and gets token 1.'
-UPDATE lease SET token = token + 1, until = now() + interval '1 minute'
-WHERE name = 'payday' AND until < now()
+UPDATE lease SET token = token + 1, until = clock_timestamp() + interval '1 minute'
+WHERE name = 'payday' AND until < clock_timestamp()
 RETURNING token;
 
 \echo '\n[5.2] A pays $30 into account 1.'
@@ -285,11 +286,11 @@ UPDATE accounts SET balance = balance + salary
 FROM new WHERE id = new.account;
 
 \echo '\n[5.3] A pauses, and its lease expires.'
-UPDATE lease SET until = now() - interval '1 second' WHERE name = 'payday';
+UPDATE lease SET until = clock_timestamp() - interval '1 second' WHERE name = 'payday';
 
 \echo '\n[5.4] B acquires the lease and gets token 2.'
-UPDATE lease SET token = token + 1, until = now() + interval '1 minute'
-WHERE name = 'payday' AND until < now()
+UPDATE lease SET token = token + 1, until = clock_timestamp() + interval '1 minute'
+WHERE name = 'payday' AND until < clock_timestamp()
 RETURNING token;
 
 \echo '\n[5.5] A resumes and tries to pay account 2. No row changes.'
@@ -343,25 +344,25 @@ ON CONFLICT DO NOTHING;
 \echo '\n== 6. Queue workers =='
 
 \echo '\n[6.1] A takes job 1 as attempt 1.'
-UPDATE jobs SET attempt = attempt + 1, until = now() + interval '1 minute'
+UPDATE jobs SET attempt = attempt + 1, until = clock_timestamp() + interval '1 minute'
 WHERE id = (SELECT id FROM jobs
-            WHERE done_at IS NULL AND (until IS NULL OR until < now())
+            WHERE done_at IS NULL AND (until IS NULL OR until < clock_timestamp())
             ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
 RETURNING id, attempt;
 
 \echo '\n[6.2] A renews its lease on the job.'
 \set id 1
 \set attempt 1
-UPDATE jobs SET until = now() + interval '1 minute'
+UPDATE jobs SET until = clock_timestamp() + interval '1 minute'
 WHERE id = :id AND attempt = :attempt AND done_at IS NULL;
 
 \echo '\n[6.3] A pauses, and its lease expires.'
-UPDATE jobs SET until = now() - interval '1 second' WHERE id = 1;
+UPDATE jobs SET until = clock_timestamp() - interval '1 second' WHERE id = 1;
 
 \echo '\n[6.4] B takes the same job as attempt 2.'
-UPDATE jobs SET attempt = attempt + 1, until = now() + interval '1 minute'
+UPDATE jobs SET attempt = attempt + 1, until = clock_timestamp() + interval '1 minute'
 WHERE id = (SELECT id FROM jobs
-            WHERE done_at IS NULL AND (until IS NULL OR until < now())
+            WHERE done_at IS NULL AND (until IS NULL OR until < clock_timestamp())
             ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
 RETURNING id, attempt;
 

@@ -49,3 +49,10 @@ fn the_script_never_accesses_existing_tables_with_the_same_names() {
     server.query("ALTER ROLE test SET lock_timeout = '5s'");
     assert_eq!(run_steps(&server, "test"), EXPECTED.lines().collect::<Vec<_>>());
 }
+
+/// The script is one transaction, in which `now()` never advances, so no lease could expire.
+#[test]
+fn deadlines_use_the_current_time() {
+    let mut statements = SCRIPT.lines().filter(|line| !line.starts_with("--"));
+    assert_eq!(statements.find(|line| line.contains("now()")), None);
+}
