@@ -101,7 +101,7 @@ async function plan(account, requestedName, requested, { isDryRun = false } = {}
   const chosen = await chooseProtection(requested, worker && current, isDryRun);
   // A code that the user supplied is never printed.
   const generatedCode = (chosen ?? requested).wantsNewCode ? generateCode() : undefined;
-  const changes = { ...requested, ...chosen, accessCode: generatedCode ?? requested.accessCode };
+  const changes = { ...requested, ...chosen, ...(generatedCode && { accessCode: generatedCode }) };
   const settings = await withUrl(applyChanges(current, changes), isDryRun);
   const newDomain = settings.domains.find((domain) => !current.domains.includes(domain));
   const config = wranglerConfig(name, settings, database);
