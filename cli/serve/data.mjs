@@ -14,7 +14,18 @@ export const SETTINGS_FILE = "fencepost-settings.json";
 export const CONTROLS_FILE = "fencepost-controls";
 
 /** What a server writes. The folder may have other files, which are left alone. */
-const ENTRIES = ["lock", "in-use", "do", "d1", "r2", "cache", "runtime.log", SETTINGS_FILE, CONTROLS_FILE];
+const ENTRIES = [
+  "lock",
+  "lock-journal",
+  "in-use",
+  "do",
+  "d1",
+  "r2",
+  "cache",
+  "runtime.log",
+  SETTINGS_FILE,
+  CONTROLS_FILE,
+];
 const READ_WRITE = constants.R_OK | constants.W_OK;
 const GROUP_AND_OTHERS = 0o077;
 
@@ -49,7 +60,7 @@ export function tidyDataFolder(folder) {
   cleanUp(() => deleteEmptyDatabases(folder));
   // Some file systems, such as FAT, have no permissions.
   cleanUp(() => {
-    if (readdirSync(folder).every((name) => ENTRIES.includes(name))) makePrivate(folder);
+    if (readdirSync(folder).every((name) => [...ENTRIES, ".DS_Store"].includes(name))) makePrivate(folder);
     for (const name of ENTRIES) visit(join(folder, name), makePrivate);
   });
 }
