@@ -46,7 +46,7 @@ test("a closed room opens with its plan when its presenter returns, and the Room
       await button(presenter, "Delete room").click();
       await presenter.waitForURL(/\/room$/);
       await button(presenter, "Create a room").waitFor();
-      assert.equal(await presenter.getByText("Your rooms").count(), 0);
+      assert.equal(await presenter.getByRole("heading", { name: "Your rooms" }).count(), 0);
     });
     await attendee.getByRole("heading", { name: "Room not found" }).waitFor();
   });
@@ -71,7 +71,7 @@ test("Delete asks first, and keeps the room's key if the server fails", async ()
 
     await page.unrouteAll();
     await button(page, "Delete").click();
-    await page.getByText("Your rooms").waitFor({ state: "detached" });
+    await page.getByRole("heading", { name: "Your rooms" }).waitFor({ state: "detached" });
     assert.equal(await statusOf(code), 404);
   });
 });

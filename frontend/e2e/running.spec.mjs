@@ -174,7 +174,7 @@ test("a spent guest budget is said once, above the result, and then only by the 
     await system.press("Try one Durable Object", "landed once");
     assert.equal(await page.getByTestId("trouble").count(), 0);
     await system.badge.tap();
-    await page.getByText("have reached today's budget").waitFor();
+    await page.getByText("have reached their budget").waitFor();
   }));
 
 test("Undo takes back a step, and the next step replays the transfer live", () =>

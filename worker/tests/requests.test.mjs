@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { start } from "../server.mjs";
 import { Lab, assertProblem, call, serverForTests } from "./support.mjs";
 
 const holder = serverForTests();
@@ -206,8 +207,10 @@ test("internal calls are not reachable over HTTP", async () => {
   assert.equal((await lab.inspect()).last_seq, 1);
 });
 
-test("a learner's own page may use the API", async () => {
-  const preflight = await call(holder.server, "OPTIONS", "/api/labs", undefined, {
+test("a learner's own page may use a deployment's API", async (t) => {
+  const deployment = await start({ isLocal: false });
+  t.after(() => deployment.stop());
+  const preflight = await call(deployment, "OPTIONS", "/api/labs", undefined, {
     origin: "https://example.com",
     "access-control-request-method": "POST",
     "access-control-request-headers": "content-type,fencepost-trace",

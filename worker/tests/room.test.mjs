@@ -188,7 +188,7 @@ test("a code that is wrong leads nowhere", async () => {
   }
   const room = await TestRoom.open();
   assertProblem(await call(holder.server, "GET", `/api/rooms/${room.code}/socket`), 426);
-  assertProblem(await call(holder.server, "DELETE", `/api/rooms/${room.code}`), 405);
+  assertProblem(await call(holder.server, "PUT", `/api/rooms/${room.code}`), 405);
 });
 
 test("whoever leads sees who has stepped out, and for how long they have been at one step", async () => {

@@ -16,7 +16,10 @@ const STORED_CODE = "correct-horse";
 
 /** Copies the fixture. Its lab was last used just now, so that it has not expired. Its room keeps its real age. */
 function copyData(folder) {
-  cpSync(join(import.meta.dirname, "../stored/0.2.1/data"), folder, { recursive: true });
+  cpSync(join(import.meta.dirname, "../stored/0.2.1/data"), folder, {
+    recursive: true,
+    filter: (path) => !path.endsWith(".DS_Store"),
+  });
   changeAll(folder, "Lab", `UPDATE lab SET about = json_set(about, '$.active_at_ms', ${Date.now()})`);
 }
 
@@ -25,7 +28,7 @@ async function assertKept(server) {
   assert.deepEqual((await request(server, `/api/labs/${lab}/events?limit=${events.length}`)).events, events);
   const body = JSON.stringify({ lease: "orders", token: 1, key: "balance", value: 130 });
   const written = await request(server, `/api/labs/${lab}/resources/ledger/write`, { method: "POST", body });
-  assert.equal(written.outcome, "accepted");
+  assert.equal(written.outcome, "applied");
   const host = await joinRoom(server.url, room.code, { key: room.key });
   assert.deepEqual(await host.ask("get_plan", "plan"), room.plan);
   assert.deepEqual(await host.ask("get_results", "results"), room.results);

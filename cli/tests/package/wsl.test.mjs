@@ -39,14 +39,14 @@ test("in NAT mode, no output, invitation or page offers the unreachable address"
 
 test("in NAT mode, attendees get only the URL of the port proxy", LIMIT, async (t) => {
   const proxy = "http://192.168.1.5:8787";
-  const { output, addresses } = await serveInWsl(t, "nat", /Attendees|NAT/, ["--public-url", proxy]);
+  const { output, addresses } = await serveInWsl(t, "nat", /Attendees can|NAT/, ["--public-url", proxy]);
   assert.match(output, QR_CODE);
   assert.ok(output.endsWith(`Attendees can open ${proxy}`), output);
   assert.deepEqual(addresses, [proxy]);
 });
 
 test("with mirrored networking, attendees get the adapter's address", LIMIT, async (t) => {
-  const { port, output, addresses } = await serveInWsl(t, "mirrored", /Attendees|NAT/);
+  const { port, output, addresses } = await serveInWsl(t, "mirrored", /Attendees can|NAT/);
   assert.match(output, QR_CODE);
   assert.deepEqual(addresses, [`http://172.20.1.2:${port}`]);
 });

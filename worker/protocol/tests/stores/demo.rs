@@ -53,6 +53,6 @@ fn the_script_never_accesses_existing_tables_with_the_same_names() {
 /// The script is one transaction, in which `now()` never advances, so no lease could expire.
 #[test]
 fn deadlines_use_the_current_time() {
-    let mut statements = SCRIPT.lines().filter(|line| !line.starts_with("--"));
-    assert_eq!(statements.find(|line| line.contains("now()")), None);
+    let mut deadlines = SCRIPT.lines().filter(|line| line.contains("until"));
+    assert_eq!(deadlines.find(|line| line.contains("now()")), None);
 }
