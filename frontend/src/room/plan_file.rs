@@ -2,6 +2,8 @@
 
 mod answers;
 mod draft;
+mod gift;
+mod item;
 mod line;
 mod lookup;
 mod reader;
@@ -38,7 +40,8 @@ pub(crate) fn write(plan: &Plan) -> String {
         lines.extend(is_optional.then(|| "optional: yes".to_owned()));
         lines.extend(notes.lines().map(|line| format!("notes: {line}")));
     }
-    lines.join("\n") + "\n"
+    // A file with a NUL is not read as text.
+    lines.join("\n").replace('\0', "\u{fffd}") + "\n"
 }
 
 /// Call this before reading a file into memory.
@@ -55,8 +58,9 @@ pub(crate) fn check_size(n_bytes: f64) -> Result<(), String> {
 pub(crate) fn read(bytes: &[u8], course: &[Entry]) -> Result<Plan, String> {
     let text = script::decode(bytes)?.replace("\r\n", "\n");
     let mut reader = Reader::new(course);
-    for (number, line) in (1..).zip(text.split(['\n', '\r'])) {
-        reader.line(number, line).map_err(|problem| at_line(number, &problem))?;
+    let lines: Vec<_> = text.split(['\n', '\r']).collect();
+    for (number, line) in (1..).zip(&lines) {
+        reader.line(number, line, &lines[number..]).map_err(|problem| at_line(number, &problem))?;
     }
     let plan = reader.finish()?;
     plan.validate()?;

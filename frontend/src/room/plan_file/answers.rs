@@ -1,65 +1,114 @@
-//! Turns a question's `answer` and `correct` lines into its choices.
+//! Turns a question's answers and its answer key into its choices.
 //!
-//! A `correct` line marks the answer that it repeats. If it repeats none, it adds an answer.
+//! Invariant: a line that could be a key never becomes an answer, and a label or a mark never becomes
+//! part of an answer's text.
 
 use protocol::room::plan::{CHOICES_MAX, Choices};
 
+use super::item::{Item, Label, split_remark, without_mark};
 use super::{at_line, quote};
+
+/// A remark that starts with one of these words may say that its answer is correct.
+const APPROVALS: [&str; 6] = ["correct", "right", "true", "t", "this", "answer"];
+
+/// How an answer or a key was written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// An item of a list, with its bullet if it has one.
+    Item(Option<char>),
+    /// `answer: …`
+    Answer,
+    /// `correct: …`. With a bullet, it can be an item of the list.
+    Correct { has_bullet: bool },
+    /// An answer of a GIFT question.
+    Exact { is_correct: bool },
+}
 
 pub(super) struct AnswerLine {
     pub(super) number: usize,
     pub(super) text: String,
-    pub(super) is_correct: bool,
+    pub(super) form: Form,
+}
+
+struct Answer<'a> {
+    line: &'a AnswerLine,
+    item: Item<'a>,
 }
 
 pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
-    let (correct, listed): (Vec<_>, Vec<_>) = lines.iter().partition(|line| line.is_correct);
-    if let [first, second, ..] = correct[..] {
-        let problem = format!(
-            "The question already has a correct answer, on line {}. Use `answer`.",
-            first.number
-        );
-        return Err(at_line(second.number, &problem));
+    let (mut answers, mut keys) = (Vec::<Answer<'_>>::new(), Vec::new());
+    for line in lines {
+        let follows_list =
+            answers.last().is_some_and(|last| matches!(last.line.form, Form::Item(_)));
+        let item = match line.form {
+            Form::Item(_) => Item::parse(&line.text),
+            // Below a list, `ANSWER: B` is the key, as in the Aiken format.
+            Form::Answer if !follows_list => unescape(&line.text),
+            Form::Exact { is_correct } => {
+                Item { label: None, text: &line.text, is_marked: is_correct }
+            }
+            Form::Answer | Form::Correct { .. } => {
+                keys.push(line);
+                continue;
+            }
+        };
+        answers.push(Answer { line, item });
     }
     // Before the search for duplicates, which takes quadratic time.
-    if let Some(extra) = listed.get(CHOICES_MAX) {
+    if let Some(extra) = answers.get(CHOICES_MAX) {
         let problem = format!(
             "A question needs 2 to {CHOICES_MAX} answers, and this one has {}.",
-            listed.len()
+            answers.len()
         );
-        return Err(at_line(extra.number, &problem));
+        return Err(at_line(extra.line.number, &problem));
     }
-    for (index, line) in listed.iter().enumerate() {
-        if let Some(first) = listed[..index].iter().find(|first| is_same(&first.text, &line.text)) {
-            let problem = format!(
-                "{} repeats the answer on line {}. Remove one, or use `correct` to mark it.",
-                quote(&line.text),
-                first.number
-            );
-            return Err(at_line(line.number, &problem));
+    check_labels(&mut answers)?;
+    check_one_per_line(&answers)?;
+    check_duplicates(&answers)?;
+    let marked = answers.iter().filter(|answer| answer.item.is_marked).map(|answer| answer.line);
+    for claims in [marked.collect(), keys.clone()] {
+        if let [first, second, ..] = claims[..] {
+            return Err(second_claim(first, second));
         }
     }
-    let mut answers: Vec<_> = listed.iter().map(|line| line.text.clone()).collect();
-    let Some(correct) = correct.first() else { return Ok(Choices { answers, correct: None }) };
-    let index = match repeated_answer(&answers, &correct.text) {
-        Some(index) => index,
-        None => {
-            let index = listed.iter().filter(|line| line.number < correct.number).count();
-            check_is_not_a_position(&answers, index, &correct.text)
-                .map_err(|problem| at_line(correct.number, &problem))?;
-            answers.insert(index, correct.text.clone());
-            index
+    let mut correct = answers.iter().position(|answer| answer.item.is_marked);
+    match keys.first() {
+        Some(key) => {
+            let marked = correct.map(|index| answers[index].line);
+            let index =
+                resolve(&mut answers, key).map_err(|problem| at_line(key.number, &problem))?;
+            if let Some(marked) = marked.filter(|_| !answers[index].item.is_marked) {
+                return Err(second_claim(marked, key));
+            }
+            correct = Some(index);
         }
-    };
-    Ok(Choices { answers, correct: index.try_into().ok() })
+        None if correct.is_none() => check_emphasis(&answers)?,
+        None => {}
+    }
+    let answers = answers.iter().map(|answer| answer.item.text.to_owned()).collect();
+    Ok(Choices { answers, correct: correct.and_then(|index| index.try_into().ok()) })
 }
 
 /// The lines that [`choices`] reads back as the same choices.
 pub(super) fn write(Choices { answers, correct }: &Choices) -> Vec<String> {
-    let mut lines: Vec<_> = answers.iter().map(|answer| format!("answer: {answer}")).collect();
+    let escape = |text: &str| if has_mark(text) { "\\" } else { "" };
+    let mut lines: Vec<_> =
+        answers.iter().map(|text| format!("answer: {}{text}", escape(text))).collect();
     let correct = correct.and_then(|index| answers.get(usize::from(index)));
     lines.extend(correct.map(|answer| format!("correct: {answer}")));
     lines
+}
+
+fn has_mark(text: &str) -> bool {
+    let text = text.trim_start_matches('\\');
+    without_mark(text).0 != text
+}
+
+/// The value of an `answer` line is its text, apart from a mark that no backslash escapes.
+fn unescape(value: &str) -> Item<'_> {
+    let escaped = value.strip_prefix('\\').filter(|_| has_mark(value));
+    let (text, is_marked) = escaped.map_or_else(|| without_mark(value), |text| (text, false));
+    Item { label: None, text, is_marked }
 }
 
 /// Whether two answers look the same on screen, where runs of whitespace collapse.
@@ -67,65 +116,179 @@ pub(crate) fn is_same(a: &str, b: &str) -> bool {
     a.split_whitespace().eq(b.split_whitespace())
 }
 
-/// The answer that `text` repeats exactly, or else the only one that it repeats apart from case,
-/// quotation marks and a final period.
-fn repeated_answer(answers: &[String], text: &str) -> Option<usize> {
-    let fold = |text: &str| text.trim_matches(['"', '“', '”']).trim_end_matches('.').to_lowercase();
-    let similar: Vec<_> =
-        (0..answers.len()).filter(|index| is_same(&fold(&answers[*index]), &fold(text))).collect();
-    let exact = answers.iter().position(|answer| is_same(answer, text));
-    // With one listed answer, the difference is what the question asks about.
-    exact.or(similar.first().copied().filter(|_| similar.len() == 1 && answers.len() > 1))
+fn second_claim(first: &AnswerLine, second: &AnswerLine) -> String {
+    let problem = format!(
+        "The question already has a correct answer, on line {}. Mark only one, as in `- [x] A fencing token`.",
+        first.number
+    );
+    at_line(second.number, &problem)
 }
 
-/// Rejects a `text` such as `B` or `2` that could mean either a new answer at `index`, or the
-/// position of a listed one.
-fn check_is_not_a_position(answers: &[String], index: usize, text: &str) -> Result<(), String> {
-    let Some(label) = Label::parse(text) else { return Ok(()) };
-    let Some(meant) = answers.get(label.index()) else { return Ok(()) };
-    // In a list such as A, B, C or 0, 1, 2, the label is one of the values.
-    let is_peer = |other: &Label| other.is_letter == label.is_letter;
-    let peers = |answers: &[String]| {
-        let labels = answers.iter().filter_map(|answer| Label::parse(answer));
-        labels.filter(is_peer).map(|peer| peer.value).collect::<Vec<_>>()
-    };
-    let (before, after) = (peers(&answers[..index]), peers(&answers[index..]));
-    let is_between = 0 < index && index < answers.len();
-    let is_in_order = before.iter().all(|value| *value < label.value)
-        && after.iter().all(|value| *value > label.value);
-    if before.len() + after.len() > 0 && (is_between || is_in_order) {
+/// Labels must count up from the first. After a bullet, one that does not is text, as in `- B. wins`.
+fn check_labels(answers: &mut [Answer<'_>]) -> Result<(), String> {
+    let Some(is_letter) = answers.iter().find_map(|it| Some(it.item.label?.is_letter)) else {
         return Ok(());
+    };
+    // Markdown allows every item to be number 1.
+    let is_all_ones =
+        !is_letter && answers.iter().all(|it| it.item.label.is_some_and(|it| it.value == 1));
+    let is_misplaced = |(index, answer): &(usize, &Answer<'_>)| {
+        !is_all_ones && answer.item.label != Some(Label { is_letter, value: index + 1 })
+    };
+    let Some((index, answer)) = answers.iter().enumerate().find(is_misplaced) else {
+        return Ok(());
+    };
+    if answers.iter().any(|it| it.line.form == Form::Item(None) && it.item.label.is_some()) {
+        let label = if is_letter {
+            char::from(b'a' + index as u8).to_string()
+        } else {
+            (index + 1).to_string()
+        };
+        let problem = format!(
+            "{} is not the list's next answer. Write `{label}) {}`, or start a question with `question:`.",
+            quote(&answer.line.text),
+            answer.item.text
+        );
+        return Err(at_line(answer.line.number, &problem));
     }
+    for answer in answers.iter_mut().filter(|answer| answer.item.label.is_some()) {
+        answer.item = unescape(&answer.line.text);
+    }
+    Ok(())
+}
+
+fn check_duplicates(answers: &[Answer<'_>]) -> Result<(), String> {
+    for (index, Answer { line, item }) in answers.iter().enumerate() {
+        if let Some(first) =
+            answers[..index].iter().find(|first| is_same(first.item.text, item.text))
+        {
+            let problem = format!(
+                "{} repeats the answer on line {}. Remove one, or use `correct` to mark it.",
+                quote(item.text),
+                first.line.number
+            );
+            return Err(at_line(line.number, &problem));
+        }
+    }
+    Ok(())
+}
+
+/// Without a key, an answer that stands out in a list may be meant as the correct one.
+fn check_emphasis(answers: &[Answer<'_>]) -> Result<(), String> {
+    let stands_out = |Answer { line, item }: &&Answer<'_>| {
+        let Form::Item(bullet) = line.form else { return false };
+        let is_only_bullet =
+            answers.iter().filter(|other| other.line.form == line.form).count() == 1;
+        let remarks = answers.iter().filter_map(|other| split_remark(other.item.text));
+        let remark = split_remark(item.text).map(|(_, remark)| remark);
+        let mut words = item.text.rsplit(' ');
+        item.text.ends_with('*')
+            || matches!(bullet, Some('*' | '+')) && is_only_bullet
+            || words.next().is_some_and(|word| starts_with_any(word, &["correct"]))
+            || remark.is_some_and(|remark| starts_with_any(remark, &APPROVALS))
+            // Letters suggest a quiz, whose mark can be in any language.
+            || remark.is_some() && remarks.count() == 1 && item.label.is_some_and(|it| it.is_letter)
+    };
+    let [only] = answers.iter().filter(stands_out).collect::<Vec<_>>()[..] else { return Ok(()) };
+    let text = split_remark(only.item.text).map_or(only.item.text, |(text, _)| text);
+    let problem = format!(
+        "{} may be marked as correct. If it is, write `- [x] {}`. Otherwise start each answer with `answer:`.",
+        quote(only.item.text),
+        text.trim_matches(['*', ' '])
+    );
+    Err(at_line(only.line.number, &problem))
+}
+
+/// Whether the first word of `text` is among `words`, in any case.
+fn starts_with_any(text: &str, words: &[&str]) -> bool {
+    let first = text.split(|c: char| !c.is_alphabetic()).find(|word| !word.is_empty());
+    first.is_some_and(|first| words.iter().any(|word| word.eq_ignore_ascii_case(first)))
+}
+
+/// `a) One  b) Two` is a list on one line, unless another line has the next label.
+fn check_one_per_line(answers: &[Answer<'_>]) -> Result<(), String> {
+    let Some(Answer { line, item }) = answers.last() else { return Ok(()) };
+    let next = item.label.map(|label| Label { value: label.value + 1, ..label });
+    let is_next = |word: &&str| word.ends_with(')') && next.is_some() && Label::parse(word) == next;
+    let Some(label) = item.text.split_whitespace().find(is_next) else { return Ok(()) };
+    let problem =
+        format!("{} has more than one answer. Start a new line at `{label}`.", quote(&line.text));
+    Err(at_line(line.number, &problem))
+}
+
+/// The index of the answer that `key` means. Adds that answer if the line can only be one.
+fn resolve<'a>(answers: &mut Vec<Answer<'a>>, key: &'a AnswerLine) -> Result<usize, String> {
+    let with_label = |label: Label| answers.iter().position(|it| label_of(it) == Some(label));
+    let by_label = Label::parse(&key.text).and_then(with_label);
+    let by_both = Label::split(&key.text).and_then(|(label, text)| {
+        repeated_answer(answers, text).filter(|index| *index == label.index())
+    });
+    match (repeated_answer(answers, &key.text), by_label) {
+        (Some(by_text), Some(by_label))
+            if by_text != by_label && answers[by_label].item.label.is_some() =>
+        {
+            return Err(format!(
+                "{} is the label of one answer and the text of another. Remove this line, and mark the answer, \
+                 as in `*a) {}`.",
+                quote(&key.text),
+                answers[0].item.text
+            ));
+        }
+        (by_text, by_label) if let Some(index) = by_text.or(by_label).or(by_both) => {
+            return Ok(index);
+        }
+        _ => {}
+    }
+    let index = answers.iter().filter(|answer| answer.line.number < key.number).count();
+    let is_among_answers = match key.form {
+        _ if answers.iter().any(|answer| answer.item.label.is_some()) => false,
+        Form::Correct { has_bullet } => {
+            has_bullet || answers.len() < 2 || (1..answers.len()).contains(&index)
+        }
+        _ => false,
+    };
+    let label = Label::parse(&key.text);
+    let meant = label.and_then(|label| answers.get(label.index()));
+    // In a list such as A, B, C or 0, 1, 2, the label is one of the values.
+    let is_peer = |it: &Answer<'_>| {
+        Label::parse(it.item.text).map(|it| it.is_letter) == label.map(|it| it.is_letter)
+    };
+    if is_among_answers && (meant.is_none() || answers.iter().any(is_peer)) {
+        answers.insert(
+            index,
+            Answer { line: key, item: Item { label: None, text: &key.text, is_marked: false } },
+        );
+        return Ok(index);
+    }
+    let similarity = |it: &&Answer<'_>| {
+        strsim::normalized_levenshtein(
+            it.item.text,
+            &key.text.chars().take(200).collect::<String>(),
+        )
+    };
+    let nearest =
+        meant.or_else(|| answers.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b))));
     Err(format!(
-        "{} could be an answer, or the position of one. Repeat the answer's text, as in \
-         `correct: {meant}`, or add the line `answer: {text}`.",
-        quote(text)
+        "{} is not one of the answers. Repeat an answer's text, as in `correct: {}`, or list this answer with \
+         the others.",
+        quote(&key.text),
+        nearest.map_or("…", |answer| answer.item.text)
     ))
 }
 
-/// A lone letter or whole number, such as `b`, `(2)` or `answer C`.
-struct Label {
-    is_letter: bool,
-    /// The number, or the letter's position in the alphabet, starting at 1.
-    value: usize,
+/// An `answer` line keeps its label in its text, and a key can still refer to it.
+fn label_of(answer: &Answer<'_>) -> Option<Label> {
+    answer.item.label.or_else(|| Some(Label::split(answer.item.text)?.0))
 }
 
-impl Label {
-    fn parse(text: &str) -> Option<Self> {
-        let text = text.to_lowercase();
-        let prefixed = ["answer ", "option "].iter().find_map(|prefix| text.strip_prefix(prefix));
-        let text = prefixed.unwrap_or(&text).trim_start_matches(['(', '#']);
-        let text = text.trim_end_matches([')', '.']);
-        match *text.as_bytes() {
-            [letter @ b'a'..=b'z'] => {
-                Some(Self { is_letter: true, value: usize::from(letter - b'a') + 1 })
-            }
-            _ => Some(Self { is_letter: false, value: text.parse().ok()? }),
-        }
-    }
-
-    /// The answer that the label would point to. Both 0 and 1 can mean the first.
-    fn index(&self) -> usize {
-        self.value.saturating_sub(1)
-    }
+/// The answer that `text` repeats exactly, or else the only one that it repeats apart from case,
+/// quotation marks and a final period.
+fn repeated_answer(answers: &[Answer<'_>], text: &str) -> Option<usize> {
+    let fold = |text: &str| text.trim_matches(['"', '“', '”']).trim_end_matches('.').to_lowercase();
+    let similar: Vec<_> = (0..answers.len())
+        .filter(|index| is_same(&fold(answers[*index].item.text), &fold(text)))
+        .collect();
+    let exact = answers.iter().position(|answer| is_same(answer.item.text, text));
+    // With one listed answer, the difference is what the question asks about.
+    exact.or(similar.first().copied().filter(|_| similar.len() == 1 && answers.len() > 1))
 }

@@ -3,7 +3,7 @@
 use lessons::script;
 use protocol::room::plan::{Content, MINUTES_MAX, Stop};
 
-use super::answers::{self, AnswerLine};
+use super::answers::{self, AnswerLine, Form};
 use super::line::Line;
 use super::{at_line, quote};
 
@@ -41,6 +41,7 @@ impl Draft {
         number: usize,
         keyword: &'static str,
         value: &str,
+        has_bullet: bool,
     ) -> Result<(), String> {
         let invalid = |expected: &str| format!("`{keyword}` is {}. Use {expected}.", quote(value));
         match keyword {
@@ -58,13 +59,28 @@ impl Draft {
                     _ => return Err(invalid("yes or no")),
                 };
             }
-            _ if self.is_question() => {
-                let (text, is_correct) = (value.to_owned(), keyword == "correct");
-                self.answers.push(AnswerLine { number, text, is_correct });
-            }
-            _ => return Err("An answer must follow a `question` line.".to_owned()),
+            "answer" => self.add_answer(number, value, Form::Answer)?,
+            _ => self.add_answer(number, value, Form::Correct { has_bullet })?,
         }
         Ok(())
+    }
+
+    pub(super) fn add_answer(
+        &mut self,
+        number: usize,
+        text: &str,
+        form: Form,
+    ) -> Result<(), String> {
+        if !self.is_question() {
+            return Err("An answer must follow a `question` line.".to_owned());
+        }
+        self.answers.push(AnswerLine { number, text: text.to_owned(), form });
+        Ok(())
+    }
+
+    /// Whether this is a question whose answers are still to come.
+    pub(super) fn awaits_answers(&self) -> bool {
+        self.is_question() && self.answers.is_empty()
     }
 
     fn set_once(&mut self, number: usize, keyword: &'static str) -> Result<(), String> {

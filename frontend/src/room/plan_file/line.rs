@@ -1,5 +1,6 @@
 //! Splits a line of a plan file into its parts, without looking at the lines around it.
 
+use super::item::Item;
 use super::quote;
 
 /// The keywords that start a stop.
@@ -7,6 +8,17 @@ pub(super) const STOP_KEYWORDS: [&str; 6] =
     ["lesson", "challenge", "article", "scenario", "question", "slide"];
 const OTHER_KEYWORDS: [&str; 7] =
     ["answer", "correct", "minutes", "optional", "notes", "plan", "title"];
+
+/// Other names for a keyword, from quiz formats.
+const SYNONYMS: [(&str, &str); 7] = [
+    ("correct answer", "correct"),
+    ("right answer", "correct"),
+    ("answer key", "correct"),
+    ("key", "correct"),
+    ("solution", "correct"),
+    ("ans", "correct"),
+    ("quiz title", "plan"),
+];
 
 const BULLETS: [char; 6] = ['-', '*', '+', '•', '–', '·'];
 
@@ -40,10 +52,23 @@ impl<'a> Line<'a> {
         self.text.len() < self.whole.len()
     }
 
+    /// The line as an item of a list: its bullet, and the rest with any label.
+    pub(super) fn item(&self) -> Option<(Option<char>, &'a str)> {
+        let bullet = self.whole.chars().next().filter(|c| self.has_bullet() && BULLETS.contains(c));
+        let text = if bullet.is_some() { self.text } else { self.whole };
+        let is_item = bullet.is_some() || Item::starts(text);
+        (is_item && self.field().is_none()).then_some((bullet, text))
+    }
+
     /// The keyword and the value, if the line starts with a keyword and a colon.
     pub(super) fn field(&self) -> Option<(&'static str, &'a str)> {
         let (name, value) = self.text.split_once(':')?;
-        Some((keyword(name)?, value.trim()))
+        // After a bullet, a line such as `- Key: a unique ID` is an answer.
+        let is_named = |(synonym, _): &&(&str, &str)| {
+            synonym.eq_ignore_ascii_case(name.trim())
+                && (synonym.contains(' ') || !self.has_bullet())
+        };
+        Some((keyword(name).or_else(|| Some(SYNONYMS.iter().find(is_named)?.1))?, value.trim()))
     }
 
     /// What follows the colon and one space, with any further indentation.
@@ -80,13 +105,15 @@ impl<'a> Line<'a> {
                 format!("{} has no keyword. Did you mean `{keyword}:`?", quote(self.whole))
             }
             (Some(name), None) => format!(
-                "{} is not a keyword. Use {}, answer, correct, minutes, optional or notes.",
+                "{} is not a keyword. Use {}, answer, correct, minutes, optional or notes. In a list \
+                 of answers, write `a) A longer lease`.",
                 quote(name),
                 STOP_KEYWORDS.join(", ")
             ),
             (None, None) => format!(
-                "{} has no keyword. Write `keyword: value`, start a slide's text or a script with \
-                 `|`, or indent the line to continue the one above.",
+                "{} has no keyword. Write one, as in `question: Who wins?`, or `- A longer lease` for \
+                 an answer. Start a slide's text or a script with `|`, or indent the line to continue \
+                 the one above.",
                 quote(self.whole)
             ),
         }

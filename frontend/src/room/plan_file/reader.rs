@@ -5,9 +5,11 @@
 use lessons::catalogue::Entry;
 use protocol::room::plan::{Choices, Content, Plan, STOPS_MAX, Stop};
 
+use super::answers::Form;
 use super::draft::Draft;
+use super::item::{Item, Label};
 use super::line::{Line, STOP_KEYWORDS};
-use super::{lookup, quote};
+use super::{gift, lookup, quote};
 
 pub(super) struct Reader<'a> {
     course: &'a [Entry],
@@ -16,37 +18,75 @@ pub(super) struct Reader<'a> {
     drafts: Vec<Draft>,
     /// The keyword and indentation of the value that the next line can continue.
     wrappable: Option<(&'static str, usize)>,
+    /// The number of lines that a GIFT question has already taken.
+    n_taken: usize,
 }
 
 impl<'a> Reader<'a> {
     pub(super) fn new(course: &'a [Entry]) -> Self {
-        Self { course, title: None, drafts: Vec::new(), wrappable: None }
+        Self { course, title: None, drafts: Vec::new(), wrappable: None, n_taken: 0 }
     }
 
-    pub(super) fn line(&mut self, number: usize, raw: &str) -> Result<(), String> {
+    /// Reads line `number`, which the lines `later` follow.
+    pub(super) fn line(&mut self, number: usize, raw: &str, later: &[&str]) -> Result<(), String> {
         let (line, previous) = (Line::new(raw), self.wrappable.take());
-        if line.whole.is_empty() || line.whole.starts_with('#') {
+        if number <= self.n_taken || is_ignored(line.whole) {
             return Ok(());
         }
         if let Some(text) = raw.trim_start().strip_prefix('|') {
             return self.current(&line)?.add_text(number, text.strip_prefix(' ').unwrap_or(text));
         }
-        if let Some((keyword, value)) = line.field().or_else(|| self.bulleted_answer(&line)) {
+        if let Some((keyword, value)) = line.field() {
             self.wrappable = Some((keyword, line.indent));
             return self.field(number, &line, keyword, value);
         }
-        if self.is_title(&line) {
-            return self.set_title(number, line.whole);
+        if let Some(n_later) = gift_length(line.whole, later) {
+            return self.gift_question(number, line.whole, &later[..n_later]);
         }
+        let next = later.iter().map(|raw| Line::new(raw)).find(|next| !is_ignored(next.whole));
+        let question = next.and_then(|next| unlabeled_question(&line, &next));
         if let (Some((keyword, indent)), Some(draft)) = (previous, self.drafts.last_mut())
             && line.label().is_none()
             && !line.has_bullet()
+            && line.item().is_none()
+            && !line.whole.starts_with(['=', '~', '*'])
             && draft.wrap(keyword, &line, line.indent > indent)
         {
             self.wrappable = previous;
             return Ok(());
         }
+        if let Some(text) =
+            question.filter(|_| !self.drafts.last().is_some_and(Draft::awaits_answers))
+        {
+            return self.field(number, &line, "question", text);
+        }
+        if let Some(draft) = self.drafts.last_mut().filter(|draft| draft.is_question())
+            && let Some((text, form)) = answer_in(&line)
+        {
+            self.wrappable = Some(("answer", line.indent));
+            return draft.add_answer(number, text, form);
+        }
+        if self.is_title(&line) {
+            return self.set_title(number, line.whole);
+        }
         Err(line.problem())
+    }
+
+    /// Without a text of its own, the list belongs to the question above it.
+    fn gift_question(&mut self, number: usize, first: &str, rest: &[&str]) -> Result<(), String> {
+        self.n_taken = number + rest.len();
+        let lines = rest.iter().map(|line| line.trim()).filter(|line| !line.starts_with("//"));
+        let question =
+            gift::parse(&[first].into_iter().chain(lines).collect::<Vec<_>>().join(" "))?;
+        let line = Line::new(first);
+        if !question.text.is_empty() {
+            self.field(number, &line, "question", &question.text)?;
+        }
+        let draft = self.current(&line)?;
+        for (text, is_correct) in question.answers {
+            draft.add_answer(number, &text, Form::Exact { is_correct })?;
+        }
+        question.notes.iter().try_for_each(|note| draft.set(number, "notes", note, false))
     }
 
     pub(super) fn finish(self) -> Result<Plan, String> {
@@ -75,8 +115,10 @@ impl<'a> Reader<'a> {
             "scenario" => Stop::new(value, Content::Scenario(String::new())),
             "slide" => Stop::new(value, Content::Slide(String::new())),
             "question" => Stop::new(value, Content::Question(Choices::default())),
-            "notes" => return self.current(line)?.set(number, keyword, line.indented_value()),
-            _ => return self.current(line)?.set(number, keyword, value),
+            "notes" => {
+                return self.current(line)?.set(number, keyword, line.indented_value(), false);
+            }
+            _ => return self.current(line)?.set(number, keyword, value, line.has_bullet()),
         };
         if self.drafts.len() == STOPS_MAX {
             return Err(format!(
@@ -85,18 +127,6 @@ impl<'a> Reader<'a> {
         }
         self.drafts.push(Draft::new(stop, number));
         Ok(())
-    }
-
-    /// Below a question, a bullet without a keyword is an answer, and `[x]` marks it as correct.
-    fn bulleted_answer<'t>(&self, line: &Line<'t>) -> Option<(&'static str, &'t str)> {
-        let is_answer = line.has_bullet()
-            && self.drafts.last().is_some_and(Draft::is_question)
-            && line.misspelled_keyword().or(line.leading_keyword()).is_none();
-        let checked = ["[x]", "[X]"].iter().find_map(|mark| line.text.strip_prefix(mark));
-        is_answer.then(|| match checked {
-            Some(text) => ("correct", text.trim_start()),
-            None => ("answer", line.text.trim_start_matches("[ ]").trim_start()),
-        })
     }
 
     /// The first line is the plan's title, unless it looks like a mistyped keyword line.
@@ -124,4 +154,51 @@ impl<'a> Reader<'a> {
             )
         })
     }
+}
+
+/// A blank line, or a comment in this format or in GIFT.
+fn is_ignored(line: &str) -> bool {
+    line.is_empty() || line.starts_with('#') || line.starts_with("//")
+}
+
+/// How many of the `later` lines belong to a GIFT question that starts with `first`.
+fn gift_length(first: &str, later: &[&str]) -> Option<usize> {
+    let line = |index: usize| {
+        if index == 0 { first } else { later.get(index - 1).map_or("", |it| it.trim()) }
+    };
+    // The brace can be on a line of its own, and so can a name.
+    let opens_at = |index: &usize| gift::opens(line(*index), line(index + 1));
+    let n_lines_max =
+        if first.starts_with("::") { 3 } else { 1 + usize::from(line(1).starts_with('{')) };
+    let opening = (0..n_lines_max).find(opens_at).filter(|_| !first.starts_with(['-', '*']))?;
+    let is_last = |index: &usize| gift::closes(line(*index)) || line(index + 1).is_empty();
+    (opening..=later.len()).find(is_last)
+}
+
+/// The text of a question without a keyword, as Aiken and text2qti write it: the line above a list.
+fn unlabeled_question<'t>(line: &Line<'t>, next: &Line<'_>) -> Option<&'t str> {
+    let label = Item::parse(next.item()?.1).label;
+    let starts_letters = label == Some(Label { is_letter: true, value: 1 });
+    let starts_list = label.is_none_or(|label| label.value == 1);
+    let is_question = match line.item() {
+        None => starts_letters || starts_list && line.whole.ends_with('?'),
+        // A numbered question has answers of another kind.
+        Some((None, text)) if Label::split(text).is_some_and(|(label, _)| !label.is_letter) => {
+            starts_letters || label.is_none() && text.ends_with('?')
+        }
+        Some(_) => false,
+    };
+    (is_question && line.misspelled_keyword().is_none()).then_some(line.text)
+}
+
+/// The answer in a line below a question.
+fn answer_in<'t>(line: &Line<'t>) -> Option<(&'t str, Form)> {
+    if let Some(text) = line.whole.strip_prefix(['=', '~']) {
+        return Some((text.trim_start(), Form::Exact { is_correct: line.whole.starts_with('=') }));
+    }
+    let starred = line.whole.starts_with('*').then_some((None, line.whole));
+    let (bullet, text) = line.item().or(starred)?;
+    let is_keyword =
+        line.has_bullet() && line.misspelled_keyword().or(line.leading_keyword()).is_some();
+    (!is_keyword).then_some((text, Form::Item(bullet)))
 }

@@ -50,10 +50,9 @@ fn correct_marks_the_answer_that_it_repeats_or_adds_a_new_one() {
         ("answer: B / answer: A / correct: B", "*B, A"),
         ("answer: 3 / answer: 1 / answer: 2 / correct: 1", "3, *1, 2"),
         ("answer: A / correct: B / answer: Both", "A, *B, Both"),
-        ("correct: A / answer: B / answer: Neither", "*A, B, Neither"),
-        ("answer: 0 / answer: 1 / correct: 2", "0, 1, *2"),
+        ("correct: A / answer: B", "*A, B"),
         ("answer: 3 / correct: 1 / answer: 2", "3, *1, 2"),
-        ("answer: None / answer: All / correct: 42", "None, All, *42"),
+        ("answer: None / correct: 42 / answer: All", "None, *42, All"),
         ("- answer: Yes / * correct: No / 3. answer: Maybe", "Yes, *No, Maybe"),
         ("- Yes: always / • No / correct: No", "Yes: always, *No"),
         ("- [ ] Yes / - [x] No", "Yes, *No"),
@@ -64,8 +63,92 @@ fn correct_marks_the_answer_that_it_repeats_or_adds_a_new_one() {
 }
 
 #[test]
+fn every_usual_list_and_mark_gives_the_same_question() {
+    let lists = [
+        ["-", "-"],
+        ["1.", "2."],
+        ["1)", "2)"],
+        ["1.", "1."],
+        ["a)", "b)"],
+        ["A.", "B."],
+        ["(a)", "(b)"],
+        ["- a)", "- b)"],
+    ];
+    let marks = [
+        "@ [x] A token",
+        "@ *A token",
+        "@ A token (correct)",
+        "@ A token [CORRECT]",
+        "@ A token ✓",
+        "@ ✅ A token",
+        "@ A token <-- correct",
+        "@ A token / correct: A token",
+        "@ A token / Correct answer: a token.",
+        "@ A token / ANSWER: A token",
+        "@ A token / Key: b) A token",
+        "@ A /   token (correct)",
+    ];
+    for ([first, second], mark) in lists.iter().flat_map(|list| marks.map(|mark| (list, mark))) {
+        let lines = format!("{first} A lease / {}", mark.replace('@', second));
+        assert_eq!(answers(&lines).as_deref(), Ok("A lease, *A token"), "{lines}");
+    }
+    for lines in [
+        "a) A lease / *b) A token",
+        "1. A lease / *2. A token / correct: 2",
+        "A. A lease / B. A token / ANSWER: B",
+        "a) A lease / b) A token / Answer: (B)",
+        "[ ] A lease / [*] A token",
+        "a) A lease (incorrect) / b) A token (correct)",
+        "a) A lease ❌ / b) A token /   -> correct",
+        "~A lease / =A token",
+        "{~A lease =A token}",
+        "answer: A lease / answer: A token (correct)",
+    ] {
+        assert_eq!(answers(lines).as_deref(), Ok("A lease, *A token"), "{lines}");
+    }
+}
+
+#[test]
+fn text_that_only_resembles_a_label_or_a_mark_stays_text() {
+    for (lines, expected) in [
+        (
+            "- A: it has the lease / - B: it has the token",
+            "A: it has the lease, B: it has the token",
+        ),
+        ("- Neither / - B. It has the token", "Neither, B. It has the token"),
+        ("- f(x) / - [x] g(x)", "f(x), *g(x)"),
+        ("- Redis (one node) / - etcd", "Redis (one node), etcd"),
+        ("a) Redis (one node) / b) etcd (three)", "Redis (one node), etcd (three)"),
+        ("a) Redis (one node) / *b) Not a) either", "Redis (one node), *Not a) either"),
+        ("- SELECT * / - SELECT 1 / correct: SELECT *", "*SELECT *, SELECT 1"),
+        ("- Key: a unique ID / - 1.5 s", "Key: a unique ID, 1.5 s"),
+        ("answer: a) One / answer: b) Two / correct: b", "a) One, *b) Two"),
+    ] {
+        assert_eq!(answers(lines).as_deref(), Ok(expected), "{lines}");
+    }
+}
+
+#[test]
+fn a_quiz_in_another_format_gives_the_same_plan() {
+    let own = "question: Who wins?\n- A\n- [x] Client B\nquestion: Pick one.\n- [x] 1 = 1\n- No\nslide: End";
+    for quiz in [
+        "Who wins?\nA. A\nB. Client B\nANSWER: B\n\nPick one.\nA) 1 = 1\nB) No\nANSWER: A",
+        "1.  Who wins?\n\na)  A\n*b) Client B\n2.  Pick one.\n*a) 1 = 1\nb)  No",
+        "// Quiz\n::Q1:: Who wins? {~A =Client B}\n\n::Q2::\nPick one.\n{\n  =1 \\= 1\n  ~No\n}",
+        "Who wins?\n1. A\n2. Client B ✓\n\nPick one. {\n=1 \\= 1\n~No }",
+    ] {
+        assert_eq!(parse(format!("{quiz}\nslide: End")), parse(own), "{quiz}");
+    }
+    let gift =
+        parse("A lease {~never#It has a TTL. =always} expires.\n\nTokens only grow. {T}").unwrap();
+    let own = "question: A lease _____ expires.\n- never\n- [x] always\nnotes: never: It has a TTL.\n\
+               question: Tokens only grow.\n- [x] True\n- False";
+    assert_eq!(gift, parse(own).unwrap());
+}
+
+#[test]
 fn ambiguous_and_repeated_answers_are_rejected() {
-    let position = "could be an answer, or the position of one. Repeat the answer's text, as in";
+    let position = "is not one of the answers. Repeat an answer's text, as in";
     for (lines, line, expected) in [
         ("answer: x / answer: y  z / answer: y z", 4, "repeats the answer on line 3"),
         ("correct: x / answer: y / correct: x", 4, "already has a correct answer, on line 2"),
@@ -79,7 +162,35 @@ fn ambiguous_and_repeated_answers_are_rejected() {
         ("A lease / correct: A token / answer: A clock", 2, "has no keyword"),
         ("answer: A lease / A token / answer: A clock", 3, "has no keyword"),
         ("- Yes / - No / - corect: No", 4, "Did you mean `correct`?"),
-        ("- Yes / - No / - Correct answer: No", 4, "Did you mean `correct:`?"),
+        ("- Yes / - No / - Correct is No", 4, "Did you mean `correct:`?"),
+        ("answer: A lease / answer: A token / correct: A tokn", 4, "`correct: A token`"),
+        ("answer: 0 / answer: 1 / correct: 2", 4, position),
+        ("correct: the second / - A lease / - A token", 2, position),
+        ("- A lease / - A token / ANSWER: B", 4, "`correct: A token`"),
+        ("- A lease / - A token / answer: A clock", 4, position),
+        ("a) A lease / b) A token / ANSWER: C", 4, position),
+        ("a) A lease / b) A token / ANSWER: A, B", 4, position),
+        ("a) A lease / b) A token / correct: a) A token", 4, position),
+        ("A. B / B. A / ANSWER: A", 4, "the label of one answer and the text of another"),
+        ("1. 2 / 2. 1 / correct: 2", 4, "the label of one answer and the text of another"),
+        ("*a) A lease / *b) A token", 3, "already has a correct answer, on line 2"),
+        ("*a) A lease / b) A token / ANSWER: B", 4, "already has a correct answer, on line 2"),
+        ("a) A lease / c) A token", 3, "Write `b) A token`"),
+        ("+ Well done / a) A lease / *b) A token", 2, "Write `a) Well done`"),
+        ("1. A lease / 2. A token / 2. Why?", 4, "start a question with `question:`"),
+        ("- A lease / - A token *", 3, "write `- [x] A token`"),
+        ("a) A lease / b) **A token**", 3, "write `- [x] A token`"),
+        ("- A lease / * A token / - A clock", 3, "write `- [x] A token`"),
+        ("- A lease / - A token - correct", 3, "write `- [x] A token`"),
+        ("- A lease / - A token - correct answer", 3, "write `- [x] A token`"),
+        ("- A lease / - A token (correct, because it is checked)", 3, "write `- [x] A token`"),
+        ("1. A lease / 2. A token (this one)", 3, "write `- [x] A token`"),
+        ("a) A lease [F] / b) A token [T]", 3, "write `- [x] A token`"),
+        ("a) A lease / b) A token (richtig)", 3, "write `- [x] A token`"),
+        ("a) A lease  b) A token / ANSWER: B", 2, "Start a new line at `b)`"),
+        ("A: A lease / B: A token", 2, "write `a) A longer lease`"),
+        ("{=A lease ~%50%A token}", 2, "has a weight"),
+        ("{ / =A lease / ~A token", 2, "need a closing `}`"),
     ] {
         let error = answers(lines).unwrap_err();
         assert!(error.starts_with(&format!("Line {line}: ")), "{lines}: {error}");
@@ -219,7 +330,7 @@ proptest! {
 
     #[test]
     fn any_text_survives_saving_and_loading(
-        text in "[-#|:=é<a1]([ -~]|slide:){0,12}[#|:a]",
+        text in r"([-#|:=é<a1*{~\\]|\[x\] |[ab1]\) |//)([ -~]|slide:|\x0b){0,12}([#|:a*}]| \(correct\))",
         correct in proptest::option::of(0..3_u8),
     ) {
         let lines = format!("{text}\n\n{text}");
