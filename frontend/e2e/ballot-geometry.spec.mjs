@@ -136,6 +136,9 @@ async function checkVote(page, checkBeforeAnswer) {
   await page.getByRole("img", { name: "Correct answer:" }).waitFor();
   await new LessonPage(page).settled();
   await assertReadable(page);
+  const answer = page.locator(".option[data-state=right]");
+  const [box, bar] = await Promise.all([answer, answer.locator(".vote-bar").first()].map((it) => it.boundingBox()));
+  assert.ok(bar.y + bar.height <= box.y + box.height, "the correct answer's bar is inside its box");
 }
 
 test("a projected lesson is readable in its steps and through a revote", WEEKLY, () =>

@@ -237,7 +237,9 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
     durations::add(log, snapshot, &mut rows);
     let mut rows = merge::merged(log, snapshot, rows);
     for row in rows.iter_mut().filter(|row| row.is_accepted_prepare()) {
-        row.begins_doubt = row.events.iter().any(|index| log.intervals().doubt_begins_at(*index));
+        let is_hidden = row.arrow().is_some_and(|it| snapshot.emphasis.masks(&it.legs[0].to));
+        row.begins_doubt =
+            !is_hidden && row.events.iter().any(|index| log.intervals().doubt_begins_at(*index));
     }
     if let Some(viewer) = &snapshot.emphasis.seen_by {
         rows.retain(|row| row.nodes().contains(&viewer));

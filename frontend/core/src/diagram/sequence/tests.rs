@@ -1,5 +1,6 @@
 //! What the rows say after particular faults.
 
+use crate::playback::Snapshot;
 use lessons::script::parse_timed;
 use protocol::host::Envelope;
 use protocol::rules::Preset;
@@ -227,6 +228,23 @@ fn a_participant_that_votes_again_after_committing_is_not_labeled_in_doubt() {
     let votes =
         rows.iter().filter(|row| row.is_accepted_prepare() && row.nodes().contains(&&alice));
     assert_eq!(votes.map(|row| row.begins_doubt).collect::<Vec<_>>(), [true, false]);
+}
+
+#[test]
+fn a_participant_whose_state_is_hidden_is_not_labeled_in_doubt() {
+    let log = lesson("the-decision-you-make-twice", "published");
+    let (alice, mut snapshot) = (node("account/alice"), log.snapshot_at(log.len()));
+    let is_labeled = |snapshot: &Snapshot| {
+        let rows = super::rows(&log, snapshot, 0);
+        rows.iter().any(|row| row.begins_doubt && row.nodes().contains(&&alice))
+    };
+    snapshot.emphasis.seen_by = Some(alice.clone());
+    assert!(is_labeled(&snapshot));
+    let rows = super::rows(&log, &snapshot, 0);
+    let coordinator = rows.iter().find(|row| row.begins_doubt).map(|row| row.nodes()[0].clone());
+    snapshot.emphasis.seen_by = coordinator;
+    assert_ne!(snapshot.emphasis.seen_by, Some(alice.clone()));
+    assert!(!is_labeled(&snapshot));
 }
 
 #[test]
