@@ -139,6 +139,9 @@ test("two tabs take turns in one lab", () =>
     await second.run();
     await first.badge.getByText("SIMULATED").waitFor();
     assert.equal(await first.step(), 1);
+    await page.reload();
+    await first.ready();
+    assert.equal(await first.step(), 1, "a reload keeps this tab's own step");
     await first.runTo(REPAIR);
     await first.answer(REPAIR.question.right);
     await openStep(second.page, REPAIR);

@@ -109,6 +109,8 @@ test("an early winner gets a second goal until the vote, whose totals then fill 
       await sees(page, "1 of 1 have solved it");
       await button(phone, "Try a second goal").click();
       await sees(phone, "Overdraw Alice");
+      await phone.reload();
+      await sees(phone, "Second goal, until the room votes");
 
       await pressUntilCue(page, remote, "closes voting");
       await vote(phone, /^2 /);

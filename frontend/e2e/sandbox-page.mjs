@@ -40,3 +40,31 @@ export async function enterCommand(page, command) {
   await page.getByRole("textbox", { name: /^Command/ }).fill(command);
   await page.keyboard.press("Enter");
 }
+
+/**
+ * The versions of each saved scenario, with the newest scenario and version first.
+ * @param {Page} page
+ */
+export function savedScenarios(page) {
+  return page.evaluate(() => {
+    const keys = Object.keys(localStorage).filter((key) => /^fencepost\.document\.scenario\.\d+\.\d+$/.test(key));
+    keys.sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
+    const scenarios = Map.groupBy(keys, (key) => key.split(".")[3]).values();
+    return [...scenarios].map((versions) => versions.map((key) => String(JSON.parse(localStorage[key]).text)));
+  });
+}
+
+/**
+ * Runs in the page.
+ * @param {"localStorage" | "sessionStorage"} name
+ */
+export function fillStorage(name) {
+  const storage = window[name];
+  for (let size = 2 ** 23; size >= 1; size /= 2) {
+    try {
+      storage.setItem("filler", (storage.filler ?? "") + "x".repeat(size));
+    } catch {
+      // A smaller piece may still fit.
+    }
+  }
+}

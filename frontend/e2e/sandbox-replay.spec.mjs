@@ -7,14 +7,14 @@ import { test } from "node:test";
 import { entries } from "./faults.mjs";
 import { assertAccessible, browserForTests } from "./pages.mjs";
 import { isUncovered } from "./rows.mjs";
-import { enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
+import { enterCommand, openExample, savedScenarios, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 const SCRIPTS = "/lab#scripts";
 
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const caption = (page, text) => page.locator(".stage-caption").getByText(text).waitFor();
-const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
+const saved = async (page) => (await savedScenarios(page)).map(([latest]) => latest);
 
 /** Waits until the last line of the outcome has this text. */
 const outcome = (page, text) =>
@@ -38,14 +38,14 @@ test("Undo takes back a fix and a recorded action", () =>
     assert.equal((await saved(page)).length, 1);
     await press(page, "Undo");
     await outcome(page, "No damage");
-    assert.deepEqual(await saved(page), []);
+    assert.doesNotMatch((await saved(page))[0], /B read ledger balance\s+->/);
     await press(page, "Undo");
     await outcome(page, "B's $20 is lost");
 
     await toggleLibrary(page);
     await press(page, "Save the open scenario");
     await page.getByText("The open scenario is saved").waitFor();
-    assert.match((await saved(page))[0].script, /clock A -20s/);
+    assert.match((await saved(page))[0], /clock A -20s/);
   }));
 
 test("a released slider link runs live with its own durations", () =>

@@ -6,14 +6,21 @@ import { test } from "node:test";
 import { entries, watchLabs } from "./faults.mjs";
 import { LessonPage, browserForTests } from "./pages.mjs";
 import { LAPTOP } from "./running-page.mjs";
-import { enterCommand, openExample, selectFromMore, toggleLibrary } from "./sandbox-page.mjs";
+import {
+  enterCommand,
+  fillStorage,
+  openExample,
+  savedScenarios,
+  selectFromMore,
+  toggleLibrary,
+} from "./sandbox-page.mjs";
 
 const browser = browserForTests();
 
 const badge = (page, state) => page.locator(`[data-testid=badge][data-state=${state}]`).waitFor();
 const caption = (page, text) => page.locator(".stage-caption").getByText(text).waitFor();
 const press = (page, name) => page.getByRole("button", { name }).click();
-const saved = (page) => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"] ?? "[]"));
+const saved = async (page) => (await savedScenarios(page)).map(([latest]) => latest);
 
 async function run(page, title) {
   await entries(page, title).click();
@@ -91,7 +98,7 @@ test("two tabs that edit one scenario keep both versions", () =>
     await second.close();
     await run(page, "Pause A until");
     await page.getByText("Another tab changed this scenario").waitFor();
-    const steps = (await saved(page)).map(({ script }) => script.match(/(?<=^step \S+ ")\w+/gm));
+    const steps = (await saved(page)).map((script) => script.match(/(?<=^step \S+ ")\w+/gm));
     assert.deepEqual(steps, [
       ["Lose", "Pause"],
       ["Lose", "Crash"],
@@ -118,7 +125,7 @@ test("a rejected command keeps the later steps, and a command in the middle make
     await page.getByText("You are now editing a copy").waitFor();
     const [copy, kept] = await saved(page);
     assert.deepEqual(kept, original);
-    assert.match(copy.script, /pause A\s+step .*\s+pause B\s*$/);
+    assert.match(copy, /pause A\s+step .*\s+pause B\s*$/);
   }));
 
 test("a typed script survives a reload, and Undo finds it even after it is discarded", () =>
@@ -151,12 +158,10 @@ test("Undo brings back typed text after every action that replaces it", () =>
       await press(page, "Undo");
       await shows(editor, text);
     }
-    await press(page, "Discard changes");
     await editor.fill("newer");
     await press(page, "Undo");
     await shows(editor, "clients A # before New scenario");
-    await press(page, "Undo");
-    await shows(editor, "newer");
+    assert.ok((await savedScenarios(page)).flat().includes("newer"), "what Undo takes back is a version");
 
     await page.getByRole("tab", { name: "Commands" }).click();
     await command.fill("A acquire lo");
@@ -200,46 +205,32 @@ test("a laptop shows the faults beside an editor of whole lines", () =>
     });
   }));
 
-/** Runs in the page. */
-function fillStorage() {
-  for (let size = 2 ** 23; size >= 1; size /= 2) {
-    try {
-      localStorage.setItem("filler", (localStorage.filler ?? "") + "x".repeat(size));
-    } catch {
-      // A smaller piece may still fit.
-    }
-  }
-}
+test("a full storage is reported, and only the user erases a scenario", () =>
+  browser.visit({}, async (page) => {
+    const list = [0, 1].map((id) => ({ id, script: `title "Old ${id}"\n#${"-".repeat(2000)}` }));
+    const old = () => page.evaluate(() => JSON.parse(localStorage["fencepost.scenes"]));
+    await page.goto("/lab#scripts");
+    await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
+    await page.evaluate(fillStorage, "localStorage");
+    await openExample(page);
+    await run(page, "Crash the ledger");
+    await page
+      .getByTestId("not-saved")
+      .getByText(/storage is full/)
+      .waitFor();
+    assert.ok(await page.getByTestId("saved").isHidden());
+    assert.deepEqual(await old(), list);
 
-for (const [limit, count, message] of [
-  ["list", 40, /limit of 40 saved scenarios/],
-  ["browser storage", 2, /storage is full/],
-]) {
-  test(`a full ${limit} is reported, and only the user deletes a scenario`, () =>
-    browser.visit({}, async (page) => {
-      const list = Array.from({ length: count }, (_, id) => ({
-        id,
-        script: `title "Old ${id}"\n#${"-".repeat(2000)}`,
-      }));
-      await page.goto("/lab#scripts");
-      await page.evaluate((text) => localStorage.setItem("fencepost.scenes", text), JSON.stringify(list));
-      if (count < 40) await page.evaluate(fillStorage);
-      await openExample(page);
-      await run(page, "Crash the ledger");
-      await page.getByTestId("not-saved").getByText(message).waitFor();
-      assert.deepEqual(await saved(page), list);
-
-      const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
-      await press(page, "New scenario");
-      await dismissed;
-      await toggleLibrary(page);
-      await press(page, /^Delete Old 0$/);
-      await page.getByTestId("not-saved").waitFor({ state: "detached" });
-      const [latest, ...rest] = await saved(page);
-      assert.match(latest.script, /crash ledger/);
-      assert.deepEqual(rest, list.slice(1));
-    }));
-}
+    const dismissed = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
+    await press(page, "New scenario");
+    await dismissed;
+    await toggleLibrary(page);
+    page.once("dialog", (dialog) => dialog.accept());
+    await press(page, /^Delete Old 0$/);
+    await page.getByTestId("not-saved").waitFor({ state: "detached" });
+    assert.match((await saved(page))[0], /crash ledger/);
+    assert.deepEqual(await old(), list.slice(1));
+  }));
 
 test("a fault that is pressed during a step says that it is queued, and then runs", () =>
   browser.visit({}, async (page) => {

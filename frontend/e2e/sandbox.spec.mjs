@@ -211,7 +211,7 @@ step one "A, and then B"
     await bench.act("B acquire orders ttl=1min", /is granted to client B for 60 s with token 1/);
     await page.getByText("You are now editing a copy").waitFor();
     await toggleLibrary(page);
-    assert.equal(await page.getByTestId("own-scenes").getByRole("listitem").count(), 1);
+    assert.equal(await page.getByTestId("own-scenes").getByRole("button", { name: /^Delete / }).count(), 1);
   }));
 
 test("an example opens without a lab, can run live, and can be model checked", () =>

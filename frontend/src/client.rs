@@ -3,6 +3,7 @@
 pub(crate) mod transport;
 pub(crate) mod api;
 pub(crate) mod idle;
+pub(crate) mod known_request;
 mod lab_polling;
 pub(crate) mod lesson;
 pub(crate) mod live;

@@ -23,6 +23,7 @@ pub(crate) mod case_link;
 pub(crate) mod stage;
 pub(crate) mod copy_button;
 pub(crate) mod create_button;
+pub(crate) mod document_list;
 pub(crate) mod measured_run;
 pub(crate) mod experiment;
 pub(crate) mod fault_button;

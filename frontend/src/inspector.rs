@@ -2,7 +2,6 @@
 //!
 //! [`frontend_core::requests`] computes what the request inspector shows.
 
-mod known_request;
 mod element_ids;
 pub(crate) mod dock;
 mod editor;

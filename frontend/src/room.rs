@@ -4,6 +4,7 @@
 pub(crate) mod addresses;
 pub(crate) mod advance;
 mod attendee;
+mod arrival;
 pub(crate) mod attendee_bar;
 pub(crate) mod ballots;
 pub(crate) mod catalog;

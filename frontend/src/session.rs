@@ -66,6 +66,10 @@ pub(crate) struct Session {
     shell: StoredValue<Shell, LocalStorage>,
 }
 
+/// The context of a page whose session records the user's actions in its script.
+#[derive(Clone, Copy)]
+pub(crate) struct Recorder(pub(crate) Session);
+
 impl Deref for Session {
     type Target = LabView;
 
@@ -112,6 +116,7 @@ impl Session {
     pub(crate) fn for_author(script: TimedScript) -> Self {
         let session = Self::new(Role::Author, script);
         session.shell.write_value().start_recording = Some(Runner::start_recording);
+        provide_context(Recorder(session));
         session
     }
 

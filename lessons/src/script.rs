@@ -19,9 +19,10 @@
 //! applies only to that variant. The same script runs in the simulator, in the browser and against
 //! a deployment.
 //!
-//! Invariant: `Display` and [`parse()`] round-trip, so the sandbox can save a recorded script.
-//! Comments are not preserved.
+//! Invariant: `Display` and [`parse()`] round-trip, except for comments. [`amend()`] keeps those when
+//! the sandbox records an action.
 
+mod amend;
 mod client_command;
 mod object_command;
 mod parse;
@@ -41,6 +42,7 @@ use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
+pub use amend::amend;
 pub use client_command::{ClientCommand, GrantRef};
 pub use decode::{decode, lines};
 pub use object_command::ObjectCommand;

@@ -16,6 +16,7 @@ mod diagram;
 mod engine;
 pub mod kinds;
 pub mod playback;
+pub mod documents;
 pub mod links;
 pub mod wording;
 

@@ -50,7 +50,7 @@ pub use names::{Badge, Names};
 pub use object::{Fence, Lease, Object, Resource, State, Transaction};
 pub use snapshot::Snapshot;
 pub use status::Status;
-pub use steps::EDITED_ID_PREFIX;
+pub use steps::{EDITED_ID_PREFIX, RESENDER};
 
 use consequences::Consequences;
 use coverage::Checks;

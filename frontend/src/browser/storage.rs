@@ -1,9 +1,9 @@
-//! Web Storage for progress, scenarios and rooms. The site also works without it.
+//! Web Storage for progress and settings. The site also works without it.
 //!
 //! Values are small, and the event log is never stored here. Reads fall back to a lesson's former
 //! slug; writes use the current slug.
 
-pub(crate) mod scenarios;
+pub(crate) mod sandbox_tab;
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 const GOAL_MOVES: &str = "fencepost.moves";
 const TRIED: &str = "fencepost.tried";
-const PREFIX: &str = "fencepost.";
+pub(super) const PREFIX: &str = "fencepost.";
 
 /// The learner's furthest progress in a lesson.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,9 +41,21 @@ impl Progress {
     }
 }
 
+/// The digest of a lesson's script, a variant and a step.
+pub(crate) type TabPosition = (u32, String, usize);
+
 /// Loads the saved position in a lesson.
 pub(crate) fn place(slug: &str) -> Option<Place> {
-    get_for_lesson("place", slug)
+    get_for_lesson::<Option<Place>>("place", slug)?
+}
+
+/// The page of a lesson that this tab has open.
+pub(crate) fn tab_position(slug: &str) -> Option<TabPosition> {
+    get_for_tab(&format!("{PREFIX}position.{slug}"))
+}
+
+pub(crate) fn set_tab_position(slug: &str, position: &TabPosition) {
+    set_for_tab(&format!("{PREFIX}position.{slug}"), position);
 }
 
 pub(crate) fn set_place(slug: &str, place: &Place) {
@@ -173,10 +185,18 @@ pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
         exported.answers.append(&mut answers(&slug));
         set_answers(&slug, &exported.answers);
         save_win(&slug, exported.best);
-        let known = all.entry(slug).or_default();
-        *known = further(*known, exported.progress);
+        let known = all.entry(slug.clone()).or_default();
+        if further(*known, exported.progress) != *known {
+            *known = exported.progress;
+            // Without a place, the lesson opens at its progress.
+            set(&format!("place.{slug}"), &None::<Place>);
+            set_for_tab(&format!("{PREFIX}position.{slug}"), &None::<TabPosition>);
+        }
     }
     set("progress", &all);
+    // The site's header listens for this, and the browser sends it only to other tabs.
+    _ = web_sys::Event::new("storage")
+        .map(|event| leptos::prelude::window().dispatch_event(&event));
 }
 
 /// Returns the progress with the larger completed fraction.
@@ -279,7 +299,7 @@ pub(crate) fn tab_storage() -> Option<web_sys::Storage> {
     web_sys::window()?.session_storage().ok()?
 }
 
-fn storage() -> Option<web_sys::Storage> {
+pub(super) fn storage() -> Option<web_sys::Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
@@ -295,12 +315,9 @@ fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
 }
 
 fn set<T: Serialize>(key: &str, value: &T) {
-    try_set(key, value);
-}
-
-/// Returns `None` if the browser's storage is full or disabled.
-fn try_set<T: Serialize>(key: &str, value: &T) -> Option<()> {
-    storage()?.set_item(&format!("{PREFIX}{key}"), &serde_json::to_string(value).ok()?).ok()
+    if let (Some(storage), Ok(json)) = (storage(), serde_json::to_string(value)) {
+        _ = storage.set_item(&format!("{PREFIX}{key}"), &json);
+    }
 }
 
 #[cfg(test)]

@@ -24,6 +24,8 @@ use crate::client::websocket::SocketTransport;
 /// The initial backoff, which doubles after each failure.
 const BACKOFF_FIRST_MS: u32 = 400;
 const BACKOFF_MAX_MS: u32 = 8_000;
+/// A device whose clock is behind notices within this time that the daily quota has reset.
+const QUOTA_PAUSE_MAX_MS: u64 = 600_000;
 /// An endpoint that gives up does so after this many retries, which take about 30 seconds.
 const RETRIES_MAX: u32 = 8;
 /// How long a WebSocket may take to open before polling starts.
@@ -316,8 +318,11 @@ impl<E: Endpoint> Inner<E> {
             }
             EndpointStatus::QuotaExceededUntil(until_ms) => {
                 let pause_ms = until_ms.saturating_sub(Clock::local().now_ms());
-                // The minimum prevents a busy loop when the local clock is ahead.
-                Self::retry_in(&this, u32::try_from(pause_ms).unwrap_or(0).max(BACKOFF_MAX_MS));
+                // The device's clock can be wrong. If it is ahead, the minimum prevents a busy loop.
+                Self::retry_in(
+                    &this,
+                    pause_ms.clamp(BACKOFF_MAX_MS.into(), QUOTA_PAUSE_MAX_MS) as u32,
+                );
             }
             EndpointStatus::Unknown => Self::on_disconnect(&this),
         }

@@ -1,11 +1,11 @@
 //! Sharing and export: a link to the scenario, images of the diagram, and the event log.
 
 mod links;
+mod resent;
 
 use frontend_core::narration;
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use lessons::script::TimedScript;
 use protocol::ids::NodeId;
 use protocol::trace::TraceKind;
 use wasm_bindgen_futures::spawn_local;
@@ -23,13 +23,30 @@ use links::{Embed, Link};
 /// A scenario and the position at which a shared link opens it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SharedScenario {
-    pub(crate) script: TimedScript,
+    /// The script as it is on screen.
+    pub(crate) text: String,
+    /// The script that the diagram shows, if `text` has edits that have not run.
+    pub(crate) drawn: Option<String>,
     /// The name of the selected variant.
     pub(crate) variant: String,
     /// The number of steps to run on opening.
     pub(crate) step: usize,
     /// The fragment of the run that generated the script. A link opens that run instead.
     pub(crate) run: Option<String>,
+}
+
+impl SharedScenario {
+    async fn fragment(self) -> Option<Fragment> {
+        match self.run {
+            Some(text) => Some(Fragment { text, excess: None }),
+            None => link::fragment(&self.text, &self.variant, self.step).await,
+        }
+    }
+
+    /// An image imports as the run that it shows.
+    fn into_drawn(self) -> Self {
+        Self { text: self.drawn.unwrap_or(self.text), drawn: None, ..self }
+    }
 }
 
 /// A Share button that opens [`SharePanel`] in a dialog.
@@ -78,20 +95,14 @@ pub(crate) fn SharePanel(
     #[prop(optional_no_strip)]
     scenario: Option<Signal<SharedScenario>>,
 ) -> impl IntoView {
+    let scenario = scenario.map(|it| Memo::new(move |_| resent::added_to(it.get(), lab_view)));
     let encoded = RwSignal::new(None::<Fragment>);
     let fragment = Signal::derive(move || encoded.get().map(|encoded| encoded.text));
     let has_failed = RwSignal::new(false);
     Effect::new(move |_| {
-        let Some(SharedScenario { script, variant, step, run }) =
-            scenario.map(|scenario| scenario.get())
-        else {
-            return;
-        };
+        let Some(scenario) = scenario.map(|scenario| scenario.get()) else { return };
         spawn_local(async move {
-            let result = match run {
-                Some(text) => Some(Fragment { text, excess: None }),
-                None => link::fragment(&script, &variant, step).await,
-            };
+            let result = scenario.fragment().await;
             has_failed.try_set(result.is_none());
             encoded.try_set(result);
         });
@@ -108,9 +119,12 @@ pub(crate) fn SharePanel(
     };
     let image_error =
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
+    let image_fragment = move || async move {
+        Some(scenario?.try_get_untracked()?.into_drawn().fragment().await?.text)
+    };
     let on_svg = Callback::new(move |()| {
         spawn_local(async move {
-            let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
+            let (title, fragment) = (title.get_untracked(), image_fragment().await);
             match whole::while_drawn(image::svg(&title, fragment.as_deref())).await {
                 Some(text) => save("svg", "image/svg+xml", text.as_bytes()),
                 None => status.set(image_error),
@@ -119,7 +133,7 @@ pub(crate) fn SharePanel(
     });
     let on_png = Callback::new(move |()| {
         spawn_local(async move {
-            let (title, fragment) = (title.get_untracked(), fragment.get_untracked());
+            let (title, fragment) = (title.get_untracked(), image_fragment().await);
             match whole::while_drawn(image::png(&title, fragment.as_deref())).await {
                 Some(bytes) => save("png", "image/png", &bytes),
                 None => status.set(image_error),
@@ -139,7 +153,7 @@ pub(crate) fn SharePanel(
     let on_mermaid = export_log("mmd", "text/plain;charset=utf-8", sequence_diagram);
     let on_script = Callback::new(move |()| {
         if let Some(scenario) = scenario {
-            let text = scenario.with_untracked(|scenario| scenario.script.to_string());
+            let text = scenario.with_untracked(|scenario| scenario.text.replace('\0', "\u{fffd}"));
             save("txt", "text/plain;charset=utf-8", text.as_bytes());
         }
     });
@@ -180,9 +194,12 @@ pub(crate) fn SharePanel(
             })}
             <details open=move || !has_link()>
                 <summary>{move || if has_link() { "Export or embed" } else { "Export" }}</summary>
+                <Show when=move || scenario.is_some_and(|it| it.read().drawn.is_some())>
+                    <p class="small">"Your latest edits have not run, so only the link and the script include them."</p>
+                </Show>
                 <ul class="files">
                     {has_scenario
-                        .then(|| file("script", "Script", "The scenario's commands, to edit and run.", on_script))}
+                        .then(|| file("script", "Script", "The scenario's text, to edit and run.", on_script))}
                     {file("png", "PNG image", png_description, on_png)}
                     {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
                     {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}

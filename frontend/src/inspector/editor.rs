@@ -1,23 +1,22 @@
 //! "Edit and resend": validates an edited body and sends it to the lab as a new request.
 
-use frontend_core::playback::EDITED_ID_PREFIX;
+use frontend_core::playback::{EDITED_ID_PREFIX, RESENDER};
 use frontend_core::requests::body;
 use leptos::prelude::*;
 use lessons::driver::Driver as _;
+use lessons::script::{ClientCommand, Command};
 use protocol::host::Envelope;
 use protocol::ids::{Label, NodeId};
 use protocol::object::RequestBody;
+use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID};
-use super::known_request::KnownRequest;
 use super::state::Inspector;
 use crate::browser::focus::{focus, when_painted};
+use crate::client::known_request::KnownRequest;
 use crate::components::inline_code::with_code;
-
-/// The client that sends edited requests. The original client may be paused, and a response to it
-/// would change what it believes.
-const SENDER: &str = "Inspector";
+use crate::session::Session;
 
 #[component]
 pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoView {
@@ -70,8 +69,7 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
                     {move || error.get().map(|error| with_code(&error))}
                 </p>
                 <p class="soft">
-                    "A separate client, " {SENDER} ", sends this request to the lab in its current \
-                     state. It is not saved in a script."
+                    "A separate client, " {RESENDER} ", sends this request to the lab in its current state."
                 </p>
             </div>
         </div>
@@ -80,13 +78,36 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
 
 /// Sends the request and opens the new call.
 fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
+    match inspector.recorder {
+        Some(session) => record(inspector, session, to, request),
+        None => send_directly(inspector, to, request),
+    }
+    inspector.draft.set(None);
+    when_painted(|| focus(DETAILS_ID));
+}
+
+/// In the sandbox, the request is a command of the script.
+fn record(inspector: Inspector, session: Session, object: NodeId, body: RequestBody) {
+    let Ok(client) = Label::try_from(RESENDER) else { return };
+    if !session.declarations().clients.contains(&client) {
+        session.declare(NodeId::Client(client.clone()), RulesUpdate::default());
+    }
+    session.perform(Command::Act {
+        client,
+        act: ClientCommand::Send { object, body },
+        start: false,
+    });
+    inspector.select_next_resent();
+}
+
+fn send_directly(inspector: Inspector, to: NodeId, request: RequestBody) {
     let lab_view = inspector.lab_view;
     let Some(driver) = lab_view.driver() else { return };
     let id =
         format!("{EDITED_ID_PREFIX}{}.{}", driver.now_ms(), inspector.rows.read_untracked().len());
     let envelope = Envelope {
         request: Label::try_from(id.as_str()).ok(),
-        from: Label::try_from(SENDER).ok(),
+        from: Label::try_from(RESENDER).ok(),
         // Get the same response as a client without a trace header.
         is_handed_on: true,
         ..Envelope::default()
@@ -102,6 +123,4 @@ fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
     lab_view.leave_pause_position();
     lab_view.follow();
     inspector.selected.set(Some(id));
-    inspector.draft.set(None);
-    when_painted(|| focus(DETAILS_ID));
 }

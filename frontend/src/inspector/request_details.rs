@@ -14,10 +14,10 @@ use wasm_bindgen_futures::spawn_local;
 
 use super::editor::Editor;
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID, row_id};
-use super::known_request::KnownRequest;
 use super::state::{Access, Inspector, LAB_PLACEHOLDER};
 use crate::browser::clipboard;
 use crate::browser::focus::{focus, when_painted};
+use crate::client::known_request::KnownRequest;
 use crate::components::icon::Icon;
 use crate::components::inline_code::with_code;
 use crate::components::source::Source;

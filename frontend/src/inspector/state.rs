@@ -3,12 +3,17 @@
 //! Invariant: the lab's ID is a credential, so the inspectors display [`LAB_PLACEHOLDER`] instead.
 //! The ID appears only in a copied `curl` command, and rooms do not offer that command.
 
+use frontend_core::playback::RESENDER;
 use frontend_core::requests::calls::Calls;
 use frontend_core::requests::rows::{Row, rows};
 use leptos::prelude::*;
 
+use super::element_ids::DETAILS_ID;
+use crate::browser::focus::{focus, when_painted};
+use crate::browser::scroll::after_paint;
 use crate::client::lab_view::{LabView, Mode};
 use crate::room::context::InRoom;
+use crate::session::{Recorder, Session};
 
 pub(super) const LAB_PLACEHOLDER: &str = "{lab}";
 
@@ -40,6 +45,14 @@ pub(super) struct Inspector {
     /// The key of the call being edited, and the editor's text. It survives a change of tab.
     pub(super) draft: RwSignal<Option<(String, String)>>,
     pub(super) on_seek: Callback<usize>,
+    /// The session that records resent requests in its script.
+    pub(super) recorder: Option<Session>,
+    /// How many resent requests there were before the one that the user is waiting for.
+    n_resent_before: StoredValue<Option<usize>>,
+}
+
+fn resent(rows: &[Row]) -> impl Iterator<Item = &Row> {
+    rows.iter().filter(|row| row.call.from.as_ref().is_some_and(|from| from.name() == RESENDER))
 }
 
 impl Inspector {
@@ -69,7 +82,38 @@ impl Inspector {
         // A new lab reuses the IDs of RPCs.
         Effect::watch(move || lab_view.mode.track(), move |(), _, _| selected.set(None), false);
         let is_in_room = use_context::<InRoom>().is_some();
-        Self { lab_view, access, is_in_room, is_at_goal, calls, rows, selected, draft, on_seek }
+        let recorder = use_context::<Recorder>().map(|Recorder(session)| session);
+        let n_resent_before = StoredValue::new(None);
+        Effect::new(move |_| {
+            let rows = rows.read();
+            if let Some(row) = n_resent_before.get_value().and_then(|n| resent(&rows).nth(n)) {
+                n_resent_before.set_value(None);
+                let key = row.call.key.clone();
+                // After the change of lab above, which can happen at the same moment.
+                after_paint(move || {
+                    selected.try_set(Some(key));
+                    when_painted(|| focus(DETAILS_ID));
+                });
+            }
+        });
+        Self {
+            lab_view,
+            access,
+            is_in_room,
+            is_at_goal,
+            calls,
+            rows,
+            selected,
+            draft,
+            on_seek,
+            recorder,
+            n_resent_before,
+        }
+    }
+
+    /// Opens the next resent request once it is in the log, which may be a new lab's.
+    pub(super) fn select_next_resent(self) {
+        self.n_resent_before.set_value(Some(resent(&self.rows.read_untracked()).count()));
     }
 
     /// Selects the call that a request or response ID belongs to.

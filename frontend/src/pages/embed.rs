@@ -22,7 +22,10 @@ use crate::sharing::initial_scenario::{self, InitialScenario};
 /// `/embed`
 #[component]
 pub(crate) fn EmbedPage() -> impl IntoView {
-    let loaded = start_loading(initial_scenario::from_url());
+    let loaded = start_loading(async {
+        let opening = initial_scenario::from_url().await?;
+        initial_scenario::parse(&opening.text).map(|_| opening).map_err(initial_scenario::invalid)
+    });
     move || match loaded.get() {
         None => view! { <main id="main" class="embedded" aria-busy="true"></main> }.into_any(),
         Some(Err(problem)) => {
@@ -35,7 +38,7 @@ pub(crate) fn EmbedPage() -> impl IntoView {
 
 #[component]
 fn Embedded(opening: InitialScenario) -> impl IntoView {
-    let InitialScenario { script, variant, step } = opening;
+    let InitialScenario { script, variant, step, .. } = opening;
     let title =
         if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() };
     set_title(&title);

@@ -290,13 +290,19 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         let mut script = (*session.script()).clone();
         script.title.clone_from(&title);
         let step = session.step.get().min(session.n_steps());
-        SharedScenario { script, variant: session.variant.get(), step, run: None }
+        SharedScenario {
+            text: script.to_string(),
+            drawn: None,
+            variant: session.variant.get(),
+            step,
+            run: None,
+        }
     });
     view! {
         <div
             class="lesson-page"
             data-presents=move || is_presenting.get().then_some("")
-            data-role=room.map(|room| room.role.as_str())
+            data-role=room.map(|room| room.layout().as_str())
         >
             <Toolbar crumb=crumb>
                 {room.map(|room| (room.hooks.menu)(room))}

@@ -19,6 +19,7 @@ mod key_diagram;
 mod remote;
 mod lobby;
 mod notes;
+mod plan_document;
 mod plan_editor;
 mod presenter_notes;
 mod results;
@@ -28,6 +29,7 @@ mod screens;
 mod script;
 mod speaker_window;
 mod stop;
+mod stop_draft;
 mod stop_form;
 mod stop_text;
 mod talk;
@@ -51,6 +53,7 @@ use credentials::Credentials;
 use dialogs::Dialogs;
 pub(crate) use entrance::RoomsPage;
 pub(crate) use notes::NotesPage;
+use plan_document::PlanDocument;
 pub(crate) use remote::RemotePage;
 pub(crate) use script::script_page;
 pub(crate) use talk::talk_page;
@@ -100,6 +103,7 @@ fn acquire_presenter_role(connection: RoomConnection, is_requested: bool) {
 
 #[component]
 fn Joined(connection: RoomConnection) -> impl IntoView {
+    PlanDocument::provide(connection);
     let (solo, clients) = (RwSignal::new(None), RwSignal::new(Vec::new()));
     // Solo mode ends when this page's role changes or the presenter calls everyone back.
     let recall = Memo::new(move |_| {
@@ -123,7 +127,10 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
             (false, false) => (Role::Attendee, connection.workshop.read().visit),
             (false, true) => (Role::Solo, 0),
         });
-    let screen = move |(role, visit)| {
+    let is_projector = Memo::new(move |_| connection.is_projector());
+    let n_screens = StoredValue::new(0);
+    let screen = move |((role, visit), is_projector): ((Role, u32), bool)| {
+        *n_screens.write_value() += 1;
         let workshop = connection.workshop.get_untracked();
         let own = solo.get_untracked().filter(|_| role == Role::Solo);
         let current = own.map(|(stop, _)| stop).or(workshop.stop);
@@ -132,6 +139,8 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
         let room = InRoom {
             connection,
             role,
+            is_projector,
+            is_new_screen: n_screens.get_value() > 1 && !is_projector,
             hooks: &LESSON_HOOKS,
             solo,
             visit,
@@ -156,8 +165,8 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
     let is_blank = Memo::new(move |_| connection.is_blank());
     let set_blank = Callback::new(move |is_blank| connection.set_blank(is_blank));
     view! {
-        <Show when=move || connection.is_presenter()>{blank_screen(is_blank.into(), set_blank)}</Show>
-        <For each=move || [screen_key.get()] key=|key| *key children=screen />
+        <Show when=move || is_projector.get()>{blank_screen(is_blank.into(), set_blank)}</Show>
+        <For each=move || [(screen_key.get(), is_projector.get())] key=|key| *key children=screen />
         <Dialogs connection clients />
     }
 }

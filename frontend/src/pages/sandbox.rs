@@ -7,7 +7,6 @@ mod advice;
 mod builder;
 mod command_line;
 mod editor;
-mod history;
 mod library;
 mod opening;
 mod own;
@@ -133,14 +132,21 @@ fn Sandbox(
     dropped: DroppedFile,
 ) -> impl IntoView {
     let sandbox = SandboxState::new(opening);
-    let SandboxState { session, script, runtime, has_changes, .. } = sandbox;
+    let SandboxState { session, document, run, script, runtime, has_changes, .. } = sandbox;
+    let running = Memo::new(move |_| SharedScenario {
+        text: run.read().scenario.text.clone(),
+        variant: session.variant.get(),
+        step: session.step.get().min(session.n_steps()),
+        ..SharedScenario::default()
+    });
     let shared = Memo::new(move |_| {
-        let step = session.step.get().min(session.n_steps());
-        SharedScenario { script: script.get(), variant: session.variant.get(), step, run: None }
+        let running = running.get();
+        let drawn = has_changes.get().then_some(running.text);
+        SharedScenario { text: document.text.get(), drawn, ..running }
     });
     Effect::new(move |_| {
-        let SharedScenario { script, variant, step, .. } = shared.get();
-        spawn_local(async move { initial_scenario::save_in_url(&script, &variant, step).await });
+        let SharedScenario { text, variant, step, .. } = running.get();
+        spawn_local(async move { initial_scenario::save_in_url(&text, &variant, step).await });
     });
     let (pane, tools) = (initial_pane(), Tools::new(sandbox));
     let keys_open = RwSignal::new(false);
@@ -171,7 +177,7 @@ fn Sandbox(
         let (script, variant) = (script.read(), session.variant.get());
         script.steps_of(&variant).map(|step| step.title.clone()).collect::<Vec<_>>()
     });
-    let title = Signal::derive(move || title_of(&script.read()));
+    let title = Signal::from(Memo::new(move |_| saved::title_in(&document.text.read())));
     let run_all = view! {
         <button class="button" type="button" data-testid="play-all" on:click=move |_| sandbox.run_text(Extent::AllSteps)>
             <Icon name="play" />
@@ -204,7 +210,7 @@ fn Sandbox(
                 <Details session snapshot newest pane />
             </main>
             <div class="lesson-notices">
-                {move || sandbox.autosave.notice()}
+                {saved::notice(document)}
                 {move || runtime.notice()}
                 {session_notices(session)}
             </div>
@@ -234,13 +240,7 @@ fn open_file(sandbox: SandboxState, recording: RwSignal<Option<Recording>>, file
     spawn_local(async move {
         let result = match file::open(file).await {
             Ok(OpenedFile::Recording(events)) => return recording.set(Some(events)),
-            Ok(OpenedFile::Script(text)) => {
-                let opening = InitialScenario::from_text(&text);
-                if opening.is_err() {
-                    return sandbox.open_draft(text);
-                }
-                opening
-            }
+            Ok(OpenedFile::Script(text)) => Ok(InitialScenario::from_text(text)),
             Ok(OpenedFile::Fragment(fragment)) => {
                 InitialScenario::from_fragment(&fragment, Carrier::File).await
             }

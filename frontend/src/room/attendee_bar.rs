@@ -30,7 +30,7 @@ pub(crate) fn AttendeeBar(room: InRoom, session: Session) -> impl IntoView {
         {move || assigned_client.get().map(|client| view! { <ClientControls connection session client /> })}
         <footer class="transport follow-bar" aria-label="Room" data-testid="follow-bar">
             <p role="status">{status}</p>
-            <div class="follow-acts">
+            <div class="follow-acts" hidden=room.is_projector>
                 <button
                     class="button"
                     type="button"

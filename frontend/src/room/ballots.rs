@@ -6,7 +6,6 @@ use protocol::room::{Ballot, Request, Round};
 
 use super::connection::RoomConnection;
 use super::storage::{Identity, Scope};
-use crate::browser::clock::Clock;
 
 /// The last copy of this attendee's notes, which outlives the room.
 pub(crate) fn saved_notes(code: &str) -> Notes {
@@ -55,7 +54,7 @@ impl RoomConnection {
         let code = self.code.get_value();
         let saved = saved_notes(&code);
         // A room without a plan has no start time.
-        let first_seen_ms = saved.started_at_ms.unwrap_or_else(|| Clock::local().now_ms());
+        let first_seen_ms = saved.started_at_ms.unwrap_or_else(|| self.now_ms());
         notes.started_at_ms.get_or_insert(first_seen_ms);
         // Neither a reset room nor a presenter's tab in this browser erases the saved notes.
         let loses_work = notes.rounds.is_empty()

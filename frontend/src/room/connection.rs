@@ -18,6 +18,7 @@ use serde::Serialize;
 
 use super::addresses::Addresses;
 use super::storage::Identity;
+use crate::browser::clock::Clock;
 use crate::client::reconnect::ConnectionState;
 
 /// Why the connection was closed permanently.
@@ -84,7 +85,10 @@ pub(crate) struct RoomConnection {
     pub(crate) wins: RwSignal<Vec<Win>>,
     /// The room's plan. Empty unless this page is a host's.
     pub(crate) plan: RwSignal<Plan>,
-    pub(crate) plan_version: StoredValue<u32>,
+    /// The version of `plan`, once the room has sent it.
+    pub(crate) plan_version: RwSignal<Option<u32>>,
+    /// The room's clock, as of the last connection. A talk has none.
+    pub(super) clock: StoredValue<Option<Clock>, LocalStorage>,
     /// The reply to the last request for results.
     pub(crate) results: RwSignal<Option<Vec<Round>>>,
     /// Whether the next results are saved as a file.
@@ -130,7 +134,8 @@ impl RoomConnection {
             wins: RwSignal::default(),
             is_exporting: StoredValue::new(false),
             plan: RwSignal::default(),
-            plan_version: StoredValue::new(0),
+            plan_version: RwSignal::new(None),
+            clock: StoredValue::new_local(None),
             results: RwSignal::new(None),
             ballots: RwSignal::default(),
             panel: RwSignal::new(None),
@@ -156,6 +161,7 @@ impl RoomConnection {
         let version =
             Memo::new(move |_| Some(self.workshop.read().backstage.as_ref()?.plan_version));
         Effect::new(move |_| {
+            // `is_host` also makes this run again after every reconnect.
             if version.get().is_some() && self.is_host() {
                 self.request_if_connected(&Request::GetPlan);
             }
@@ -299,6 +305,29 @@ impl RoomConnection {
     pub(crate) fn is_presenter(self) -> bool {
         let seat = self.number();
         seat.is_some() && self.presenter() == seat
+    }
+
+    /// Whether the audience watches this page: it is the presenter's, or the host's screen after a
+    /// handover.
+    pub(crate) fn is_projector(self) -> bool {
+        let is_last_host = self.number().is_some() && self.backstage().host == self.number();
+        self.is_presenter() || is_last_host && self.identity == Identity::Presenter
+    }
+
+    /// The room's time, in Unix milliseconds.
+    pub(crate) fn now_ms(self) -> u64 {
+        self.clock.with_value(|clock| {
+            clock.as_ref().map_or_else(|| Clock::local().now_ms(), Clock::now_ms)
+        })
+    }
+
+    /// Makes the name of a stored value specific to this run of the room, so that a reset leaves it
+    /// behind.
+    pub(crate) fn slot_in_run(self, name: String) -> String {
+        match self.workshop.read_untracked().run {
+            0 => name,
+            run => format!("{name}.{run}"),
+        }
     }
 
     /// The credential with which the presenter can create labs beyond the daily budget.

@@ -49,6 +49,11 @@ impl From<Role> for machine::Role {
 pub(crate) struct InRoom {
     pub(crate) connection: RoomConnection,
     pub(crate) role: Role,
+    /// See [`RoomConnection::is_projector`]. After a handover, the projector mirrors the presenter as an
+    /// attendee does.
+    pub(crate) is_projector: bool,
+    /// Whether the room has changed the screen of a page that does not present.
+    pub(crate) is_new_screen: bool,
     pub(crate) hooks: &'static LessonHooks,
     /// Where the presenter was when this attendee went solo.
     pub(crate) solo: RwSignal<Option<(Stop, PresenterPosition)>>,
@@ -64,6 +69,13 @@ pub(crate) struct InRoom {
     pub(crate) missing_diagram: RwSignal<Option<&'static str>>,
     /// The script's clients, which attendees can be assigned to control.
     pub(crate) clients: RwSignal<Vec<Label>>,
+}
+
+impl InRoom {
+    /// The role whose layout this page has.
+    pub(crate) fn layout(self) -> Role {
+        if self.is_projector { Role::Presenter } else { self.role }
+    }
 }
 
 /// What a room adds to a lesson page. Calling through pointers keeps this code in the room's chunk.

@@ -12,6 +12,7 @@ use serde::Deserialize;
 use super::connection::{CloseReason, RoomConnection};
 use super::keep_alive::keep_alive;
 use super::storage::{self, HostedRoom, Identity, Scope};
+use crate::browser::clock::Clock;
 use crate::browser::storage::set_last_room;
 use crate::client::polling::Channel;
 use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, ReconnectingSocket};
@@ -38,6 +39,7 @@ impl RoomConnection {
         connection.open_socket();
         connection.fetch_on_change();
         connection.fetch_wins();
+        connection.resend_win();
         connection.track_round_changes();
         connection.acknowledge_changes();
         keep_alive(connection);
@@ -81,8 +83,8 @@ impl RoomConnection {
                     storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
                     storage::set_tab_key(&code, &key);
                 }
-                if self.plan_version.get_value() != version {
-                    self.plan_version.set_value(version);
+                if self.plan_version.get_untracked() != Some(version) {
+                    self.plan_version.set(Some(version));
                     self.plan.set(plan);
                 }
             }
@@ -114,9 +116,11 @@ impl RoomEndpoint {
             ServerMessage::Seated(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
                 set_last_room(&self.connection.code.get_value());
+                // An older room, during a rolling deploy, sends no time.
+                let now_ms = Some(session.now_ms).filter(|now_ms| *now_ms > 0);
+                self.connection.clock.set_value(now_ms.map(Clock::from_server_time));
                 seated.set(Some(session));
                 self.connection.sync_ballots();
-                self.connection.send_pending_win();
             }
             ServerMessage::Room(now) => {
                 if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {

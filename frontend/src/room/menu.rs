@@ -29,7 +29,7 @@ pub(crate) fn RoomMenu(connection: RoomConnection) -> impl IntoView {
             .then(|| view! { <mark>{count(n, "raised hand")}</mark> })
     };
     // For latecomers. Only Present mode shows it.
-    let join_url = untrack(|| connection.is_presenter()).then(|| {
+    let join_url = untrack(|| connection.is_projector()).then(|| {
         let url = connection.addresses.public_url("/room".to_owned());
         move || {
             url.get()

@@ -11,11 +11,11 @@ use leptos::prelude::*;
 use protocol::room::PresenterPosition;
 use wasm_bindgen_futures::spawn_local;
 
+use super::arrival::announce_step;
 use super::context::InRoom;
 use super::paging::follow_presenter;
 use super::position::{record_of, variant_id};
 use super::sustained::sustained;
-use crate::browser::clock::Clock;
 use crate::client::live::LabDriver;
 use crate::client::reconnect::ConnectionState;
 use crate::session::{Mode, Session};
@@ -40,13 +40,22 @@ impl InRoom {
             ));
             sync_position(session, shown);
             if let Some(view) = view {
-                spawn_local(attach(session, session.generation(), view.to_string(), shown));
+                spawn_local(attach(
+                    self.connection.now_ms(),
+                    session,
+                    session.generation(),
+                    view.to_string(),
+                    shown,
+                ));
             }
         });
         Effect::new(move |_| {
             shown.track();
             sync_position(session, shown);
         });
+        let step = Memo::new(move |_| shown.get().map(|shown| (shown.variant, shown.step)));
+        Effect::watch(move || step.get(), |_, _, _| announce_step(), false);
+        self.announce_screen();
         self.keep_pace(session, shown);
         follow_presenter(self.connection);
         self.explain_missing_diagram(session, shown);
@@ -81,9 +90,16 @@ impl InRoom {
                 || lacks_steps(session, &shown)
         }));
         let notice = Memo::new(move |_| match session.connection.get() {
-            _ if shown.get().is_some_and(|shown| shown.view.is_none()) => Some(
-                "This run's diagram is only on the presenter's screen. You can still vote here.",
-            ),
+            _ if shown.get().is_some_and(|shown| shown.view.is_none()) => {
+                Some(match self.is_projector {
+                    true => {
+                        "This run is simulated, so only the presenter's device has its diagram."
+                    }
+                    false => {
+                        "This run's diagram is only on the presenter's screen. You can still vote here."
+                    }
+                })
+            }
             ConnectionState::Gone => Some("The presenter's lab has expired."),
             _ => {
                 is_out_of_touch.get().then_some("This device is not receiving the presenter's run.")
@@ -101,11 +117,11 @@ impl InRoom {
     }
 }
 
-async fn attach(session: Session, generation: u32, view: String, shown: Position) {
+async fn attach(now_ms: u64, session: Session, generation: u32, view: String, shown: Position) {
     let driver = match LabDriver::connect(&view).await {
         Ok((driver, _)) => driver,
         // The lab's socket retries with backoff, and reports a lab that no longer exists.
-        Err(_) => LabDriver::live(view.clone(), Clock::local().now_ms()),
+        Err(_) => LabDriver::live(view.clone(), now_ms),
     };
     // The presenter may have switched labs during the request.
     if session.is_current(generation) {

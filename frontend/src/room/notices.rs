@@ -101,10 +101,10 @@ pub(crate) fn dropped_rounds(connection: RoomConnection) -> Option<String> {
 
 /// Takes the place of an attendee's diagram. Its style hides the other views of the lab.
 pub(super) fn missing_diagram(room: InRoom) -> AnyView {
-    let notice = |reason| {
+    let notice = move |reason| {
         view! {
             <div class="missing-diagram" role="status">
-                <h2 class="serif">"Watch the projector"</h2>
+                <h2 class="serif">{if room.is_projector { "No diagram here" } else { "Watch the projector" }}</h2>
                 <p class="soft">{reason}</p>
             </div>
         }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::context::{InRoom, Role};
+use super::context::InRoom;
 use super::storage::Scope;
 use crate::browser::screen::{Viewer, set_viewer};
 use crate::components::icon::Icon;
@@ -37,7 +37,7 @@ pub(crate) fn enter_full_screen() {
 
 #[component]
 pub(crate) fn PresentButton(is_on: RwSignal<bool>) -> impl IntoView {
-    if use_context::<InRoom>().is_some_and(|room| room.role == Role::Presenter) {
+    if use_context::<InRoom>().is_some_and(|room| room.is_projector) {
         // A clicker's Start button sends F5, which would otherwise reload the page.
         let listener = window_event_listener(leptos::ev::keydown, move |event| {
             if event.key() == "F5" && !event.ctrl_key() {

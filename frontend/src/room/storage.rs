@@ -1,6 +1,6 @@
 //! What this browser remembers about its rooms.
 //!
-//! If Web Storage is blocked, room pages use the history entry's state, which survives a reload.
+//! If Web Storage is blocked or full, room pages use the history entry's state, which survives a reload.
 
 use js_sys::{Object, Reflect};
 use leptos::prelude::window;
@@ -27,26 +27,22 @@ impl Scope {
 
     pub(crate) fn get(self, name: &str) -> Option<String> {
         let key = format!("fencepost.{name}");
-        match self.storage() {
-            Some(storage) => storage.get_item(&key).ok()?,
-            None => {
-                Reflect::get(&window().history().ok()?.state().ok()?, &key.into()).ok()?.as_string()
-            }
-        }
+        get_in_history(&key).or_else(|| self.storage()?.get_item(&key).ok()?)
     }
 
     pub(crate) fn set(self, name: &str, value: &str) {
         let key = format!("fencepost.{name}");
-        match self.storage() {
-            Some(storage) => _ = storage.set_item(&key, value),
-            None => _ = set_in_history(&key, value),
+        let is_stored = self.storage().is_some_and(|storage| storage.set_item(&key, value).is_ok());
+        if !is_stored || get_in_history(&key).is_some() {
+            set_in_history(&key, (!is_stored).then_some(value));
         }
     }
 
     pub(crate) fn remove(self, name: &str) {
-        match self.storage() {
-            Some(storage) => _ = storage.remove_item(&format!("fencepost.{name}")),
-            None => self.set(name, ""),
+        let key = format!("fencepost.{name}");
+        _ = self.storage().map(|storage| storage.remove_item(&key));
+        if get_in_history(&key).is_some() {
+            set_in_history(&key, None);
         }
     }
 
@@ -61,7 +57,11 @@ impl Scope {
     }
 }
 
-fn set_in_history(key: &str, value: &str) -> Option<()> {
+fn get_in_history(key: &str) -> Option<String> {
+    Reflect::get(&window().history().ok()?.state().ok()?, &key.into()).ok()?.as_string()
+}
+
+fn set_in_history(key: &str, value: Option<&str>) -> Option<()> {
     // Other pages have their own use for the state.
     window().location().pathname().ok().filter(|path| path.starts_with("/room/"))?;
     let history = window().history().ok()?;
@@ -106,6 +106,11 @@ pub(crate) fn hosted_rooms() -> Vec<HostedRoom> {
 
 pub(crate) fn saved_key(code: &str) -> Option<String> {
     hosted_rooms().into_iter().find(|room| room.code == code).map(|room| room.key)
+}
+
+/// Whether the key outlives this tab.
+pub(crate) fn is_key_stored(code: &str) -> bool {
+    saved_key(code).is_some() && get_in_history("fencepost.rooms").is_none()
 }
 
 fn key_slot(code: &str) -> String {

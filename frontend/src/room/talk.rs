@@ -21,7 +21,6 @@ use wasm_bindgen_futures::spawn_local;
 use super::connection::RoomConnection;
 use super::endpoint::WorkshopField;
 use super::storage::{Identity, Scope};
-use crate::browser::clock::Clock;
 use crate::client::reconnect::ConnectionState;
 use speaker::Peer;
 
@@ -66,7 +65,14 @@ fn local_connection(code: &str, identity: Identity, seat: AttendeeId) -> RoomCon
     let connection =
         RoomConnection { has_devices: false, ..RoomConnection::new(code, identity, None) };
     let (secret, name) = (String::new(), name_of(seat));
-    connection.session.set(Some(Joined { seat, secret, name, leads: true, answer: None }));
+    connection.session.set(Some(Joined {
+        seat,
+        secret,
+        name,
+        leads: true,
+        answer: None,
+        now_ms: 0,
+    }));
     connection
 }
 
@@ -112,7 +118,7 @@ impl Talk {
     /// A talk asks for nothing but its plan, so an [`Update`] stands for every response.
     fn deliver(&mut self, message: Incoming) -> Result<(), String> {
         let Self { room, connection, speaker } = self;
-        let outcome = room.receive(PRESENTER, true, message, Clock::local().now_ms());
+        let outcome = room.receive(PRESENTER, true, message, connection.now_ms());
         let (_, recipients) = outcome.map_err(|rejection| rejection.to_string())?;
         room.take_changes();
         Scope::Tab.save(&slot(&connection.code.read_value()), &Saved::of(room));
@@ -146,7 +152,7 @@ impl Update {
     fn apply(self, connection: RoomConnection) {
         let Self { state, workshop, presentation, plan } = self;
         connection.apply_snapshot(state, WorkshopField { workshop, presentation });
-        connection.plan_version.set_value(untrack(|| connection.backstage()).plan_version);
+        connection.plan_version.set(Some(untrack(|| connection.backstage()).plan_version));
         if *connection.plan.read_untracked() != plan {
             connection.plan.set(plan);
         }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use lessons::lesson::Prediction;
 use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
 
+use super::arrival::{announce_question, announce_result};
 use super::connection::RoomConnection;
 use super::context::InRoom;
 use super::question::{Answer, Question, numbered};
@@ -95,6 +96,16 @@ impl Card {
             }
         };
         Effect::watch(move || is_open.get(), dismiss_rejection, false);
+        Effect::new(move |was_open: Option<bool>| {
+            let is_open = is_open.get();
+            match (is_open, was_open) {
+                _ if untrack(|| connection.is_projector()) => {}
+                (true, _) => announce_question(),
+                (false, Some(true)) => announce_result(),
+                _ => {}
+            }
+            is_open
+        });
         let pending = Memo::new(move |_| {
             let ballot = connection.ballots.read().pending?;
             (round.get()? == ballot.round).then_some(usize::from(ballot.answer))
@@ -104,7 +115,7 @@ impl Card {
     }
 
     fn can_vote(self) -> bool {
-        self.is_open.get() && !self.connection.is_presenter()
+        self.is_open.get() && !self.connection.is_projector()
     }
 
     fn selected(self) -> Option<usize> {
@@ -119,7 +130,7 @@ impl Card {
 
     /// Whether this attendee chose an answer or, on the projector, whether anyone did.
     fn is_chosen(self, index: usize) -> bool {
-        match self.connection.is_presenter() {
+        match self.connection.is_projector() {
             true => self.poll.get().and_then(|poll| poll.split?.get(index).copied()) > Some(0),
             false => self.counted.get() == Some(index),
         }
@@ -140,7 +151,7 @@ impl Card {
         let status = match (self.pending.get(), self.counted.get()) {
             _ if !self.is_open.get() => self.heading(),
             _ if !self.connection.has_devices => "Show of hands, or a number in the chat",
-            _ if self.connection.is_presenter() => return turnout(self.connection),
+            _ if self.connection.is_projector() => return turnout(self.connection),
             (Some(_), _) if self.connection.is_connected() => "Sending your vote…",
             (Some(_), _) => "Your vote will be sent when you reconnect.",
             (_, Some(_)) => "You have voted. You can still change your vote.",
@@ -234,7 +245,7 @@ impl Card {
                 Solution::Revealed(correct) if correct == index => "Why:".to_owned(),
                 Solution::Hidden | Solution::Ungraded => return None,
                 _ if !self.is_chosen(index) => return None,
-                _ if self.connection.is_presenter() => format!("Why not {number}:"),
+                _ if self.connection.is_projector() => format!("Why not {number}:"),
                 _ => "About your choice:".to_owned(),
             };
             Some(view! { <div class="explanation"><b>{subject}</b><div inner_html=html.clone()></div></div> })

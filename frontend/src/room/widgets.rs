@@ -3,7 +3,7 @@
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
 
-use crate::browser::clock::Clock;
+use super::connection::RoomConnection;
 
 pub(crate) fn button(label: &str, on_click: impl Fn() + 'static) -> AnyView {
     let label = label.to_owned();
@@ -40,10 +40,10 @@ pub(crate) fn quoted(text: &str) -> String {
     }
 }
 
-/// The Unix time in milliseconds, updated every second until the calling view is disposed of.
-pub(crate) fn ticking_clock() -> ReadSignal<u64> {
-    let (now_ms, set_now_ms) = signal(Clock::local().now_ms());
-    StoredValue::new_local(Interval::new(1_000, move || set_now_ms.set(Clock::local().now_ms())));
+/// The room's time in Unix milliseconds, updated every second until the calling view is disposed of.
+pub(crate) fn ticking_clock(connection: RoomConnection) -> ReadSignal<u64> {
+    let (now_ms, set_now_ms) = signal(connection.now_ms());
+    StoredValue::new_local(Interval::new(1_000, move || set_now_ms.set(connection.now_ms())));
     now_ms
 }
 

@@ -21,8 +21,13 @@ impl RoomConnection {
         self.send_win(win);
     }
 
-    pub(super) fn send_pending_win(self) {
-        self.pending_win().into_iter().for_each(|win| self.send_win(win));
+    /// Sends the pending win of the room's current run after each connection.
+    pub(super) fn resend_win(self) {
+        let has_state = Memo::new(move |_| self.state.read().is_some());
+        Effect::new(move |_| {
+            self.session.track();
+            has_state.get().then(|| self.pending_win())?.map(|win| self.send_win(win))
+        });
     }
 
     /// The room has counted or rejected a win with this many moves.
@@ -33,7 +38,8 @@ impl RoomConnection {
     }
 
     fn send_win(self, (challenge, moves): PendingWin) {
-        self.transmit(&PresentationRequest::SubmitWin { challenge, moves: moves.join(".") });
+        let run = self.workshop.read_untracked().run;
+        self.transmit(&PresentationRequest::SubmitWin { run, challenge, moves: moves.join(".") });
         self.transmit(&PresentationRequest::Sync(moves.len() as u32));
     }
 
@@ -42,7 +48,7 @@ impl RoomConnection {
     }
 
     fn win_slot(self) -> String {
-        format!("win.{}", self.identity.slot(&self.code.get_value()))
+        self.slot_in_run(format!("win.{}", self.identity.slot(&self.code.get_value())))
     }
 
     /// Asks for the next batch whenever the room has a newer win than this page.

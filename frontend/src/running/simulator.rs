@@ -48,7 +48,8 @@ pub(super) fn share_panel(lab_view: LabView, record: Memo<Record>) -> AnyView {
         let record = record.get();
         let script = Run::simulate(&record).map(|run| run.script()).unwrap_or_default();
         SharedScenario {
-            script,
+            text: script.to_string(),
+            drawn: None,
             variant: String::new(),
             step: 1,
             run: Some(format!("run={record}")),

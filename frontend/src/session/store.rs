@@ -1,4 +1,4 @@
-//! Keeps a lesson's record in this browser, where all tabs share it.
+//! Keeps a lesson's record in this browser, where all tabs share it. Each tab has its own page.
 //!
 //! Invariant: a tab adopts the other tabs' changes before it handles an input, so that its own
 //! write never erases them.
@@ -6,7 +6,7 @@
 use frontend_core::session::machine::{Input, Intent, Machine, Runtime};
 use frontend_core::session::outline::{Page, Part};
 use frontend_core::session::plan::Plan;
-use frontend_core::session::record::{NO_GUESS, Record};
+use frontend_core::session::record::{NO_GUESS, Position, Record};
 use frontend_core::session::saved;
 use frontend_core::session::saved::Place;
 use leptos::prelude::*;
@@ -39,7 +39,25 @@ impl Store {
         );
         // The write fails if the storage is full or disabled.
         self.seen = storage::place(&self.slug);
+        let Position { variant, step } = machine.record.position.clone();
+        storage::set_tab_position(&self.slug, &(self.digest, variant, step));
         self.save_progress(machine);
+    }
+
+    /// The record to open: this tab's page after a reload, or else the browser's last one.
+    fn initial_record(&mut self, plan: &Plan) -> Option<Record> {
+        let Some(mut record) = self.take_change(plan) else {
+            let progress = storage::all_progress().remove(&self.slug).filter(|it| !it.is_done())?;
+            return Some(saved::from_progress(progress.step, plan, &storage::answers(&self.slug)));
+        };
+        if let Some((digest, variant, step)) = storage::tab_position(&self.slug)
+            && digest == self.digest
+            // Another tab may have started over.
+            && step.min(plan.n_steps(&variant)) <= record.runs.get(&variant).map_or(0, |run| run.n_reached + 1)
+        {
+            record.position = Position { variant, step };
+        }
+        Some(record)
     }
 
     /// A two-part lesson is done only at the takeaways after Part 2.
@@ -84,7 +102,7 @@ impl Session {
             goals.iter().flat_map(|goal| &goal.steps).chain(skipped.iter().map(|it| &it.0.step));
         let digest = fnv1a_32(script.bytes().chain(changed.flat_map(|id| id.bytes())));
         let mut store = Store { slug: slug.to_owned(), digest, seen: None };
-        let record = store.take_change(&self.machine.read_untracked().plan);
+        let record = store.initial_record(&self.machine.read_untracked().plan);
         self.shell.write_value().store = Some(store);
         self.open(record.unwrap_or_default(), Runtime::Live, Intent::Look);
         self.restore_attack();

@@ -19,8 +19,9 @@ pub(crate) enum ImportedFile {
     Recording(Recording),
 }
 
-/// The size limit in bytes. A log of 20,000 events with full records fits.
-pub(super) const SIZE_MAX: f64 = 64e6;
+/// The size limit in bytes, which the recording of any lab fits. See [`recording::write`].
+const SIZE_MAX: f64 = 500e6;
+pub(super) const SCRIPT_BYTES_MAX: usize = 64_000_000;
 
 /// Starts a browser download of `bytes`.
 pub(crate) fn save(name: &str, mime_type: &str, bytes: &[u8]) {
@@ -58,7 +59,7 @@ pub(crate) fn slugify(title: &str) -> String {
 pub(crate) async fn open(file: File) -> Result<ImportedFile, String> {
     if file.size() > SIZE_MAX {
         return Err(
-            "This file exceeds the 64 MB limit. Choose a file exported from Fencepost.".to_owned()
+            "This file exceeds the 500 MB limit. Choose a file exported from Fencepost.".to_owned()
         );
     }
     let unreadable = |_| "The file could not be read. Try choosing it again.".to_owned();
@@ -78,18 +79,20 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
     if text.trim_start().starts_with('{') {
         return recording::read(&text).map(ImportedFile::Recording);
     }
-    // Invalid text with no `clients` line is something else, such as a transcript or a Mermaid diagram.
+    if text.len() > SCRIPT_BYTES_MAX {
+        return Err("This script exceeds the 64 MB limit. Choose a smaller one.".to_owned());
+    }
+    // An unfinished script has some valid line. A transcript or a Mermaid diagram has none.
+    let is_valid = |line: &str| !line.trim().is_empty() && script::parse_timed(line).is_ok();
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
-    if !script::lines(&text).any(has_clients)
-        && (text.trim().is_empty() || script::parse_timed(&text).is_err())
-    {
+    if !script::lines(&text).any(|line| has_clients(line) || is_valid(line)) {
         return Err(
             "This file is not a script: it has no “clients” line, such as “clients A B”. The \
              sandbox opens scripts, recordings and images exported from Fencepost."
                 .to_owned(),
         );
     }
-    Ok(ImportedFile::Script(text))
+    Ok(ImportedFile::Script(text.into_owned()))
 }
 
 #[cfg(test)]
@@ -103,6 +106,18 @@ mod tests {
             let text = ["# Mine", "clients A", "nonsense"].join(end);
             assert!(matches!(read(text.as_bytes()), Ok(ImportedFile::Script(_))), "{end:?}");
         }
+    }
+
+    #[test]
+    fn a_title_never_changes_a_files_type() {
+        for text in ["title \"<svg> or {json}\"\nleese orders", "# <svg\nunfinished"] {
+            assert!(matches!(read(text.as_bytes()), Ok(ImportedFile::Script(it)) if it == text));
+        }
+        let log = frontend_core::test_logs::lesson("the-paused-holder", "strict");
+        let file = recording::write("<svg>\u{b}\0", log.events());
+        assert!(
+            matches!(read(file.as_bytes()), Ok(ImportedFile::Recording(it)) if it.title == "<svg>\u{b}\0")
+        );
     }
 
     #[test]

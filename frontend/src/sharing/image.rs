@@ -156,7 +156,13 @@ fn render(title: &str, fragment: Option<&str>) -> Result<(String, (f64, f64)), J
     }
     root.set_attribute("width", &format!("{width:.0}"))?;
     root.set_attribute("height", &format!("{height:.0}"))?;
-    Ok((XmlSerializer::new()?.serialize_to_string(&root)?, (width, height)))
+    let text = XmlSerializer::new()?.serialize_to_string(&root)?;
+    Ok((text.replace(is_invalid_in_xml, "\u{fffd}"), (width, height)))
+}
+
+/// XML 1.0 has no way to write these, and the browser's serializer passes them through.
+fn is_invalid_in_xml(c: char) -> bool {
+    matches!(c, '\0'..='\u{8}' | '\u{b}' | '\u{c}' | '\u{e}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}')
 }
 
 fn element(name: &str, attributes: &[(&str, &str)]) -> Result<Element, JsValue> {
@@ -304,11 +310,14 @@ pub(super) fn embedded_fragment(file: &[u8]) -> Option<Result<String, String>> {
         })
     } else {
         let text = core::str::from_utf8(file).ok()?;
-        let head: String = text.chars().take(1_000).collect();
-        if !head.contains("<svg") {
+        let head: String =
+            text.trim_start_matches('\u{feff}').trim_start().chars().take(1_000).collect();
+        if !head.starts_with('<') || !head.contains("<svg") {
             return None;
         }
-        let inside = text.split_once(SCENARIO_KEY).and_then(|(_, rest)| rest.split_once('>'));
+        // A title can contain the key too, but its `<` is escaped.
+        let mut elements = text.split("<metadata").skip(1).filter_map(|rest| rest.split_once('>'));
+        let inside = elements.find(|(attributes, _)| attributes.contains(SCENARIO_KEY));
         let inside = inside.and_then(|(_, rest)| rest.split_once('<'));
         inside.map(|(fragment, _)| fragment.replace("&amp;", "&"))
     };
@@ -344,7 +353,7 @@ mod tests {
         png.extend(b"\0\0\0\0IEND");
         assert_eq!(embedded_fragment(&png), Some(Ok("step=1&deflate=2.ab".to_owned())));
         let svg = format!(
-            "<svg><metadata id=\"{SCENARIO_KEY}\">step=1&amp;deflate=2.ab</metadata></svg>"
+            "<svg><title>{SCENARIO_KEY}</title><metadata id=\"{SCENARIO_KEY}\">step=1&amp;deflate=2.ab</metadata></svg>"
         );
         assert_eq!(embedded_fragment(svg.as_bytes()), Some(Ok("step=1&deflate=2.ab".to_owned())));
         assert_eq!(embedded_fragment(b"clients A"), None);

@@ -4,10 +4,10 @@ use frontend_core::links;
 use frontend_core::running::Run;
 use lessons::former_names;
 use lessons::scenarios::timed_scenarios;
-use lessons::script::{ScriptError, TimedScript, parse_timed};
+use lessons::script::{self, ScriptError, TimedScript, parse_timed};
 
 use crate::browser::history::{self, replace_url};
-use crate::browser::storage::scenarios;
+use crate::browser::storage::sandbox_tab;
 use crate::client::lesson;
 use crate::sharing::link::{self, Carrier, LinkTarget};
 
@@ -17,6 +17,9 @@ const IN_THIS_TAB: &str = "#this-tab";
 /// A script and the position at which to open it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct InitialScenario {
+    /// The script as its author wrote it, with its comments.
+    pub(crate) text: String,
+    /// Empty if the text has an error.
     pub(crate) script: TimedScript,
     pub(crate) variant: String,
     /// The number of steps to run before the scenario is shown.
@@ -27,7 +30,7 @@ pub(crate) struct InitialScenario {
 pub(crate) async fn from_url() -> Result<InitialScenario, String> {
     match history::fragment().as_str() {
         IN_THIS_TAB => {
-            let fragment = scenarios::oversized().ok_or(
+            let fragment = sandbox_tab::oversized().ok_or(
                 "This scenario is too long for a link, so only the tab that it was made in has it. \
                  Export its script there, and import that file.",
             )?;
@@ -38,9 +41,9 @@ pub(crate) async fn from_url() -> Result<InitialScenario, String> {
 }
 
 /// Puts a scenario in the sandbox's URL, so that a reload or a copied URL restores it.
-pub(crate) async fn save_in_url(script: &TimedScript, variant: &str, step: usize) {
+pub(crate) async fn save_in_url(script: &str, variant: &str, step: usize) {
     let Some(fragment) = link::fragment(script, variant, step).await else { return };
-    scenarios::set_oversized(fragment.excess.as_ref().map(|_| fragment.text.as_str()));
+    sandbox_tab::set_oversized(fragment.excess.as_ref().map(|_| fragment.text.as_str()));
     match fragment.excess {
         Some(_) => replace_url(&format!("/lab{IN_THIS_TAB}")),
         None => replace_url(&format!("/lab#{}", fragment.text)),
@@ -56,14 +59,15 @@ impl InitialScenario {
         match link::read(fragment, carrier).await? {
             LinkTarget::Empty => Ok(Self::at_end(script_of_run(links::READY_LOCK)?)),
             LinkTarget::Scenario { text, variant, step } => {
-                Ok(Self::from_text(&text)?.at(&variant, step))
+                Ok(Self::from_text(text).at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {
                 let slug = former_names::lesson_with(&slug, &step);
                 let step = former_names::current_step(slug, &step);
                 let lesson = lesson::load(slug.to_owned()).await?;
-                let mut opening = Self::at_start(lesson.timed_script())?;
-                opening.script.title = lesson.entry.title;
+                let mut script = without_predictions(lesson.timed_script().map_err(invalid)?);
+                script.title = lesson.entry.title;
+                let opening = Self::at_end(script);
                 let found = opening.script.find_step(&variant, step);
                 let (variant, step) = found.map_or((variant.clone(), 0), |(variant, position)| {
                     (variant.to_owned(), position + 1)
@@ -76,18 +80,21 @@ impl InitialScenario {
     /// Opens a script after the last step of its default variant.
     pub(crate) fn at_end(script: TimedScript) -> Self {
         let variant = script.default_variant().to_owned();
-        Self { step: script.steps_of(&variant).count(), script, variant }
+        Self { text: script.to_string(), step: script.steps_of(&variant).count(), script, variant }
     }
 
-    /// Parses a script, and opens it at the start of its default variant.
-    pub(crate) fn from_text(text: &str) -> Result<Self, String> {
-        Self::at_start(parse_timed(text).map(links::upgraded))
-    }
-
-    fn at_start(parsed: Result<TimedScript, ScriptError>) -> Result<Self, String> {
-        let script = parsed.map_err(|error| format!("This script is invalid: {error}."))?;
-        let variant = script.default_variant().to_owned();
-        Ok(Self { script: without_predictions(script), variant, step: 0 })
+    /// Opens a script at the start of its default variant.
+    pub(crate) fn from_text(text: String) -> Self {
+        // A text field turns every line ending into a line feed.
+        let mut text = script::lines(&text).collect::<Vec<_>>().join("\n");
+        let written = parse_timed(&text).unwrap_or_default();
+        let parsed = without_predictions(written.clone());
+        let script = links::upgraded(parsed.clone());
+        // A generated script has no comments or layout that printing it again could lose.
+        if script != parsed || written.to_string().trim_end() == text.trim_end() {
+            text = script.to_string();
+        }
+        Self { text, variant: script.default_variant().to_owned(), script, step: 0 }
     }
 
     /// Selects a variant and a step. Ignores an unknown variant, and clamps the step.
@@ -112,8 +119,16 @@ fn script_of_run(record: &str) -> Result<TimedScript, String> {
     Ok(Run::simulate(&record.parse()?)?.into_drawn().script())
 }
 
+pub(crate) fn parse(text: &str) -> Result<TimedScript, ScriptError> {
+    parse_timed(text).map(without_predictions)
+}
+
+pub(crate) fn invalid(error: ScriptError) -> String {
+    format!("This script is invalid: {error}.")
+}
+
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
-pub(crate) fn without_predictions(mut script: TimedScript) -> TimedScript {
+fn without_predictions(mut script: TimedScript) -> TimedScript {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
 }
@@ -133,7 +148,7 @@ mod tests {
     #[test]
     fn unknown_variant_is_ignored_and_step_is_clamped() {
         let text = "variant a \"A\"\nvariant b \"B\"\nclients A\nstep one \"x\"\nwait 1s\n[b] step two \"y\"\nwait 1s";
-        let opening = InitialScenario::from_text(text).expect("a script");
+        let opening = InitialScenario::from_text(text.to_owned());
         let position = |variant, step| {
             let at = opening.clone().at(variant, step);
             (at.variant, at.step)

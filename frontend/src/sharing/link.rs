@@ -12,7 +12,6 @@
 
 use frontend_core::links;
 use frontend_core::wording::thousands;
-use lessons::script::TimedScript;
 
 use super::deflate::{DecompressError, compress, decompress};
 
@@ -22,7 +21,7 @@ pub(crate) const LENGTH_SAFE: usize = 2_000;
 const SCRIPT_MAX: usize = 64 << 10;
 const PAYLOAD_MAX: usize = 32 << 10;
 /// The user chooses a file, so it can hold as much as a script file.
-const IN_FILE_MAX: usize = super::file::SIZE_MAX as usize;
+const IN_FILE_MAX: usize = super::file::SCRIPT_BYTES_MAX;
 
 /// What a fragment travels in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,9 +73,8 @@ pub(crate) enum LinkTarget {
 
 /// Builds the URL fragment that opens `script` after `step` steps. Returns `None` if the browser
 /// cannot compress.
-pub(crate) async fn fragment(script: &TimedScript, variant: &str, step: usize) -> Option<Fragment> {
-    let script = script.to_string();
-    let payload = compress(&script).await?;
+pub(crate) async fn fragment(script: &str, variant: &str, step: usize) -> Option<Fragment> {
+    let payload = compress(script).await?;
     let encoded = js_sys::encode_uri_component(variant);
     let variant = if variant.is_empty() { String::new() } else { format!("variant={encoded}&") };
     let text = format!("step={step}&{variant}deflate={}.{payload}", payload.len());

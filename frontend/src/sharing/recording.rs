@@ -2,11 +2,18 @@
 //!
 //! Failed lock client trials write the same format.
 
-use protocol::trace::{Records, TraceEvent};
-use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use protocol::trace::{DeltaEncoder, Records, TraceEvent};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
 
 /// The newest format version that this release can read.
 const FORMAT: u32 = 1;
+/// A record can be a hundred times larger than its change, so a file that has reached this size
+/// continues with changes only.
+const FULL_RECORDS_BYTES_MAX: usize = 100_000_000;
 
 /// A parsed recording.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,49 +21,77 @@ pub(crate) struct Recording {
     /// Empty in trial recordings from earlier releases.
     pub(crate) title: String,
     /// Every event, with deltas expanded to full records.
-    pub(crate) events: Vec<TraceEvent>,
+    pub(crate) events: Vec<Arc<TraceEvent>>,
 }
 
 #[derive(Deserialize)]
-struct File {
+struct Header {
     recording: u32,
     #[serde(default)]
     title: String,
+}
+
+#[derive(Deserialize)]
+struct Body {
     #[serde(default)]
-    events: serde_json::Value,
+    events: Vec<Event>,
+}
+
+/// Is converted as soon as it is parsed, because a whole file's JSON values take ten times its size.
+struct Event(Arc<TraceEvent>);
+
+impl<'de> Deserialize<'de> for Event {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let event = protocol::json::from_value(&serde_json::Value::deserialize(input)?);
+        event.map(|event| Self(Arc::new(event))).map_err(D::Error::custom)
+    }
 }
 
 /// Parses and validates a recording. The error is a message for the user.
 pub(crate) fn read(text: &str) -> Result<Recording, String> {
-    let file: File = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
+    let text = text.trim_start_matches('\u{feff}');
+    let header: Header = serde_json::from_str(text).map_err(|_| {
         "This file is not a recording, or it is incomplete. Export it again. For a lock client \
          test, choose the .json file next to the report. Open an exercise's schedule at /schedule."
             .to_owned()
     })?;
-    if file.recording > FORMAT {
+    if header.recording > FORMAT {
         return Err(
             "This recording is from a later release. Open it on a newer deployment.".to_owned()
         );
     }
-    let events: Result<Vec<TraceEvent>, _> = protocol::json::from_value(&file.events);
-    let mut events = events.map_err(|error| format!("This recording is damaged: {error}."))?;
+    let body: Body = serde_json::from_str(text)
+        .map_err(|error| format!("This recording is damaged: {error}."))?;
+    let mut events: Vec<_> = body.events.into_iter().map(|Event(event)| event).collect();
     if events.is_empty() || !events.iter().zip(1..).all(|(event, seq)| event.seq == seq) {
         return Err("This recording is incomplete: events are missing. Export it again.".to_owned());
     }
     let mut records = Records::default();
-    events.iter_mut().for_each(|event| records.read(event));
-    Ok(Recording { title: file.title, events })
+    events.iter_mut().for_each(|event| records.read(Arc::make_mut(event)));
+    Ok(Recording { title: header.title, events })
 }
 
-/// Serializes a log as a recording.
+/// Serializes a log as a recording, with one event per line, so that recordings can be diffed.
 pub(crate) fn write<'a>(title: &str, events: impl Iterator<Item = &'a TraceEvent>) -> String {
-    let lines: Vec<_> = events.filter_map(|event| serde_json::to_string(event).ok()).collect();
-    // One event per line, so that recordings can be diffed.
-    format!(
-        "{{\"recording\":{FORMAT},\"title\":{},\"events\":[\n{}\n]}}\n",
-        serde_json::Value::from(title),
-        lines.join(",\n")
-    )
+    write_within(FULL_RECORDS_BYTES_MAX, title, events)
+}
+
+fn write_within<'a>(
+    full_bytes_max: usize,
+    title: &str,
+    events: impl Iterator<Item = &'a TraceEvent>,
+) -> String {
+    let title = serde_json::Value::from(title);
+    let mut text = format!("{{\"recording\":{FORMAT},\"title\":{title},\"events\":[");
+    let mut encoders = BTreeMap::<_, DeltaEncoder>::new();
+    for (index, event) in events.enumerate() {
+        let line = match text.len() < full_bytes_max {
+            true => serde_json::to_string(event),
+            false => serde_json::to_string(&encoders.entry(&event.node).or_default().write(event)),
+        };
+        text.extend([if index == 0 { "\n" } else { ",\n" }, &line.unwrap_or_default()]);
+    }
+    text + "\n]}\n"
 }
 
 #[cfg(test)]
@@ -78,7 +113,10 @@ mod tests {
             |format: u32, events: &str| format!(r#"{{"recording":{format},"events":[{events}]}}"#);
         let events = read(&file(1, EVENT)).expect("a recording").events;
         let title = "a \"title\"".to_owned();
-        assert_eq!(read(&write(&title, events.iter())), Ok(Recording { title, events }));
+        assert_eq!(
+            read(&write(&title, events.iter().map(Arc::as_ref))),
+            Ok(Recording { title, events })
+        );
         let assert_error = |text: &str, expected: &str| {
             let error = read(text).expect_err(text);
             assert!(error.contains(expected), "{error}");
@@ -94,16 +132,20 @@ mod tests {
         );
     }
 
+    #[test]
+    fn a_large_recording_continues_with_changes_and_reads_the_same() {
+        let log = lesson("two-accounts-one-decision", "repaired");
+        let full = write("", log.events());
+        let compact = write_within(full.len() / 3, "", log.events());
+        assert!(compact.contains(r#""changes":"#) && !full.contains(r#""changes":"#));
+        assert_eq!(read(&compact).unwrap(), read(&full).unwrap());
+    }
+
     /// A lesson's recording, with one field or table cell replaced by another JSON value.
     fn mutated_recording() -> impl Strategy<Value = String> {
         let files = [("the-paused-holder", "strict"), ("two-accounts-one-decision", "repaired")];
         let files = files.map(|(slug, variant)| {
-            let mut writers = std::collections::BTreeMap::<_, protocol::trace::DeltaEncoder>::new();
-            let log = lesson(slug, variant);
-            let events = log
-                .events()
-                .map(|event| writers.entry(event.node.clone()).or_default().write(event));
-            let file = write(slug, events.collect::<Vec<_>>().iter());
+            let file = write_within(0, slug, lesson(slug, variant).events());
             serde_json::from_str::<serde_json::Value>(&file).unwrap()
         });
         let path = prop::collection::vec(any::<prop::sample::Index>(), 2..8);
@@ -138,7 +180,7 @@ mod tests {
             match read(&file) {
                 Err(error) => prop_assert!(error.starts_with("This recording is"), "{error}"),
                 Ok(recording) => {
-                    let saved = write(&recording.title, recording.events.iter());
+                    let saved = write(&recording.title, recording.events.iter().map(Arc::as_ref));
                     prop_assert_eq!(&read(&saved).unwrap(), &recording);
                     let mut playback = Playback::new(PRESET);
                     recording.events.into_iter().for_each(|event| playback.push(event));

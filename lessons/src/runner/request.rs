@@ -202,6 +202,7 @@ impl RequestContext<'_> {
                 (object.clone(), Request::Lock(lock))
             }
             ClientCommand::Ask { object, request } => (object.clone(), request.clone()),
+            ClientCommand::Send { object, body } => (object.clone(), body.request().clone()),
             ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =
@@ -234,6 +235,7 @@ impl RequestContext<'_> {
             ClientCommand::Apply { shard, value, .. } if self.is_resource(shard) => {
                 Ok(Some(format!("add {}", self.number(value)?)))
             }
+            ClientCommand::Send { body, .. } => Ok(body.write_operation().map(str::to_owned)),
             _ => Ok(None),
         }
     }

@@ -1,7 +1,7 @@
 //! The commands that clients run.
 
 use protocol::ids::{Label, Name, NodeId, TtlMs, VoteWithinMs, WaitMs};
-use protocol::object::Request;
+use protocol::object::{Request, RequestBody};
 use protocol::transaction::{Acceptors, Decision, Legs, Reason};
 
 use super::Value;
@@ -185,6 +185,14 @@ pub enum ClientCommand {
         object: NodeId,
         /// The request.
         request: Request,
+    },
+    /// `send write ledger key=balance value=5 lease=orders token=1`: a request exactly as the HTTP
+    /// API takes it, without anything that the client remembers.
+    Send {
+        /// The destination.
+        object: NodeId,
+        /// The request.
+        body: RequestBody,
     },
 }
 

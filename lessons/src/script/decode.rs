@@ -1,18 +1,21 @@
 //! Normalizes saved and pasted scripts: text encodings, line endings, typographic punctuation and
 //! autocapitalized keywords.
 
+use std::borrow::Cow;
+
 /// Decodes a file as UTF-8, UTF-16 or Windows-1252. Fails on binary data or invalid UTF-16.
-pub fn decode(bytes: &[u8]) -> Result<String, &'static str> {
+pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, &'static str> {
     let utf_16 = |read: fn([u8; 2]) -> u16, bytes: &[u8]| {
         let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]])).collect();
-        String::from_utf16(&units).map_err(|_| "This file is not valid UTF-16. Save it as UTF-8.")
+        let text = String::from_utf16(&units).map(Cow::Owned);
+        text.map_err(|_| "This file is not valid UTF-16. Save it as UTF-8.")
     };
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf_16(u16::from_le_bytes, rest),
         [0xfe, 0xff, rest @ ..] => utf_16(u16::from_be_bytes, rest),
         _ if bytes.contains(&0) => Err("This is not a text file."),
         _ => Ok(match core::str::from_utf8(bytes) {
-            Ok(text) => text.trim_start_matches('\u{feff}').to_owned(),
+            Ok(text) => Cow::Borrowed(text.trim_start_matches('\u{feff}')),
             Err(_) => bytes.iter().copied().map(from_windows_1252).collect(),
         }),
     }

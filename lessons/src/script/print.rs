@@ -4,7 +4,7 @@ use core::fmt::{self, Display, Formatter};
 
 use protocol::control::{Crash, Fault, FaultAction, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::object::Request;
+use protocol::object::{Request, RequestBody};
 use protocol::rules::Preset;
 use protocol::server::Lock;
 use serde_json::Value as Json;
@@ -152,7 +152,13 @@ impl Display for ClientCommand {
                     duration_text(ttl_ms.get())
                 )
             }
-            Self::Ask { object, request } => fmt_request(f, object.name(), request),
+            Self::Ask { object, request } => {
+                fmt_request(f, object.name(), &request.clone().into(), |_| true)
+            }
+            Self::Send { object, body } => {
+                f.write_str("send ")?;
+                fmt_request(f, object.name(), body, is_plain)
+            }
             Self::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 write!(f, "run {transaction}")?;
                 for leg in legs.as_slice() {
@@ -233,17 +239,29 @@ impl Display for ClientCommand {
     }
 }
 
-/// Formats a request as its operation, the object, and `name=value` for each field.
-fn fmt_request(f: &mut Formatter<'_>, object: &str, request: &Request) -> fmt::Result {
-    write!(f, "{} {object}", request.operation().as_str())?;
-    let Ok(Json::Object(body)) = serde_json::to_value(request) else { return Ok(()) };
-    for (name, value) in body {
-        match value {
-            Json::String(text) => write!(f, " {name}={}", token(&text))?,
-            other => write!(f, " {name}={other}")?,
-        }
+/// Formats a request as its operation, the object, and `name=value` for each field. Text is
+/// written as JSON unless it `is_plain`.
+fn fmt_request(
+    f: &mut Formatter<'_>,
+    object: &str,
+    body: &RequestBody,
+    is_plain: fn(&str) -> bool,
+) -> fmt::Result {
+    write!(f, "{} {object}", body.request().operation().as_str())?;
+    let Ok(Json::Object(fields)) = serde_json::to_value(body) else { return Ok(()) };
+    for (name, value) in fields {
+        let text = match value {
+            Json::String(text) if is_plain(&text) => text,
+            other => other.to_string(),
+        };
+        write!(f, " {name}={}", token(&text))?;
     }
     Ok(())
+}
+
+/// Whether `send` reads this back as text, on one line.
+fn is_plain(text: &str) -> bool {
+    serde_json::from_str::<Json>(text).is_err() && !text.contains(char::is_control)
 }
 
 impl Display for GrantRef {

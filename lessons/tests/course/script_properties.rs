@@ -54,7 +54,7 @@ proptest! {
         let marked = format!("\u{feff}{text}");
         let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect();
         for file in [marked.as_bytes().to_vec(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
-            prop_assert_eq!(decode(&file), Ok(text.clone()));
+            prop_assert_eq!(decode(&file), Ok(text.as_str().into()));
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_CLOSED, CLOSE_FULL, CLOSE_REPLACED, Connection};
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, StoredRoom};
+use crate::runtime::clock::now_ms;
 use crate::runtime::random;
 use crate::runtime::websocket::CLOSE_POLICY;
 
@@ -72,10 +73,8 @@ impl RoomObject {
             before.socket.close(CLOSE_REPLACED, "replaced by a newer connection");
         }
         let answer = stored.room.vote_of(seat);
-        send_message(
-            socket,
-            &ServerMessage::Seated(Joined { seat, secret, name: name_of(seat), leads, answer }),
-        )?;
+        let joined = Joined { seat, secret, name: name_of(seat), leads, answer, now_ms: now_ms() };
+        send_message(socket, &ServerMessage::Seated(joined))?;
         stored.send_snapshot(socket, seat)?;
         stored.notify_presence(seat)
     }

@@ -49,6 +49,7 @@ pub(super) const APP: &[&str] = &[
     "38-progress.css",
     "38-reference.css",
     "38-results.css",
+    "39-documents.css",
     "39-file-input.css",
     "39-status.css",
     "41-picture.css",

@@ -70,7 +70,7 @@ pub(super) const THEMES: [Theme; 4] = [
              resume A; finish A",
         ],
         ending: "alarm jobs suppress; alarm jobs fire; alarm jobs resume; rules gate guard=none; \
-                 B write gate k=2 lease=jobs token=2; B write gate k=1 lease=jobs token=1; \
+                 B write gate k=2 lease=jobs token=2; B send write gate key=k value=1 lease=jobs token=1; \
                  expect broken effects_in_token_order",
         delivery: Delivery::Unused,
     },

@@ -38,6 +38,9 @@ impl StepSpan {
     }
 }
 
+/// The client that sends edited requests. The original client may be paused, and a response to it
+/// would change what it believes.
+pub const RESENDER: &str = "Inspector";
 /// The ID prefix of a request that the learner has edited in the inspector. An ID starts with the name
 /// of its client.
 pub const EDITED_ID_PREFIX: &str = "Inspector.edit-";

@@ -112,16 +112,15 @@ pub(crate) fn plans() -> String {
 }
 
 pub(crate) fn sandbox() -> String {
+    let documents = |name| count(constant("frontend/core/src/documents.rs", name));
     let sharing = |file, name| count(constant(&format!("frontend/src/sharing/{file}"), name));
     limits([
         (
             "Moves in one run of the running system",
             count(constant("frontend/core/src/engine/running/record.rs", "MOVES_MAX")),
         ),
-        (
-            "Saved scenarios per browser",
-            count(constant("frontend/src/browser/storage/scenarios.rs", "SCENARIOS_MAX")),
-        ),
+        ("Versions of each scenario or plan", documents("VERSIONS_MAX")),
+        ("All versions of one, in bytes", documents("HISTORY_BYTES_MAX")),
         (
             "A script's total waiting time, above which it opens simulated",
             duration(constant("frontend/src/pages/sandbox/runtime.rs", "LIVE_WAIT_MAX_MS")),
@@ -129,7 +128,8 @@ pub(crate) fn sandbox() -> String {
         ("Script in a link, in bytes", sharing("link.rs", "SCRIPT_MAX")),
         ("Compressed script in a link, in characters", sharing("link.rs", "PAYLOAD_MAX")),
         ("Link length without a warning, in characters", sharing("link.rs", "LENGTH_SAFE")),
-        ("Imported file, in bytes", sharing("file.rs", "SIZE_MAX")),
+        ("Imported script, in bytes", sharing("file.rs", "SCRIPT_BYTES_MAX")),
+        ("Imported recording or image, in bytes", sharing("file.rs", "SIZE_MAX")),
         ("Lines in a Mermaid export", sharing("mermaid.rs", "LINES_MAX")),
         ("`wait until` a field, with no new events", duration(lessons::script::WAIT_FIELD_MAX_MS)),
     ])

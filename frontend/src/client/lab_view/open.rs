@@ -60,9 +60,9 @@ impl LabView {
     }
 
     /// Shows recorded events without contacting a lab.
-    pub(crate) fn show_recording(self, events: Vec<TraceEvent>) {
+    pub(crate) fn show_recording(self, events: Vec<Arc<TraceEvent>>) {
         self.mode.set(Mode::Recorded);
-        self.append(events.into_iter().map(Arc::new).collect());
+        self.append(events);
     }
 
     /// Creates a lab on the server, falling back to the simulator. Returns `None` if `generation`

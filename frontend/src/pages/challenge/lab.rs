@@ -73,7 +73,7 @@ impl Lab {
         let mut simulation = Simulation::new(script.clone(), js_sys::Date::now() as u64);
         let result = simulation.run_to_end();
         self.view.reset(Playback::for_script(&script, script.default_variant()));
-        self.view.show_recording(simulation.events());
+        self.view.show_recording(simulation.events().into_iter().map(Into::into).collect());
         self.view.mode.set(Mode::Simulated);
         self.live_run.set(LiveRun::NotStarted);
         self.script.set_value(script);

@@ -42,7 +42,7 @@ pub(super) fn card(
                 spawn_local(async move {
                     // Include every step, up to the violation.
                     let n_steps = script.steps.len();
-                    if let Some(fragment) = link::fragment(&script, "", n_steps).await {
+                    if let Some(fragment) = link::fragment(&script.to_string(), "", n_steps).await {
                         go_to(&format!("/lab#{}", fragment.text));
                     }
                 });

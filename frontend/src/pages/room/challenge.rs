@@ -28,6 +28,7 @@ use crate::room::menu::RoomMenu;
 use crate::room::notices::RoomNotices;
 use crate::room::present_mode::{PresentButton, present_mode};
 use crate::room::question::Question;
+use crate::room::storage::Scope;
 use crate::room::vote::{Solution, custom_vote};
 use crate::room::widgets::button;
 
@@ -47,7 +48,11 @@ pub(super) fn progress(connection: RoomConnection) -> (Vec<Estimate>, usize) {
 }
 
 pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
-    let second_goal = RwSignal::new(None::<&'static str>);
+    let slot = tab_slot(room.connection, "second-goal", &slug);
+    let saved = Scope::Tab.get(&slot).filter(|_| !room.is_projector);
+    let second_goal =
+        RwSignal::new(SLUGS.into_iter().find(|other| Some(*other) == saved.as_deref()));
+    Effect::new(move |_| second_goal.get().map(|other| Scope::Tab.set(&slot, other)));
     let shown = Memo::new(move |_| {
         second_goal.get().filter(|_| projected_place(room.connection).screen == Screen::Attack)
     });
@@ -56,6 +61,11 @@ pub(super) fn screen(room: InRoom, slug: String) -> AnyView {
         None => untrack(|| loaded_page(room, slug.clone(), true, second_goal)),
     })
     .into_any()
+}
+
+/// Where this tab keeps something about a challenge, across reloads and visits to other stops.
+fn tab_slot(connection: RoomConnection, kind: &str, slug: &str) -> String {
+    connection.slot_in_run(format!("{kind}.{}.{slug}", connection.code.get_value()))
 }
 
 /// Unless the challenge `is_stop`, it is the `second_goal` of an attendee who has finished early, which
@@ -69,7 +79,7 @@ fn loaded_page(
     // A later challenge's code would give away this one's fix, and every talk shows the first one's attack.
     let previous = SLUGS.iter().take_while(|other| **other != slug).skip(1).last().copied();
     let on_second_goal = previous
-        .filter(|_| is_stop && room.role == Role::Attendee)
+        .filter(|_| is_stop && room.layout() == Role::Attendee)
         .map(|other| Callback::new(move |()| second_goal.set(Some(other))));
     let slug = StoredValue::new(slug);
     let loaded = start_loading(load(slug.get_value()));
@@ -78,7 +88,7 @@ fn loaded_page(
         let Some(loaded) = loaded.get() else {
             return closed::message("Loading the challenge…", ().into_any());
         };
-        untrack(|| match loaded.and_then(|challenge| Game::new(challenge, Some(room.role))) {
+        untrack(|| match loaded.and_then(|challenge| Game::new(challenge, Some(room.layout()))) {
             Ok(game) => page(room, game, is_stop, on_second_goal),
             Err(problem) => unavailable(room, problem, button("Try again", retry)),
         })
@@ -88,11 +98,12 @@ fn loaded_page(
 
 fn page(room: InRoom, game: Game, is_stop: bool, on_second_goal: Option<Callback<()>>) -> AnyView {
     let (connection, is_presenter) = (room.connection, room.role == Role::Presenter);
-    // Where this tab keeps its attempt, across reloads and visits to other stops.
-    let slot = format!("challenge.{}.{}", connection.code.get_value(), game.slug());
+    let slot = tab_slot(connection, "challenge", &game.slug());
+    room.announce_screen();
     let standings = standings::Standings::track(connection, game.slug());
     let status = match is_presenter {
         true => presenter::start(room, game, slot, standings),
+        false if room.is_projector => presenter::mirror(connection, game, standings),
         false if is_stop => attendee::start(room, game, slot),
         false => attendee::start_second_goal(game, slot),
     };
@@ -100,16 +111,16 @@ fn page(room: InRoom, game: Game, is_stop: bool, on_second_goal: Option<Callback
     let slots = Slots {
         toolbar: view! {
             <RoomMenu connection />
-            {(is_presenter || presents.get_untracked()).then(|| view! { <PresentButton is_on=presents /> })}
+            {(room.is_projector || presents.get_untracked()).then(|| view! { <PresentButton is_on=presents /> })}
         }
         .into_any(),
         notices: view! { <RoomNotices connection /><PollingNotice /> }.into_any(),
-        controls: is_presenter.then(|| presenter::controls(room, game, presents, standings)),
+        controls: room.is_projector.then(|| is_presenter.then(|| presenter::controls(room, game, presents, standings)).into_any()),
         ballot: Some(Callback::new(move |()| ballot(room, game))),
         status,
-        scoreboard: (is_presenter && connection.has_devices).then(|| scoreboard::scoreboard(connection, game, standings)),
+        scoreboard: (room.is_projector && connection.has_devices).then(|| scoreboard::scoreboard(connection, game, standings)),
         on_second_goal,
-        is_presenting: Signal::derive(move || is_presenter && presents.get()),
+        is_presenting: Signal::derive(move || room.is_projector && presents.get()),
     };
     player(game, slots)
 }

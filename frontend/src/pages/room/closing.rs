@@ -17,7 +17,7 @@ use crate::loading::{Loading, load_latest};
 use crate::pages::lesson::what_if;
 use crate::room::addresses::for_typing;
 use crate::room::connection::RoomConnection;
-use crate::room::context::{InRoom, Role};
+use crate::room::context::InRoom;
 use crate::room::material::{Material, slug_at};
 use crate::room::menu::{RoomMenu, replay_bar};
 use crate::room::present_mode::{PresentButton, present_mode};
@@ -63,7 +63,7 @@ impl Presented {
 pub(super) fn screen(room: InRoom) -> AnyView {
     let presented = Presented::load(room.connection);
     let shown = Memo::new(move |_| {
-        let id = room.connection.replay().filter(|_| room.role == Role::Presenter)?;
+        let id = room.connection.replay().filter(|_| shows_slide(room))?;
         presented
             .with(|all| all.what_if(id.as_str()).map(|(focus, it)| (focus.clone(), it.clone())))
     });
@@ -74,12 +74,17 @@ pub(super) fn screen(room: InRoom) -> AnyView {
     .into_any()
 }
 
+/// The slide comes from the plan, which only a host has. An attendee who presents gets their own notes.
+fn shows_slide(room: InRoom) -> bool {
+    room.is_projector && untrack(|| room.connection.is_host())
+}
+
 fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
     let presents = present_mode();
     room.project(None, Signal::default());
     on_press(room, presents, Callback::new(move |press| _ = room.press_in_replay(press)));
     view! {
-        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
+        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.layout().as_str()>
             <Toolbar crumb=view! { <p class="crumb"><b>"A simulated replay"</b></p> }.into_any()>
                 <RoomMenu connection=room.connection />
                 <PresentButton is_on=presents />
@@ -93,14 +98,14 @@ fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
 
 fn last_page(room: InRoom, presented: Presented) -> AnyView {
     let connection = room.connection;
-    let body = match room.role {
-        Role::Presenter => view! {
+    let body = match shows_slide(room) {
+        true => view! {
             {move || presented.failure()}
             {with_course(move |course| (move || slide(connection, &course.guide.read_value())).into_any())}
-            {(connection.is_host() && connection.has_devices).then(|| results::summary(connection))}
+            {connection.has_devices.then(|| results::summary(connection))}
         }
         .into_any(),
-        _ => view! { <h1 class="serif">{ENDED}</h1> {current_notes(connection)} }.into_any(),
+        false => view! { <h1 class="serif">{ENDED}</h1> {current_notes(connection)} }.into_any(),
     };
     frame(room, "closing", body)
 }

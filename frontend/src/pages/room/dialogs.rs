@@ -16,7 +16,8 @@ use super::presenter_notes::presenter_notes;
 use super::results::{download_on_arrival, export_button};
 use super::schedule::stop_list;
 use super::speaker_window;
-use super::stop_form::{StopForm, discard_draft};
+use super::stop_draft::StopDraft;
+use super::stop_form::StopForm;
 use super::what_if_list::what_if_list;
 use crate::browser::history::go_to;
 use crate::browser::scroll;
@@ -41,7 +42,7 @@ pub(super) fn Dialogs(
     download_on_arrival(connection);
     let body = move |panel| match panel {
         Panel::Menu => menu(connection, clients),
-        Panel::Plan => with_course(move |course| plan_editor(Editor::new(connection, course))),
+        Panel::Plan => with_course(move |course| plan_editor(Editor::new(course))),
         Panel::Lessons => with_course(move |course| lesson_list(connection, course)),
         Panel::Question => {
             unplanned_stop_form(connection, Content::Question(Choices::default()), "Ask now")
@@ -81,8 +82,9 @@ fn unplanned_stop_form(
     content: Content,
     submit_label: &'static str,
 ) -> AnyView {
+    let draft = StopDraft::open(Stop::new("", content), None);
     let close = Callback::new(move |()| {
-        discard_draft();
+        draft.discard();
         connection.panel.set(None);
     });
     let sent_during = RwSignal::new(None);
@@ -95,8 +97,7 @@ fn unplanned_stop_form(
         sent_during.set(Some(connection.workshop.read_untracked().visit));
         connection.go(Target::Aside(stop));
     });
-    view! { <StopForm initial=Stop::new("", content) submit_label on_submit on_cancel=close /> }
-        .into_any()
+    view! { <StopForm draft submit_label on_submit on_cancel=close /> }.into_any()
 }
 
 fn menu(connection: RoomConnection, clients: Signal<Vec<Label>>) -> AnyView {

@@ -95,7 +95,7 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
 async fn create_room() -> Result<String, ApiError> {
     let api::RoomOpened { code, key } = api::open_room().await?;
     storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title: String::new() });
-    // The key passes through the URL only if storage is blocked.
+    // The key passes through the URL only if storage is blocked or full.
     let fragment = if storage::saved_key(&code).is_some() { PRESENT } else { &key };
     Ok(format!("/room/{code}#{fragment}"))
 }

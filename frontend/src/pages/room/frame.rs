@@ -50,6 +50,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
         true => set_title(&format!("Room {}", connection.code.get_value().to_uppercase())),
         false => set_title("Talk"),
     }
+    room.announce_screen();
     let presents = present_mode();
     let pages = is_presenter.then(|| paging::follow(room, || (), page_slot(connection)));
     let next = move || {
@@ -73,12 +74,12 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
     // People are still joining during an opening slide.
     let is_opening =
         connection.workshop.with_untracked(|now| now.position == Some(0) && !now.is_aside);
-    let join_code = (kind == "slide" && is_opening && is_presenter && connection.has_devices).then(|| {
+    let join_code = (kind == "slide" && is_opening && room.is_projector && connection.has_devices).then(|| {
         let path = format!("/room/{}", connection.code.get_value());
         view! { <aside class="join-code" aria-label="Join the room">{connection.addresses.qr(path)}</aside> }
     });
     view! {
-        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
+        <div class="lesson-page" data-presents=move || presents.get().then_some("") data-role=room.layout().as_str()>
             <Toolbar>
                 {pages.map(paging::PageNumber::view)}
                 <RoomMenu connection />
@@ -87,7 +88,7 @@ pub(super) fn frame(room: InRoom, kind: &'static str, content: AnyView) -> AnyVi
             <main id="main" class="room-screen" data-kind=kind tabindex="0"><div>{content}</div>{join_code}</main>
             <div class="lesson-notices"><RoomNotices connection /><PollingNotice /></div>
             {is_presenter.then(|| bar(connection))}
-            {(matches!(kind, "slide" | "closing") && !is_presenter).then(|| view! {
+            {(matches!(kind, "slide" | "closing") && !room.is_projector).then(|| view! {
                 <footer class="transport room-bar" aria-label="Room"><RaiseHandButton connection /></footer>
             })}
         </div>

@@ -11,11 +11,14 @@ use super::{script, speaker_window, stop};
 use crate::room::connection::{Panel, RoomConnection};
 use crate::room::context::{InRoom, Role};
 use crate::room::invitation::Invitation;
+use crate::room::storage::is_key_stored;
 use crate::room::widgets::button;
 
 pub(super) fn screen(room: InRoom) -> AnyView {
     let body = if room.role == Role::Presenter {
         choices(room.connection)
+    } else if room.is_projector {
+        view! { <div class="lobby-title"><h1 class="serif">"Your workshop is open"</h1> <Invitation connection=room.connection /></div> }.into_any()
     } else {
         waiting(room.connection)
     };
@@ -45,7 +48,7 @@ fn choices(connection: RoomConnection) -> AnyView {
     let is_host = connection.is_host();
     let setup = with_course(move |course| {
         view! {
-            {is_host.then(|| plan_choice(Editor::new(connection, course)))}
+            {is_host.then(|| plan_choice(Editor::new(course)))}
             {move || match connection.plan.read().stops.is_empty() {
                 true => view! {
                     <h2 class="serif room-heading">"Choose a lesson"</h2>
@@ -84,7 +87,7 @@ pub(super) fn title_slide(connection: RoomConnection) -> AnyView {
 
 /// Summarizes the room's plan, or offers the built-in ones.
 pub(super) fn plan_choice(editor: Editor) -> AnyView {
-    let connection = editor.connection;
+    let connection = editor.kept.connection;
     let has_plan = move || !connection.plan.read().stops.is_empty();
     let edit = move || {
         let label = if has_plan() { "Edit plan" } else { "Create or load a plan" };
@@ -95,9 +98,7 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
             let summary = summary(&connection.plan.read());
             format!("{summary}, with votes and discussion. After Start, Next continues the plan.")
         }
-        false if !connection.has_devices => {
-            "Each question is put to a show of hands. The plan is saved in this browser.".to_owned()
-        }
+        false if !connection.has_devices => "Each question is put to a show of hands.".to_owned(),
         false => {
             "A plan leads you from stop to stop, with notes. A room with a plan or votes is kept \
              until you delete it."
@@ -107,6 +108,8 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
     view! {
         <h2 class="serif room-heading">"Follow a plan"</h2>
         <p class="soft" role="status">{status}</p>
+        {editor.kept.alert()}
+        {(connection.has_devices && connection.key.read_value().is_some()).then(|| key_warning(connection))}
         <Show when=move || !has_plan()><BuiltInPlans editor /></Show>
         <div class="room-actions">
             {edit}
@@ -114,6 +117,16 @@ pub(super) fn plan_choice(editor: Editor) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+fn key_warning(connection: RoomConnection) -> AnyView {
+    let text = "This browser's storage is full or disabled, so only this tab has the room's key. Copy the \
+                presenter link from the Room menu.";
+    // The key is saved when the plan arrives.
+    let is_lost = move || {
+        connection.plan_version.get().is_some() && !is_key_stored(&connection.code.read_value())
+    };
+    (move || is_lost().then(|| view! { <p class="room-error" role="alert">{text}</p> })).into_any()
 }
 
 /// Opens a new tab, so that this one stays in the room.

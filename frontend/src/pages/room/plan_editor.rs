@@ -1,19 +1,24 @@
-//! Edits the room's plan. Each change is validated, then saved in the room, and can be undone.
+//! Edits the room's plan. Each change is validated, then saved in a [`PlanDocument`].
 
+use frontend_core::documents::{Document, DocumentId, Edit, Kind};
+use frontend_core::wording::count;
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
-use protocol::room::Request;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use super::course::Course;
+use super::plan_document::{self, PlanDocument};
 use super::schedule::{contents, summary};
-use super::stop_form::{Planning, StopForm, discard_draft};
+use super::stop_draft::{self, StopDraft};
+use super::stop_form::{Planning, StopForm};
+use super::{DEMO, TALK};
+use crate::browser::documents::{change_library, library};
 use crate::browser::focus::{focus, is_lost, when_painted};
 use crate::browser::scroll::after_paint;
+use crate::components::document_list::DocumentList;
 use crate::components::file_button::file_button;
-use crate::room::connection::RoomConnection;
 use crate::room::widgets::{alert, button};
 use crate::room::{catalog, plan_file};
 use crate::sharing::file;
@@ -21,63 +26,39 @@ use crate::sharing::file;
 /// The length of the built-in plan that a new presenter should start with.
 const RECOMMENDED_MINUTES: u32 = 60;
 
+/// The stop in the form.
+#[derive(Clone)]
+struct Form {
+    initial: Stop,
+    /// Its index in the plan, unless it is new.
+    index: Option<usize>,
+    /// The draft to continue, if the presenter has chosen one.
+    draft: Option<DocumentId>,
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Editor {
-    pub(super) connection: RoomConnection,
+    pub(super) kept: PlanDocument,
     course: Course,
-    problem: RwSignal<Option<String>>,
-    /// Earlier versions, oldest first.
-    undo: RwSignal<Vec<Plan>>,
-    /// The stop in the form, and its index unless it is new.
-    form: RwSignal<Option<(Option<usize>, Stop)>>,
-    /// The change that the room has not confirmed. The form stays open until it has.
-    unconfirmed: RwSignal<Option<Plan>>,
+    form: RwSignal<Option<Form>>,
 }
 
 impl Editor {
-    pub(super) fn new(connection: RoomConnection, course: Course) -> Self {
-        let (problem, undo, form, unconfirmed) = Default::default();
-        let editor = Self { connection, course, problem, undo, form, unconfirmed };
-        Effect::new(move |_| {
-            if editor.unconfirmed.get() == Some(connection.plan.get()) {
-                editor.close_form();
-            }
-        });
-        editor
-    }
-
-    fn change(self, edit: &dyn Fn(&mut Plan)) -> Plan {
-        let before = self.connection.plan.get_untracked();
-        let mut plan = before.clone();
-        edit(&mut plan);
-        self.problem.set(plan.validate().err());
-        if self.problem.read_untracked().is_none() && plan != before {
-            self.undo.update(|undo| undo.push(before));
-            self.save(plan.clone());
-        }
-        plan
+    pub(super) fn new(course: Course) -> Self {
+        Self { kept: expect_context(), course, form: RwSignal::new(None) }
     }
 
     fn replace(self, new: &Plan) {
-        self.change(&|plan| plan.clone_from(new));
+        self.kept.change(&|plan| plan.clone_from(new));
     }
 
-    fn save(self, plan: Plan) {
-        self.connection
-            .send(&Request::SetPlan { version: self.connection.plan_version.get_value(), plan });
-    }
-
-    fn undo(self) {
-        self.problem.set(None);
-        let plan = self.undo.write().pop();
-        plan.into_iter().for_each(|plan| self.save(plan));
+    fn open_form(self, initial: Stop, index: Option<usize>) {
+        self.form.set(Some(Form { initial, index, draft: None }));
     }
 
     fn close_form(self) {
-        discard_draft();
         self.form.set(None);
-        self.unconfirmed.set(None);
-        self.problem.set(None);
+        self.kept.problem.set(None);
         when_painted(|| focus("add-stop"));
     }
 
@@ -85,11 +66,11 @@ impl Editor {
         let course = self.course.entries.get_value();
         spawn_local(async move {
             match read_file(&chosen, &course).await {
-                _ if self.problem.is_disposed() => {}
+                _ if self.form.is_disposed() => {}
                 Ok(plan) => self.replace(&plan),
                 Err(problem) => {
                     let name = chosen.name();
-                    self.problem.set(Some(format!(
+                    self.kept.problem.set(Some(format!(
                         "Could not load {name}. {problem} Your plan is unchanged."
                     )));
                 }
@@ -98,11 +79,11 @@ impl Editor {
     }
 
     fn planning(self) -> Planning {
-        Planning { course: self.course, has_devices: self.connection.has_devices }
+        Planning { course: self.course, has_devices: self.kept.connection.has_devices }
     }
 
     fn download(self) {
-        let plan = self.connection.plan.get_untracked();
+        let plan = self.kept.plan.get_untracked();
         let name = file::slugify(&format!("plan {}", plan.title));
         file::save(&format!("{name}.txt"), "text/plain", plan_file::write(&plan).as_bytes());
     }
@@ -117,26 +98,45 @@ async fn read_file(file: &web_sys::File, course: &[Entry]) -> Result<Plan, Strin
 
 pub(super) fn plan_editor(editor: Editor) -> AnyView {
     let body = move || {
-        let Some((index, initial)) = editor.form.get() else { return overview(editor) };
-        let on_submit = Callback::new(move |stop: Stop| {
-            let plan =
-                editor.change(&|plan| match index.and_then(|index| plan.stops.get_mut(index)) {
-                    Some(edited) => edited.clone_from(&stop),
-                    None => plan.stops.push(stop.clone()),
-                });
-            editor.unconfirmed.set(Some(plan));
-        });
-        let on_cancel = Callback::new(move |()| editor.close_form());
-        view! { <StopForm initial planning=editor.planning() submit_label="Save stop" on_submit on_cancel /> }.into_any()
+        let form = editor.form.get();
+        untrack(|| form.map_or_else(|| overview(editor), |form| stop_form(editor, form)))
     };
-    view! { {alert(editor.problem)} {body} }.into_any()
+    view! { {alert(editor.kept.problem)} {editor.kept.alert()} {body} }.into_any()
+}
+
+fn stop_form(editor: Editor, Form { initial, index, draft }: Form) -> AnyView {
+    let draft = StopDraft::open(initial.clone(), draft);
+    let on_submit = Callback::new(move |stop: Stop| {
+        let is_accepted = editor.kept.change(&|plan| {
+            // Another device may have moved or removed the stop since the form opened.
+            let same = (0..plan.stops.len()).filter(|other| plan.stops[*other] == initial);
+            match index.and_then(|index| same.min_by_key(|other| other.abs_diff(index))) {
+                Some(index) => plan.stops[index].clone_from(&stop),
+                None => plan.stops.push(stop.clone()),
+            }
+        });
+        if is_accepted {
+            if editor.kept.document.is_saved.get_untracked() {
+                draft.finish()
+            } else {
+                draft.discard()
+            }
+            editor.close_form();
+        }
+    });
+    let on_cancel = Callback::new(move |()| {
+        draft.discard();
+        editor.close_form();
+    });
+    view! { <StopForm draft planning=editor.planning() submit_label="Save stop" on_submit on_cancel /> }.into_any()
 }
 
 fn overview(editor: Editor) -> AnyView {
-    let plan = editor.connection.plan;
-    let rename = move |event: web_sys::Event| {
-        editor.change(&|plan| plan.title = event_target_value(&event).trim().to_owned());
-    };
+    let (kept, plan) = (editor.kept, editor.kept.plan);
+    let title = Memo::new(move |_| plan.read().title.clone());
+    let stops = Memo::new(move |_| plan.read().stops.clone());
+    let rename =
+        move |event: web_sys::Event| kept.input(&|plan| plan.title = event_target_value(&event));
     let blank = |content| Some(Stop::new("", content));
     let templates = [
         editor.course.entries.with_value(|course| catalog::lesson(course, &course.first()?.slug)),
@@ -152,11 +152,11 @@ fn overview(editor: Editor) -> AnyView {
     let add = templates.into_iter().flatten().map(|stop| {
         let label = format!("Add {}", catalog::kind(&stop.content));
         let stop = Stop { minutes: editor.planning().estimated_minutes(&stop).max(3), ..stop };
-        button(&label, move || editor.form.set(Some((None, stop.clone()))))
+        button(&label, move || editor.open_form(stop.clone(), None))
     });
     let rows = move || {
-        plan.get()
-            .stops
+        stops
+            .get()
             .into_iter()
             .enumerate()
             .map(|(index, stop)| row(editor, index, stop))
@@ -174,14 +174,13 @@ fn overview(editor: Editor) -> AnyView {
             plan.read().stops.iter().map(|stop| editor.planning().estimated_minutes(stop)).sum();
         format!("{} (estimate: {estimate}).", summary(&plan.read()))
     };
-    let place = if editor.connection.has_devices { "room" } else { "browser" };
     let has_stops = move || !plan.read().stops.is_empty();
     view! {
         <label class="room-field">
             "Workshop title"
-            <input prop:value=move || plan.read().title.clone() on:change=rename />
+            <input prop:value=title on:input=rename />
         </label>
-        <p class="soft" role="status">{total} " Changes are saved in this " {place} "."</p>
+        <p class="soft" role="status">{total} " " {move || kept.status()}</p>
         <ol class="room-list" data-testid="stops">{rows}</ol>
         <div class="room-actions" id="add-stop" tabindex="-1">{add.collect_view()}</div>
         <div class="room-actions">
@@ -190,14 +189,58 @@ fn overview(editor: Editor) -> AnyView {
                 {button("Save as a file", move || editor.download())}
                 {button("Clear plan", move || editor.replace(&Plan::default()))}
             </Show>
-            <Show when=move || !editor.undo.read().is_empty()>{button("Undo", move || editor.undo())}</Show>
+            <Show when=move || kept.can_undo()>{button("Undo", move || kept.undo())}</Show>
         </div>
+        {unfinished_stops(editor)}
+        {saved_plans(editor)}
         <Show when=move || !has_stops()>
             <h3 class="eyebrow room-heading">"Or start from a built-in plan"</h3>
             <BuiltInPlans editor />
         </Show>
     }
     .into_any()
+}
+
+fn unfinished_stops(editor: Editor) -> AnyView {
+    let on_open = move |(id, text): (DocumentId, String)| {
+        let Some((initial, _)) = stop_draft::from_text(&text) else { return };
+        let mut document = Document::with_id(&library(), id.clone(), String::new());
+        _ = change_library(|library| document.write(library, text, Edit::Whole));
+        let index =
+            editor.kept.plan.read_untracked().stops.iter().position(|stop| *stop == initial);
+        editor.form.set(Some(Form { initial, index, draft: Some(id) }));
+    };
+    let list = DocumentList {
+        kind: Kind::Stop,
+        id: "unfinished-stops",
+        open: Signal::stored(None),
+        describe: stop_draft::describe,
+        on_open: Callback::new(on_open),
+    };
+    list.disclosure("Unfinished stops")
+}
+
+fn saved_plans(editor: Editor) -> AnyView {
+    let describe = |id: &DocumentId, text: &str| {
+        let plan = plan_document::from_text(text);
+        let place = match id.name.as_str() {
+            TALK => "your talk".to_owned(),
+            DEMO => "the demo".to_owned(),
+            code => format!("room {}", code.to_uppercase()),
+        };
+        let details = format!("{} in {place}", count(plan.stops.len(), "stop"));
+        (if plan.title.is_empty() { "Untitled plan".to_owned() } else { plan.title }, details)
+    };
+    let list = DocumentList {
+        kind: Kind::Plan,
+        id: "saved-plans",
+        open: Signal::stored(editor.kept.document.state.read_untracked().id().cloned()),
+        describe,
+        on_open: Callback::new(move |(_, text): (_, String)| {
+            editor.replace(&plan_document::from_text(&text))
+        }),
+    };
+    list.disclosure("Saved plans and earlier versions")
 }
 
 fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
@@ -214,11 +257,11 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
         Content::Question(choices) => Some(answer_list(choices)),
         _ => None,
     };
-    let n_stops = editor.connection.plan.read_untracked().stops.len();
+    let n_stops = editor.kept.plan.read_untracked().stops.len();
     let mover = |direction: &'static str, arrow: &'static str, to: Option<usize>| {
         let swap = move |_| {
             let Some(to) = to else { return };
-            editor.change(&|plan| plan.stops.swap(index, to));
+            editor.kept.change(&|plan| plan.stops.swap(index, to));
             focus(&format!("move-{direction}-{to}"));
         };
         view! {
@@ -239,8 +282,8 @@ fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
             <span>{number} ". " <bdi>{title}</bdi> <small class="soft">{details} " · " {estimate}</small> {answers}</span>
             {mover("up", "↑", index.checked_sub(1))}
             {mover("down", "↓", (number < n_stops).then_some(number))}
-            {button("Edit", move || editor.form.set(Some((Some(index), stop.clone()))))}
-            {button("Remove", move || _ = editor.change(&|plan| _ = plan.stops.remove(index)))}
+            {button("Edit", move || editor.open_form(stop.clone(), Some(index)))}
+            {button("Remove", move || _ = editor.kept.change(&|plan| _ = plan.stops.remove(index)))}
         </li>
     }
     .into_any()
@@ -273,7 +316,7 @@ pub(super) fn BuiltInPlans(editor: Editor) -> impl IntoView {
         }
     };
     let mut plans = editor.course.plans.get_value();
-    plans.retain(|plan| plan.is_timed_for_devices() || !editor.connection.has_devices);
+    plans.retain(|plan| plan.is_timed_for_devices() || !editor.kept.connection.has_devices);
     plans.sort_by_key(|plan| plan.minutes);
     view! { <ul class="plan-cards">{plans.into_iter().map(offer).collect_view()}</ul> }
 }

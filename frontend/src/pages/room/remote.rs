@@ -70,6 +70,7 @@ unless_closed(connection, move || remote(connection))
 
 fn remote(connection: RoomConnection) -> AnyView {
     set_viewer(Some(Viewer::Speaker));
+    super::PlanDocument::provide(connection);
     controls::listen_to_clicker(connection);
     let stop = CurrentStop::new(connection);
     let clients = Memo::new(move |_| {
@@ -145,7 +146,7 @@ fn remote(connection: RoomConnection) -> AnyView {
                     <div data-testid="remote-question">{move || question.get().map(|it| answer_key(it, totals))}</div>
                 </div>
                 <Show when=move || connection.workshop.with(|now| now.stop.is_none() && !now.has_ended)>
-                    {with_course(move |course| plan_choice(Editor::new(connection, course)))}
+                    {with_course(move |course| plan_choice(Editor::new(course)))}
                 </Show>
             </div>
             {speaker_window::mirror(connection)}

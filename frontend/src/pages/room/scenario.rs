@@ -84,7 +84,7 @@ fn page(room: InRoom, title: String, session: Session) -> AnyView {
         (untrack(|| session.n_steps()) == 0).then(|| view! { <p class="room-task">{task}</p> });
     let end_label = if room.role == Role::Solo { "Finish" } else { "Next stop" };
     view! {
-        <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.role.as_str()>
+        <div class="lesson-page room-scenario" data-presents=move || presents.get().then_some("") data-role=room.layout().as_str()>
             <Toolbar crumb>
                 <RoomMenu connection />
                 {(room.role == Role::Solo).then(|| view! {

@@ -1,24 +1,18 @@
-//! The form for one stop. Its draft survives closing the dialog and reloading the page.
+//! The form for one stop. Each change is saved in its [`StopDraft`].
 
+use frontend_core::documents::Kind;
 use leptos::prelude::*;
 use lessons::scenarios::timed_scenarios;
 use lessons::script;
 use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
 use super::course::Course;
+use super::stop_draft::StopDraft;
+use crate::browser::documents::tracked_library;
 use crate::browser::focus::focus;
-use crate::browser::storage;
 use crate::room::catalog;
 use crate::room::plan_file::is_same_answer;
-use crate::room::storage::Scope;
 use crate::room::widgets::{alert, button};
-
-/// Holds the stop that the form started from, followed by its edited version.
-const DRAFT: &str = "stop-draft";
-
-pub(super) fn discard_draft() {
-    Scope::Tab.remove(DRAFT);
-}
 
 /// What the time of a stop in a plan depends on.
 #[derive(Clone, Copy)]
@@ -37,7 +31,7 @@ impl Planning {
 
 #[component]
 pub(super) fn StopForm(
-    initial: Stop,
+    draft: StopDraft,
     /// Set for a stop in a plan, which also has timing and notes.
     #[prop(optional)]
     planning: Option<Planning>,
@@ -46,8 +40,8 @@ pub(super) fn StopForm(
     on_submit: Callback<Stop>,
     on_cancel: Callback<()>,
 ) -> impl IntoView {
-    let draft = Scope::Tab.load::<(Stop, Stop)>(DRAFT).filter(|(from, _)| *from == initial);
-    let stop = RwSignal::new(draft.map_or_else(|| initial.clone(), |(_, edited)| edited));
+    let initial = draft.stop();
+    let stop = RwSignal::new(initial.clone());
     let timed = move |mut stop: Stop| {
         if let Some(planning) = planning {
             stop.minutes = planning.estimated_minutes(&stop);
@@ -61,17 +55,19 @@ pub(super) fn StopForm(
             let kind = catalog::kind(&initial.content);
             let lessons = lessons.filter(|stop| catalog::kind(&stop.content) == kind);
             let label = if kind == "challenge" { "Challenge" } else { "Lesson" };
-            picker(label, stop, RwSignal::new(lessons.map(timed).collect()))
+            picker(label, stop, Signal::stored(lessons.map(timed).collect()))
         }
         Content::Article(_) => {
             let articles = catalog::ARTICLES.iter().filter_map(|(slug, _)| catalog::article(slug));
-            picker("Article", stop, RwSignal::new(articles.map(timed).collect()))
+            picker("Article", stop, Signal::stored(articles.map(timed).collect()))
         }
         Content::Scenario(_) => scenario_fields(stop),
         Content::Question(_) => question_fields(stop),
         Content::Slide(_) => [title_field("Title", stop), text_area("Text", stop, body)].into_any(),
     };
-    Effect::new(move |_| Scope::Tab.save(DRAFT, &(&initial, stop.get())));
+    // Opening the form pads a question's answers, which is not an edit.
+    let is_edited = RwSignal::new(false);
+    Effect::new(move |_| is_edited.get().then(|| draft.save(&stop.read())));
     Effect::new(|_| focus("stop-form"));
     let problem = RwSignal::new(None);
     Effect::watch(move || stop.track(), move |(), _, _| problem.set(None), false);
@@ -80,11 +76,14 @@ pub(super) fn StopForm(
         problem.set(finish(stop.get_untracked()).map(|stop| on_submit.run(stop)).err());
     };
     view! {
-        <form id="stop-form" tabindex="-1" on:submit=submit>
+        <form id="stop-form" tabindex="-1" on:submit=submit on:input=move |_| is_edited.set(true)>
             {fields}
             {planning.map(|planning| planning_fields(stop, planning))}
             <div class="room-actions room-submit">
                 {alert(problem)}
+                <Show when=move || draft.document.has_failed.get()>
+                    <p class="room-error" role="alert">"This browser's storage is full or disabled, so a reload would lose this form."</p>
+                </Show>
                 <button class="button primary" type="submit">{submit_label}</button>
                 {button("Cancel", move || on_cancel.run(()))}
             </div>
@@ -160,7 +159,7 @@ fn labeled(stop: Stop) -> (String, Stop) {
 fn picker(
     label: &'static str,
     stop: RwSignal<Stop>,
-    options: RwSignal<Vec<(String, Stop)>>,
+    options: Signal<Vec<(String, Stop)>>,
 ) -> AnyView {
     let choose = move |event: web_sys::Event| {
         let index = event_target_value(&event).parse().ok();
@@ -191,9 +190,8 @@ fn picker(
 fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     let available = || {
         // An edited scenario keeps the title of the example that it started from.
-        let saved = storage::scenarios::all()
-            .into_iter()
-            .filter_map(|saved| catalog::scenario(&saved.script));
+        let saved = tracked_library().list(Kind::Scenario).into_iter().filter(|it| !it.is_deleted);
+        let saved = saved.filter_map(|saved| catalog::scenario(&saved.latest.text));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
         saved
             .chain(
@@ -201,9 +199,7 @@ fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
             )
             .collect()
     };
-    let options = RwSignal::new(available());
-    let handle = window_event_listener(leptos::ev::storage, move |_| options.set(available()));
-    on_cleanup(move || handle.remove());
+    let options = Memo::new(move |_| available()).into();
     view! {
         {picker("Start from", stop, options)}
         <p class="soft">"Scenarios that you edit in the " <a href="/lab#scripts" target="_blank">"Sandbox"</a> " appear first in this list. Unless the script declares " <code>"time held"</code> ", its leases expire while you talk."</p>

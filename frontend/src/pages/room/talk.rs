@@ -7,6 +7,7 @@ use protocol::room::plan::{Content, Plan};
 use wasm_bindgen_futures::spawn_local;
 
 use super::course::{self, with_course};
+use super::plan_document::saved_plan;
 use super::{DEMO, Joined, TALK};
 use crate::chunks::load;
 use crate::client::api;
@@ -14,23 +15,17 @@ use crate::client::searcher::Searcher;
 use crate::room::catalog::{is_challenge, lesson_file};
 use crate::room::connection::RoomConnection;
 use crate::room::present_mode::keep_presenting;
-use crate::room::storage::Scope;
 use crate::room::talk;
 
-/// Where the browser keeps the plan of `/room/talk`, for another day or tab.
-const SAVED_PLAN: &str = "talk-plan";
-
 pub(crate) fn talk_page() -> AnyView {
-    let connection = talk::open(TALK, Scope::Browser.load(SAVED_PLAN).unwrap_or_default());
-    let save = |plan: &Plan, _: Option<&Plan>, _| Scope::Browser.save(SAVED_PLAN, plan);
-    Effect::watch(move || connection.plan.get(), save, false);
-    present(connection)
+    present(talk::open(TALK, saved_plan(TALK).unwrap_or_default()))
 }
 
-/// Starts the built-in demo, or continues it after a reload.
+/// Starts the demo with this browser's edits, or continues it after a reload.
 pub(super) fn demo_page() -> AnyView {
     with_course(|course| {
-        let plan = course.built_in(DEMO_MINUTES).map(|plan| course.expand(&plan));
+        let built_in = || course.built_in(DEMO_MINUTES).map(|plan| course.expand(&plan));
+        let plan = saved_plan(DEMO).or_else(built_in);
         let connection = talk::open(DEMO, plan.unwrap_or_default());
         if connection.workshop.read().visit == 0 {
             keep_presenting(DEMO);

@@ -6,27 +6,15 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
 use super::SandboxState;
-use super::saved::confirm_unload;
 use crate::browser::focus::without_scrolling;
 use crate::browser::screen::watch_size;
 use crate::browser::scroll::after_paint;
-use crate::browser::storage::scenarios;
 
 #[component]
 pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
     let current_text = Memo::new(move |_| sandbox.script.read().to_string());
-    let SandboxState { draft, problem, has_changes, .. } = sandbox;
-    let text = Memo::new(move |_| draft.get().unwrap_or_else(|| current_text.get()));
-    let is_unsaved = RwSignal::new(false);
-    // Opening a link stores nothing, so Back still finds the previous script's draft.
-    Effect::watch(
-        move || draft.get().map(|draft| (current_text.get(), draft)),
-        move |edit, _, _| {
-            is_unsaved.set(!scenarios::set_draft(edit.as_ref()) && edit.is_some());
-        },
-        false,
-    );
-    confirm_unload(move || is_unsaved.get_untracked());
+    let SandboxState { document, problem, has_changes, .. } = sandbox;
+    let text = document.text;
     let (field, message) = (NodeRef::<Textarea>::new(), NodeRef::<P>::new());
     let has_no_steps = move || !has_changes.get() && sandbox.script.read().steps.is_empty();
     Effect::new(move |_| {
@@ -64,7 +52,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         true,
     );
     let discard = move |_| {
-        sandbox.discard_draft();
+        sandbox.discard_changes();
         field.get_untracked().inspect(|field| without_scrolling(field));
     };
     let numbers = move || {
@@ -89,7 +77,7 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                 aria-invalid=move || problem.read().is_some().to_string()
                 node_ref=field
                 prop:value=move || text.get()
-                on:input=move |event| draft.set(Some(event_target_value(&event)))
+                on:input=move |event| sandbox.input(event_target_value(&event))
             ></textarea>
             {move || {
                 problem
@@ -110,17 +98,13 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
                     })
             }}
         </div>
-        <Show when=move || is_unsaved.get()>
-            <p class="card" role="alert">
-                "This browser's storage is full or disabled, so a reload would lose your changes. Copy them first."
-            </p>
-        </Show>
         <p class="soft editor-note">
             <span hidden=move || !has_no_steps()>"This script is only a setup. Type its steps, or use the tabs below."</span>
             <span hidden=move || !has_changes.get()>
                 "Your changes haven't run yet. "
-                <button class="link-button" type="button" on:click=discard>"Discard changes"</button>
+                <button class="link-button" type="button" hidden=move || *text.read() == sandbox.run.read().scenario.text on:click=discard>"Discard changes"</button>
             </span>
+            <span data-testid="saved" hidden=move || !document.is_saved.get()>"Saved"</span>
             <a href="/docs/script-language" target="_blank">"Script language"</a>
         </p>
     }
@@ -150,7 +134,7 @@ fn note(words: &[&str]) -> Option<&'static str> {
     })
 }
 
-/// Colors a line by its shape alone, because a draft may not parse.
+/// Colors a line by its shape alone, because the text may not parse.
 fn highlighted(line: &str) -> AnyView {
     let words: Vec<_> = line.split_whitespace().collect();
     let class = match words.first().copied().unwrap_or_default() {

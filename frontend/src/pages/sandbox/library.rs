@@ -77,8 +77,8 @@ pub(super) fn Library(
                 <span class="small soft">"A script, an exported image or a recording. You can also drop it on this page."</span>
             </p>
             <div data-testid="scenes">{groups.into_iter().collect_view()}</div>
-            // The list parses every saved script, so it waits until it is seen.
-            {move || is_open.get().then(|| saved_scenarios(sandbox, on_open))}
+            // The list reads every saved script, so it waits until it is seen.
+            {move || is_open.get().then(|| untrack(|| saved_scenarios(sandbox, Callback::new(move |()| close()))))}
         </div>
     }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::browser::history;
-use crate::browser::storage::scenarios;
+use crate::browser::storage::sandbox_tab;
 use crate::running;
 use crate::sharing::link;
 
@@ -34,11 +34,12 @@ pub(super) fn page() -> AnyView {
 pub(super) fn tabs(open: Tab) -> AnyView {
     // Any link can leave the tab, such as "Edit as script".
     let listener = window_event_listener(leptos::ev::click, move |_| {
-        scenarios::set_last_fragment(open.start, &history::fragment());
+        sandbox_tab::set_last_fragment(open.start, &history::fragment());
     });
     on_cleanup(move || listener.remove());
     let tab = |tab: Tab| {
-        let last = scenarios::last_fragment(tab.start).filter(|fragment| !link::is_empty(fragment));
+        let last =
+            sandbox_tab::last_fragment(tab.start).filter(|fragment| !link::is_empty(fragment));
         let url = (tab != open).then(|| last.unwrap_or_else(|| tab.start.to_owned()));
         view! { <a href=url aria-current=(tab == open).then_some("page")>{tab.label}</a> }
     };

@@ -7,11 +7,12 @@ use frontend_core::what_if::rules::{self, Replay};
 use futures_util::future::{AbortHandle, abortable};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
+use lessons::script::amend;
 use wasm_bindgen_futures::spawn_local;
 
 use super::SandboxState;
 use super::advice::{self, Ending};
-use super::state::Version;
+use super::state::Run;
 use crate::sharing::initial_scenario::InitialScenario;
 
 pub(super) fn controls(sandbox: SandboxState) -> AnyView {
@@ -45,13 +46,14 @@ fn replays(sandbox: SandboxState) -> AnyView {
         if !is_at_rest.get() || !is_at_end.get() {
             return Ending { before: None, outcome: None, advice: None };
         }
-        let before = sandbox.version.read().before.clone();
+        let before = sandbox.run.read().before.clone();
         let outcome = Some(rules::outcome(&session.playback.read()))
             .filter(|it| before.is_some() || it.tone != Tone::Protection);
         Ending { before, outcome, advice: found.get() }
     });
-    let replay =
-        move |Replay { script, before }| sandbox.switch_to(Version::replay(script, before));
+    let replay = move |Replay { script, before }| {
+        sandbox.replay(Run { scenario: InitialScenario::at_end(script), before: Some(before) });
+    };
     advice::card(report, Callback::new(replay))
 }
 
@@ -63,12 +65,14 @@ fn fork_prompt(sandbox: SandboxState) -> Option<AnyView> {
         return None;
     }
     let fork = move |_| {
-        let (mut script, variant) =
-            (sandbox.script.get_untracked(), session.variant.get_untracked());
-        let kept: Vec<String> =
-            script.steps_of(&variant).take(step).map(|step| step.id.clone()).collect();
-        script.steps.retain(|step| kept.contains(&step.id));
-        sandbox.open(InitialScenario { script, variant, step });
+        let (before, variant) = (sandbox.script.get_untracked(), session.variant.get_untracked());
+        let mut script = before.clone();
+        let last = before.steps_of(&variant).take(step).last();
+        let n_kept =
+            before.steps.iter().position(|it| Some(it) == last).map_or(0, |index| index + 1);
+        script.steps.truncate(n_kept);
+        let text = amend(&sandbox.run.read_untracked().scenario.text, &before, &script);
+        sandbox.open(InitialScenario { text, script, variant, step });
     };
     Some(
         view! {

@@ -1,20 +1,21 @@
-//! The sandbox's open scenario, and the earlier ones that Undo returns to.
+//! The sandbox's text, the scenario that is running, and the earlier states that Undo returns to.
 //!
-//! Invariant: every change of the scenario is a new [`Version`], whether it comes from a control or
-//! from an action that the session has recorded.
+//! Invariant: the text on screen is the document. It is saved after every change, whether or not it
+//! parses or has run.
 
+use frontend_core::documents::{Document, DocumentId, Edit, Fork, Kind, VERSIONS_MAX};
 use frontend_core::session::machine::Intent;
 use frontend_core::what_if::Outcome;
 use leptos::prelude::*;
-use lessons::script::{ScriptError, TimedScript, parse_timed};
+use lessons::scenarios::timed_scenarios;
+use lessons::script::{ScriptError, Step, TimedScript, amend};
 
-use super::history::{History, Typed};
 use super::runtime::RuntimeChoice;
-use super::saved::Autosave;
+use crate::browser::documents::{OpenDocument, confirm_unload, library};
 use crate::browser::scroll;
-use crate::browser::storage::scenarios;
+use crate::browser::storage::sandbox_tab;
 use crate::session::Session;
-use crate::sharing::initial_scenario::{InitialScenario, without_predictions};
+use crate::sharing::initial_scenario::{InitialScenario, parse};
 
 /// How much of a script runs at once.
 #[derive(Clone, Copy, PartialEq)]
@@ -23,43 +24,42 @@ pub(super) enum Extent {
     AllSteps,
 }
 
-/// The scenario after one of the user's actions.
+/// The scenario that the diagram shows.
 #[derive(Clone, PartialEq)]
-pub(super) struct Version {
+pub(super) struct Run {
     pub(super) scenario: InitialScenario,
     /// If this is a replay, how the run that it changes ended.
     pub(super) before: Option<Outcome>,
-    /// Whether it takes the place of the previous version among the saved scenarios.
-    is_edit: bool,
-    /// The recorded lines that it has added to the draft.
-    appended: Option<String>,
 }
 
-impl Version {
-    /// The replay of a run that ended as `before` says.
-    pub(super) fn replay(script: TimedScript, before: Outcome) -> Self {
-        Self { before: Some(before), ..Self::of(InitialScenario::at_end(script)) }
+impl From<InitialScenario> for Run {
+    fn from(scenario: InitialScenario) -> Self {
+        Self { scenario, before: None }
     }
+}
 
-    fn of(scenario: InitialScenario) -> Self {
-        Self { scenario, before: None, is_edit: false, appended: None }
-    }
+/// What an action has replaced.
+enum Undo {
+    /// The open document's text, and the run if that changed too.
+    Text(String, Option<Run>),
+    /// Another document.
+    Document(Document, Option<Run>),
+    /// The command line's text.
+    Command(String),
 }
 
 /// The sandbox's reactive state. Cheap to copy.
 #[derive(Clone, Copy)]
 pub(super) struct SandboxState {
     pub(super) session: Session,
-    pub(super) version: RwSignal<Version>,
+    pub(super) document: OpenDocument,
+    pub(super) run: RwSignal<Run>,
+    /// The script that is running.
     pub(super) script: Memo<TimedScript>,
-    pub(super) autosave: Autosave,
     pub(super) runtime: RuntimeChoice,
-    /// The editor's text, once the user has typed in it. It outlasts a run, because the script has no
-    /// comments.
-    pub(super) draft: RwSignal<Option<String>>,
-    /// Whether the draft says something that the script doesn't.
+    /// Whether the text says something that the running script doesn't.
     pub(super) has_changes: Memo<bool>,
-    /// Why the draft was rejected.
+    /// Why the text was rejected.
     pub(super) problem: RwSignal<Option<ScriptError>>,
     /// Notifies when the user opens another scenario.
     pub(super) opened: Trigger,
@@ -67,182 +67,263 @@ pub(super) struct SandboxState {
     pub(super) command: RwSignal<String>,
     /// The example that last filled the command line, and that Undo need not bring back.
     example: StoredValue<String>,
-    history: RwSignal<History<Version>>,
+    /// Oldest first.
+    history: RwSignal<Vec<Undo>>,
+    /// Whether the last action was typing, which Undo takes back as a whole.
+    is_typing: StoredValue<bool>,
 }
 
 impl SandboxState {
     pub(super) fn new(opening: InitialScenario) -> Self {
         let session = Session::for_author(opening.script.clone());
-        let version = RwSignal::new(Version::of(opening));
-        let script = Memo::new(move |_| version.read().scenario.script.clone());
-        let text = script.read_untracked().to_string();
-        let draft = RwSignal::new(scenarios::draft(&text));
-        let history = RwSignal::new(History::new(scenarios::replaced_drafts(&text)));
-        Effect::new(move |_| scenarios::set_replaced_drafts(&history.read().drafts()));
-        let differs = move |text: &String| {
-            parse_draft(text).ok().map(|it| it.to_string()) != Some(script.read().to_string())
-        };
+        let document = reopen(&opening.text);
+        let problem =
+            parse(&opening.text).err().filter(|_| *document.text.read_untracked() == opening.text);
+        let run = RwSignal::new(Run::from(opening));
+        let script = Memo::new(move |_| run.read().scenario.script.clone());
+        let has_changes = Memo::new(move |_| {
+            parse(&document.text.read()).ok().map(|it| it.to_string())
+                != Some(script.read().to_string())
+        });
         let sandbox = Self {
             session,
-            version,
+            document,
+            run,
             script,
-            autosave: Autosave::start(script),
             runtime: RuntimeChoice::new(session),
-            draft,
-            has_changes: Memo::new(move |_| draft.read().as_ref().is_some_and(differs)),
-            problem: RwSignal::new(None),
+            has_changes,
+            problem: RwSignal::new(problem),
             opened: Trigger::new(),
             command: RwSignal::default(),
             example: StoredValue::default(),
-            history,
+            history: RwSignal::new(earlier_versions(&document.state.read_untracked())),
+            is_typing: StoredValue::new(false),
         };
-        sandbox.show(version.get_untracked(), Intent::Look);
+        sandbox.show(run.get_untracked(), Intent::Look);
         Effect::new(move |_| {
             session.track_script();
             let (variant, step) = (session.variant.get(), session.step.get());
             untrack(|| sandbox.follow_session(variant, step));
         });
+        // Opening a link stores nothing, so Back still finds the previous script's text.
+        let in_url = Memo::new(move |_| run.read().scenario.text.clone());
+        Effect::watch(
+            move || (in_url.get(), document.state.get()),
+            |(in_url, document), _, _| sandbox_tab::set_document(in_url.clone(), document.clone()),
+            false,
+        );
+        confirm_unload(move || document.is_at_risk());
         sandbox
     }
 
-    /// Keeps the position for Undo, and turns a recorded action into a version.
+    /// Keeps the position for Undo, and adds a recorded action to the text.
     fn follow_session(self, variant: String, step: usize) {
         let Some(script) = self.runtime.take_recorded() else {
-            return self.version.update_untracked(|version| {
-                (version.scenario.variant, version.scenario.step) = (variant, step);
+            return self.run.update_untracked(|run| {
+                (run.scenario.variant, run.scenario.step) = (variant, step)
             });
         };
-        let (before, after) = (self.script.read_untracked().to_string(), script.to_string());
-        let appended = after.strip_prefix(&before).map(str::to_owned);
-        let replaced = match &appended {
-            Some(lines) => {
-                if let Some(draft) = &mut *self.draft.write() {
-                    draft.extend((!draft.ends_with('\n')).then_some('\n'));
-                    draft.push_str(lines);
+        let before = self.run.get_untracked();
+        let amended = |text: &str| amend(text, &before.scenario.script, &script);
+        let (text, on_screen) =
+            (amended(&before.scenario.text), amended(&self.document.text.read()));
+        let is_fork = !extends(&script, &before.scenario.script);
+        self.edit(Some(before), |document| {
+            document.save(|document, library| {
+                if is_fork {
+                    document.detach(library, Fork::Copy);
                 }
-                None
-            }
-            // A draft has no known place for a new declaration.
-            None => self.take_draft(),
-        };
-        self.remember(replaced);
-        let scenario = InitialScenario { script, variant, step };
-        self.version.set(Version { is_edit: true, appended, ..Version::of(scenario) });
+                document.write(library, on_screen, Edit::Whole)
+            });
+        });
+        self.run.set(InitialScenario { text, script, variant, step }.into());
     }
 
-    /// Returns the editor to the script, and gives the text that it had.
-    fn take_draft(self) -> Option<String> {
-        self.problem.set(None);
-        self.draft.write().take()
+    /// Makes a change that Undo takes back. `run` is the run that it replaces, if any.
+    fn edit(self, run: Option<Run>, change: impl FnOnce(OpenDocument)) {
+        let before = self.document.state.get_untracked();
+        change(self.document);
+        let is_same =
+            before.id().is_none_or(|id| self.document.state.read_untracked().id() == Some(id));
+        self.remember(match is_same {
+            true => Undo::Text(before.text().to_owned(), run),
+            false => Undo::Document(before, run),
+        });
     }
 
-    pub(super) fn discard_draft(self) {
-        if let draft @ Some(_) = self.take_draft() {
-            self.history.write().push(None, Typed { draft, command: None });
+    fn remember(self, undo: Undo) {
+        self.is_typing.set_value(false);
+        let mut history = self.history.write();
+        history.push(undo);
+        if history.len() > VERSIONS_MAX {
+            history.remove(0);
         }
     }
 
-    /// Puts an imported script that has an error in the editor.
-    pub(super) fn open_draft(self, text: String) {
-        self.discard_draft();
-        self.problem.set(parse_timed(&text).err());
-        self.draft.set(Some(text));
+    /// Takes what is now in the editor.
+    pub(super) fn input(self, text: String) {
+        let is_typing = Edit::between(&self.document.text.read_untracked(), &text) != Edit::Whole;
+        let input = |document: OpenDocument| document.save(|it, library| it.input(library, text));
+        if is_typing && self.is_typing.get_value() {
+            input(self.document)
+        } else {
+            self.edit(None, input)
+        }
+        self.is_typing.set_value(is_typing);
+    }
+
+    /// Returns the editor to the script that is running.
+    pub(super) fn discard_changes(self) {
+        self.problem.set(None);
+        self.document.keep();
+        self.is_typing.set_value(false);
+        self.input(self.run.read_untracked().scenario.text.clone());
+        self.is_typing.set_value(false);
     }
 
     pub(super) fn fill_command(self, example: String) {
-        if let command @ Some(_) = self.typed().command {
-            self.history.write().push(None, Typed { command, draft: None });
+        let typed = self.command.get_untracked();
+        if !typed.is_empty() && typed != *self.example.read_value() {
+            self.remember(Undo::Command(typed));
         }
         self.example.set_value(example.clone());
         self.command.set(example);
     }
 
-    fn typed(self) -> Typed {
-        let is_typed = |text: &String| !text.is_empty() && *text != *self.example.read_value();
-        let command = Some(self.command.get_untracked()).filter(is_typed);
-        Typed { draft: self.draft.get_untracked(), command }
-    }
-
-    fn remember(self, draft: Option<String>) {
-        self.history
-            .write()
-            .push(Some(self.version.get_untracked()), Typed { draft, command: None });
-    }
-
-    fn show(self, version: Version, intent: Intent) {
-        let InitialScenario { script, variant, step } = version.scenario.clone();
+    fn show(self, run: Run, intent: Intent) {
+        let InitialScenario { script, variant, step, .. } = run.scenario.clone();
         self.runtime.open(script, &variant, step, intent);
-        self.version.set(version);
+        self.run.set(run);
     }
 
-    /// Switches to a version that is not saved until it changes. The previous one stays in storage if
-    /// it was saved.
-    pub(super) fn switch_to(self, version: Version) {
-        if self.autosave.may_close() {
-            self.remember(self.take_draft());
-            self.autosave.open(&version.scenario.script);
-            self.show(version, Intent::Look);
+    /// Whether the open document may be closed. Asks the user if that would lose an edit.
+    fn may_close(self) -> bool {
+        !self.document.is_at_risk()
+            || window().confirm_with_message("This scenario is not saved. Discard it?") == Ok(true)
+    }
+
+    /// Returns false if the user prefers to keep the open document.
+    fn switch(self, document: Document, run: Run) -> bool {
+        if !self.may_close() {
+            return false;
         }
+        self.remember(Undo::Document(
+            self.document.state.get_untracked(),
+            Some(self.run.get_untracked()),
+        ));
+        self.document.open(document);
+        self.problem.set(parse(&run.scenario.text).err());
+        self.show(run, Intent::Look);
+        true
     }
 
-    /// Opens another scenario.
+    /// Shows a variation of the open scenario, which is not saved until it changes.
+    pub(super) fn replay(self, run: Run) {
+        self.switch(
+            Document::with_text(&library(), Kind::Scenario, run.scenario.text.clone()),
+            run,
+        );
+    }
+
+    /// Opens an example, a file or a copy.
     pub(super) fn open(self, opening: InitialScenario) {
-        self.switch_to(Version::of(opening));
+        self.replay(opening.into());
+        self.announce_opening();
+    }
+
+    /// Opens a saved scenario, and makes `text` its latest version.
+    pub(super) fn open_saved(self, id: DocumentId, text: String) {
+        let opening = InitialScenario::from_text(text);
+        let text = opening.text.clone();
+        if self.switch(Document::with_id(&library(), id, String::new()), opening.into()) {
+            self.document.save(|document, library| document.write(library, text, Edit::Whole));
+        }
+        self.announce_opening();
+    }
+
+    fn announce_opening(self) {
         self.opened.notify();
         scroll::scroll_up();
     }
 
-    /// Makes the editor's text this scenario's script and runs it, or reports why it can't.
+    /// Runs the editor's text, or reports why it can't.
     pub(super) fn run_text(self, extent: Extent) {
-        let text = self.draft.get_untracked();
-        let script = match text.as_deref().map(parse_draft) {
-            None => self.script.get_untracked(),
-            Some(Ok(script)) => script,
-            Some(Err(error)) => return self.problem.set(Some(error)),
+        let text = self.document.text.get_untracked();
+        if timed_scenarios().all(|example| example.to_string() != text) {
+            self.document.keep();
+        }
+        let script = match parse(&text) {
+            Ok(script) => script,
+            Err(error) => return self.problem.set(Some(error)),
         };
         self.problem.set(None);
-        self.remember(None);
-        self.autosave.rewrite(&script);
+        self.edit(Some(self.run.get_untracked()), |_| ());
         let variant = self.session.variant.get_untracked();
         let step = if extent == Extent::AllSteps { script.steps_of(&variant).count() } else { 0 };
-        let scenario = InitialScenario { script, variant, step };
         let intent = if step > 0 { Intent::Run } else { Intent::Look };
-        self.show(Version { is_edit: true, ..Version::of(scenario) }, intent);
+        self.show(InitialScenario { text, script, variant, step }.into(), intent);
     }
 
     pub(super) fn can_undo(self) -> bool {
         !self.history.read().is_empty()
     }
 
-    /// A Durable Object cannot be rolled back, so the previous version opens as a preview.
+    /// What it takes back stays among the document's versions. A Durable Object cannot be rolled back,
+    /// so an earlier run opens as a preview.
     pub(super) fn undo(self) {
-        let is_edit = self.version.read_untracked().is_edit;
-        let closes = !is_edit && self.history.read_untracked().changes_version();
-        if closes && !self.autosave.may_close() {
+        let closes = matches!(self.history.read_untracked().last(), Some(Undo::Document(..)));
+        if closes && !self.may_close() {
             return;
         }
-        let Some((previous, typed)) = self.history.write().pop(self.typed()) else { return };
-        if typed.draft.is_some() {
-            self.problem.set(None);
-            self.draft.set(typed.draft);
-        }
-        if let Some(command) = typed.command {
-            self.command.set(command);
-        }
-        let Some(previous) = previous else { return };
-        if let (Some(lines), Some(draft)) =
-            (&self.version.read_untracked().appended, &mut *self.draft.write())
-        {
-            draft.truncate(draft.strip_suffix(lines.as_str()).map_or(draft.len(), str::len));
-        }
-        match is_edit {
-            true => self.autosave.revert(&previous.scenario.script, previous.is_edit),
-            false => self.autosave.open(&previous.scenario.script),
-        }
-        self.show(previous, Intent::Look);
+        self.is_typing.set_value(false);
+        let undo = self.history.write().pop();
+        let run = match undo {
+            None => return,
+            Some(Undo::Command(text)) => return self.command.set(text),
+            Some(Undo::Document(document, run)) => {
+                self.document.open(document);
+                run
+            }
+            Some(Undo::Text(text, run)) => {
+                if text != *self.document.text.read_untracked() {
+                    self.document
+                        .save(|document, library| document.write(library, text, Edit::Whole));
+                }
+                run
+            }
+        };
+        self.problem.set(None);
+        run.into_iter().for_each(|run| self.show(run, Intent::Look));
     }
 }
 
-fn parse_draft(text: &str) -> Result<TimedScript, ScriptError> {
-    parse_timed(text).map(without_predictions)
+/// The document for the script in the URL. After a reload, it has the edits that had not run.
+fn reopen(in_url: &str) -> OpenDocument {
+    let new = || Document::with_text(&library(), Kind::Scenario, in_url.to_owned());
+    let mut document = sandbox_tab::document(in_url).unwrap_or_else(new);
+    let drafts = sandbox_tab::drafts_of_release_0_2(in_url).into_iter();
+    let saves: Vec<_> = drafts.map(|text| document.write(&library(), text, Edit::Whole)).collect();
+    if !saves.is_empty() && saves.iter().all(Result::is_ok) {
+        sandbox_tab::set_document(in_url.to_owned(), document.clone());
+        sandbox_tab::forget_drafts_of_release_0_2();
+    }
+    OpenDocument::new(document)
+}
+
+/// After a reload, Undo continues through the saved versions.
+fn earlier_versions(document: &Document) -> Vec<Undo> {
+    let versions = document.id().map(|id| library().versions(id)).unwrap_or_default();
+    let earlier =
+        versions.into_iter().skip_while(|version| version.text != document.text()).skip(1);
+    let mut history: Vec<_> = earlier.map(|version| Undo::Text(version.text, None)).collect();
+    history.reverse();
+    history
+}
+
+/// Whether `script` keeps every step of `base`. Acting in the middle of a scenario drops its later
+/// steps, which the original must keep.
+fn extends(script: &TimedScript, base: &TimedScript) -> bool {
+    let is_kept =
+        |(old, new): (&Step, &Step)| old.id == new.id && old.lines.len() <= new.lines.len();
+    base.steps.len() <= script.steps.len() && base.steps.iter().zip(&script.steps).all(is_kept)
 }

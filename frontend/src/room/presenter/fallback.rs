@@ -11,7 +11,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::client::api;
 use crate::client::socket::ConnectionState;
 use crate::room::connection::RoomConnection;
-use crate::session::{Mode, Session};
+use crate::session::{LabError, Mode, Session};
 
 /// Most requests have finished by then, and need no probe.
 const PROBE_AFTER_MS: u32 = 1_000;
@@ -45,6 +45,12 @@ pub(super) fn watch_network(connection: RoomConnection, session: Session) {
                 }
             }
         });
+    });
+    // The badge says that the run is simulated, and a clicker could not dismiss this notice.
+    Effect::new(move |_| {
+        if *session.lab_error.read() == Some(LabError::AccessRequired) {
+            session.lab_error.set(None);
+        }
     });
     Effect::new(move |_| {
         if is_offline.get() && session.runtime() == Runtime::Live {

@@ -1,7 +1,7 @@
 //! Parses client commands.
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind, VoteWithinMs, WaitMs};
-use protocol::object::Operation;
+use protocol::object::{Operation, RequestBody};
 use protocol::transaction::{Acceptors, Leg, Legs, Reason};
 use serde::de::DeserializeSeed as _;
 use serde_json::{Map, Value as Json};
@@ -14,7 +14,7 @@ use crate::script::tokens::Tokens;
 use crate::script::{ClientCommand, Command, Declarations, GrantRef, parse_duration};
 
 const VERBS: &str = "acquire, await, renew, release, force-release, check, elect, lock, unlock, \
-     redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget, watchdog or through";
+     redlock, claim, read, write, apply, seal, open, run, recover, resolve, forget, send, watchdog or through";
 
 pub(super) fn parse_client_command(
     declarations: &Declarations,
@@ -63,6 +63,12 @@ pub(super) fn parse_client_command(
         "run" => {
             let transaction = object_of_kind(declarations, ObjectKind::Transaction, tokens)?;
             parse_run(declarations, transaction, tokens)?
+        }
+        "send" => {
+            let operation = tokens.next("an operation: A send read ledger key=balance")?;
+            let json = |text: &str| serde_json::from_str(text).ok();
+            let (object, body) = parse_body(declarations, &operation, Map::new(), json, tokens)?;
+            ClientCommand::Send { object, body }
         }
         "resolve" => parse_resolve(declarations, tokens)?,
         "open" if opens_account(declarations, tokens) => {
@@ -253,9 +259,22 @@ fn parse_shard_command(
 fn parse_generic_request(
     declarations: &Declarations,
     verb: &str,
-    mut fields: Map<String, Json>,
+    fields: Map<String, Json>,
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
+    let integer = |text: &str| text.parse::<i64>().ok().map(Json::from);
+    let (object, body) = parse_body(declarations, verb, fields, integer, tokens)?;
+    Ok(ClientCommand::Ask { object, request: body.request().clone() })
+}
+
+/// Parses an object's name and the fields of a request to it. A value is text unless `read` takes it.
+fn parse_body(
+    declarations: &Declarations,
+    verb: &str,
+    mut fields: Map<String, Json>,
+    read: fn(&str) -> Option<Json>,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<(NodeId, RequestBody)> {
     let mut kinds = Vec::new();
     for kind in ObjectKind::ALL {
         if Operation::find(kind, verb).is_some() {
@@ -271,12 +290,14 @@ fn parse_generic_request(
     let (object, operation) =
         found.ok_or_else(|| unresolved(declarations, &kinds, &name, tokens))?;
     for (name, value) in tokens.pairs("balance=100")? {
-        fields.insert(name, value.parse::<i64>().map_or(Json::String(value), Json::from));
+        fields.insert(name, read(&value).unwrap_or(Json::String(value)));
     }
-    let request = operation.deserialize(protocol::json::Reader(&Json::Object(fields)));
-    let request =
-        request.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?;
-    Ok(ClientCommand::Ask { object, request })
+    let body =
+        RequestBody::seed(operation).deserialize(protocol::json::Reader(&Json::Object(fields)));
+    Ok((
+        object,
+        body.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?,
+    ))
 }
 
 /// Shards and accounts both have an `open` operation, but only an account has a balance.

@@ -18,7 +18,7 @@ const LENGTH_MAX: usize = 200;
 pub(crate) struct WriteOperation(String);
 
 impl WriteOperation {
-    pub(super) fn as_str(&self) -> &str {
+    pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 }

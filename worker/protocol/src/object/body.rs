@@ -31,6 +31,11 @@ impl RequestBody {
         &self.request
     }
 
+    /// A write's `operation`.
+    pub fn write_operation(&self) -> Option<&str> {
+        self.write_operation.as_ref().map(WriteOperation::as_str)
+    }
+
     /// Like [`Request::problem`], for all fields.
     pub fn problem(&self) -> Option<String> {
         if let (Request::Write(Write { write_id: None, .. }), Some(_)) =

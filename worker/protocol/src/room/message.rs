@@ -106,4 +106,7 @@ pub struct Joined {
     pub leads: bool,
     /// The attendee's vote in the current poll.
     pub answer: Option<u8>,
+    /// The room's clock, in Unix milliseconds. Timers use it, because a device's clock can be wrong.
+    #[serde(default)]
+    pub now_ms: u64,
 }

@@ -33,7 +33,11 @@ pub enum PresentationRequest {
         projection: Projection,
     },
     /// Submits a win in the current stop's challenge. The room keeps each attendee's shortest.
+    /// Ignored from an earlier run.
     SubmitWin {
+        /// The [`Workshop::run`](super::Workshop::run) in which the attendee won.
+        #[serde(default)]
+        run: u32,
         /// The challenge's slug.
         challenge: Name,
         /// The IDs of the moves, separated by periods.

@@ -23,6 +23,9 @@ pub struct Snapshot {
 pub struct Workshop {
     /// Increases whenever the room changes stops. It fences requests from an earlier stop.
     pub visit: u32,
+    /// Increases whenever the room is reset. It fences wins from a rehearsal.
+    #[serde(skip_serializing_if = "is_default")]
+    pub run: u32,
     /// The current stop. Absent on the join screen and the closing screen.
     #[serde(skip_serializing_if = "is_default")]
     pub stop: Option<Stop>,

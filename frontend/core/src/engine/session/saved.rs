@@ -98,6 +98,33 @@ pub fn to_record(place: &Place, plan: &Plan, digest: u32, results: &Answers) -> 
     record
 }
 
+/// The record of a learner who has reached the step with this `number`, as imported progress says.
+pub fn from_progress(number: usize, plan: &Plan, results: &Answers) -> Record {
+    let first = plan.script.default_variant();
+    let (variant, step) = match &plan.outline {
+        Some(outline) => {
+            let (part, step) = outline.locate(number);
+            (outline.variant(part), step)
+        }
+        None => (first, number),
+    };
+    let step = step.min(plan.n_steps(variant));
+    let run = |variant: &str, n_reached: usize| {
+        let questions = (1..=n_reached).filter_map(|step| plan.prediction(variant, step));
+        let answers = questions.filter_map(|it| Some((it.id.clone(), *results.get(&it.id)?)));
+        Run { n_reached, answers: answers.collect(), lab: None }
+    };
+    // The open step's question or goal is still to do, unless its answer was imported.
+    let is_answered = plan.prediction(variant, step).is_none_or(|it| results.contains_key(&it.id));
+    let is_pending = !is_answered || plan.goal(variant, step).is_some();
+    let mut record =
+        Record::new(variant, step, run(variant, step.saturating_sub(is_pending.into())));
+    if variant != first {
+        record.runs.insert(first.to_owned(), run(first, plan.n_steps(first)));
+    }
+    record
+}
+
 /// Converts a step of the script that `place` was saved with to a step of today's script.
 fn renumber(place: &Place, plan: &Plan, step: usize) -> usize {
     let saved = Some(place.step_ids.clone()).filter(|ids| !ids.is_empty());

@@ -25,8 +25,7 @@ pub(super) fn start(
     standings: Memo<Standings>,
 ) -> Signal<Option<String>> {
     let connection = room.connection;
-    // Without a bookmark, the room has been reset, and the saved attempt is from a rehearsal.
-    let saved = || connection.backstage().bookmark.and(Scope::Tab.get(&slot));
+    let saved = || Scope::Tab.get(&slot);
     let projected = Some(room.projection.get().attempt).filter(|attempt| !attempt.is_empty());
     game.open_link(&projected.or_else(saved).unwrap_or_default());
     Effect::new(move |_| {
@@ -52,7 +51,26 @@ pub(super) fn start(
             connection.request_if_connected(&Request::Reveal(round));
         }
     });
-    let now_ms = ticking_clock();
+    status(connection, game, standings)
+}
+
+/// Shows the attempt of an attendee who presents. Returns the text that replaces the score.
+pub(super) fn mirror(
+    connection: RoomConnection,
+    game: Game,
+    standings: Memo<Standings>,
+) -> Signal<Option<String>> {
+    let attempt = Memo::new(move |_| connection.presentation.read().projection.attempt.clone());
+    Effect::watch(move || attempt.get(), move |attempt, _, _| game.open_link(attempt), true);
+    status(connection, game, standings)
+}
+
+fn status(
+    connection: RoomConnection,
+    game: Game,
+    standings: Memo<Standings>,
+) -> Signal<Option<String>> {
+    let now_ms = ticking_clock(connection);
     let time_left = move || {
         let left = time_left(connection, now_ms.get())?;
         game.place.read().attack.is_empty().then(|| format!(" · {left} left"))

@@ -35,7 +35,7 @@ pub(super) fn scoreboard(
 }
 
 fn during_play(connection: RoomConnection, standings: Memo<Standings>) -> AnyView {
-    let now_ms = ticking_clock();
+    let now_ms = ticking_clock(connection);
     let row = |Winner { name, moves }: &Winner| view! { <li><b>{name.clone()}</b> " · " {count(moves.len(), "move")}</li> };
     view! {
         <section class="scoreboard" aria-label="Scoreboard">

@@ -11,7 +11,7 @@ use crate::room::widgets::{button, minutes_and_seconds, quoted, ticking_clock};
 
 /// `None` without a plan, and after the workshop has ended.
 pub(super) fn forecast(connection: RoomConnection, stop: CurrentStop) -> Memo<Option<Forecast>> {
-    let now_ms = ticking_clock();
+    let now_ms = ticking_clock(connection);
     Memo::new(move |_| {
         let (plan, presentation) = (connection.plan.read(), connection.presentation.read());
         let now_ms = now_ms.get();
@@ -28,7 +28,7 @@ pub(super) fn forecast(connection: RoomConnection, stop: CurrentStop) -> Memo<Op
 }
 
 pub(super) fn elapsed(connection: RoomConnection) -> AnyView {
-    let now_ms = ticking_clock();
+    let now_ms = ticking_clock(connection);
     let timer = move || {
         let spent_ms = now_ms.get().saturating_sub(connection.backstage().started_at_ms?);
         Some(

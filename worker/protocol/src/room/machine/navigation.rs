@@ -15,6 +15,9 @@ const CUSTOM_QUESTION: &str = "custom";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Navigation {
     pub(super) visit: u32,
+    /// How often the room has been reset.
+    #[serde(default)]
+    pub(super) run: u32,
     pub(super) aside: Option<Stop>,
     pub(super) has_ended: bool,
     pub(super) screen: Screen,
@@ -123,7 +126,7 @@ impl Room {
             Target::Lobby => at.select(Screen::Lobby),
             Target::End => (at.aside, at.has_ended) = (None, true),
             Target::Reset => {
-                *at = Navigation { visit: at.visit, ..Navigation::default() };
+                *at = Navigation { visit: at.visit, run: at.run + 1, ..Navigation::default() };
                 self.archive_round();
                 self.archive.clear();
                 self.wins.clear();

@@ -25,7 +25,10 @@ impl Room {
                 let is_current = is_presenter && visit == self.record.navigation.visit;
                 (None, if is_current { self.project(projection)? } else { None })
             }
-            PresentationRequest::SubmitWin { challenge, moves } => {
+            PresentationRequest::SubmitWin { run, .. } if run != self.record.navigation.run => {
+                (None, None)
+            }
+            PresentationRequest::SubmitWin { challenge, moves, .. } => {
                 (None, self.submit_win(attendee, challenge, moves)?)
             }
             PresentationRequest::GetWins(_)

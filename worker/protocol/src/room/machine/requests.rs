@@ -176,6 +176,7 @@ impl Room {
         }
         let workshop = Workshop {
             visit: record.navigation.visit,
+            run: record.navigation.run,
             has_ended: record.navigation.has_ended && stop.is_none(),
             stop,
             is_aside: record.navigation.aside.is_some(),

@@ -14,7 +14,7 @@ fn send(
 }
 
 fn win(moves: &str) -> PresentationRequest {
-    PresentationRequest::SubmitWin { challenge: name("the-fence"), moves: moves.to_owned() }
+    PresentationRequest::SubmitWin { run: 0, challenge: name("the-fence"), moves: moves.to_owned() }
 }
 
 fn notes(room: &mut Room, attendee: AttendeeId) -> Vec<Round> {
@@ -62,6 +62,11 @@ fn the_room_keeps_the_shortest_win_of_each_attendee_until_it_is_reset() {
     assert!(send(&mut room, 2, PresentationRequest::GetWins(0)).is_err());
     go(&mut room, Target::Reset);
     assert_eq!((room.wins_after(0).len(), room.presentation(true).last_deleted_win), (0, 3));
+    (0..2).for_each(|_| go(&mut room, Target::Next));
+    assert_eq!(send(&mut room, 2, win("a")), Ok(None), "a win from before the reset");
+    let (challenge, moves) = (name("the-fence"), "a.b".to_owned());
+    send(&mut room, 2, PresentationRequest::SubmitWin { run: 1, challenge, moves }).unwrap();
+    assert_eq!(room.wins_after(0).len(), 1);
 }
 
 #[test]

@@ -262,7 +262,8 @@ impl Machine {
             self.reset_question();
         }
         if is_lab_taken && own.lab.is_some() {
-            self.leave_lab(turn);
+            // The other tab's events can arrive before its record does, and they are not this page's.
+            self.freeze(turn.log.n_run.min(own.n_reached), turn);
         }
     }
 

@@ -347,6 +347,18 @@ fn two_tabs_take_turns_in_one_lab_and_each_stays_on_its_page() {
 }
 
 #[test]
+fn another_tabs_events_that_arrive_before_its_record_are_not_shown() {
+    let mut world = played(Role::Learner, 1);
+    world.open_tab();
+    world.settle();
+    world.advance(0);
+    world.active = 0;
+    world.tabs[0].log.n_run = 2;
+    world.sync();
+    assert_eq!((position(&world), world.tab().log.n_run), (("unguarded", 1), 1));
+}
+
+#[test]
 fn a_timer_from_before_a_pause_does_not_shorten_the_next_one() {
     let mut world = played(Role::Learner, 0);
     world.send(Input::ToggleAutoplay);

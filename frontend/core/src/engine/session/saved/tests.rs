@@ -129,3 +129,12 @@ fn a_talk_whose_lab_delivers_its_own_messages_gets_a_new_lab_at_the_same_step() 
     log.retain(|event| event.kind.tag() != "delivery_set");
     assert_eq!(migrated_step(&log, &plan, "decided", 2), Some(2));
 }
+
+#[test]
+fn imported_progress_opens_at_the_step_that_it_names() {
+    let plan = lesson_plan("the-paused-holder");
+    for number in 1..=plan.numbering("unguarded", 1).1 {
+        let Position { variant, step } = from_progress(number, &plan, &Answers::new()).position;
+        assert_eq!(plan.numbering(&variant, step).0, number);
+    }
+}

@@ -12,15 +12,15 @@ use crate::client::api::object_path;
 
 /// A client's request, as far as it was recorded.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct KnownRequest {
-    pub(super) to: NodeId,
-    pub(super) operation: Operation,
+pub(crate) struct KnownRequest {
+    pub(crate) to: NodeId,
+    pub(crate) operation: Operation,
     /// The captured body, or else the fields in the log.
-    pub(super) body: String,
+    pub(crate) body: String,
 }
 
 impl KnownRequest {
-    pub(super) fn from_row(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
+    pub(crate) fn from_row(Row { call, attempts }: &Row, log: &Playback) -> Option<Self> {
         let kind = call.to.object_kind().filter(|_| call.kind == CallKind::Request)?;
         let operation = Operation::find(kind, call.operation.as_ref()?)?;
         let body = match attempts.first() {
@@ -36,11 +36,11 @@ impl KnownRequest {
         Some(Self { to: call.to.clone(), operation, body })
     }
 
-    pub(super) fn path(&self, lab: &str) -> String {
+    pub(crate) fn path(&self, lab: &str) -> String {
         format!("{}/{}", object_path(lab, &self.to), self.operation.as_str())
     }
 
-    pub(super) fn url(&self, lab: &str) -> String {
+    pub(crate) fn url(&self, lab: &str) -> String {
         window().location().origin().unwrap_or_default() + &self.path(lab)
     }
 }

@@ -1,0 +1,154 @@
+// Whatever a page exports can be imported, and has the whole run.
+
+import assert from "node:assert/strict";
+import { statSync } from "node:fs";
+import { test } from "node:test";
+
+import { Lab, until } from "../../worker/tests/support.mjs";
+import { sweep } from "../../xtask/test-support/sweep.mjs";
+import { LessonPage, baseURL, browserForTests, openTab } from "./pages.mjs";
+import { button, download, sees } from "./presenting.mjs";
+import { LAPTOP, RunningPage } from "./running-page.mjs";
+import { openExample } from "./sandbox-page.mjs";
+
+const browser = browserForTests({ optimizeWasm: true });
+
+async function exported(page, format) {
+  await page.getByTestId("share").click();
+  await page.locator(".take-along details").evaluate((details) => (details.open = true));
+  const [file] = await Promise.all([page.waitForEvent("download"), button(page, format).click()]);
+  await page.keyboard.press("Escape");
+  return file.path();
+}
+
+async function sharedLink(page) {
+  await page.getByTestId("share").click();
+  const link = await until(() => page.getByTestId("link-text").inputValue());
+  await page.keyboard.press("Escape");
+  return link;
+}
+
+async function importFile(page, path) {
+  await page.goto("about:blank");
+  await page.goto("/lab#scripts");
+  await page.getByLabel("Import a file").setInputFiles(path);
+}
+
+/** Resends A's rejected write with B's token, which erases B's deposit. */
+async function resendStaleWrite(page) {
+  await page
+    .getByRole("button", { name: /^A to Ledger: write/ })
+    .last()
+    .click();
+  await button(page, "Edit and resend").click();
+  const body = page.getByLabel("Request body (JSON)");
+  await body.fill((await body.inputValue()).replace(/(?<="token": )\d/, (token) => Number(token) + 1));
+  await body.press("Control+Enter");
+}
+
+const resentWrite = (page) => page.getByRole("button", { name: /^Inspector to Ledger: write/ }).waitFor();
+
+test("a request that is resent in the sandbox is in its script, its link and its picture", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/lab#lesson=the-paused-holder&variant=strict&step=wakes");
+    await openTab(page, "Requests");
+    await resendStaleWrite(page);
+    await resentWrite(page);
+    await page.getByRole("heading", { name: /^write: Inspector/ }).waitFor();
+    await until(async () =>
+      /Inspector send write ledger .*token=3/.test(await page.getByTestId("script").inputValue()),
+    );
+    const verdict = await page.getByTestId("stake").first().innerText();
+
+    const link = await sharedLink(page);
+    await page.getByTestId("share").click();
+    await page.getByText("Export or embed").click();
+    const picture = await download(page, "SVG image");
+    assert.ok(picture.includes("write $95 · token 3") && picture.includes(verdict));
+    await page.goto("about:blank");
+    await page.goto(link);
+    await resentWrite(page);
+    assert.equal(await page.getByTestId("stake").first().innerText(), verdict);
+  }));
+
+test("a request that is resent in the running system is in its link", () =>
+  browser.visit(LAPTOP, async (page) => {
+    const system = new RunningPage(page);
+    await system.open();
+    await system.press("Fencing token", "stale token");
+    await system.press("Show me", "rejects A's stale write");
+    await resendStaleWrite(page);
+    await resentWrite(page);
+    await page.goto(await sharedLink(page));
+    await page.getByTestId("script").waitFor();
+    await resentWrite(page);
+  }));
+
+test("a title with markup and a control character exports images that import", () =>
+  browser.visit({}, async (page) => {
+    await openExample(page, "A paused holder, without fencing");
+    const editor = page.getByTestId("script");
+    const text = (await editor.inputValue()).replace(/^title .*/m, 'title "<svg>\v fencepost-scene> <x"');
+    await editor.fill(text);
+    const files = [];
+    for (const format of ["PNG image", "SVG image", "Script"]) files.push(await exported(page, format));
+    for (const file of files) {
+      await importFile(page, file);
+      await until(async () => (await editor.inputValue()) === text, "the exported script");
+    }
+  }));
+
+/** Runs in the page. */
+function watchWasmMemory() {
+  for (const name of ["instantiate", "instantiateStreaming"]) {
+    const original = WebAssembly[name];
+    WebAssembly[name] = async (...args) => {
+      const result = await original(...args);
+      globalThis.wasmMemory ??= (result.instance ?? result).exports.memory;
+      return result;
+    };
+  }
+}
+
+// A round has five events, so the larger case all but fills the log.
+for (const nRounds of sweep([400, 3_990])) {
+  test(`the recording of ${nRounds} rounds imports within three times its size in memory`, (t) =>
+    browser.visit({}, async (page) => {
+      const lab = await Lab.create({ fetch: (path, init) => fetch(baseURL + path, init) });
+      for (let round = 1; round <= nRounds; round += 1) {
+        const holder = { holder: "worker", request_id: `request-${round}`, ttl_ms: 60_000 };
+        const { token } = await lab.ask("leases/orders/acquire", holder);
+        const fence = { lease: "orders", token, key: "balance" };
+        await lab.ask("resources/ledger/read", fence);
+        await lab.ask("resources/ledger/write", { ...fence, value: round, write_id: `write-${round}` });
+        await lab.ask("leases/orders/release", { token });
+      }
+      const { last_seq: nEvents } = await lab.inspect();
+      await page.goto(`/labs/${lab.id}`);
+      await sees(page, `Event ${nEvents} of ${nEvents}`);
+      const file = await exported(page, "Recording");
+
+      await page.addInitScript(watchWasmMemory);
+      await page.goto("/lab#scripts");
+      await new LessonPage(page).ready();
+      const memory = () => page.evaluate(() => globalThis.wasmMemory.buffer.byteLength);
+      const before = await memory();
+      await page.getByLabel("Import a file").setInputFiles(file);
+      await sees(page, `Event ${nEvents} of ${nEvents}`);
+      const [used, size] = [(await memory()) - before, statSync(file).size];
+      t.diagnostic(`${used} bytes of memory for a file of ${size}`);
+      assert.ok(used <= 3 * size);
+    }));
+}
+
+test("imported progress opens at the step that the list names, and the header follows at once", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/progress");
+    const file = { progress: 1, lessons: { "the-paused-holder": { step: 3, of: 7 } } };
+    const buffer = Buffer.from(JSON.stringify(file));
+    await page.getByLabel("Import progress").setInputFiles({ name: "p.json", mimeType: "application/json", buffer });
+    await page.locator("#continue").getByText("Continue").waitFor();
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    assert.equal(await lesson.step(), 3);
+  }));
