@@ -1,5 +1,6 @@
 //! Reads and writes plan files. `docs/workshop-plans.md` describes the format.
 
+mod ambiguity;
 mod answers;
 mod draft;
 mod gift;

@@ -5,19 +5,16 @@
 
 use protocol::room::plan::{CHOICES_MAX, Choices};
 
-use super::item::{Item, Label, split_remark, without_mark};
-use super::{at_line, quote};
-
-/// A remark that starts with one of these words may say that its answer is correct.
-const APPROVALS: [&str; 6] = ["correct", "right", "true", "t", "this", "answer"];
+use super::item::{Item, Label, without_mark};
+use super::{ambiguity, at_line, quote};
 
 /// How an answer or a key was written.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     /// An item of a list, with its bullet if it has one.
     Item(Option<char>),
-    /// `answer: …`
-    Answer,
+    /// `answer: …`, with whether the keyword is in capitals.
+    Answer { is_capitalized: bool },
     /// `correct: …`. With a bullet, it can be an item of the list.
     Correct { has_bullet: bool },
     /// An answer of a GIFT question.
@@ -30,24 +27,21 @@ pub(super) struct AnswerLine {
     pub(super) form: Form,
 }
 
-struct Answer<'a> {
-    line: &'a AnswerLine,
-    item: Item<'a>,
+pub(super) struct Answer<'a> {
+    pub(super) line: &'a AnswerLine,
+    pub(super) item: Item<'a>,
 }
 
 pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
     let (mut answers, mut keys) = (Vec::<Answer<'_>>::new(), Vec::new());
     for line in lines {
-        let follows_list =
-            answers.last().is_some_and(|last| matches!(last.line.form, Form::Item(_)));
         let item = match line.form {
             Form::Item(_) => Item::parse(&line.text),
-            // Below a list, `ANSWER: B` is the key, as in the Aiken format.
-            Form::Answer if !follows_list => unescape(&line.text),
+            Form::Answer { .. } if !is_key(line, &answers) => unescape(&line.text),
             Form::Exact { is_correct } => {
                 Item { label: None, text: &line.text, is_marked: is_correct }
             }
-            Form::Answer | Form::Correct { .. } => {
+            Form::Answer { .. } | Form::Correct { .. } => {
                 keys.push(line);
                 continue;
             }
@@ -62,8 +56,8 @@ pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
         );
         return Err(at_line(extra.line.number, &problem));
     }
+    ambiguity::check_one_per_line(&answers)?;
     check_labels(&mut answers)?;
-    check_one_per_line(&answers)?;
     check_duplicates(&answers)?;
     let marked = answers.iter().filter(|answer| answer.item.is_marked).map(|answer| answer.line);
     for claims in [marked.collect(), keys.clone()] {
@@ -82,11 +76,25 @@ pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
             }
             correct = Some(index);
         }
-        None if correct.is_none() => check_emphasis(&answers)?,
+        None if correct.is_none() => ambiguity::check_emphasis(&answers)?,
         None => {}
     }
     let answers = answers.iter().map(|answer| answer.item.text.to_owned()).collect();
     Ok(Choices { answers, correct: correct.and_then(|index| index.try_into().ok()) })
+}
+
+/// Whether an `answer` line is the key to the `earlier` answers, as `ANSWER: B` is in the Aiken format.
+fn is_key(line: &AnswerLine, earlier: &[Answer<'_>]) -> bool {
+    let Some(last) = earlier.last() else { return false };
+    let is_label = Label::parse(&line.text).is_some();
+    match last.line.form {
+        Form::Item(_) => true,
+        Form::Answer { .. } => {
+            let is_set_apart = last.line.form != line.form || label_of(last).is_some();
+            is_label && is_set_apart && earlier.len() > 1 && Label::parse(last.item.text).is_none()
+        }
+        _ => false,
+    }
 }
 
 /// The lines that [`choices`] reads back as the same choices.
@@ -173,49 +181,6 @@ fn check_duplicates(answers: &[Answer<'_>]) -> Result<(), String> {
     Ok(())
 }
 
-/// Without a key, an answer that stands out in a list may be meant as the correct one.
-fn check_emphasis(answers: &[Answer<'_>]) -> Result<(), String> {
-    let stands_out = |Answer { line, item }: &&Answer<'_>| {
-        let Form::Item(bullet) = line.form else { return false };
-        let is_only_bullet =
-            answers.iter().filter(|other| other.line.form == line.form).count() == 1;
-        let remarks = answers.iter().filter_map(|other| split_remark(other.item.text));
-        let remark = split_remark(item.text).map(|(_, remark)| remark);
-        let mut words = item.text.rsplit(' ');
-        item.text.ends_with('*')
-            || matches!(bullet, Some('*' | '+')) && is_only_bullet
-            || words.next().is_some_and(|word| starts_with_any(word, &["correct"]))
-            || remark.is_some_and(|remark| starts_with_any(remark, &APPROVALS))
-            // Letters suggest a quiz, whose mark can be in any language.
-            || remark.is_some() && remarks.count() == 1 && item.label.is_some_and(|it| it.is_letter)
-    };
-    let [only] = answers.iter().filter(stands_out).collect::<Vec<_>>()[..] else { return Ok(()) };
-    let text = split_remark(only.item.text).map_or(only.item.text, |(text, _)| text);
-    let problem = format!(
-        "{} may be marked as correct. If it is, write `- [x] {}`. Otherwise start each answer with `answer:`.",
-        quote(only.item.text),
-        text.trim_matches(['*', ' '])
-    );
-    Err(at_line(only.line.number, &problem))
-}
-
-/// Whether the first word of `text` is among `words`, in any case.
-fn starts_with_any(text: &str, words: &[&str]) -> bool {
-    let first = text.split(|c: char| !c.is_alphabetic()).find(|word| !word.is_empty());
-    first.is_some_and(|first| words.iter().any(|word| word.eq_ignore_ascii_case(first)))
-}
-
-/// `a) One  b) Two` is a list on one line, unless another line has the next label.
-fn check_one_per_line(answers: &[Answer<'_>]) -> Result<(), String> {
-    let Some(Answer { line, item }) = answers.last() else { return Ok(()) };
-    let next = item.label.map(|label| Label { value: label.value + 1, ..label });
-    let is_next = |word: &&str| word.ends_with(')') && next.is_some() && Label::parse(word) == next;
-    let Some(label) = item.text.split_whitespace().find(is_next) else { return Ok(()) };
-    let problem =
-        format!("{} has more than one answer. Start a new line at `{label}`.", quote(&line.text));
-    Err(at_line(line.number, &problem))
-}
-
 /// The index of the answer that `key` means. Adds that answer if the line can only be one.
 fn resolve<'a>(answers: &mut Vec<Answer<'a>>, key: &'a AnswerLine) -> Result<usize, String> {
     let with_label = |label: Label| answers.iter().position(|it| label_of(it) == Some(label));
@@ -253,7 +218,8 @@ fn resolve<'a>(answers: &mut Vec<Answer<'a>>, key: &'a AnswerLine) -> Result<usi
     let is_peer = |it: &Answer<'_>| {
         Label::parse(it.item.text).map(|it| it.is_letter) == label.map(|it| it.is_letter)
     };
-    if is_among_answers && (meant.is_none() || answers.iter().any(is_peer)) {
+    let is_new = !answers.iter().any(|it| ambiguity::may_repeat(&key.text, it.item.text));
+    if is_among_answers && is_new && (meant.is_none() || answers.iter().any(is_peer)) {
         answers.insert(
             index,
             Answer { line: key, item: Item { label: None, text: &key.text, is_marked: false } },

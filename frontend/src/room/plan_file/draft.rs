@@ -5,7 +5,7 @@ use protocol::room::plan::{Content, MINUTES_MAX, Stop};
 
 use super::answers::{self, AnswerLine, Form};
 use super::line::Line;
-use super::{at_line, quote};
+use super::{ambiguity, at_line, quote};
 
 pub(super) struct Draft {
     stop: Stop,
@@ -41,7 +41,7 @@ impl Draft {
         number: usize,
         keyword: &'static str,
         value: &str,
-        has_bullet: bool,
+        line: &Line<'_>,
     ) -> Result<(), String> {
         let invalid = |expected: &str| format!("`{keyword}` is {}. Use {expected}.", quote(value));
         match keyword {
@@ -59,8 +59,11 @@ impl Draft {
                     _ => return Err(invalid("yes or no")),
                 };
             }
-            "answer" => self.add_answer(number, value, Form::Answer)?,
-            _ => self.add_answer(number, value, Form::Correct { has_bullet })?,
+            "answer" => {
+                let is_capitalized = line.text.starts_with("AN");
+                self.add_answer(number, value, Form::Answer { is_capitalized })?;
+            }
+            _ => self.add_answer(number, value, Form::Correct { has_bullet: line.has_bullet() })?,
         }
         Ok(())
     }
@@ -117,7 +120,14 @@ impl Draft {
         stop.notes = without_margin(&notes);
         match &mut stop.content {
             Content::Scenario(text) | Content::Slide(text) => _ = text.pop(),
-            Content::Question(choices) => *choices = answers::choices(&answers)?,
+            Content::Question(choices) => {
+                *choices = answers::choices(&answers)?;
+                if choices.correct.is_none() && answers.iter().all(|it| it.form == Form::Item(None))
+                {
+                    ambiguity::check_question(&stop.title)
+                        .map_err(|problem| at_line(first_line, &problem))?;
+                }
+            }
             Content::Lesson(_) | Content::Article(_) => {}
         }
         stop.validate().map_err(|problem| at_line(first_line, &problem))?;

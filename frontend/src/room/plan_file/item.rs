@@ -102,19 +102,13 @@ pub(super) fn without_mark(text: &str) -> (&str, bool) {
     marked.map_or_else(|| (unmarked().unwrap_or(text), false), |text| (text, true))
 }
 
-/// Splits off a remark that ends a text, as in `A token (this one)` or `A token - my pick`.
-pub(super) fn split_remark(text: &str) -> Option<(&str, &str)> {
-    let bracketed = [(" (", ')'), (" [", ']')]
-        .iter()
-        .find_map(|(open, close)| text.strip_suffix(*close)?.rsplit_once(open));
-    let dashes = [" - ", " – ", " — ", " -- ", " <- ", " <-- ", " ← "];
-    bracketed.or_else(|| dashes.iter().find_map(|dash| text.rsplit_once(dash)))
-}
-
-/// A second asterisk would make it Markdown's emphasis.
+/// A second asterisk would make it Markdown's emphasis, and `*p` or `*.log` can be code.
 fn without_star(text: &str) -> (&str, bool) {
-    let starred =
-        text.strip_prefix('*').filter(|rest| !rest.trim().is_empty() && !rest.contains('*'));
+    let starts_answer = |rest: &str| {
+        rest.starts_with(|c: char| c.is_uppercase() || c.is_whitespace())
+            || Label::split(rest).is_some()
+    };
+    let starred = text.strip_prefix('*').filter(|rest| starts_answer(rest) && !rest.contains('*'));
     starred.map_or((text, false), |rest| (rest.trim_start(), true))
 }
 

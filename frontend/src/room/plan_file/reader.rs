@@ -44,7 +44,7 @@ impl<'a> Reader<'a> {
             return self.gift_question(number, line.whole, &later[..n_later]);
         }
         let next = later.iter().map(|raw| Line::new(raw)).find(|next| !is_ignored(next.whole));
-        let question = next.and_then(|next| unlabeled_question(&line, &next));
+        let question = next.as_ref().and_then(|next| unlabeled_question(&line, next));
         if let (Some((keyword, indent)), Some(draft)) = (previous, self.drafts.last_mut())
             && line.label().is_none()
             && !line.has_bullet()
@@ -63,10 +63,28 @@ impl<'a> Reader<'a> {
         if let Some(draft) = self.drafts.last_mut().filter(|draft| draft.is_question())
             && let Some((text, form)) = answer_in(&line)
         {
+            if previous
+                .is_some_and(|(keyword, indent)| keyword == "answer" && line.indent > indent + 1)
+            {
+                return Err(format!(
+                    "{} is indented below an answer. Align it with the other answers, or write `notes: {}`.",
+                    quote(line.whole),
+                    line.text
+                ));
+            }
             self.wrappable = Some(("answer", line.indent));
             return draft.add_answer(number, text, form);
         }
         if self.is_title(&line) {
+            if line.whole.ends_with('.')
+                && next.is_some_and(|next| next.field().is_none() && next.item().is_none())
+            {
+                return Err(format!(
+                    "{} could be the plan's title, or the start of its first question. Start it with \
+                     `plan:` or `question:`.",
+                    quote(line.whole)
+                ));
+            }
             return self.set_title(number, line.whole);
         }
         Err(line.problem())
@@ -86,7 +104,7 @@ impl<'a> Reader<'a> {
         for (text, is_correct) in question.answers {
             draft.add_answer(number, &text, Form::Exact { is_correct })?;
         }
-        question.notes.iter().try_for_each(|note| draft.set(number, "notes", note, false))
+        question.notes.iter().try_for_each(|note| draft.set(number, "notes", note, &line))
     }
 
     pub(super) fn finish(self) -> Result<Plan, String> {
@@ -116,9 +134,9 @@ impl<'a> Reader<'a> {
             "slide" => Stop::new(value, Content::Slide(String::new())),
             "question" => Stop::new(value, Content::Question(Choices::default())),
             "notes" => {
-                return self.current(line)?.set(number, keyword, line.indented_value(), false);
+                return self.current(line)?.set(number, keyword, line.indented_value(), line);
             }
-            _ => return self.current(line)?.set(number, keyword, value, line.has_bullet()),
+            _ => return self.current(line)?.set(number, keyword, value, line),
         };
         if self.drafts.len() == STOPS_MAX {
             return Err(format!(

@@ -117,6 +117,11 @@ fn text_that_only_resembles_a_label_or_a_mark_stays_text() {
         ),
         ("- Neither / - B. It has the token", "Neither, B. It has the token"),
         ("- f(x) / - [x] g(x)", "f(x), *g(x)"),
+        ("A. &x / B. *p / ANSWER: A", "*&x, *p"),
+        ("A. Nobody / B. Client C. It is fenced", "Nobody, Client C. It is fenced"),
+        ("answer: Nobody / answer: Both / answer: A", "Nobody, Both, A"),
+        ("answer: A) One / answer: B) Two / answer: B", "A) One, *B) Two"),
+        ("answer: Client A / correct: Client B / answer: Both", "Client A, *Client B, Both"),
         ("- Redis (one node) / - etcd", "Redis (one node), etcd"),
         ("a) Redis (one node) / b) etcd (three)", "Redis (one node), etcd (three)"),
         ("a) Redis (one node) / *b) Not a) either", "Redis (one node), *Not a) either"),
@@ -144,6 +149,14 @@ fn a_quiz_in_another_format_gives_the_same_plan() {
     let own = "question: A lease _____ expires.\n- never\n- [x] always\nnotes: never: It has a TTL.\n\
                question: Tokens only grow.\n- [x] True\n- False";
     assert_eq!(gift, parse(own).unwrap());
+}
+
+#[test]
+fn a_first_sentence_does_not_silently_become_the_title() {
+    let quiz = "A is paused for 40 s.\nWhat happens next?\nA. Rejected\nB. Accepted";
+    assert!(parse(quiz).unwrap_err().starts_with("Line 1: "));
+    let plan = parse(format!("question: {quiz}")).unwrap();
+    assert_eq!(plan.stops[0].title, "A is paused for 40 s. What happens next?");
 }
 
 #[test]
@@ -187,7 +200,16 @@ fn ambiguous_and_repeated_answers_are_rejected() {
         ("1. A lease / 2. A token (this one)", 3, "write `- [x] A token`"),
         ("a) A lease [F] / b) A token [T]", 3, "write `- [x] A token`"),
         ("a) A lease / b) A token (richtig)", 3, "write `- [x] A token`"),
-        ("a) A lease  b) A token / ANSWER: B", 2, "Start a new line at `b)`"),
+        ("a) A lease b) A token / ANSWER: B", 2, "Start a new line at `b)`"),
+        ("A. A lease / B. A token   C. A clock / ANSWER: B", 3, "Start a new line at `C.`"),
+        ("A. A lease\tC. A clock / B. A token\tD. None", 2, "Start a new line at `C.`"),
+        ("A. &x / B. *p", 3, "may be marked as correct"),
+        ("- *.log / - log.?", 2, "may be marked as correct"),
+        ("- A lease /   - too short / - [x] A token", 3, "write `notes: too short`"),
+        ("answer: Lease / correct: Tokne / answer: Token", 3, "`correct: Token`"),
+        ("answer: Lease, Token, Clock / correct: Token", 3, position),
+        ("  (B) / A. A lease / B. A token", 1, "may be the key"),
+        ("answer: A lease / answer: A token / ANSWER: B", 4, "`correct: A token`"),
         ("A: A lease / B: A token", 2, "write `a) A longer lease`"),
         ("{=A lease ~%50%A token}", 2, "has a weight"),
         ("{ / =A lease / ~A token", 2, "need a closing `}`"),
