@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{DocumentId, Kind, Library, NotSaved, TYPING_BYTES_MAX, Version};
+use super::{DocumentId, Kind, Library, NotSaved, REMOVAL_BYTES_MAX, TYPING_BYTES_MAX, Version};
 
 /// How a text has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +26,9 @@ impl Edit {
         let ends = before.iter().rev().zip(after.iter().rev());
         let n_after = ends.take_while(|(a, b)| a == b).count();
         match (before.len() - n_after, after.len() - n_after) {
-            (removed, added) if removed + added > TYPING_BYTES_MAX => Self::Whole,
+            (removed, added) if removed > REMOVAL_BYTES_MAX || added > TYPING_BYTES_MAX => {
+                Self::Whole
+            }
             (0, _) => Self::Insertion,
             _ => Self::Deletion,
         }

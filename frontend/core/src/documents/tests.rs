@@ -187,3 +187,14 @@ fn this_release_writes_the_stored_format() {
     storage.set("open", &serde_json::to_string(&document).unwrap()).unwrap();
     assert_eq!(storage.values, stored(include_str!("stored/0.3.json")).values);
 }
+
+#[test]
+fn a_short_line_that_is_typed_over_stays_in_a_version() {
+    let storage = Memory::default();
+    let library = Library::new(&storage, 1);
+    let mut document = saved(&library, INVOICES);
+    type_in(&mut document, &library, "wait 77s # x");
+    document.input(&library, format!("{INVOICES}y")).unwrap();
+    let versions = library.versions(document.id().unwrap());
+    assert_eq!(versions[1].text, format!("{INVOICES}wait 77s # x"));
+}

@@ -139,6 +139,13 @@ impl Browser {
     }
 }
 
+/// The length of the part of `before` that is at neither end of `after`.
+fn n_bytes_lost(before: &str, after: &str) -> usize {
+    let at_start = before.bytes().zip(after.bytes()).take_while(|(a, b)| a == b).count();
+    let at_end = before.bytes().rev().zip(after.bytes().rev()).take_while(|(a, b)| a == b).count();
+    before.len() - (at_start + at_end).min(before.len()).min(after.len())
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 200,
@@ -159,12 +166,13 @@ proptest! {
             let document = &browser.tabs[browser.tab];
             let before = document.is_saved(&library).then(|| document.text().to_owned());
             let is_typing = matches!(action, Action::Type(_) | Action::PasteAtEnd(_));
+            let lost_max = if matches!(action, Action::Backspace(_)) { TYPING_BYTES_MAX } else { REMOVAL_BYTES_MAX };
             browser.perform(action);
             let recoverable = browser.recoverable();
             prop_assert_eq!(browser.promised.difference(&recoverable).next(), None);
             // No single slip loses more than a few words of what the page has called saved.
             if let Some(before) = before.filter(|_| !is_typing) {
-                let is_near = |text: &String| text.starts_with(&before) || Edit::between(&before, text) != Edit::Whole;
+                let is_near = |text: &String| n_bytes_lost(&before, text) <= lost_max;
                 prop_assert!(recoverable.iter().any(is_near), "{before:?}");
             }
         }
