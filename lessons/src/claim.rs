@@ -94,13 +94,3 @@ impl Verdict {
         }
     }
 }
-
-// Deprecated aliases of released names.
-
-impl Place {
-    /// The former name of [`Self::url`].
-    #[deprecated(note = "renamed to `url`")]
-    pub fn address(&self) -> String {
-        self.url()
-    }
-}

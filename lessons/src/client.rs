@@ -530,25 +530,3 @@ impl Client {
         });
     }
 }
-
-// Deprecated aliases of released names.
-
-impl Client {
-    /// The former name of [`Self::known_loss`].
-    #[deprecated(note = "renamed to `known_loss`")]
-    pub fn heard_of_loss(&self, object: &NodeId, lease: &Name) -> Option<u64> {
-        self.known_loss(object, lease)
-    }
-
-    /// The former name of [`Self::term_value`].
-    #[deprecated(note = "renamed to `term_value`")]
-    pub fn known(&self, term: &Term) -> Option<i64> {
-        self.term_value(term)
-    }
-
-    /// The former name of [`Self::log_local_outcome`].
-    #[deprecated(note = "renamed to `log_local_outcome`")]
-    pub fn find_out(&mut self, now_ms: u64, text: String, outcome: &str) {
-        self.log_local_outcome(now_ms, text, outcome)
-    }
-}

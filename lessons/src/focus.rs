@@ -177,14 +177,6 @@ pub struct StepFocus {
     /// The author's wording for rows whose point is not in the log.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub row_labels: Vec<RowLabel>,
-    /// Always empty.
-    #[deprecated(note = "the diagram draws every message")]
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub arrows: Vec<String>,
-    /// Always empty.
-    #[deprecated(note = "replaced by `row_labels`")]
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub labels: Vec<Relabel>,
     /// Whether the diagram drops the objects and the damage of the earlier steps.
     #[serde(default)]
     pub starts_scenario: bool,
@@ -269,20 +261,6 @@ pub struct RowLabel {
     pub labels: Vec<String>,
 }
 
-/// An author's wording for a mark in the former diagram. [`RowLabel`] replaces it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Relabel {
-    /// The start of the derived label.
-    #[deprecated(note = "a `RowLabel` selects rows by sender and operation")]
-    pub derived: String,
-    /// The label to draw, if it fits.
-    pub label: String,
-    /// Replaces the sentence of a numbered cause.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub sentence: Option<String>,
-}
-
 impl StepFocus {
     /// The index of the first step in the scenario that contains `steps[index]`.
     pub fn scenario_start(steps: &[Self], index: usize) -> usize {
@@ -292,13 +270,6 @@ impl StepFocus {
     /// Every damaged object, with its label.
     pub fn damage_labels(&self) -> impl Iterator<Item = &(NodeId, String)> {
         self.damage.iter().chain(&self.more_damage)
-    }
-
-    /// Selects the rows of one sender's operation without rewording them. The diagram keeps every row
-    /// with or without this.
-    pub fn keep_rows(&mut self, sender: &str, operation: &str) {
-        let (sender, operation) = (sender.to_owned(), operation.to_owned());
-        self.row_labels.push(RowLabel { sender, operation, labels: Vec::new() });
     }
 
     /// Rewords the first row of one sender's operation, or of one node's event.
@@ -314,7 +285,6 @@ impl StepFocus {
         let steps = chunks.filter_map(|events| {
             let start = end;
             end += events.len();
-            #[allow(deprecated, reason = "the deprecated fields still need a value")]
             let mut step = Self {
                 variant: variant.to_owned(),
                 step: events[0].kind.step()?.to_owned(),
@@ -328,8 +298,6 @@ impl StepFocus {
                 keeps_view: false,
                 is_paced: false,
                 row_labels: Vec::new(),
-                arrows: Vec::new(),
-                labels: Vec::new(),
                 starts_scenario: false,
                 is_review: false,
                 pull_request: None,
@@ -359,12 +327,6 @@ impl StepFocus {
         });
         steps.collect()
     }
-}
-
-/// Whether `pattern`, which is `SENDER OPERATION` or `SENDER OPERATION RECIPIENT`, selects a message.
-#[deprecated(note = "the diagram draws every message")]
-pub fn selects(pattern: &str, from: &str, operation: &str, to: &str) -> bool {
-    pattern.split(' ').eq([from, operation]) || pattern.split(' ').eq([from, operation, to])
 }
 
 /// Whether an event is one that a script's command, or a learner's, causes directly.

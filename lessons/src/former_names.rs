@@ -94,11 +94,6 @@ pub fn former_titles(slug: &str) -> impl Iterator<Item = &'static str> {
     FORMER_TITLES.iter().filter(move |(own, _)| *own == slug).map(|(_, title)| *title)
 }
 
-/// The first of [`former_titles`].
-pub fn former_title(slug: &str) -> Option<&'static str> {
-    former_titles(slug).next()
-}
-
 /// Returns the slug of the lesson that now contains this step.
 pub fn lesson_with<'a>(slug: &'a str, step: &str) -> &'a str {
     let moved = MOVED_STEPS.iter().find(|(from, id, _)| (*from, *id) == (slug, step));
@@ -180,11 +175,3 @@ pub fn current_slug(name: &str) -> &str {
 pub fn former_slug(slug: &str) -> Option<&'static str> {
     all().find(|(_, current)| *current == slug).map(|(former, _)| former)
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `current_slug`")]
-pub use self::current_slug as today;
-
-#[deprecated(note = "renamed to `former_slug`")]
-pub use self::former_slug as before;

@@ -47,8 +47,3 @@ pub mod highlight;
 pub mod html;
 #[cfg(feature = "publish")]
 pub mod publish;
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `scenarios`")]
-pub use self::scenarios as scene;

@@ -598,8 +598,3 @@ impl<D: Driver + 'static> Runner<D> {
 
 /// A command's client outcome, control reply and assertion results.
 type CommandResult = (Option<Outcome>, Option<ControlReply>, Vec<Check>);
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `recording`")]
-pub use self::recording as by_hand;

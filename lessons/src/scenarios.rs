@@ -78,11 +78,6 @@ pub fn described_scenarios() -> impl Iterator<Item = (TimedScript, &'static str)
     timed_scenarios().zip(EXAMPLES.iter().map(|(_, description)| *description))
 }
 
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `SCENARIOS`")]
-pub use self::SCENARIOS as SCENES;
-
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;

@@ -374,39 +374,3 @@ impl fmt::Display for ScriptError {
 }
 
 impl std::error::Error for ScriptError {}
-
-// Deprecated aliases of released names.
-
-/// The former name of [`Declarations`].
-#[deprecated(note = "renamed to `Declarations`")]
-pub type Cast = Declarations;
-
-#[deprecated(note = "renamed to `VariantFilter`")]
-pub use self::VariantFilter as Only;
-
-#[deprecated(note = "renamed to `ClientCommand`")]
-pub use self::ClientCommand as Act;
-
-/// The former name of [`GrantRef`].
-#[deprecated(note = "renamed to `GrantRef`")]
-pub type Under = GrantRef;
-
-#[deprecated(note = "renamed to `ObjectCommand`")]
-pub use self::ObjectCommand as ObjectAct;
-
-impl Script {
-    /// The former name of [`Self::initial_objects`].
-    #[deprecated(note = "renamed to `initial_objects`")]
-    pub fn staged<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a NodeId> {
-        self.initial_objects(variant)
-    }
-
-    /// The former name of [`Self::initial_rules`].
-    #[deprecated(note = "renamed to `initial_rules`")]
-    pub fn set_up<'a>(
-        &'a self,
-        variant: &'a str,
-    ) -> impl Iterator<Item = (&'a NodeId, &'a RulesUpdate)> {
-        self.initial_rules(variant)
-    }
-}

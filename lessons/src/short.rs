@@ -36,11 +36,6 @@ impl Version {
     }
 }
 
-/// The slug of a lesson's [`Version::Short`], which may not exist.
-pub fn short_slug(slug: &str) -> String {
-    Version::Short.slug(slug)
-}
-
 /// Whether `slug` names a short version of any kind.
 pub fn is_short(slug: &str) -> bool {
     Version::of(slug).is_some()

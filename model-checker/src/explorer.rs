@@ -171,13 +171,3 @@ impl Hasher for IdentityHasher {
         self.0 = n;
     }
 }
-
-// Deprecated aliases of released names.
-
-impl<M: World> Explorer<M> {
-    /// The former name of [`Self::for_invariant`].
-    #[deprecated(note = "renamed to `for_invariant`")]
-    pub fn that_breaks(self, invariant: M::Claim) -> Self {
-        self.for_invariant(invariant)
-    }
-}

@@ -12,11 +12,3 @@ pub mod system;
 
 /// The time that one tick advances the clock, and also the lease TTL.
 pub const TICK_MS: u64 = 100;
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `property`")]
-pub use self::property as claim;
-
-#[deprecated(note = "renamed to `model`")]
-pub use self::model as contest;

@@ -35,26 +35,3 @@ pub use model::{Property, World};
 pub use property::TransferProperty;
 pub use report::{Plan, Report};
 pub use transfer::{Action, Bounds, ClientRequest, ExtraRequest, Transfer};
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Property`")]
-pub use self::Property as Claims;
-
-#[deprecated(note = "renamed to `TransferProperty`")]
-pub use self::TransferProperty as Claim;
-
-#[deprecated(note = "renamed to `ExtraRequest`")]
-pub use self::ExtraRequest as Also;
-
-#[deprecated(note = "renamed to `ClientRequest`")]
-pub use self::ClientRequest as Ask;
-
-#[deprecated(note = "renamed to `property`")]
-pub use self::property as claim;
-
-#[deprecated(note = "renamed to `nonblocking`")]
-pub use self::nonblocking as silence;
-
-#[deprecated(note = "renamed to `model`")]
-pub use self::model as world;

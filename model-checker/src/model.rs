@@ -58,11 +58,3 @@ pub fn properties_in<P: Property>(bits: u32) -> impl Iterator<Item = P> {
 pub fn always<P: Property>() -> impl Iterator<Item = P> {
     P::ALL.iter().copied().filter(|property| property.is_always())
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Property`")]
-pub use self::Property as Claims;
-
-#[deprecated(note = "renamed to `properties_in`")]
-pub use self::properties_in as told;

@@ -109,13 +109,3 @@ impl NonblockingModel {
         run
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`NonblockingBounds`].
-#[deprecated(note = "renamed to `NonblockingBounds`")]
-pub type Times = NonblockingBounds;
-
-/// The former name of [`NonblockingModel`].
-#[deprecated(note = "renamed to `NonblockingModel`")]
-pub type Silence = NonblockingModel;

@@ -168,8 +168,3 @@ impl fmt::Display for TransferProperty {
         f.write_str(self.words())
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `TransferProperty`")]
-pub use self::TransferProperty as Claim;

@@ -243,24 +243,3 @@ fn to_report<M: Replayable>(
         }
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`SearchRequest`].
-#[deprecated(note = "renamed to `SearchRequest`")]
-pub type Asked = SearchRequest;
-
-#[deprecated(note = "renamed to `Replayable`")]
-pub use self::Replayable as Replayed;
-
-/// The former name of [`Counterexample`].
-#[deprecated(note = "renamed to `Counterexample`")]
-pub type Found = Counterexample;
-
-impl Plan {
-    /// The former name of [`Self::invariants`].
-    #[deprecated(note = "renamed to `invariants`")]
-    pub fn promises(&self) -> Vec<&'static str> {
-        self.invariants()
-    }
-}

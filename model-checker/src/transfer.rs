@@ -270,14 +270,3 @@ impl Transfer {
         Run::new(legs)
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `ExtraRequest`")]
-pub use self::ExtraRequest as Also;
-
-#[deprecated(note = "renamed to `InFlight`")]
-pub use self::InFlight as Wire;
-
-#[deprecated(note = "renamed to `ClientRequest`")]
-pub use self::ClientRequest as Ask;

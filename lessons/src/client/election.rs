@@ -171,13 +171,3 @@ impl Client {
 fn namespace() -> String {
     "default".to_owned()
 }
-
-// Deprecated aliases of released names.
-
-impl Client {
-    /// The former name of [`Self::election_request`].
-    #[deprecated(note = "renamed to `election_request`")]
-    pub fn look_at(&self, now_ms: u64, name: &Name, duration_s: u32) -> Request {
-        self.election_request(now_ms, name, duration_s)
-    }
-}

@@ -71,13 +71,3 @@ impl Client {
         has_majority
     }
 }
-
-// Deprecated aliases of released names.
-
-impl Client {
-    /// The former name of [`Self::check_majority`].
-    #[deprecated(note = "renamed to `check_majority`")]
-    pub fn count(&mut self, now_ms: u64, tally: &Tally, timing_ms: (u64, u64)) -> bool {
-        self.check_majority(now_ms, tally, timing_ms)
-    }
-}

@@ -219,15 +219,3 @@ impl<D: Driver + 'static> Runner<D> {
         self.check_within(&expectation, WAIT_FIELD_MAX_MS).await
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`HeldMessage`].
-#[deprecated(note = "renamed to `HeldMessage`")]
-pub type Waiting = HeldMessage;
-
-#[deprecated(note = "renamed to `held_messages`")]
-pub use self::held_messages as waiting;
-
-#[deprecated(note = "renamed to `target_of`")]
-pub use self::target_of as meant;

@@ -283,15 +283,5 @@ pub fn name_for_client(taken: &[Label]) -> Option<Label> {
     Label::try_from(free.next()?).ok()
 }
 
-// Deprecated aliases of released names.
-
-impl<D: Driver + 'static> Runner<D> {
-    /// The former name of [`Self::start_recording`].
-    #[deprecated(note = "renamed to `start_recording`")]
-    pub fn keep_deeds(&mut self) {
-        self.start_recording()
-    }
-}
-
 #[cfg(test)]
 mod tests;

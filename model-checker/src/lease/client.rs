@@ -282,37 +282,3 @@ impl Client {
         *self = Self { round, doing, n_losses_heard, ..Self::new(self.id) };
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Request`")]
-pub use self::Request as Ask;
-
-#[deprecated(note = "renamed to `ClientPhase`")]
-pub use self::ClientPhase as Doing;
-
-impl Client {
-    /// The former name of [`Self::pending_requests`].
-    #[deprecated(note = "renamed to `pending_requests`")]
-    pub fn unanswered(&self, plan: &Plan, now_ms: u64) -> Vec<Message> {
-        self.pending_requests(plan, now_ms)
-    }
-
-    /// The former name of [`Self::handle_granted`].
-    #[deprecated(note = "renamed to `handle_granted`")]
-    pub fn hear_granted(&mut self, grant: u8, token: u64) {
-        self.handle_granted(grant, token)
-    }
-
-    /// The former name of [`Self::handle_value`].
-    #[deprecated(note = "renamed to `handle_value`")]
-    pub fn hear_value(&mut self, version: u64) {
-        self.handle_value(version)
-    }
-
-    /// The former name of [`Self::handle_written`].
-    #[deprecated(note = "renamed to `handle_written`")]
-    pub fn hear_written(&mut self, n: u8, plan: &Plan) {
-        self.handle_written(n, plan)
-    }
-}

@@ -118,24 +118,3 @@ impl World for LeaseModel {
         LeaseStateSpace::told_bits(state)
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Workload`")]
-pub use self::Workload as Story;
-
-/// The former name of [`LeaseBounds`].
-#[deprecated(note = "renamed to `LeaseBounds`")]
-pub type Times = LeaseBounds;
-
-/// The former name of [`LeaseModel`].
-#[deprecated(note = "renamed to `LeaseModel`")]
-pub type Contest = LeaseModel;
-
-impl LeaseModel {
-    /// The former name of [`Self::state_space`].
-    #[deprecated(note = "renamed to `state_space`")]
-    pub fn lab(&self) -> LeaseStateSpace {
-        self.state_space()
-    }
-}

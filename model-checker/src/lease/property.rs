@@ -119,8 +119,3 @@ properties! {
     ReadFenced: sometimes "a read is fenced"
         "",
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `LeaseProperty`")]
-pub use self::LeaseProperty as Claim;

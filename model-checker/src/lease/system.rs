@@ -169,17 +169,3 @@ impl LeaseState {
         self.property_bits |= if condition { property.bit() } else { 0 };
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`LeaseStateSpace`].
-#[deprecated(note = "renamed to `LeaseStateSpace`")]
-pub type Lab = LeaseStateSpace;
-
-/// The former name of [`Waiter`].
-#[deprecated(note = "renamed to `Waiter`")]
-pub type Waiting = Waiter;
-
-/// The former name of [`LeaseState`].
-#[deprecated(note = "renamed to `LeaseState`")]
-pub type System = LeaseState;

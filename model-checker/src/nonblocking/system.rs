@@ -440,12 +440,3 @@ impl Protocol {
         }
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Node`")]
-pub use self::Node as Party;
-
-/// The former name of [`Envelope`].
-#[deprecated(note = "renamed to `Envelope`")]
-pub type Letter = Envelope;

@@ -440,17 +440,3 @@ impl CoordinatorNode {
         self.coordinator.record().phase
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`TransferState`].
-#[deprecated(note = "renamed to `TransferState`")]
-pub type Bank = TransferState;
-
-impl TransferState {
-    /// The former name of [`Self::is_flagged`].
-    #[deprecated(note = "renamed to `is_flagged`")]
-    pub fn told(&self, property: TransferProperty) -> bool {
-        self.is_flagged(property)
-    }
-}

@@ -430,8 +430,3 @@ fn server_detail(reply: &ServerReply) -> Option<String> {
         ServerReply::Locked { .. } | ServerReply::Unlocked => return None,
     })
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `ResponderState`")]
-pub use self::ResponderState as Answering;

@@ -583,27 +583,3 @@ pub enum ControlReply {
         id: u64,
     },
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `FollowUp`")]
-pub use self::FollowUp as Then;
-
-#[deprecated(note = "renamed to `ControlKind`")]
-pub use self::ControlKind as ControlWord;
-
-impl FaultAction {
-    /// The former name of [`Self::is_network_fault`].
-    #[deprecated(note = "renamed to `is_network_fault`")]
-    pub const fn is_of_network(self) -> bool {
-        self.is_network_fault()
-    }
-}
-
-impl Fault {
-    /// The former name of [`Self::applies_to_calls`].
-    #[deprecated(note = "renamed to `applies_to_calls`")]
-    pub fn is_of_calls(&self, kind: ObjectKind) -> bool {
-        self.applies_to_calls(kind)
-    }
-}

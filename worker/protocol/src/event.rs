@@ -137,23 +137,6 @@ pub enum DeliveryMode {
     Manual,
 }
 
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Annotation`")]
-pub use self::Annotation as Remark;
-
-/// The former name of [`RequestParams`].
-#[deprecated(note = "renamed to `RequestParams`")]
-pub type Asked = RequestParams;
-
-impl CrashPoint {
-    /// The former name of [`Self::is_coordinator_only`].
-    #[deprecated(note = "renamed to `is_coordinator_only`")]
-    pub const fn is_of_transaction(self) -> bool {
-        self.is_coordinator_only()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -523,31 +523,3 @@ impl<M: Addressed> Host<M> {
         taken
     }
 }
-
-// Deprecated aliases of released names.
-
-impl<M: Addressed> Host<M> {
-    /// The former name of [`Self::save_memory`].
-    #[deprecated(note = "renamed to `save_memory`")]
-    pub fn remember(&mut self) -> bool {
-        self.save_memory()
-    }
-
-    /// The former name of [`Self::archive_key`].
-    #[deprecated(note = "renamed to `archive_key`")]
-    pub fn asks_for(&self, input: &M::Input) -> Option<String> {
-        self.archive_key(input)
-    }
-
-    /// The former name of [`Self::message_archive_key`].
-    #[deprecated(note = "renamed to `message_archive_key`")]
-    pub fn asks_for_message(&self, arrival: &Arrival) -> Option<String> {
-        self.message_archive_key(arrival)
-    }
-
-    /// The former name of [`Self::time_out`].
-    #[deprecated(note = "renamed to `time_out`")]
-    pub fn give_up(&mut self, now_ms: u64, ticket: Ticket) -> Option<M::Reply> {
-        self.time_out(now_ms, ticket)
-    }
-}

@@ -177,14 +177,3 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
         std::mem::take(&mut self.evicted)
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `StoredResult`")]
-pub use self::StoredResult as Known;
-
-#[deprecated(note = "renamed to `ResultArchive`")]
-pub use self::ResultArchive as KnownIds;
-
-#[deprecated(note = "renamed to `MapArchive`")]
-pub use self::MapArchive as Shelf;

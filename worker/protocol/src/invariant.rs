@@ -475,21 +475,3 @@ pub fn check(log: &[TraceEvent]) -> Vec<Violation> {
     log.iter().for_each(|event| checkers.observe(event));
     checkers.violations
 }
-
-// Deprecated aliases of released names.
-
-impl Invariant {
-    /// The former name of [`Self::keyword`].
-    #[deprecated(note = "renamed to `keyword`")]
-    pub fn word(self) -> &'static str {
-        self.keyword()
-    }
-}
-
-impl Checkers {
-    /// The former name of [`Self::relevant`].
-    #[deprecated(note = "renamed to `relevant`")]
-    pub fn concerned(&self) -> impl Iterator<Item = Invariant> + '_ {
-        self.relevant()
-    }
-}

@@ -583,9 +583,3 @@ fn conflict(request_id: &Label, events: &mut Events) -> LeaseReply {
     events.push((kind, decided!("remember_requests")));
     LeaseReply::Conflict { request_id }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`ReleasedGrant`].
-#[deprecated(note = "renamed to `ReleasedGrant`")]
-pub type GivenBack = ReleasedGrant;

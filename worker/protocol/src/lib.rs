@@ -40,8 +40,3 @@ pub mod trial;
 pub mod room;
 #[cfg(feature = "schema")]
 pub mod openapi;
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `idempotency`")]
-pub use self::idempotency as known;

@@ -597,13 +597,3 @@ impl Reply {
 
 #[cfg(test)]
 mod tests;
-
-// Deprecated aliases of released names.
-
-impl Request {
-    /// The former name of [`Self::response_timeout_ms`].
-    #[deprecated(note = "renamed to `response_timeout_ms`")]
-    pub fn patience_ms(&self) -> u64 {
-        self.response_timeout_ms()
-    }
-}

@@ -93,15 +93,3 @@ impl TraceEvent {
 fn number_or_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
     Option::deserialize(deserializer).map(Option::unwrap_or_default)
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `Annotation`")]
-pub use self::Annotation as Remark;
-
-/// The former name of [`RequestParams`].
-#[deprecated(note = "renamed to `RequestParams`")]
-pub type Asked = RequestParams;
-
-#[deprecated(note = "renamed to `DeltaEncoder`")]
-pub use self::DeltaEncoder as Told;

@@ -91,8 +91,3 @@ pub fn judge(events: &[TraceEvent]) -> Option<Verdict> {
     };
     Some(violation.or_else(|| ending::judge(&trial)).unwrap_or_else(|| ending::passed(&trial)))
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `ClientLifecycle`")]
-pub use self::ClientLifecycle as Told;

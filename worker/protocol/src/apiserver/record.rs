@@ -259,13 +259,3 @@ impl Tabled for ApiserverRecord {
         Some(record)
     }
 }
-
-// Deprecated aliases of released names.
-
-impl Lease {
-    /// The former name of [`Self::duration_ms`].
-    #[deprecated(note = "renamed to `duration_ms`")]
-    pub fn lasts_ms(&self) -> u64 {
-        self.duration_ms()
-    }
-}

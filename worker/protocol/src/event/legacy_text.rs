@@ -190,28 +190,6 @@ fn parse_fault(text: &str) -> Option<Fault> {
     Some(Fault { from, ..Fault::new(FaultAction::Unreachable, message) })
 }
 
-// Deprecated aliases of released names.
-
-impl TraceKind {
-    /// The former name of [`Self::noted_with_outcome`].
-    #[deprecated(note = "renamed to `noted_with_outcome`")]
-    pub fn found_out(text: String, outcome: &str) -> Self {
-        Self::noted_with_outcome(text, outcome)
-    }
-
-    /// The former name of [`Self::annotation`].
-    #[deprecated(note = "renamed to `annotation`")]
-    pub fn remark(&self) -> Option<Annotation<'_>> {
-        self.annotation()
-    }
-
-    /// The former name of [`Self::request_params`].
-    #[deprecated(note = "renamed to `request_params`")]
-    pub fn asked(&self) -> Option<RequestParams> {
-        self.request_params()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -450,14 +450,3 @@ impl Memory {
         StoreResponse::Row(Some(row))
     }
 }
-
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `StoreOperation`")]
-pub use self::StoreOperation as Asked;
-
-#[deprecated(note = "renamed to `StoreResponse`")]
-pub use self::StoreResponse as Said;
-
-#[deprecated(note = "renamed to `parse_row`")]
-pub use self::parse_row as row_of;

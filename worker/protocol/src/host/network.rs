@@ -398,33 +398,6 @@ impl<M: Addressed> Host<M> {
     }
 }
 
-// Deprecated aliases of released names.
-
-impl<M: Addressed> Host<M> {
-    /// The former name of [`Self::sends_immediately`].
-    #[deprecated(note = "renamed to `sends_immediately`")]
-    pub fn lets_leave(&self, now_ms: u64, turn: &Turn<M>) -> bool {
-        self.sends_immediately(now_ms, turn)
-    }
-
-    /// The former name of [`Self::take_responses`].
-    #[deprecated(note = "renamed to `take_responses`")]
-    pub fn take_answers(
-        &mut self,
-        now_ms: u64,
-        request: &MessageId,
-        turn: &mut Turn<M>,
-    ) -> Vec<Arrival> {
-        self.take_responses(now_ms, request, turn)
-    }
-
-    /// The former name of [`Self::receive_response`].
-    #[deprecated(note = "renamed to `receive_response`")]
-    pub fn answered(&mut self, now_ms: u64, id: u64, arrival: Arrival) -> Turn<M> {
-        self.receive_response(now_ms, id, arrival)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

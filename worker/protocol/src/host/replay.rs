@@ -72,13 +72,3 @@ impl<M: Addressed> Host<M> {
         })
     }
 }
-
-// Deprecated aliases of released names.
-
-impl<M: Addressed> Host<M> {
-    /// The former name of [`Self::replay_archive_key`].
-    #[deprecated(note = "renamed to `replay_archive_key`")]
-    pub fn asks_for_replay(&self, input: &M::Input) -> Option<String> {
-        self.replay_archive_key(input)
-    }
-}

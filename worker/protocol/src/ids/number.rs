@@ -183,16 +183,6 @@ impl fmt::Display for OutOfRange {
     }
 }
 
-// Deprecated aliases of released names.
-
-impl TtlMs {
-    /// The former name of [`Self::to_display_string`].
-    #[deprecated(note = "renamed to `to_display_string`")]
-    pub fn in_words(self) -> String {
-        self.to_display_string()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -294,36 +294,3 @@ impl Room {
         }
     }
 }
-
-// Deprecated aliases of released names.
-
-impl RoomRecord {
-    /// The former name of [`Self::presenter`].
-    #[deprecated(note = "renamed to `presenter`")]
-    pub fn driver(&self) -> Option<AttendeeId> {
-        self.presenter()
-    }
-}
-
-impl Room {
-    /// The former name of [`Self::join`].
-    #[deprecated(note = "renamed to `join`")]
-    pub fn sit(
-        &mut self,
-        existing: Option<AttendeeId>,
-        is_host: bool,
-    ) -> Result<(AttendeeId, u32), Refusal> {
-        self.join(existing, is_host)
-    }
-
-    /// The former name of [`Self::handle_message`].
-    #[deprecated(note = "renamed to `handle_message`")]
-    pub fn hear(
-        &mut self,
-        attendee: AttendeeId,
-        is_host: bool,
-        message: ClientMessage,
-    ) -> Result<Recipients, Refusal> {
-        self.handle_message(attendee, is_host, message)
-    }
-}

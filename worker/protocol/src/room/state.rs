@@ -120,13 +120,3 @@ impl RoomState {
         self
     }
 }
-
-// Deprecated aliases of released names.
-
-impl RoomState {
-    /// The former name of [`Self::with_solo_attendees`].
-    #[deprecated(note = "renamed to `with_solo_attendees`")]
-    pub fn with_apart(self, attendees: Vec<SoloAttendee>) -> Self {
-        self.with_solo_attendees(attendees)
-    }
-}

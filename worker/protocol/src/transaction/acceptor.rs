@@ -247,9 +247,3 @@ impl Acceptor {
         effects.push(Effect::Send { to, message });
     }
 }
-
-// Deprecated aliases of released names.
-
-/// The former name of [`AcceptorState`].
-#[deprecated(note = "renamed to `AcceptorState`")]
-pub type Kept = AcceptorState;

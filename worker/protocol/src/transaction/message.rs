@@ -417,13 +417,3 @@ impl fmt::Display for Message {
         f.write_str(&self.summary())
     }
 }
-
-// Deprecated aliases of released names.
-
-impl Message {
-    /// The former name of [`Self::summary_with_epoch`].
-    #[deprecated(note = "renamed to `summary_with_epoch`")]
-    pub fn summary_of_round(&self) -> String {
-        self.summary_with_epoch()
-    }
-}

@@ -58,11 +58,6 @@ pub(super) fn outcome(states: impl IntoIterator<Item = ParticipantState>) -> Dec
     outcome
 }
 
-// Deprecated aliases of released names.
-
-#[deprecated(note = "renamed to `ParticipantState`")]
-pub use self::ParticipantState as Standing;
-
 #[cfg(test)]
 mod tests {
     use super::*;
