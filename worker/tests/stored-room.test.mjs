@@ -24,8 +24,11 @@ for (const name of readdirSync(STORED).filter((folder) => folder.startsWith("roo
       rmSync(persist, { recursive: true });
     });
 
+    const beforeMs = Date.now();
     const attendee = await joinRoom(server.url, code, { secret: then.attendee.secret });
-    assert.deepEqual(attendee.seated, { ...then.attendee, answer: 2 });
+    const { now_ms: nowMs } = attendee.seated;
+    assert.ok(beforeMs <= nowMs && nowMs <= Date.now(), "the room sends its current time");
+    assert.deepEqual(attendee.seated, { ...then.attendee, answer: 2, now_ms: nowMs });
     for (const field of ["driver", "shown", "poll", "hands"]) assert.deepEqual(attendee.room[field], then.room[field]);
 
     let host = await joinRoom(server.url, code, { key });
@@ -44,7 +47,8 @@ for (const name of readdirSync(STORED).filter((folder) => folder.startsWith("roo
 
     await host.go("reset");
     await host.go({ lesson: "charge-twice" });
-    for (const moves of ["a.b", "a"]) host.send({ submit_win: { challenge: "charge-twice", moves } });
+    const { run } = host.room.workshop;
+    for (const moves of ["a.b", "a"]) host.send({ submit_win: { run, challenge: "charge-twice", moves } });
     const wins = await host.ask({ get_wins: 0 }, "wins");
     assert.deepEqual(
       wins.map((win) => win.moves),
