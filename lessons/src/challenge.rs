@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 /// A challenge's entry in `/challenges/index.json`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ChallengeSummary {
     /// `get-past-the-fence`. No lesson has the same slug.
     pub slug: String,
@@ -26,7 +25,6 @@ pub struct ChallengeSummary {
 /// The protocol that a challenge attacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Topic {
     /// Leases and fencing tokens.
     Leases,
@@ -46,7 +44,6 @@ impl Topic {
 
 /// The text of one challenge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Challenge {
     /// The entry in the index.
     pub summary: ChallengeSummary,
@@ -83,7 +80,6 @@ impl Challenge {
 
 /// A plausible fix, which may be wrong.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Fix {
     /// The ID for links and for the model checker.
     pub id: String,
@@ -97,7 +93,6 @@ pub struct Fix {
 
 /// A line of a code change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ChangeLine {
     /// Whether the fix adds, removes or keeps the line.
     pub kind: ChangeKind,
@@ -108,7 +103,6 @@ pub struct ChangeLine {
 /// What a fix does to a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ChangeKind {
     /// The line is unchanged.
     Context,

@@ -2,7 +2,6 @@
 
 /// A question for a design review, in plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Item {
     /// The question.
     pub question: &'static str,

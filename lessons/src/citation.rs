@@ -4,7 +4,6 @@ use crate::claim;
 
 /// One of the papers that the course follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Paper {
     /// The prefix of its claim IDs, and of its sections in front matter.
     pub id: char,

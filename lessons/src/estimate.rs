@@ -15,7 +15,6 @@ const PAGE_WORDS: usize = 120;
 
 /// What takes time at a stop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Estimate {
     /// The steps and pages.
     pub n_screens: u32,

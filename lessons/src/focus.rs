@@ -19,7 +19,6 @@ pub const INVARIANTS_MAX: usize = 3;
 
 /// The emphasis of one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Focus {
     /// The keywords of the invariants that the lesson is about. If empty, the front end chooses.
     pub invariants: Vec<String>,
@@ -61,7 +60,6 @@ pub struct Focus {
 
 /// A script with one step, and a variant for each repair or what-if that can be watched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Attempts {
     /// The script.
     pub script: String,
@@ -142,7 +140,6 @@ impl Focus {
 
 /// The nodes that a step involves when it runs as scripted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StepFocus {
     /// The variant's ID.
     pub variant: String,
@@ -251,7 +248,6 @@ pub struct StepFocus {
 
 /// An author's wording for rows of the diagram. It is used only if a run matches the script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RowLabel {
     /// The name of the node that sends the message, or that the note is about.
     pub sender: String,

@@ -11,7 +11,6 @@ use crate::script::{Script, Step, VariantFilter};
 
 /// What the learner must make happen, and the scripted steps that show one way to do it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Goal {
     /// The ID of the merged step. It also selects the front end's game.
     pub id: String,
@@ -55,7 +54,6 @@ pub struct Goal {
 
 /// The words on a puzzle's button.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MoveText {
     /// The ID that the puzzle gives the move.
     pub id: String,
@@ -74,7 +72,6 @@ impl Goal {
 
 /// A step that a learner skips, because they have played what it shows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Skipped {
     /// The variant's ID.
     pub variant: String,

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// A short function or handler.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Listing {
     /// The name by which the lesson's steps select it.
     pub id: String,
@@ -16,7 +15,6 @@ pub struct Listing {
 
 /// One line of a [`Listing`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ListingLine {
     /// The highlighted code.
     pub html: String,
@@ -37,7 +35,6 @@ pub struct ListingLine {
 /// A safeguard that a listing passes to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Argument {
     /// A fencing token: `token` in the code.
     Token,
@@ -49,7 +46,6 @@ pub enum Argument {
 
 /// A code review's text, split so that each answer can be a comment on a line of the code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PullRequest {
     /// The step's text, without its code.
     pub description_html: String,

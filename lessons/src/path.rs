@@ -5,7 +5,6 @@ pub const CHALLENGE_MINUTES: u32 = 5;
 
 /// A lesson or a challenge on the path, by slug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Stop {
     /// A lesson.
     Lesson(&'static str),

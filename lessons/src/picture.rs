@@ -7,7 +7,6 @@ use strum::EnumString;
 /// A picture of an idea that is not about the order of events.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Picture {
     /// What depends on what.
     Map(Map),
@@ -17,7 +16,6 @@ pub enum Picture {
 
 /// Where an author has placed a map's boxes. Their states and their links come from the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Map {
     /// What the map reads from the log.
     pub subject: Subject,
@@ -29,7 +27,6 @@ pub struct Map {
 
 /// Designs that meet the same fault, in a script of their own.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Designs {
     /// It has a variant for each design, a step that sets the scene, and one with the fault.
     pub script: String,
@@ -41,7 +38,6 @@ pub struct Designs {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, EnumString)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-#[non_exhaustive]
 pub enum Subject {
     /// Which transfers are stuck.
     Transfers,
@@ -59,7 +55,6 @@ pub enum Subject {
 
 /// A box on the grid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Place {
     /// The client or the object. [`NodeId::Lab`] stands for the platform.
     pub node: NodeId,
@@ -71,7 +66,6 @@ pub struct Place {
 
 /// A group of boxes, such as everything on one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Frame {
     /// What the group is.
     pub title: String,

@@ -46,7 +46,6 @@ pub struct Stop {
 
 /// Text that only a presenter's pages download: the contents of `/presenter-guide.json`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PresenterGuide {
     /// The text of each slide in the built-in plans, by title.
     pub slides: BTreeMap<String, String>,

@@ -152,7 +152,6 @@ impl std::error::Error for Problems {}
 
 /// All course content, validated.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Course {
     /// The lessons, in course order.
     pub lessons: Vec<Lesson>,

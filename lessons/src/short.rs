@@ -4,7 +4,6 @@
 
 /// A kind of short version. Its name is the slug's suffix, and the section in the lesson's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Version {
     /// For a workshop, in which it follows the earlier lessons.
     Short,

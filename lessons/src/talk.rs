@@ -6,7 +6,6 @@ use crate::listing::Listing;
 
 /// What to say at one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Notes {
     /// For the step itself, or for its vote.
     pub html: String,
@@ -16,7 +15,6 @@ pub struct Notes {
 
 /// A question that audiences ask, which a replay of the story answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct WhatIf {
     /// The replay's variant in the script of the lesson's [`Attempts`](crate::focus::Attempts).
     pub id: String,
@@ -33,7 +31,6 @@ pub struct WhatIf {
 
 /// The projector's last screen of a short version: one sentence above two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Takeaway {
     /// What the runs show.
     pub heading: String,
@@ -44,7 +41,6 @@ pub struct Takeaway {
 /// Two runs, side by side.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Comparison {
     /// The broken run and the repaired run.
     Steps([RunEnd; 2]),
@@ -54,7 +50,6 @@ pub enum Comparison {
 
 /// The step after which a run is drawn.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RunEnd {
     /// What sets this run apart from the other.
     pub title: String,
@@ -66,7 +61,6 @@ pub struct RunEnd {
 
 /// What a lesson adds to a plan's closing slide.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Closing {
     /// What to do at work.
     pub advice_html: String,

@@ -6,7 +6,6 @@ use crate::path;
 
 /// A few lessons that answer one question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Track {
     /// The anchor on the home page.
     pub id: &'static str,
@@ -112,7 +111,6 @@ pub fn suggest(is_done: impl Fn(&str) -> bool) -> Option<&'static Track> {
 
 /// A lesson's place in its track, in the appendix or on the path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Place {
     /// The number that learners see, counting from 1.
     pub number: usize,

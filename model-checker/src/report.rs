@@ -177,7 +177,6 @@ pub struct Counterexample {
 
 /// A [`Report`] with the cause of its counterexample.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ExplainedReport {
     /// The search's progress or verdict.
     pub report: Report,

@@ -5,7 +5,6 @@
 use serde::Deserialize;
 
 #[derive(Deserialize)]
-#[non_exhaustive]
 pub struct Release {
     pub version: &'static str,
     pub commit: &'static str,

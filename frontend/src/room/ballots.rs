@@ -11,9 +11,8 @@ use super::storage::{Identity, Scope};
 pub(crate) fn saved_notes(code: &str) -> Notes {
     Scope::Browser.load(&format!("notes.{code}")).unwrap_or_else(|| {
         // Release 0.2 saved only the rounds.
-        let mut notes = Notes::default();
-        notes.rounds = Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default();
-        notes
+        let rounds = Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default();
+        Notes { rounds, ..Notes::default() }
     })
 }
 

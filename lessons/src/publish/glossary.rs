@@ -34,7 +34,6 @@ static FILE: LazyLock<Result<File, toml::de::Error>> =
 
 /// A term on the glossary page.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GlossaryEntry {
     /// The anchor on the page.
     pub id: String,

@@ -9,7 +9,6 @@ use super::Script;
 
 /// A [`Script`] and its `time held` declaration, for which that released type has no field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TimedScript {
     /// Everything else.
     pub script: Script,

@@ -11,7 +11,6 @@ const QUOTED_MAX: usize = 40;
 
 /// An invalid challenge, fix or list of moves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Error {
     /// No challenge has this slug.
     UnknownChallenge(String),

@@ -6,7 +6,6 @@ use super::{Advice, Attempt, Error, FixVerdict, View, verdict};
 
 /// A query about an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Request {
     /// The challenge's slug.
     pub challenge: String,
@@ -28,7 +27,6 @@ impl Request {
 
 /// What a [`Request`] asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Query {
     /// [`Attempt::view`].
     View,
@@ -42,7 +40,6 @@ pub enum Query {
 
 /// The response to a [`Request`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Response {
     /// For [`Query::View`] and [`Query::Adapt`].
     View(View),

@@ -6,7 +6,6 @@ use crate::replay::Replay;
 
 /// An attempt after its last move.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct View {
     /// The IDs of the moves played so far.
     pub moves: Vec<String>,
@@ -37,7 +36,6 @@ pub struct View {
 
 /// A client, a coordinator or a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Actor {
     /// The actor's name in the script: `A`.
     pub id: String,
@@ -53,7 +51,6 @@ pub struct Actor {
 
 /// The style of a status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Tone {
     /// The actor hasn't started, or has finished.
     Neutral,
@@ -65,7 +62,6 @@ pub enum Tone {
 
 /// A line of an actor's code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CodeLine {
     /// Pseudocode, which may be indented.
     pub text: String,
@@ -83,7 +79,6 @@ impl CodeLine {
 
 /// A move on offer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Choice {
     /// The ID for links: lowercase letters, digits and hyphens.
     pub id: String,
@@ -109,10 +104,8 @@ pub struct Choice {
 
 /// What a move does. Actors are named by their [`Actor::id`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum MoveKind {
     /// A client runs its next line.
-    #[non_exhaustive]
     Step {
         /// The client.
         client: String,
@@ -130,7 +123,6 @@ pub enum MoveKind {
     /// This client sends its request again.
     Retry(String),
     /// A message leaves the network.
-    #[non_exhaustive]
     Message {
         /// The sender.
         from: String,
@@ -150,7 +142,6 @@ pub enum MoveKind {
 
 /// Why an attempt is not a win.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Miss {
     /// Whether the run has ended. Otherwise, it has done damage that only looks like the goal.
     pub has_ended: bool,
@@ -160,7 +151,6 @@ pub struct Miss {
 
 /// What the model checker knows about an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Advice {
     /// The length of a shortest win from the start. `None` if the code has no win.
     pub fewest_moves: Option<usize>,
@@ -174,7 +164,6 @@ pub struct Advice {
 
 /// The result of model checking a fix.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum FixVerdict {
     /// The fixed code has a counterexample.
     Broken {

@@ -23,7 +23,6 @@ pub fn can_hold(kind: ObjectKind) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
 pub struct HoldTime {
     /// The time to hold, in Unix ms. A clock that is held at a later time stays there.
     #[cfg_attr(feature = "schema", schemars(range(max = Self::MAX_MS)))]
@@ -62,7 +61,6 @@ impl HoldTime {
 /// The response to [`HoldTime`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
 pub struct TimeHeld {
     /// The time at which the clock is now held, in Unix ms without the clock offset.
     pub held_at_ms: u64,
@@ -70,7 +68,6 @@ pub struct TimeHeld {
 
 /// A lab's held clocks, reconstructed from its log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HeldClocks {
     held_ms: BTreeMap<NodeId, u64>,
 }

@@ -13,7 +13,6 @@ pub fn runs(comparison: &Comparison, script: &TimedScript, focus: &Focus) -> Opt
     match comparison {
         Comparison::Steps(ends) => ends.iter().map(|end| run(end, script, focus)).collect(),
         Comparison::InDoubt => Some(dilemma()),
-        _ => None,
     }
 }
 

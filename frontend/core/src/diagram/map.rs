@@ -85,7 +85,6 @@ impl MapState {
             Subject::Recovery => recovery::state(map, log, &snapshot).unwrap_or_default(),
             Subject::Quorum => quorum::state(map, log, &snapshot),
             Subject::Partition => partition::state(map, log, &snapshot),
-            _ => Self::default(),
         };
         for tile in map_state.tiles.iter_mut().filter(|tile| tile.place.node.is_client()) {
             tile.client = snapshot.emphasis.names.badge(tile.place.node.name());

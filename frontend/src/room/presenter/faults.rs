@@ -45,8 +45,7 @@ fn start(room: InRoom, session: Session, n_handled: Option<u32>) {
 
     let caption = staged(session, session.step.into(), session.cursor.into()).caption;
     let what_if = Memo::new(move |_| {
-        let mut what_if = WhatIf::default();
-        what_if.is_off_script = session.is_off_script();
+        let mut what_if = WhatIf { is_off_script: session.is_off_script(), ..WhatIf::default() };
         (what_if.is_off_script || is_offering.get()).then_some(())?;
         what_if.is_running = session.is_busy();
         what_if.outcome = caption.get().filter(|_| what_if.is_off_script && !what_if.is_running);

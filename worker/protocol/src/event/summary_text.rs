@@ -17,7 +17,6 @@ const NO_ROUTE: &str = "there is no way through ";
 
 /// The contents of a message between objects. A field is empty if the message has no such field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MessageParams {
     /// The change to the balance that a PREPARE asks for.
     pub delta: Option<i64>,

@@ -12,12 +12,10 @@ use crate::object::{Addressed, ObjectRecord, Reply, Request, RequestBody};
 
 /// A [`FencedResource`] whose writes can name an `operation`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct HostedResource(FencedResource);
 
 /// An input to a [`HostedResource`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct HostedInput {
     input: FenceInput,
     operation: Option<WriteOperation>,

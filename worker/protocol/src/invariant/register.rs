@@ -12,7 +12,6 @@ use crate::ids::{Label, NodeId};
 ///
 /// Each number is the index of an event among those observed, starting at 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lineage {
     /// The first event of the write's request.
     pub sent: usize,

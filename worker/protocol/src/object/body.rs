@@ -8,7 +8,6 @@ use crate::fence::{Write, WriteBody, WriteOperation};
 
 /// A request as the HTTP API accepts it, including a write's `operation`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct RequestBody {
     pub(crate) request: Request,
     /// Set only if `request` is a write.

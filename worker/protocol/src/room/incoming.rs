@@ -11,7 +11,6 @@ use super::{Acknowledgment, ClientMessage, Request, RoundRequest};
 
 /// A message from an attendee who has joined.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Incoming {
     /// A message without a reply.
     Action(ClientMessage),

@@ -23,7 +23,6 @@ pub const PROJECTION_BYTES_MAX: usize = 6_000;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-#[non_exhaustive]
 pub enum PresentationRequest {
     /// Describes the presenter's screen. Ignored from an earlier stop or an earlier presenter.
     Project {
@@ -79,7 +78,6 @@ pub enum PresentationRequest {
 /// What a remote asks of the presenter's lab, when someone in the room asks "What if…?".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum WhatIfCommand {
     /// Lists the faults in [`Projection::what_if`].
     Offer,
@@ -92,7 +90,6 @@ pub enum WhatIfCommand {
 /// The response to a [`PresentationRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum PresentationReply {
     /// The next batch of wins, oldest first.
     Wins(Vec<Win>),
@@ -106,7 +103,6 @@ pub enum PresentationReply {
 /// Attendees receive only the projection and the replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Presentation {
     /// The presenter's screen at the current stop.
     pub projection: Projection,
@@ -144,7 +140,6 @@ impl Presentation {
 /// What the presenter's screen shows, beyond its [position](super::PresenterPosition).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Projection {
     /// In a text with pages, the index of the open page's first block.
     pub block: u32,
@@ -163,7 +158,6 @@ pub struct Projection {
 /// The faults that fit the presenter's lab, and what the last one did.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct WhatIf {
     /// Whether a fault has changed the lab.
     pub is_off_script: bool,
@@ -177,7 +171,6 @@ pub struct WhatIf {
 
 /// An entry in the list of faults. Names in its text are in backticks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Fault {
     /// The label of its button.
     pub title: String,
@@ -199,7 +192,6 @@ impl Projection {
 
 /// What the presenter's next press does.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Cue {
     /// The label of Next.
     pub label: String,
@@ -211,7 +203,6 @@ pub struct Cue {
 
 /// An attendee's claim to have won a challenge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Win {
     /// Increases with each win in the room. Never reused.
     pub seq: u32,
@@ -237,7 +228,6 @@ impl Win {
 
 /// What an attendee takes home.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Notes {
     /// The plan's title. May be empty.
     pub title: String,

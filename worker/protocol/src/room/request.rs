@@ -59,7 +59,6 @@ pub enum Request {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-#[non_exhaustive]
 pub enum RoundRequest {
     /// Undoes [`Request::CloseRound`] and keeps the votes, unless the answer has been revealed.
     ReopenRound(RoundId),

@@ -33,7 +33,6 @@ pub struct Work {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Work"))]
-#[non_exhaustive]
 pub struct KeyedWork {
     /// The key.
     pub key: Label,

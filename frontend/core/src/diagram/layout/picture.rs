@@ -45,7 +45,6 @@ impl Drawing {
         let mut drawing = match picture {
             Picture::Map(own) => map::draw(MapState::new(own, log, snapshot), area, em),
             Picture::Queue => queue::draw(log, snapshot, area, em),
-            _ => Self::default(),
         };
         let Tally { tone, headline, detail } = drawing.tally.clone();
         let mut tally = Group::new("tally", tone);

@@ -10,7 +10,6 @@ use crate::room::{ATTENDEES_MAX, AttendeeId, HOST_PLACES, Refusal};
 
 /// The result of joining a room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Admission {
     /// The attendee's ID.
     pub attendee: AttendeeId,

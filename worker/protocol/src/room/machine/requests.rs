@@ -26,7 +26,6 @@ pub struct Outcome {
 /// The response to an [`Incoming`] message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Response {
     /// The response to [`Incoming::Request`].
     Request(Reply),
