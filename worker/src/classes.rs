@@ -1,7 +1,6 @@
 //! The exported Durable Object classes. Each one delegates to `object`, `lab` or `room`.
 //!
-//! Requests arrive through one RPC method. `fetch` handles WebSocket upgrades and, during a rolling
-//! deploy, requests from releases that predate RPC.
+//! Requests arrive through one RPC method. `fetch` only handles WebSocket upgrades.
 
 use std::rc::Rc;
 
@@ -57,11 +56,8 @@ macro_rules! object {
                 Self { object: Rc::new(MachineObject::new(state, env)) }
             }
 
-            async fn fetch(&self, request: Request) -> Result<Response> {
-                respond(match ApiRequest::from_legacy_fetch(request).await {
-                    Ok(request) => Rc::clone(&self.object).handle(request).await,
-                    Err(problem) => Err(problem),
-                })
+            async fn fetch(&self, _request: Request) -> Result<Response> {
+                respond(Err(Problem::UnknownRoute))
             }
 
             async fn alarm(&self) -> Result<Response> {

@@ -66,11 +66,6 @@ function patch(objects) {
 export default {
   async fetch(request, env, ctx) {
     if (!isPatched) patch(env.LABS);
-    if (request.url.endsWith("/earlier")) {
-      const { binding, name, path, body } = await request.json();
-      const init = { method: "POST", body: JSON.stringify(body) };
-      return env[binding].getByName(name).fetch("https://object" + path, init);
-    }
     if (!request.url.endsWith("/trouble")) return new Worker(ctx, env).fetch(request);
     trouble = { calls: [], writes: null, late: null, ...(await request.json()) };
     return new Response();
@@ -139,17 +134,6 @@ test("what may be asked twice is, and the rest is said to be interrupted", async
   assert.equal(assertProblem(answer, 503, /same idempotency key/).type, "urn:fencepost:problem:interrupted");
   await trouble({ calls: [null, UPDATED] });
   assert.equal((await lab.acquire({ holder: "A" })).outcome, "granted", "the object asks its lab again");
-});
-
-test("objects still answer the release before, while this one spreads", async () => {
-  const ask = (binding, name, path, body) => call(server, "POST", "/earlier", { binding, name, path, body });
-  const path = `/api/labs/${lab.id}/leases/early/acquire`;
-  const answer = await ask("LEASES", `${lab.id}/lease/early`, path, { holder: "A", ttl_ms: 1_000 });
-  assert.equal(answer.body.outcome, "granted");
-  const event = { seq: 0, at_ms: 1, node: "lease/early", lamport: 99, local_seq: 99, kind: "client_paused" };
-  const told = "/internal/append?node=lease/early&requests=1&rows=1&awake_ms=1&used=1";
-  assert.equal((await ask("LABS", lab.id, told, [event])).status, 204);
-  assert.equal((await lab.log()).at(-1).lamport, 99);
 });
 
 test("an object that has too much to do is not asked again", async () => {

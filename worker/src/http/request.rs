@@ -10,7 +10,6 @@ use worker::js_sys::Uint8Array;
 use worker::worker_sys::web_sys::Request;
 
 use crate::http::body;
-use crate::http::routes::request_target;
 use crate::problem::Problem;
 
 const BODY_BYTES_MAX: usize = 64 * 1024;
@@ -35,23 +34,6 @@ impl ApiRequest {
         let body = read_body(request).await?;
         let body = String::from_utf8(body)
             .unwrap_or_else(|broken| String::from_utf8_lossy(broken.as_bytes()).into_owned());
-        Self::with_body(request, method, path, body)
-    }
-
-    /// Reads a request that reached a Durable Object through `fetch`. Releases that predate RPC
-    /// call objects this way, and can reach this release during a rolling deploy.
-    pub(crate) async fn from_legacy_fetch(mut request: worker::Request) -> Result<Self, Problem> {
-        let body = request.text().await?;
-        let request = request.inner();
-        Self::with_body(request, &request.method(), &request_target(&request.url()), body)
-    }
-
-    fn with_body(
-        request: &Request,
-        method: &str,
-        path: &str,
-        body: String,
-    ) -> Result<Self, Problem> {
         let (trace, from) =
             (header(request, "fencepost-trace")?, header(request, "fencepost-from")?);
         Ok(Self { method: method.to_owned(), path: path.to_owned(), trace, from, body })

@@ -79,10 +79,6 @@ impl Backend {
             response.map_err(|error| Status::from_problem(&Problem::from_failed_call(&error)))?;
         match response.status {
             200 => Ok(response.body),
-            // During a rolling deploy, the object can run a release that predates `Command`.
-            404 if response.body.contains("problem:unknown-route") => {
-                Err(Status::from_problem(&Problem::Interrupted))
-            }
             _ => Err(Status::from_response(&response)),
         }
     }

@@ -45,16 +45,13 @@ impl LabObject {
         }
     }
 
-    /// Handles a WebSocket upgrade, or a request from a release that predates RPC.
+    /// Handles a WebSocket upgrade.
     pub(crate) async fn fetch(&self, request: Request) -> worker::Result<Response> {
         let url = request.inner().url();
         let target = request_target(&url);
         let (path, query) = path_and_query(&target);
         let Ok(Route::Lab { lab, action: LabAction::Socket }) = route("GET", path) else {
-            return respond(match ApiRequest::from_legacy_fetch(request).await {
-                Ok(request) => self.handle(request).await,
-                Err(problem) => Err(problem),
-            });
+            return respond(Err(Problem::UnknownRoute));
         };
         let _awake = self.begin_request().await;
         // Not rejected, because a browser cannot see why and would keep reconnecting.
@@ -126,9 +123,6 @@ impl LabObject {
             }
             LabCall::Report(report) => {
                 self.accept_report(&report).await.map(LabReply::Acknowledged)
-            }
-            LabCall::LegacyReport(report) => {
-                self.accept_report(&report).await.map(LabReply::LegacyAcknowledged)
             }
             LabCall::Exists => {
                 self.count_object_requests(1);

@@ -1,6 +1,6 @@
 //! Internal calls to a lab, from the gateway and from the lab's objects.
 
-use protocol::ids::{MAX_SAFE_INTEGER, NodeId};
+use protocol::ids::NodeId;
 use protocol::rules::Preset;
 use protocol::trace::DeliveryMode;
 use serde::{Deserialize, Serialize};
@@ -14,7 +14,7 @@ use crate::rpc::internal::{self, RpcError, RpcResult, json_response};
 use crate::rpc::report::{LabStatus, ObjectReport};
 use crate::runtime::bindings::LABS;
 use crate::runtime::call_error::CallError;
-use crate::storage::usage::{Audience, Usage};
+use crate::storage::usage::Audience;
 
 #[derive(Debug)]
 pub(crate) enum LabCall {
@@ -25,8 +25,6 @@ pub(crate) enum LabCall {
     Register { node: NodeId, origin: Origin },
     /// Reports an object's events and usage.
     Report(ObjectReport),
-    /// A report in an older release's encoding, accepted during a rolling deploy.
-    LegacyReport(ObjectReport),
     /// Checks that the lab exists, and has it count a request to an object that does not.
     Exists,
 }
@@ -52,7 +50,6 @@ pub(crate) enum LabReply {
         until_ms: u64,
     },
     Acknowledged(LabStatus),
-    LegacyAcknowledged(LabStatus),
     Exists,
     /// The lab does not exist, so its objects must delete themselves. No other reply uses this
     /// status (410): the 404 from a release that does not know a call must not delete data.
@@ -84,10 +81,7 @@ impl LabCall {
                 let client = if *origin == Origin::Client { "&client=1" } else { "" };
                 internal::request(&format!("register?node={node}{client}"), "")
             }
-            // The legacy encoding is only ever decoded.
-            Self::Report(report) | Self::LegacyReport(report) => {
-                internal::request("report", &serde_json::to_string(report)?)
-            }
+            Self::Report(report) => internal::request("report", &serde_json::to_string(report)?),
             Self::Exists => internal::request("exists", ""),
         })
     }
@@ -111,7 +105,6 @@ impl LabCall {
                 _ => return Err(Problem::Internal(format!("{query} does not name an object"))),
             },
             ["report"] => Self::Report(serde_json::from_str(&request.body)?),
-            ["append"] => Self::LegacyReport(decode_legacy_report(query, &request.body)?),
             ["exists"] => Self::Exists,
             _ => return Err(Problem::UnknownRoute),
         }))
@@ -135,9 +128,7 @@ impl LabCall {
             (Self::Register { .. } | Self::Exists, 423) => {
                 LabReply::RateLimited { until_ms: serde_json::from_str(&response.body)? }
             }
-            (Self::Report(_) | Self::LegacyReport(_), 200) => {
-                LabReply::Acknowledged(serde_json::from_str(&response.body)?)
-            }
+            (Self::Report(_), 200) => LabReply::Acknowledged(serde_json::from_str(&response.body)?),
             (Self::Exists, 200) => LabReply::Exists,
             _ => return Err(response.into()),
         })
@@ -152,7 +143,6 @@ impl LabReply {
             Self::Full(limit) => ApiResponse::with_status(429, limit),
             Self::RateLimited { until_ms } => ApiResponse::with_status(423, until_ms.to_string()),
             Self::Acknowledged(status) => json_response(&status)?,
-            Self::LegacyAcknowledged(status) => ApiResponse::with_status(legacy_status(status), ""),
             Self::Exists => ApiResponse::ok("{}"),
             Self::Gone => ApiResponse::with_status(410, ""),
         })
@@ -161,29 +151,4 @@ impl LabReply {
 
 fn node_parameter(query: &str) -> String {
     query.split('&').find_map(|pair| pair.strip_prefix("node=")).unwrap_or_default().to_owned()
-}
-
-/// Older releases send only the events in the body, and the rest in the query string.
-fn decode_legacy_report(query: &str, events: &str) -> Result<ObjectReport, Problem> {
-    let number = |name| query_number(query, name, 0, 0..=MAX_SAFE_INTEGER);
-    Ok(ObjectReport {
-        node: node_parameter(query),
-        events: Some(serde_json::from_str(events)?),
-        usage: Usage {
-            requests: number("requests")?,
-            rows_written: number("rows")?,
-            awake_ms: number("awake_ms")?,
-        },
-        is_in_use: number("used")? == 1,
-    })
-}
-
-/// Older releases read the lab's status from the status code.
-fn legacy_status(status: LabStatus) -> u16 {
-    match status {
-        LabStatus { is_dormant: true, .. } => 203,
-        LabStatus { busy_until_ms: Some(_), .. } => 206,
-        LabStatus { is_full: true, .. } => 202,
-        LabStatus { .. } => 204,
-    }
 }

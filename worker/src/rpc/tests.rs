@@ -170,20 +170,6 @@ fn lab_replies() {
 }
 
 #[test]
-fn legacy_reports() {
-    let path = "/internal/append?node=lease/a&requests=1&rows=2&awake_ms=3&used=1";
-    let call = LabCall::decode(&post(path, &format!("[{EVENT}]")));
-    assert_same(&call, &Ok(Some(LabCall::LegacyReport(report()))));
-    let full = LabStatus { is_full: true, ..LabStatus::default() };
-    let busy = LabStatus { busy_until_ms: Some(9), ..full };
-    let dormant = LabStatus { is_dormant: true, ..busy };
-    for (status, code) in [(LabStatus::default(), 204), (full, 202), (busy, 206), (dormant, 203)] {
-        let response = LabReply::LegacyAcknowledged(status).encode().unwrap();
-        assert_same(&response, &ApiResponse::with_status(code, ""));
-    }
-}
-
-#[test]
 fn room_calls_and_replies() {
     let (call, request) = (RoomCall::Open { key: "k".to_owned() }, post("/internal/open", "k"));
     assert_same(&call.encode(), &request);

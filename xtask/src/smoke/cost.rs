@@ -16,8 +16,6 @@ const LEARNERS: f64 = 40.0;
 pub(super) struct Cost {
     pub(super) requests: u32,
     pub(super) rows_written: u32,
-    /// Older releases omit this field.
-    #[serde(default)]
     pub(super) awake_ms: u32,
 }
 
