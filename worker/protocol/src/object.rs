@@ -17,7 +17,7 @@ use crate::lease::{
 use crate::machine::Machine;
 use crate::rules::{BadRule, Preset, RuleValue, Rules, RulesUpdate};
 use crate::server::{Lock, LockServer, ServerInput, Unlock};
-use crate::shard::{Apply, KeyedWork, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
+use crate::shard::{Apply, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::transaction::acceptor::{Acceptor, AcceptorInput, ReadVotes};
 use crate::transaction::account::{Account, AccountInput, AccountReply, OpenAccount, ResolveHold};
@@ -49,13 +49,9 @@ pub trait Addressed: Machine {
 
 /// Generates the shared wire types from the list below. An operation is written as
 /// `Name(Body) = "last path segment" => state machine input`.
-///
-/// `; or Body => input` adds a second body with more fields, because a new field in a released
-/// struct would break its users. The operation is parsed as that body, then converted with `From`.
 macro_rules! objects {
     ($($(#[$note:meta])* $kind:ident: $machine:ident {
-        $($operation:ident($body:ident) = $word:literal => $input:expr
-            $(; or $extended:ident => $extended_input:expr)?,)+
+        $($operation:ident($body:ident) = $word:literal => $input:expr,)+
     })+) => {
         /// One request to an object: `POST /api/labs/{lab}/{kind}s/{name}/{operation}`.
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -63,8 +59,6 @@ macro_rules! objects {
         pub enum Request {
             $($(#[doc = concat!("`", $word, "`, to `", stringify!($machine), "`.")]
             $operation($body),)+)+
-            $($($(#[doc = concat!("`", $word, "`, with its optional fields.")]
-            $extended($extended),)?)+)+
         }
 
         /// The type of a request, without its body.
@@ -79,7 +73,6 @@ macro_rules! objects {
             pub const fn operation(&self) -> Operation {
                 match self {
                     $($(Self::$operation(_) => Operation::$operation,)+)+
-                    $($($(Self::$extended(_) => Operation::$operation,)?)+)+
                 }
             }
         }
@@ -112,7 +105,6 @@ macro_rules! objects {
             ) -> (schemars::Schema, schemars::Schema) {
                 let body = match self {
                     _ if self == Self::Write => generator.subschema_for::<crate::fence::WriteBody>(),
-                    $($($(_ if self == Self::$operation => generator.subschema_for::<$extended>(),)?)+)+
                     $($(Self::$operation => generator.subschema_for::<$body>(),)+)+
                 };
                 let reply = match self.kind() {
@@ -128,7 +120,6 @@ macro_rules! objects {
 
             fn deserialize<D: Deserializer<'de>>(self, body: D) -> Result<Request, D::Error> {
                 Ok(match self {
-                    $($($(_ if self == Self::$operation => $extended::deserialize(body)?.into(),)?)+)+
                     $($(Self::$operation => Request::$operation($body::deserialize(body)?),)+)+
                 })
             }
@@ -186,7 +177,6 @@ macro_rules! objects {
                         let input: fn($body) -> Self::Input = $input;
                         Some(input(body))
                     })+
-                    $($(Request::$extended(body) => Some($extended_input(body)),)?)+
                     _ => None,
                 }
             }
@@ -221,7 +211,7 @@ objects! {
     }
     Shard: ShardCoordinator {
         Apply(Apply) = "apply" => ShardInput::Apply,
-        Work(Work) = "work" => ShardInput::Work; or KeyedWork => ShardInput::KeyedWork,
+        Work(Work) = "work" => ShardInput::Work,
         Seal(Seal) = "seal" => ShardInput::Seal,
         Open(Open) = "open" => ShardInput::Open,
     }
@@ -324,15 +314,6 @@ impl Operation {
 
 /// The minimum time that a caller waits for a response, in ms.
 const RESPONSE_TIMEOUT_MS: u64 = 15_000;
-
-impl From<KeyedWork> for Request {
-    fn from(work: KeyedWork) -> Self {
-        match work {
-            KeyedWork { key, n, each_ms, op_id: None } => Self::Work(Work { key, n, each_ms }),
-            work => Self::KeyedWork(work),
-        }
-    }
-}
 
 impl Request {
     /// The kind of object that handles this request.
@@ -484,7 +465,7 @@ impl Request {
                 None => format!("read {}", read.key),
             },
             Self::Apply(apply) => apply.op.summary(),
-            Self::Work(Work { n, each_ms, .. }) | Self::KeyedWork(KeyedWork { n, each_ms, .. }) => {
+            Self::Work(Work { n, each_ms, .. }) => {
                 format!("{n} operations of {each_ms} ms")
             }
             Self::Seal(seal) => format!("seal for epoch {}", seal.map_epoch),

@@ -28,7 +28,7 @@ mod work;
 
 pub use record::{Logged, ShardRecord};
 pub use request::{Apply, MovedOperation, Op, Open, Seal, ShardInput, ShardReply};
-pub use work::{JOBS_MAX, KeyedWork, Work};
+pub use work::{JOBS_MAX, Work};
 
 /// How many recent operations the record holds.
 pub const LOG_MAX: usize = 64;
@@ -105,7 +105,7 @@ impl Machine for ShardCoordinator {
 
     fn asks_for(&self, input: &ShardInput) -> Option<String> {
         let (ShardInput::Apply(Apply { op_id: Some(op_id), .. })
-        | ShardInput::KeyedWork(KeyedWork { op_id: Some(op_id), .. })) = input
+        | ShardInput::Work(Work { op_id: Some(op_id), .. })) = input
         else {
             return None;
         };
@@ -141,9 +141,6 @@ impl Machine for ShardCoordinator {
             ShardInput::Seal(seal) => Some(self.seal(seal, &mut events)),
             ShardInput::Open(open) => Some(self.open(open, &mut events)),
             ShardInput::Work(work) => {
-                Some(self.enqueue_job(now_ms, work.into(), &mut wakeup, &mut events))
-            }
-            ShardInput::KeyedWork(work) => {
                 Some(self.enqueue_job(now_ms, work, &mut wakeup, &mut events))
             }
             ShardInput::GoOn(job) => {

@@ -9,7 +9,7 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 use strum::IntoStaticStr;
 
-use super::{KeyedWork, Work};
+use super::Work;
 use crate::ids::{Count, Label, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 
@@ -173,8 +173,6 @@ pub enum ShardInput {
     Open(Open),
     /// The alarm fired. A no-op, because the shard has no deadlines.
     Tick,
-    /// Runs simulated load with an idempotency key.
-    KeyedWork(KeyedWork),
 }
 
 /// A response from the shard.

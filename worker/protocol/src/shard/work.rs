@@ -16,24 +16,11 @@ use crate::ids::{Label, OperationCount, OperationMs};
 /// The maximum number of jobs in the queue.
 pub const JOBS_MAX: usize = 16;
 
-/// Increments a key `n` times, one operation at a time.
+/// Increments a key `n` times, one operation at a time, with an optional idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Work {
-    /// The key.
-    pub key: Label,
-    /// The number of operations.
-    pub n: OperationCount,
-    /// The simulated compute time of each operation, in ms.
-    pub each_ms: OperationMs,
-}
-
-/// Increments a key `n` times, one operation at a time, with an optional idempotency key.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Work"))]
-pub struct KeyedWork {
     /// The key.
     pub key: Label,
     /// The number of operations.
@@ -46,13 +33,7 @@ pub struct KeyedWork {
     pub op_id: Option<Label>,
 }
 
-impl From<Work> for KeyedWork {
-    fn from(Work { key, n, each_ms }: Work) -> Self {
-        Self { key, n, each_ms, op_id: None }
-    }
-}
-
-impl KeyedWork {
+impl Work {
     /// Stored and compared to detect retries, so the format must not change.
     fn summary(&self) -> String {
         format!("work {} + {} at {} ms each", self.key, self.n, self.each_ms)
@@ -64,7 +45,7 @@ impl KeyedWork {
 struct Job {
     /// Identifies the timer that drives this job.
     id: u64,
-    work: KeyedWork,
+    work: Work,
     n_left: i64,
     queued_ms: u64,
     begun_ms: Option<u64>,
@@ -121,7 +102,7 @@ impl ShardCoordinator {
     pub(super) fn enqueue_job(
         &mut self,
         now_ms: u64,
-        work: KeyedWork,
+        work: Work,
         wakeup: &mut Option<Wakeup>,
         events: &mut Events,
     ) -> ShardReply {
@@ -170,7 +151,7 @@ impl ShardCoordinator {
             return Some((POLL_MS, id));
         }
         let job = queue.front_mut()?;
-        let KeyedWork { key, n, each_ms, .. } = job.work.clone();
+        let Work { key, n, each_ms, .. } = job.work.clone();
         let (n, each_ms) = (n.get(), each_ms.get());
         let Some(begun_ms) = job.begun_ms else {
             job.begun_ms = Some(now_ms);
@@ -194,7 +175,7 @@ impl ShardCoordinator {
     }
 
     /// Stores a job's result, unless a check that passed when it was queued now fails.
-    fn store_work(&mut self, work: &KeyedWork, events: &mut Events) {
+    fn store_work(&mut self, work: &Work, events: &mut Events) {
         // `open` may have imported this `op_id` in the meantime.
         if self.deduplicate(work.op_id.as_ref(), &work.summary(), "", events).is_some() {
             return;
@@ -210,7 +191,7 @@ impl ShardCoordinator {
 }
 
 /// The job's total effect as a single operation.
-fn total_op(work: &KeyedWork) -> Op {
+fn total_op(work: &Work) -> Op {
     Op::Add { key: work.key.clone(), amount: work.n.into() }
 }
 
@@ -227,6 +208,7 @@ mod tests {
             key: "done".try_into().expect("a key"),
             n: n.try_into().expect("in range"),
             each_ms: 100.try_into().expect("in range"),
+            op_id: None,
         })
     }
 
