@@ -26,10 +26,6 @@ test("once a page has been open, every page opens without a server", async () =>
       await page.keyboard.press("ArrowRight");
       await page.getByText(HOLDER.first.caption).first().waitFor();
       await page.getByTestId("badge").getByText("SIMULATED").waitFor();
-      // As a bookmark of an earlier release has it.
-      await page.goto("/lessons/04-the-fence");
-      await page.getByTestId("badge").getByText("READY").waitFor();
-      assert.equal(new URL(page.url()).pathname, "/lessons/the-fence");
       await page.goto("/claims");
       assert.match(await page.getByRole("heading", { level: 1 }).innerText(), /claim/i);
     });

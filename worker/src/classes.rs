@@ -15,6 +15,7 @@ use crate::http::request::ApiRequest;
 use crate::http::response::{ApiResponse, respond};
 use crate::lab::LabObject;
 use crate::object::MachineObject;
+use crate::problem::Problem;
 use crate::room::RoomObject;
 use crate::rpc::transport::encode_response;
 

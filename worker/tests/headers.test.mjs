@@ -19,24 +19,11 @@ test("pages allow only same-origin scripts and send no referrer", async () => {
   }
 });
 
-test("a lesson's address of an earlier release leads to it, with what it asks for", async () => {
-  const today = "/lessons/the-paused-holder";
-  for (const [end, place] of [
-    ["", today],
-    ["/", today],
-    [".html", today],
-    [".json", `${today}.json`],
-  ]) {
-    for (const query of ["", "?rules=strict&step=wakes"]) {
-      const path = `/lessons/03-the-paused-holder${end}${query}`;
-      const { status, headers } = await holder.server.fetch(path, { redirect: "manual" });
-      // A browser keeps a 301, also for an earlier release that is served here again.
-      assert.equal(status, 302, path);
-      const { pathname, search } = new URL(headers.get("location"), holder.server.url);
-      assert.deepEqual([pathname, search], [place, query], path);
-    }
-    assert.equal((await holder.server.fetch(place)).status, 200, place);
-  }
+test("an alias redirects temporarily, and keeps its query", async () => {
+  const { status, headers } = await holder.server.fetch("/workshop?a=1", { redirect: "manual" });
+  assert.equal(status, 302);
+  const { pathname, search } = new URL(headers.get("location"), holder.server.url);
+  assert.deepEqual([pathname, search], ["/room", "?a=1"]);
 });
 
 test("an answer of the API is kept nowhere and taken for nothing else", async () => {

@@ -6,8 +6,6 @@
 
 // A browser takes this script as new when any of the files has changed: it names their contents too.
 const FILES = new Map(/* files */);
-// Where lessons were in earlier releases, and where they are: with a network the server leads on.
-const MOVED = new Map(/* moved */);
 const KEPT = "files";
 const HASHED = /-[0-9a-f]{16}\.\w+$/;
 
@@ -46,8 +44,6 @@ async function answer(request) {
   try {
     return await fetch(request);
   } catch (error) {
-    const moved = MOVED.get(path);
-    if (moved) return Response.redirect(moved + new URL(request.url).search);
     const found = await kept();
     if (found) return found;
     throw error;

@@ -52,19 +52,10 @@ pub(crate) fn manual(root: &Path, outline: &Outline) -> Result<Manual> {
         files.push(page.into_file(outline)?);
         sources.extend(document.links.iter().map(|link| link.path.as_str()));
     }
-    // A file that a released manual linked to keeps its URL for as long as it exists.
-    let released: Vec<_> = released_sources().filter(|(_, now)| root.join(now).is_file()).collect();
-    sources.extend(released.iter().map(|(_, now)| now));
     sources.retain(|path| !path.starts_with("docs/"));
     let repository = Repository::new(&sources);
     files.extend(repository.pages(root)?);
-    Ok(Manual { files, redirects: repository.redirects(&released) })
-}
-
-/// Each file's path in a released manual, and its path now. The line of a moved file has both.
-fn released_sources() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let lines = include_str!("docs/released_sources.txt").lines();
-    lines.map(|line| line.split_once(' ').unwrap_or((line, line)))
+    Ok(Manual { files, redirects: repository.redirects() })
 }
 
 /// Reads the manual and the project's README, keyed by repository path.

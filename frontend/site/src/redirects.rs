@@ -1,12 +1,7 @@
-//! Redirects from aliases, former lesson URLs and source files, and rewrites for lab, room and CLI URLs.
-
-use lessons::former_names;
+//! Redirects from aliases and source files, and rewrites for lab, room and CLI URLs.
 
 use crate::cli_download::ARCHIVE;
 use crate::releases;
-
-/// Each suffix that a former lesson URL may have, with its current equivalent.
-const SUFFIXES: [(&str, &str); 4] = [("", ""), ("/", ""), (".html", ""), (".json", ".json")];
 
 /// URLs that a visitor may guess from the site's labels, and their pages.
 const ALIASES: [(&str, &str); 5] = [
@@ -17,16 +12,6 @@ const ALIASES: [(&str, &str); 5] = [
     ("/deploy", "/docs/deployment"),
 ];
 
-/// Pairs of former and current lesson URLs.
-pub(crate) fn lessons() -> Vec<(String, String)> {
-    let forms = former_names::all().flat_map(|(former, current)| {
-        SUFFIXES.map(|(suffix, current_suffix)| {
-            (format!("/lessons/{former}{suffix}"), format!("/lessons/{current}{current_suffix}"))
-        })
-    });
-    forms.collect()
-}
-
 /// The file `_redirects`, as Cloudflare's static assets read it.
 ///
 /// Query strings are preserved. The status is 302 because browsers cache a 301, which would break
@@ -34,11 +19,7 @@ pub(crate) fn lessons() -> Vec<(String, String)> {
 pub(crate) fn file(sources: Vec<(String, String)>) -> String {
     let aliases = ALIASES.map(|(from, to)| (from.to_owned(), to.to_owned()));
     // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.
-    let exact = lessons()
-        .into_iter()
-        .chain(aliases)
-        .chain(sources)
-        .map(|(from, to)| format!("{from} {to} 302\n"));
+    let exact = aliases.into_iter().chain(sources).map(|(from, to)| format!("{from} {to} 302\n"));
     // Each release and each build has its own URL for the CLI, and a saved command must survive an
     // upgrade.
     let released = releases::all().into_iter().map(|it| format!("/fencepost-{}.tgz", it.version));
@@ -52,16 +33,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn former_lesson_urls_redirect() {
+    fn aliases_redirect_and_wildcards_come_last() {
         let redirects = file(Vec::new());
-        for line in [
-            "/lessons/03-the-paused-holder /lessons/the-paused-holder 302",
-            "/lessons/03-the-paused-holder/ /lessons/the-paused-holder 302",
-            "/lessons/03-the-paused-holder.html /lessons/the-paused-holder 302",
-            "/lessons/03-the-paused-holder.json /lessons/the-paused-holder.json 302",
-        ] {
-            assert!(redirects.lines().any(|rule| rule == line), "{line}");
-        }
+        assert!(redirects.lines().any(|rule| rule == "/sandbox /lab 302"));
         assert!(redirects.ends_with("\n/labs/* /labs 200\n/room/* /room 200\n"));
     }
 }

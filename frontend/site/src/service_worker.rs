@@ -1,7 +1,5 @@
 //! The service worker that makes the site work offline.
 
-use crate::redirects;
-
 /// Path prefixes of the files that are not precached.
 const ONLINE_ONLY: &[&str] = &[
     "source/",
@@ -26,8 +24,7 @@ pub fn service_worker(files: &[(String, String)]) -> serde_json::Result<String> 
         .map(|(path, hash)| (url(path), hash))
         .collect();
     Ok(include_str!("../scripts/offline.js")
-        .replace("/* files */", &serde_json::to_string(&precached)?)
-        .replace("/* moved */", &serde_json::to_string(&redirects::lessons())?))
+        .replace("/* files */", &serde_json::to_string(&precached)?))
 }
 
 fn url(path: &str) -> String {

@@ -39,16 +39,11 @@ impl<'a> Repository<'a> {
         Self(pages)
     }
 
-    /// Pairs of a file's permanent URL and its place on a page. `released` has pairs of a former and
-    /// a current path, so that a moved file also keeps its former URL.
-    pub(super) fn redirects(&self, released: &[(&str, &str)]) -> Vec<(String, String)> {
+    /// Pairs of a file's own URL and its place on a page.
+    pub(super) fn redirects(&self) -> Vec<(String, String)> {
         let mut redirects = Vec::new();
         for (page, paths) in &self.0 {
-            for path in paths {
-                let moves = released.iter().filter(|(former, now)| now == path && former != now);
-                let known_as = moves.map(|(former, _)| former).chain([path]);
-                redirects.extend(known_as.map(|it| (url(it), format!("/{page}#{path}"))));
-            }
+            redirects.extend(paths.iter().map(|path| (url(path), format!("/{page}#{path}"))));
         }
         redirects
     }
@@ -87,13 +82,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_url_of_a_file_leads_to_its_page_which_a_small_folder_shares() {
+    fn a_files_url_leads_to_its_page_which_a_small_folder_shares() {
         let paths = ["a/b/c/1", "a/b/c/2", "a/b/c/3", "a/b/c/d/4", "a/e/5", "x.toml"];
-        let redirects = Repository::new(&paths.into()).redirects(&[("old/5", "a/e/5")]);
+        let redirects = Repository::new(&paths.into()).redirects();
         for (from, to) in [
             ("a-b-c-d-4.txt", "a-b-c#a/b/c/d/4"),
             ("a-e-5.txt", "a#a/e/5"),
-            ("old-5.txt", "a#a/e/5"),
             ("x.toml.txt", "root#x.toml"),
         ] {
             let rule = (format!("/source/repository/{from}"), format!("/repository/{to}"));
