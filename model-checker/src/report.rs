@@ -173,51 +173,15 @@ pub struct Counterexample {
     pub replay: Option<Replay>,
     /// Why there is no replay.
     pub why_not: Option<String>,
-}
-
-/// A [`Report`] with the cause of its counterexample.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ExplainedReport {
-    /// The search's progress or verdict.
-    pub report: Report,
-    /// See [`Replayable::relevant_rules`]. `None` unless the report is [`Report::Broken`].
+    /// See [`Replayable::relevant_rules`].
+    #[serde(default)]
     pub relevant_rules: Option<Vec<String>>,
-}
-
-impl From<Report> for ExplainedReport {
-    fn from(report: Report) -> Self {
-        Self { report, relevant_rules: None }
-    }
 }
 
 /// Explores up to `n_states` more states, and reports the progress or the verdict.
 pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: usize) -> Report {
     let verdict = explorer.advance(n_states);
-    to_report(model, verdict, explorer.progress())
-}
-
-/// Like [`advance`], but also identifies the disabled rules that cause a counterexample.
-pub fn advance_explained<M: Replayable>(
-    explorer: &mut Explorer<M>,
-    model: &M,
-    n_states: usize,
-) -> ExplainedReport {
-    let verdict = explorer.advance(n_states);
-    let rules = match &verdict {
-        Some(Verdict::Broken { claims, schedule }) => model.relevant_rules(claims, schedule),
-        _ => None,
-    };
-    ExplainedReport {
-        report: to_report(model, verdict, explorer.progress()),
-        relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
-    }
-}
-
-fn to_report<M: Replayable>(
-    model: &M,
-    verdict: Option<Verdict<M::Claim, M::Action>>,
-    progress: Progress,
-) -> Report {
+    let progress = explorer.progress();
     match verdict {
         Some(Verdict::Clean) => Report::Clean(progress),
         None if progress.n_states >= STATES_MAX => Report::GaveUp(progress),
@@ -231,6 +195,7 @@ fn to_report<M: Replayable>(
                 Some(replay) => replay.steps.iter().map(|step| step.title.clone()).collect(),
                 None => schedule.iter().map(|step| capitalized(&step.to_string())).collect(),
             };
+            let rules = model.relevant_rules(&claims, &schedule);
             Report::Broken(Counterexample {
                 progress,
                 claims: claims.iter().map(|property| property.words().to_owned()).collect(),
@@ -238,6 +203,7 @@ fn to_report<M: Replayable>(
                 steps,
                 replay,
                 why_not,
+                relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
             })
         }
     }

@@ -7,9 +7,7 @@
 use std::time::Duration;
 
 use js_sys::Reflect;
-use search::report::{
-    ExplainedReport, Replayable, Report, SearchRequest, advance_explained, explorer,
-};
+use search::report::{Replayable, Report, SearchRequest, advance, explorer};
 use search::{Plan, challenge};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -43,7 +41,7 @@ fn main() {
     });
     scope.set_onmessage(Some(on_request.as_ref().unchecked_ref()));
     on_request.forget();
-    post(&scope, &ExplainedReport::from(Report::Ready));
+    post(&scope, &Report::Ready);
 }
 
 fn search<M: Replayable + Copy>(
@@ -54,10 +52,10 @@ fn search<M: Replayable + Copy>(
     let mut explorer = explorer(model, invariant);
     let mut reported_at_ms = now_ms();
     loop {
-        let explained = advance_explained(&mut explorer, &model, BATCH_SIZE);
-        let is_over = !matches!(explained.report, Report::Searching(_));
+        let report = advance(&mut explorer, &model, BATCH_SIZE);
+        let is_over = !matches!(report, Report::Searching(_));
         if is_over || now_ms() - reported_at_ms > REPORT_INTERVAL.as_secs_f64() * 1_000.0 {
-            post(scope, &explained);
+            post(scope, &report);
             reported_at_ms = now_ms();
         }
         if is_over {

@@ -18,7 +18,7 @@ use leptos::prelude::*;
 use search::explorer::Progress;
 use search::lease::model::LeaseModel;
 use search::nonblocking::NonblockingModel;
-use search::report::{Counterexample, ExplainedReport, STATES_MAX, SearchRequest};
+use search::report::{Counterexample, STATES_MAX, SearchRequest};
 use search::{Plan, Report, Transfer};
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +40,6 @@ enum State {
     Broken {
         #[serde(rename = "found")]
         counterexample: Counterexample,
-        relevant_rules: Option<Vec<String>>,
     },
     Failed(String),
 }
@@ -127,15 +126,15 @@ impl Search {
         }
     }
 
-    fn handle_report(self, report: Result<ExplainedReport, String>) {
+    fn handle_report(self, report: Result<Report, String>) {
         self.elapsed_ms.set(uptime_ms() - self.started_at_ms.get_untracked());
         let state = match report {
-            Ok(ExplainedReport { report, relevant_rules, .. }) => match report {
+            Ok(report) => match report {
                 Report::Ready => return,
                 Report::Searching(progress) => State::Searching(progress),
                 Report::Clean(progress) => State::Clean(progress),
                 Report::GaveUp(progress) => State::GaveUp(progress),
-                Report::Broken(counterexample) => State::Broken { counterexample, relevant_rules },
+                Report::Broken(counterexample) => State::Broken { counterexample },
             },
             Err(error) => State::Failed(error),
         };
@@ -183,12 +182,9 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
         now
     });
     let replay = move || match search.state.get() {
-        State::Broken { counterexample, relevant_rules } => counterexample::lesson(
-            &search.plan(),
-            search.invariant.get(),
-            &counterexample,
-            relevant_rules.as_deref(),
-        ),
+        State::Broken { counterexample } => {
+            counterexample::lesson(&search.plan(), search.invariant.get(), &counterexample)
+        }
         _ => None,
     };
     move || match search.is_replaying.get().then(|| untrack(replay)).flatten() {
@@ -378,9 +374,7 @@ fn result(search: Search) -> AnyView {
             </p>
         }
         .into_any(),
-        State::Broken { counterexample, relevant_rules } => {
-            counterexample::card(search, counterexample, relevant_rules.as_deref())
-        }
+        State::Broken { counterexample } => counterexample::card(search, counterexample),
         State::Failed(error) => view! {
             <div class="notice inline" data-kind="red" role="alert">
                 <p><b>"The search failed."</b> " " {error}</p>

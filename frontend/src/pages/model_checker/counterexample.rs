@@ -18,13 +18,9 @@ use crate::components::icon::Icon;
 use crate::sharing::link;
 
 /// Shows the schedule, with buttons that replay it or the reason why it cannot be replayed.
-pub(super) fn card(
-    search: Search,
-    counterexample: Counterexample,
-    relevant_rules: Option<&[String]>,
-) -> AnyView {
+pub(super) fn card(search: Search, counterexample: Counterexample) -> AnyView {
     let invariant = search.invariant.get_untracked();
-    let cause = cause(&untrack(|| search.plan()), relevant_rules);
+    let cause = cause(&untrack(|| search.plan()), counterexample.relevant_rules.as_deref());
     let diagram = counterexample.replay.as_ref().map(|replay| {
         let script = replay.script.clone();
         lazy_view!(simulator, |script: String| drawing::diagram(&script))
@@ -115,7 +111,6 @@ pub(super) fn lesson(
     plan: &Plan,
     invariant: Option<&str>,
     counterexample: &Counterexample,
-    relevant_rules: Option<&[String]>,
 ) -> Option<Lesson> {
     let replay = counterexample.replay.as_ref()?;
     let (part, replay_note) = match plan {
@@ -129,7 +124,7 @@ pub(super) fn lesson(
              client had when it created the request. Time advances only on the lock service's clock",
         ),
     };
-    let rules = cause(plan, relevant_rules);
+    let rules = cause(plan, counterexample.relevant_rules.as_deref());
     let url = escape_attribute(&url(plan, invariant));
     let meanings = counterexample.meanings.join(" ");
     // The last step states the violation, because the event log cannot check every invariant.

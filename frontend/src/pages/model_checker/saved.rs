@@ -18,6 +18,19 @@ struct Saved {
     is_replaying: bool,
 }
 
+impl Saved {
+    fn read(text: &str) -> Option<Self> {
+        let mut saved: serde_json::Value = serde_json::from_str(text).ok()?;
+        // Release 0.2 stored the rules beside the counterexample.
+        if let Some(broken) = saved.get_mut("state")?.get_mut("Broken")
+            && let Some(rules) = broken.as_object_mut()?.remove("relevant_rules")
+        {
+            broken.get_mut("found")?.as_object_mut()?.insert("relevant_rules".to_owned(), rules);
+        }
+        protocol::json::from_value(&saved).ok()
+    }
+}
+
 impl Search {
     fn serialized(self) -> String {
         let saved = Saved {
@@ -45,8 +58,7 @@ impl Search {
 
     /// Restores the current entry's result, together with the settings that produced it.
     pub(super) fn restore(self) {
-        let saved = history::state().and_then(|text| protocol::json::from_str::<Saved>(&text).ok());
-        let Some(saved) = saved else { return };
+        let Some(saved) = history::state().and_then(|text| Saved::read(&text)) else { return };
         match saved.request.plan {
             Plan::Transfer(model) => self.transfer.set(model),
             Plan::Lease(model) => self.lease.set(model),
@@ -57,5 +69,31 @@ impl Search {
             self.elapsed_ms.set(saved.elapsed_ms);
             self.is_replaying.set(saved.is_replaying);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use search::explorer::Progress;
+    use serde_json::json;
+
+    use super::*;
+    use crate::pages::model_checker::transfer_form::default_model;
+
+    #[test]
+    fn a_result_of_release_0_2_keeps_its_cause() {
+        let request = SearchRequest { plan: Plan::Transfer(default_model()), promise: None };
+        let found = json!({
+            "progress": Progress::default(), "claims": [], "meanings": [], "steps": [],
+            "replay": null, "why_not": null,
+        });
+        let state = json!({ "Broken": { "found": found, "relevant_rules": ["abort_tombstone"] } });
+        let old =
+            json!({ "asked": request, "state": state, "took_ms": 1.0, "is_replaying": false });
+        let saved = Saved::read(&old.to_string()).unwrap();
+        let State::Broken { counterexample } = &saved.state else { panic!("{:?}", saved.state) };
+        assert_eq!(counterexample.relevant_rules, Some(vec!["abort_tombstone".to_owned()]));
+        let again = Saved::read(&serde_json::to_string(&saved).unwrap()).unwrap();
+        assert_eq!(again.state, saved.state);
     }
 }

@@ -1,6 +1,6 @@
 //! Runs a search in a Web Worker.
 
-use search::report::{ExplainedReport, SearchRequest};
+use search::report::{Report, SearchRequest};
 
 use crate::client::searcher::Searcher;
 
@@ -17,7 +17,7 @@ impl SearchWorker {
     /// `on_report`.
     pub(crate) fn start(
         request: &SearchRequest,
-        on_report: impl Fn(Result<ExplainedReport, String>) + 'static,
+        on_report: impl Fn(Result<Report, String>) + 'static,
     ) -> Result<Self, String> {
         let request = serde_json::to_string(request).map_err(|error| error.to_string())?;
         let searcher = Searcher::start(move |message| {

@@ -6,25 +6,14 @@ use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
 use search::lease::model::{LeaseModel, Workload};
 use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
-use search::report::{
-    Counterexample, Replayable, Report, STATES_MAX, advance, advance_explained, explorer,
-};
+use search::report::{Replayable, Report, STATES_MAX, advance, explorer};
 use search::{Bounds, ExtraRequest, Transfer};
 
 use super::lease::repaired_model;
 
 fn relevant_rules<M: Replayable + Copy>(model: M, invariant: &str) -> Vec<String> {
-    let explained = advance_explained(&mut explorer(model, Some(invariant)), &model, STATES_MAX);
-    match explained.report {
-        // Lists every field, because adding one to `Counterexample` would break downstream code.
-        Report::Broken(Counterexample {
-            progress: _,
-            claims: _,
-            meanings: _,
-            steps: _,
-            replay: _,
-            why_not: _,
-        }) => explained.relevant_rules.expect("the rules are computed"),
+    match advance(&mut explorer(model, Some(invariant)), &model, STATES_MAX) {
+        Report::Broken(found) => found.relevant_rules.expect("the rules are computed"),
         report => panic!("{report:?}"),
     }
 }
