@@ -166,7 +166,7 @@ test("each lesson's scene is in a link that no chat cuts off", () =>
         const packed = new Blob([script]).stream().pipeThrough(new CompressionStream("deflate"));
         return [slug, Math.ceil(((await new Response(packed).arrayBuffer()).byteLength * 4) / 3)];
       };
-      return Promise.all(course.filter((one) => one.available).map(length));
+      return Promise.all(course.map(length));
     });
     assert.ok(lengths.length > 20);
     // The address of a copy, the step and the variant take the rest.

@@ -1,7 +1,6 @@
 //! The course index.
 
 use serde::{Deserialize, Serialize};
-use strum::EnumString;
 
 use crate::path;
 use crate::script::{ScriptError, TimedScript, parse_timed};
@@ -24,14 +23,10 @@ pub struct Entry {
     pub slug: String,
     /// The title.
     pub title: String,
-    /// The part of the course that contains the lesson.
-    pub part: Part,
     /// One or two sentences.
     pub summary: String,
     /// The estimated duration.
     pub minutes: u32,
-    /// Always `true`. Kept for consumers of the JSON index.
-    pub available: bool,
     /// Whether the lesson is on the one-hour path.
     #[serde(default)]
     pub in_an_hour: bool,
@@ -123,37 +118,4 @@ pub fn minutes_of_the_hour(course: &[Entry]) -> u32 {
         path::Stop::Challenge(_) => Some(path::CHALLENGE_MINUTES),
     };
     path::STOPS.iter().filter_map(minutes).sum()
-}
-
-/// A part of the course.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-#[derive(EnumString)]
-#[strum(serialize_all = "snake_case")]
-pub enum Part {
-    /// Leases and fencing tokens.
-    LeasesAndFences,
-    /// Clocks, networks and external systems.
-    TheWorldOutside,
-    /// Two-phase commit and its alternatives.
-    TwoPhaseCommit,
-}
-
-impl Part {
-    /// Every part, in order.
-    pub const ALL: [Self; 3] = [Self::LeasesAndFences, Self::TheWorldOutside, Self::TwoPhaseCommit];
-
-    /// The part's title.
-    pub fn title(self) -> &'static str {
-        match self {
-            Self::LeasesAndFences => "Leases and fences",
-            Self::TheWorldOutside => "Clocks, networks and external systems",
-            Self::TwoPhaseCommit => "Two-phase commit",
-        }
-    }
-
-    /// The part's numbered lessons.
-    pub fn lessons(self, course: &[Entry]) -> impl Iterator<Item = &Entry> {
-        course.iter().filter(move |entry| entry.part == self && entry.is_numbered())
-    }
 }

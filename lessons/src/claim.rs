@@ -11,7 +11,7 @@ pub const PAPERS: [(char, &str); 2] = [
 ];
 
 /// The data for the `/claims` page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Findings {
     /// Every claim of the papers, in their order.
     pub claims: Vec<Claim>,

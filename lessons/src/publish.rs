@@ -241,7 +241,6 @@ impl Course {
         }
         // Kept for programs that read the claims without the cases.
         files.push(("claims.json".to_owned(), json(&self.findings.claims)?));
-        files.push(("findings.json".to_owned(), json(&self.findings)?));
         files.push(("plans.json".to_owned(), json(&self.plans)?));
         files.push(("presenter-guide.json".to_owned(), json(&self.presenter_guide)?));
         Ok(files)
@@ -392,10 +391,8 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         number: source.number(),
         slug: source.slug.to_owned(),
         title: front_matter.title.clone(),
-        part: front_matter.part,
         summary: front_matter.summary.clone(),
         minutes: 0,
-        available: true,
         in_an_hour: path::number(source.slug).is_some(),
     };
     Lesson {

@@ -1,7 +1,7 @@
 //! The course material that a plan can refer to.
 
-use lessons::catalogue::{Entry, Part};
-use lessons::challenge::{ChallengeSummary, Topic};
+use lessons::catalogue::Entry;
+use lessons::challenge::ChallengeSummary;
 use lessons::estimate::Estimate;
 use lessons::plan::PresenterGuide;
 use lessons::short::Version;
@@ -29,13 +29,8 @@ pub(crate) fn challenge_entry(challenge: ChallengeSummary) -> Entry {
         number: 0,
         slug: challenge.slug,
         title: challenge.title,
-        part: match challenge.topic {
-            Topic::TwoPhaseCommit => Part::TwoPhaseCommit,
-            _ => Part::LeasesAndFences,
-        },
         summary: challenge.goal,
         minutes: CHALLENGE_MINUTES,
-        available: true,
         in_an_hour: false,
     }
 }

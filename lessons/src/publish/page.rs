@@ -6,7 +6,6 @@ use super::directive::Directive;
 use super::front_matter::{self, Fields, list};
 use super::question;
 use super::talk_text::TalkText;
-use crate::catalogue::Part;
 use crate::checklist;
 use crate::goal::Skipped;
 use crate::lesson::SecondHalf;
@@ -15,7 +14,6 @@ use crate::lesson::SecondHalf;
 #[derive(Clone, Debug)]
 pub(super) struct FrontMatter {
     pub(super) title: String,
-    pub(super) part: Part,
     pub(super) summary: String,
     pub(super) paper: Vec<String>,
     pub(super) cases: Vec<String>,
@@ -297,9 +295,6 @@ impl FrontMatter {
         let skipped = skipped.collect::<Result<_, _>>()?;
         let front_matter = Self {
             title: fields.required("title")?,
-            part: fields.required("part")?.parse().map_err(
-                |_| "part: use leases_and_fences, the_world_outside or two_phase_commit",
-            )?,
             summary: fields.required("summary")?,
             paper: list(fields.required("paper")?),
             cases: fields.optional("cases").map(list).unwrap_or_default(),

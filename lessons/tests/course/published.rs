@@ -31,12 +31,9 @@ fn every_published_file_deserializes() {
             assert!(numbered.iter().zip(0..).all(|(entry, number)| entry.number == number));
             assert!(extra.iter().all(|entry| is_extra(entry) && entry.number == 0));
             assert_eq!(entries[0].slug, lessons::catalogue::FIRST_LESSON);
-            assert!(entries.iter().all(|entry| entry.available));
         } else if path == "claims.json" {
-            assert!(serde_json::from_str::<Vec<lessons::claim::Claim>>(&text).unwrap().len() > 30);
-        } else if path == "findings.json" {
-            let findings: lessons::claim::Findings = serde_json::from_str(&text).unwrap();
-            let n_shown = findings.claims.iter().filter(|claim| claim.at.is_some()).count();
+            let claims: Vec<lessons::claim::Claim> = serde_json::from_str(&text).unwrap();
+            let n_shown = claims.iter().filter(|claim| claim.at.is_some()).count();
             assert!(n_shown > 30, "{n_shown}");
         } else if path == "plans.json" {
             let plans: Vec<lessons::plan::Plan> = serde_json::from_str(&text).unwrap();

@@ -1,7 +1,7 @@
 //! Presents a counterexample as a result card, and as a lesson that replays on Durable Objects.
 
 use leptos::prelude::*;
-use lessons::catalogue::{Entry, Part};
+use lessons::catalogue::Entry;
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
 use lessons::script;
@@ -113,16 +113,14 @@ pub(super) fn lesson(
     counterexample: &Counterexample,
 ) -> Option<Lesson> {
     let replay = counterexample.replay.as_ref()?;
-    let (part, replay_note) = match plan {
-        Plan::Transfer(_) | Plan::Silence(_) => (
-            Part::TwoPhaseCommit,
-            "Messages are held and alarms are suspended, so nothing happens between steps",
-        ),
-        Plan::Lease(_) => (
-            Part::LeasesAndFences,
+    let replay_note = match plan {
+        Plan::Transfer(_) | Plan::Silence(_) => {
+            "Messages are held and alarms are suspended, so nothing happens between steps"
+        }
+        Plan::Lease(_) => {
             "Each request is sent at the step where it arrives, with the fencing token that its \
-             client had when it created the request. Time advances only on the lock service's clock",
-        ),
+             client had when it created the request. Time advances only on the lock service's clock"
+        }
     };
     let rules = cause(plan, counterexample.relevant_rules.as_deref());
     let url = escape_attribute(&url(plan, invariant));
@@ -150,10 +148,8 @@ pub(super) fn lesson(
             number: 0,
             slug: String::new(),
             title: title(counterexample),
-            part,
             summary: String::new(),
             minutes: 2,
-            available: true,
             in_an_hour: false,
         },
         paper: Vec::new(),

@@ -1,4 +1,3 @@
-use lessons::catalogue::Part;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use protocol::room::plan::Choices;
@@ -20,10 +19,8 @@ fn parse(bytes: impl AsRef<[u8]>) -> Result<Plan, String> {
         number,
         slug: slug.to_owned(),
         title: title.to_owned(),
-        part: Part::LeasesAndFences,
         summary: String::new(),
         minutes: 5,
-        available: true,
         in_an_hour: true,
     });
     read(bytes.as_ref(), &course)
