@@ -8,6 +8,7 @@ import { browserForTests } from "./pages.mjs";
 import { PHONE, RunningPage } from "./running-page.mjs";
 
 const browser = browserForTests();
+const LOST_UPDATE = "2.lock.100.-5.20.30.40.A.A.halt-A.B.expire.B.B.B.B.recover-A.A.end";
 const LOST = "B's $20 is lost: $95 instead of $115";
 
 const pauseSlider = (page) => page.getByRole("slider", { name: "Holder pauses for" });
@@ -15,7 +16,7 @@ const pauseSlider = (page) => page.getByRole("slider", { name: "Holder pauses fo
 test("each position of a slider is simulated in the next frame, and Run repeats the last one live", () =>
   browser.visit({}, async (page) => {
     const [system, labs, pause] = [new RunningPage(page), watchLabs(page), pauseSlider(page)];
-    await system.open("/#ready=lock");
+    await system.open(`/#run=${LOST_UPDATE}`);
     for (const seconds of [31, 10, 29]) {
       const drawn = await pause.evaluate(async (input, value) => {
         input.value = value;
@@ -39,7 +40,7 @@ test("each position of a slider is simulated in the next frame, and Run repeats 
 test("a vertical swipe on a slider only scrolls, and Undo takes back a tap or a whole drag", () =>
   browser.visit(PHONE, async (page, context) => {
     const system = new RunningPage(page);
-    await system.open("/lab#ready=lock");
+    await system.open(`/lab#run=${LOST_UPDATE}`);
     await system.says(LOST);
     const pause = pauseSlider(page);
     const input = await context.newCDPSession(page);

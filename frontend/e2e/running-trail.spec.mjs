@@ -108,7 +108,8 @@ test("Share copies a link that opens with its result in view, and offers Replay"
 
 test("a laptop's first screen offers deployment, and the tools never cover a tab", () =>
   browser.visit(LAPTOP, async (page) => {
-    await new RunningPage(page).open("/#ready=transfer");
+    const recovery = "2.transfer.100.tx.tx.tx.tx.tx.halt-tx.tx.recover-tx.tx.tx.end";
+    await new RunningPage(page).open(`/#run=${recovery}`);
     await isOnScreen(page.getByRole("link", { name: "Deploy your own" }));
     for (const width of [1366, 1190, 1030, 740, 360]) {
       await page.setViewportSize({ width, height: 680 });

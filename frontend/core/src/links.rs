@@ -7,10 +7,8 @@ use percent_encoding::percent_decode_str;
 const ENCODINGS_MAX: usize = 3;
 const TRACKING_PARAMS: [&str; 4] = ["utm_", "fbclid=", "gclid=", "mc_"];
 
-/// The run that `#ready=lock` opens: a lost update.
+/// The sandbox's default run: a lost update.
 pub const READY_LOCK: &str = "2.lock.100.-5.20.30.40.A.A.halt-A.B.expire.B.B.B.B.recover-A.A.end";
-/// The run that `#ready=transfer` opens: a coordinator that crashes and recovers.
-const READY_TRANSFER: &str = "2.transfer.100.tx.tx.tx.tx.tx.halt-tx.tx.recover-tx.tx.tx.end";
 
 /// A URL's fragment or query without its `#` or `?`, its escapes, and any text that follows the link.
 /// It keeps punctuation that a compressed script can end with.
@@ -36,14 +34,7 @@ pub fn restored(text: &str) -> String {
 
 /// The record of the running system that a fragment names.
 pub fn run_in(fragment: &str) -> Option<String> {
-    let fragment = restored(fragment);
-    let record = match fragment.split_once('=')? {
-        ("run", record) => record,
-        ("ready", "lock") => READY_LOCK,
-        ("ready", "transfer") => READY_TRANSFER,
-        _ => return None,
-    };
-    Some(record.to_owned())
+    restored(fragment).strip_prefix("run=").map(str::to_owned)
 }
 
 /// Puts the script of a released lock slider on held time, so that its pause can run live.

@@ -70,8 +70,6 @@ fn a_record_opens_with_any_text_after_it_and_says_when_it_was_cut_short() {
 }
 
 #[test]
-fn a_ready_link_opens_its_system_with_its_outcome() {
-    let headline = |fragment| open(&run_in(fragment).unwrap()).unwrap();
-    assert_eq!(headline("#ready=lock"), "B's $20 is lost: $95 instead of $115.");
-    assert_eq!(headline("#ready=transfer"), "Alice paid Bob $30.");
+fn the_default_run_loses_an_update() {
+    assert_eq!(open(READY_LOCK).unwrap(), "B's $20 is lost: $95 instead of $115.");
 }
