@@ -143,7 +143,7 @@ impl FaultAction {
 #[serde(rename_all = "snake_case")]
 #[derive(Display, EnumString)]
 #[strum(serialize_all = "snake_case")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Then"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum FollowUp {
     /// The lease named in the request is revoked, so another client can acquire it.
     Takeover,

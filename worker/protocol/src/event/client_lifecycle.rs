@@ -24,7 +24,7 @@ pub enum Task {
 #[macro_rules_derive(DeserializeTagged!)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Told"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum ClientLifecycle {
     /// The program started.
     Begun {

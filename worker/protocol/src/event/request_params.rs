@@ -8,7 +8,7 @@ use crate::transaction::Legs;
 
 /// The request parameters that diagrams and explanations use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Asked"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RequestParams {
     /// The fencing token.
     #[serde(default, skip_serializing_if = "Option::is_none")]

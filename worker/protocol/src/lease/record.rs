@@ -66,7 +66,7 @@ impl StoredResult for RememberedReply {
 
 /// A grant that was released, by its holder or by force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "GivenBack"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReleasedGrant {
     /// The grant's fencing token.
     pub token: FencingToken,

@@ -13,7 +13,7 @@ const SOLO_ATTENDEES_MAX: usize = 20;
 /// The presenter's position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Shown"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PresenterPosition {
     /// The lesson's slug.
     pub lesson: Name,
@@ -35,7 +35,7 @@ pub struct PresenterPosition {
 /// The position of an attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OwnPlace"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SoloPosition {
     /// The lesson's slug.
     pub lesson: Name,
@@ -45,7 +45,7 @@ pub struct SoloPosition {
 
 /// An attendee who is working in their own lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Apart"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SoloAttendee {
     /// The attendee's ID.
     pub seat: AttendeeId,

@@ -14,7 +14,7 @@ use crate::transaction::message::{Accepted, NoReason, Vote};
 
 /// An acceptor's state for one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Kept"))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AcceptorState {
     /// The highest ballot promised; 0 if only the participants' own votes have arrived.
     pub ballot: u64,
