@@ -51,9 +51,7 @@ fn start(room: InRoom, session: Session, n_handled: Option<u32>) {
         what_if.outcome = caption.get().filter(|_| what_if.is_off_script && !what_if.is_running);
         let FaultList { follow_ups, faults } = faults.list.get();
         for entry in follow_ups.into_iter().chain(faults) {
-            let mut fault = Fault::default();
-            (fault.title, fault.description) = (entry.title, entry.description);
-            what_if.faults.push(fault);
+            what_if.faults.push(Fault { title: entry.title, description: entry.description });
         }
         Some(what_if)
     });
