@@ -90,6 +90,8 @@ test("a title with markup and a control character exports images that import", (
     const editor = page.getByTestId("script");
     const text = (await editor.inputValue()).replace(/^title .*/m, 'title "<svg>\v fencepost-scene> <x"');
     await editor.fill(text);
+    await page.getByTestId("play-all").click();
+    await page.locator("[data-testid=badge][data-state=live]").waitFor();
     const files = [];
     for (const format of ["PNG image", "SVG image", "Script"]) files.push(await exported(page, format));
     for (const file of files) {
