@@ -78,6 +78,26 @@ pub(super) fn check_one_per_line(answers: &[Answer<'_>]) -> Result<(), String> {
     Ok(())
 }
 
+/// A list's only question, with answers above and below it, may start another question.
+pub(super) fn check_one_question(answers: &[Answer<'_>]) -> Result<(), String> {
+    let is_question = |it: &&Answer<'_>| it.item.text.ends_with('?');
+    let inner = answers.get(2..answers.len().saturating_sub(2)).unwrap_or_default();
+    match inner.iter().find(is_question) {
+        Some(Answer { line, item })
+            if matches!(line.form, Form::Item(Some(_)))
+                && answers.iter().filter(is_question).count() == 1 =>
+        {
+            let problem = format!(
+                "{} could be an answer or the next question. Write `question: {}`, or start each answer with `answer:`.",
+                quote(item.text),
+                item.text
+            );
+            Err(at_line(line.number, &problem))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Whether `key` may be `answer` with a typo, or one of several answers on its line.
 pub(super) fn may_repeat(key: &str, answer: &str) -> bool {
     let words = || key.split_whitespace().zip(answer.split_whitespace());

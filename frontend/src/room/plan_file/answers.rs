@@ -57,6 +57,7 @@ pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
         return Err(at_line(extra.line.number, &problem));
     }
     ambiguity::check_one_per_line(&answers)?;
+    ambiguity::check_one_question(&answers)?;
     check_labels(&mut answers)?;
     check_duplicates(&answers)?;
     let marked = answers.iter().filter(|answer| answer.item.is_marked).map(|answer| answer.line);

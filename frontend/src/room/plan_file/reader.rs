@@ -30,8 +30,13 @@ impl<'a> Reader<'a> {
     /// Reads line `number`, which the lines `later` follow.
     pub(super) fn line(&mut self, number: usize, raw: &str, later: &[&str]) -> Result<(), String> {
         let (line, previous) = (Line::new(raw), self.wrappable.take());
-        if number <= self.n_taken || is_ignored(line.whole) {
+        if number <= self.n_taken {
             return Ok(());
+        }
+        if is_ignored(line.whole) {
+            let is_apart =
+                previous.is_none() && !self.drafts.last().is_some_and(Draft::awaits_answers);
+            return if is_apart { check_comment(line.whole, later) } else { Ok(()) };
         }
         if let Some(text) = raw.trim_start().strip_prefix('|') {
             return self.current(&line)?.add_text(number, text.strip_prefix(' ').unwrap_or(text));
@@ -177,6 +182,31 @@ impl<'a> Reader<'a> {
 /// A blank line, or a comment in this format or in GIFT.
 fn is_ignored(line: &str) -> bool {
     line.is_empty() || line.starts_with('#') || line.starts_with("//")
+}
+
+/// A Markdown heading, or a sentence such as `# of nodes is 5.`, can start a question.
+fn check_comment(line: &str, later: &[&str]) -> Result<(), String> {
+    let text = line.trim_start_matches('#').trim();
+    if text.is_empty() || !line.starts_with('#') {
+        return Ok(());
+    }
+    let Some(next) = later.iter().take(2).map(|raw| Line::new(raw)).find(|it| !it.whole.is_empty())
+    else {
+        return Ok(());
+    };
+    let is_plain =
+        !is_ignored(next.whole) && next.field().is_none() && !next.whole.starts_with('|');
+    let starts_list = next.item().is_some_and(|(_, text)| {
+        Item::parse(text).label.is_none_or(|label| label.is_letter && label.value == 1)
+    });
+    let is_premise = text.ends_with('.') && next.item().is_none() && next.whole.ends_with('?');
+    if is_plain && (starts_list || is_premise) {
+        return Err(format!(
+            "{} could be a comment or a question. Start a question with `question:`, or a comment with `//`.",
+            quote(line)
+        ));
+    }
+    Ok(())
 }
 
 /// How many of the `later` lines belong to a GIFT question that starts with `first`.
