@@ -76,7 +76,7 @@ function showUsage(usage) {
 
 /** @param {ReturnType<typeof whySimulated>} reason */
 function showLabs(reason) {
-  if (reason) show("labs", `Simulated in your browser. ${reason.cause}`, "bad");
+  if (reason) show("labs", `Simulated in your browser. ${reason.cause.replaceAll("`", "")}`, "bad");
   else show("labs", "Live, on Durable Objects.", "good");
   element("labs-fix").hidden = !reason;
   show("labs-advice", reason?.advice ?? "");
