@@ -243,8 +243,8 @@ mod tests {
         let mut shard = ShardCoordinator::restore(None, ShardRules::repaired());
         let mut events = Vec::new();
         let ShardInput::Work(work) = work(1) else { panic!("work") };
-        let replies = (0..=JOBS_MAX)
-            .map(|_| shard.enqueue_job(0, work.clone().into(), &mut None, &mut events));
+        let replies =
+            (0..=JOBS_MAX).map(|_| shard.enqueue_job(0, work.clone(), &mut None, &mut events));
         let replies: Vec<_> = replies.collect();
         assert_eq!(replies.last(), Some(&ShardReply::Busy { jobs_max: JOBS_MAX as u64 }));
         assert_eq!(replies[JOBS_MAX - 1], ShardReply::Queued { n_before: JOBS_MAX as i64 - 1 });
