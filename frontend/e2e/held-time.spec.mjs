@@ -92,14 +92,15 @@ test("a user's script keeps its held time in a link", () =>
   browser.visit({}, async (page) => {
     await page.goto("/lab#scripts");
     const editor = page.getByLabel("Scenario script");
-    await editor.fill('clients A\ntime held\nlease orders\nstep one "One"\nA acquire orders ttl=1h\nwait 2h');
+    const script = 'clients A\ntime held\nlease orders\nstep one "One"\nA acquire orders ttl=1h\nwait 2h';
+    await editor.fill(script);
     await page.getByRole("button", { name: "Run all" }).click();
     await drawn(page, "2 h skipped");
     await page.waitForURL(/step=1/);
     const other = await page.context().newPage();
     await other.goto(page.url());
     await drawn(other, "2 h skipped");
-    assert.match(await other.getByLabel("Scenario script").inputValue(), /^time held/);
+    assert.equal(await other.getByLabel("Scenario script").inputValue(), script);
   }));
 
 test("a lock on real time keeps counting down after another lock's skip", () =>

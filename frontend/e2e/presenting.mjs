@@ -34,6 +34,8 @@ export async function loadPlan(page, plan) {
     .getByLabel("Load a file")
     .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from(plan) });
   await button(page, "Save as a file").waitFor();
+  // The editor lists a plan before the room has it.
+  await page.getByText("Saving…").waitFor({ state: "hidden" });
   const listed = await page.getByTestId("stops").innerText();
   await button(page, "Close").click();
   return listed;

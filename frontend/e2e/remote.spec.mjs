@@ -26,12 +26,14 @@ test("a delay carries over to the next stop, stays in view at the results, and i
     const question = "question: Which?\n- A lease\n- [x] A token\nminutes: 0\nnotes: Ask for a defense.";
     await present(page, `slide: Hello\nminutes: 3\n${question}\nslide: Extra\nminutes: 10\noptional: yes\nslide: Bye`);
     const remote = await openRemote(page);
-    await sees(remote, "on time");
-    await remote.addInitScript(() => {
-      const { now } = Date;
-      Date.now = () => now() + 13 * 60_000;
+    await sees(remote.getByTestId("schedule"), "on time");
+    // The remote adds the time since it connected to the room's clock.
+    await remote.evaluate(() => {
+      for (const clock of [Date, performance]) {
+        const now = clock.now.bind(clock);
+        clock.now = () => now() + 13 * 60_000;
+      }
     });
-    await remote.reload();
     const isLate = () => inView(remote.getByTestId("schedule").filter({ hasText: /1[01] min late/ }));
     await isLate();
     await button(remote, "Next").click();

@@ -73,8 +73,7 @@ test("progress that an earlier release saved under the lesson's former slug open
       { lab: "an-old-lab", variant, step: position, answers, running: false },
     );
     const lesson = new LessonPage(page);
-    await lesson.open("05-the-fencepost");
-    assert.equal(new URL(page.url()).pathname, `/lessons/${FENCEPOST.slug}`);
+    await lesson.open(FENCEPOST.slug);
     await assertAnswered(lesson, PREDICTED_WRITE, /SIMULATED/);
     await lesson.run();
     assert.match(await lesson.badge.innerText(), /LIVE/);

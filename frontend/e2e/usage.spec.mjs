@@ -13,7 +13,7 @@ const REQUESTS_MAX = 39;
 test("a lesson learns what happens by its socket, and does not ask for it again", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);
-    await lesson.open("05-the-fencepost");
+    await lesson.open("the-fencepost");
     await lesson.runToEnd();
     const place = await page.evaluate(() => {
       const key = Object.keys(localStorage).find((one) => one.startsWith("fencepost.place."));
