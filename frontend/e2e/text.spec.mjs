@@ -165,6 +165,8 @@ for (const [what, prevent, says] of [
       await page.getByText("The fix as code").click();
       // Only the fix's Copy button remains, which needs no wasm.
       assert.deepEqual(await page.locator("#app").getByRole("button").allInnerTexts(), ["Copy"]);
+      // A chunk may still be on its way through the route.
+      await page.unrouteAll({ behavior: "ignoreErrors" });
     }));
 }
 
