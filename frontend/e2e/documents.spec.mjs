@@ -131,6 +131,23 @@ test("a deleted room's plan and a canceled stop can be restored in another tab's
     await shows(talk.getByRole("textbox", { name: "Question", exact: true }), "Half a thought");
   }));
 
+test("text that was pasted over in a stop's form can be restored after Save stop", () =>
+  browser.visit({}, async (page) => {
+    await createRoom(page);
+    await loadPlan(page, "slide: One");
+    await button(page, "Edit plan").click();
+    await button(page, "Add slide").click();
+    for (const text of ["A title that took some thought", "Pasted"]) {
+      await page.getByLabel("Title", { exact: true }).fill(text);
+    }
+    await button(page, "Save stop").click();
+    const stops = page.locator("details", { hasText: "Unfinished stops" });
+    for (const summary of ["Unfinished stops", "Deleted (1)", "1 earlier version"])
+      await stops.getByText(summary).click();
+    await button(page, "Restore “A title that took some thought”").click();
+    await shows(page.getByLabel("Title", { exact: true }), "A title that took some thought");
+  }));
+
 test("an edit of the demo's plan is there in another tab, and at the next start", () =>
   browser.visit({}, async (page, context) => {
     const other = await context.newPage();

@@ -65,9 +65,14 @@ impl StopDraft {
         self.close(|id| _ = change_library(|library| library.delete(id)));
     }
 
-    /// The stop is in a plan now, whose versions keep it.
+    /// The stop is in a plan now, so the draft is kept only if it has text that was overwritten.
     pub(super) fn finish(self) {
-        self.close(|id| change_library(|library| library.erase(id)));
+        self.close(|id| {
+            change_library(|library| match library.versions(id).len() {
+                0 | 1 => library.erase(id),
+                _ => _ = library.delete(id),
+            });
+        });
     }
 
     fn close(self, remove: impl Fn(&DocumentId)) {
