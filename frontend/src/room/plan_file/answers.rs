@@ -205,6 +205,16 @@ fn resolve<'a>(answers: &mut Vec<Answer<'a>>, key: &'a AnswerLine) -> Result<usi
         }
         _ => {}
     }
+    let mut labels = key.text.split([',', ' ']).filter(|word| !["", "and"].contains(word));
+    if labels.clone().count() > 1
+        && labels.all(|word| Label::parse(word).and_then(with_label).is_some())
+    {
+        return Err(format!(
+            "{} names several answers, but a question has one correct answer. Choose one, as in `correct: {}`.",
+            quote(&key.text),
+            answers[0].item.text
+        ));
+    }
     let index = answers.iter().filter(|answer| answer.line.number < key.number).count();
     let is_among_answers = match key.form {
         _ if answers.iter().any(|answer| answer.item.label.is_some()) => false,

@@ -215,6 +215,7 @@ fn ambiguous_and_repeated_answers_are_rejected() {
             "a comment or a question",
         ),
         ("- Yes / - No / - Who decides? / - [x] A / - B", 4, "`question: Who decides?`"),
+        ("A. Yes / B. No / C. Maybe / Answer: A, B", 5, "names several answers"),
         ("A: A lease / B: A token", 2, "write `a) A longer lease`"),
         ("{=A lease ~%50%A token}", 2, "has a weight"),
         ("{ / =A lease / ~A token", 2, "need a closing `}`"),
