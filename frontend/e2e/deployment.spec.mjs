@@ -131,7 +131,7 @@ test("a deployment without an access code simulates its labs, and its status pag
     assert.match(await page.getByTestId("trouble").innerText(), /has no valid access code\. .* at \/status/);
     assert.equal(attempts.length, 1, "a retry could not succeed");
     await page.goto("/status");
-    await page.getByText(/^Simulated in your browser\. .*`?ACCESS_CODE`? secret is not set/).waitFor();
+    await page.getByText(/^Simulated in your browser\. .* ACCESS_CODE secret is not set/).waitFor();
     await page.getByText(/--new-access-code, or with --no-access-code/).waitFor();
     assert.equal(await page.getByRole("button", { name: "Enter access code" }).count(), 0);
     await assertAccessible(page, "the status page");

@@ -129,13 +129,11 @@ impl Search {
     fn handle_report(self, report: Result<Report, String>) {
         self.elapsed_ms.set(uptime_ms() - self.started_at_ms.get_untracked());
         let state = match report {
-            Ok(report) => match report {
-                Report::Ready => return,
-                Report::Searching(progress) => State::Searching(progress),
-                Report::Clean(progress) => State::Clean(progress),
-                Report::GaveUp(progress) => State::GaveUp(progress),
-                Report::Broken(counterexample) => State::Broken { counterexample },
-            },
+            Ok(Report::Ready) => return,
+            Ok(Report::Searching(progress)) => State::Searching(progress),
+            Ok(Report::Clean(progress)) => State::Clean(progress),
+            Ok(Report::GaveUp(progress)) => State::GaveUp(progress),
+            Ok(Report::Broken(counterexample)) => State::Broken { counterexample },
             Err(error) => State::Failed(error),
         };
         let is_over = !matches!(state, State::Searching(_));
