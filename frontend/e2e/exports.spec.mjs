@@ -143,6 +143,32 @@ for (const nRounds of sweep([400, 3_990])) {
     }));
 }
 
+test("a file opens in the encoding of its byte-order mark, and invalid text is rejected", () =>
+  browser.visit({}, async (page) => {
+    const load = (label, buffer) =>
+      page.getByLabel(label).setInputFiles({ name: "file.txt", mimeType: "text/plain", buffer });
+    const utf16 = (text) => Buffer.from(`\ufeff${text}`, "utf16le");
+    await page.goto("/lab#scripts");
+    await new LessonPage(page).ready();
+    for (const [title, encode] of [
+      ["Café 1", (text) => Buffer.from(`\ufeff${text}`)],
+      ["Café 2", utf16],
+      ["Café 3", (text) => utf16(text).swap16()],
+      ["Caf\ufffd 4", Buffer.from],
+    ]) {
+      await load("Import a file", encode(`title "${title}"`));
+      await sees(page, title);
+    }
+    await load("Import a file", Buffer.from('title "Café 5"', "latin1"));
+    await sees(page, "This file is not UTF-8 text. If it is a text file, save it as UTF-8. The sandbox opens scripts");
+
+    await page.goto("/progress");
+    await load("Import progress", Buffer.from("GIF89a\0"));
+    await sees(page, "This file is not UTF-8 text.");
+    await load("Import progress", utf16('{"progress":1,"lessons":{"the-paused-holder":{"step":3,"of":7}}}'));
+    await sees(page, "Lessons imported: 1.");
+  }));
+
 test("imported progress opens at the step that the list names, and the header follows at once", () =>
   browser.visit({}, async (page) => {
     await page.goto("/progress");

@@ -64,6 +64,12 @@ async function buildPlan(page) {
     });
   await load("slide: Hello\nlesson: nope");
   await sees(page, "Line 2: There is no lesson");
+  // Windows-1251, and UTF-16 without a byte-order mark.
+  for (const buffer of [Buffer.from("slide: \xcf\xf0\xe8", "latin1"), Buffer.from("slide: Hello", "utf16le")]) {
+    const name = `${buffer.length}.txt`;
+    await page.getByLabel("Load a file").setInputFiles({ name, mimeType: "text/plain", buffer });
+    await sees(page, `Could not load ${name}. This file is not UTF-8 text.`);
+  }
   await sees(page, "2 stops");
   await load(`${saved}lesson: the-paused-holder\narticle: in-our-system`);
   await sees(page, "4. Production recipes");

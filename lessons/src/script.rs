@@ -27,7 +27,7 @@ mod client_command;
 mod object_command;
 mod parse;
 mod print;
-mod decode;
+mod normalize;
 mod reference;
 mod value;
 mod timed;
@@ -44,7 +44,7 @@ use protocol::trace::DeliveryMode;
 
 pub use amend::amend;
 pub use client_command::{ClientCommand, GrantRef};
-pub use decode::{decode, lines};
+pub use normalize::lines;
 pub use object_command::ObjectCommand;
 pub use parse::{parse, parse_command, parse_timed};
 pub use reference::REFERENCE;

@@ -26,7 +26,7 @@ use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::former_names;
 use lessons::publish::{self, SOURCES, Source};
 use lessons::runner::Runner;
-use lessons::script::{TimedScript, decode, parse_timed};
+use lessons::script::{TimedScript, parse_timed};
 use lessons::sim_driver::block_on;
 use search::challenge::{self, Attempt};
 
@@ -222,13 +222,21 @@ fn shortest_win(slug: &str) -> Result<TimedScript> {
 /// Decodes and parses a script file, and returns one job per variant.
 fn jobs_from_file(file: &str) -> Result<VecDeque<Job>> {
     let bytes = fs::read(file).with_context(|| format!("cannot read {file}"))?;
-    let text = decode(&bytes).map_err(|problem| anyhow!("{file}: {problem}"))?;
+    let text = decode(&bytes).with_context(|| file.to_owned())?;
     let script = parse_timed(&text).with_context(|| file.to_owned())?;
     if script.steps.is_empty() {
         bail!("{file} has no step: a script begins each with `step one \"What happens\"`");
     }
     let name = Path::new(file).file_stem().unwrap_or_default().to_string_lossy();
     Ok(in_each_variant(&script, None, &name).into())
+}
+
+/// Decodes UTF-8, or the encoding that a byte-order mark names.
+fn decode(bytes: &[u8]) -> Result<String> {
+    let (text, encoding, is_invalid) = encoding_rs::UTF_8.decode(bytes);
+    let name = encoding.name();
+    ensure!(!is_invalid && !text.contains('\0'), "this is not {name} text; save it as UTF-8");
+    Ok(text.into_owned())
 }
 
 fn in_each_variant(script: &TimedScript, source: Option<&'static Source>, title: &str) -> Vec<Job> {
@@ -343,6 +351,19 @@ mod tests {
         assert!(selected("the-fence").iter().all(|name| name.starts_with("the-fence [")));
         assert!(selected("the").is_empty());
         assert_eq!(selected("charge-twice"), ["charge-twice"]);
+    }
+
+    #[test]
+    fn a_script_file_is_utf_8_unless_it_has_a_byte_order_mark() {
+        let marked = "\u{feff}note \"é\"";
+        let utf_16 =
+            |bytes: fn(u16) -> [u8; 2]| Vec::from_iter(marked.encode_utf16().flat_map(bytes));
+        for file in [marked.into(), utf_16(u16::to_le_bytes), utf_16(u16::to_be_bytes)] {
+            assert_eq!(decode(&file).unwrap(), "note \"é\"");
+        }
+        for file in [&b"note \xcf\xf0\xe8"[..], b"n\0o\0"] {
+            assert!(decode(file).unwrap_err().to_string().contains("not UTF-8 text; save it"));
+        }
     }
 
     #[test]

@@ -12,8 +12,9 @@ use std::sync::LazyLock;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use serde::{Deserialize, Serialize};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 
+use crate::browser::files;
 use crate::browser::storage::{self, ExportedProgress};
 use crate::browser::tab_title::set_title;
 use crate::client::api;
@@ -94,8 +95,7 @@ pub(crate) fn ProgressPage() -> impl IntoView {
     };
     let import = move |file: web_sys::File| {
         spawn_local(async move {
-            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-            let parsed = from_json(&text.unwrap_or_default());
+            let parsed = files::text(&file).await.and_then(|text| from_json(&text));
             status.set(Some(parsed.map(|lessons| {
                 let n_challenges = lessons.keys().filter(|slug| is_challenge(slug)).count();
                 let n = lessons.len() - n_challenges;
@@ -180,8 +180,7 @@ fn from_json(text: &str) -> Result<Saved, String> {
         "This is not a progress file, or it is incomplete. Choose a file exported from this page."
             .to_owned()
     };
-    let file: ProgressFile =
-        serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| invalid())?;
+    let file: ProgressFile = serde_json::from_str(text).map_err(|_| invalid())?;
     if file.progress > FORMAT_VERSION {
         return Err(
             "This file is from a newer release. Import it on an up-to-date deployment.".to_owned()

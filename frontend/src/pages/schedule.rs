@@ -16,9 +16,9 @@ use std::sync::Arc;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::tachys::html::class::class;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 
-use crate::browser::{history, prerendered};
+use crate::browser::{files, history, prerendered};
 use crate::client::api;
 use crate::components::file_button::{JSON, file_button};
 use crate::components::inline_code::with_code;
@@ -118,6 +118,5 @@ async fn read(file: web_sys::File) -> Result<String, String> {
              `fencepost check` wrote."
         ));
     }
-    let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-    text.ok_or_else(|| "The file could not be read. Try choosing it again.".to_owned())
+    files::text(&file).await
 }

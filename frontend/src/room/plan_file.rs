@@ -12,7 +12,6 @@ mod reader;
 mod tests;
 
 use lessons::catalogue::Entry;
-use lessons::script;
 use protocol::room::plan::{Content, Plan, Stop};
 
 use super::catalog;
@@ -55,9 +54,9 @@ pub(crate) fn check_size(n_bytes: f64) -> Result<(), String> {
     Ok(())
 }
 
-/// Parses and validates a file. The error is a message for the presenter.
-pub(crate) fn read(bytes: &[u8], course: &[Entry]) -> Result<Plan, String> {
-    let text = script::decode(bytes)?.replace("\r\n", "\n");
+/// Parses and validates a file's text. The error is a message for the presenter.
+pub(crate) fn read(text: &str, course: &[Entry]) -> Result<Plan, String> {
+    let text = text.replace("\r\n", "\n");
     let mut reader = Reader::new(course);
     let lines: Vec<_> = text.split(['\n', '\r']).collect();
     for (number, line) in (1..).zip(&lines) {

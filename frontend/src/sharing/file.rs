@@ -1,13 +1,13 @@
 //! Downloads files from the page, and imports files into it.
 
 use js_sys::{Array, Uint8Array};
+use lessons::script;
 use wasm_bindgen::JsCast as _;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, HtmlElement, Url};
 
 use super::recording::Recording;
 use super::{image, recording};
-use lessons::script;
+use crate::browser::files;
 
 /// The contents of a file that the sandbox can open.
 pub(crate) enum ImportedFile {
@@ -62,20 +62,21 @@ pub(crate) async fn open(file: File) -> Result<ImportedFile, String> {
             "This file exceeds the 500 MB limit. Choose a file exported from Fencepost.".to_owned()
         );
     }
-    let unreadable = |_| "The file could not be read. Try choosing it again.".to_owned();
-    let buffer = JsFuture::from(file.array_buffer()).await.map_err(unreadable)?;
-    read(&Uint8Array::new(&buffer).to_vec())
-}
-
-fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
-    if let Some(found) = image::embedded_fragment(bytes) {
-        return found.map(ImportedFile::Fragment);
+    let head = file.slice_with_i32_and_i32(0, image::PNG_SIGNATURE.len() as i32);
+    if files::bytes(head.as_ref().unwrap_or(&file)).await? == image::PNG_SIGNATURE {
+        return image::fragment_in_png(&files::bytes(&file).await?).map(ImportedFile::Fragment);
     }
-    let text = script::decode(bytes).map_err(|problem| {
+    read(files::text(&file).await.map_err(|problem| {
         format!(
             "{problem} The sandbox opens scripts, recordings and images exported from Fencepost."
         )
-    })?;
+    })?)
+}
+
+fn read(text: String) -> Result<ImportedFile, String> {
+    if image::is_svg(&text) {
+        return image::fragment_in_svg(&text).map(ImportedFile::Fragment);
+    }
     if text.trim_start().starts_with('{') {
         return recording::read(&text).map(ImportedFile::Recording);
     }
@@ -92,47 +93,48 @@ fn read(bytes: &[u8]) -> Result<ImportedFile, String> {
                 .to_owned(),
         );
     }
-    Ok(ImportedFile::Script(text.into_owned()))
+    Ok(ImportedFile::Script(text))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn read(text: &str) -> Result<ImportedFile, String> {
+        super::read(text.to_owned())
+    }
+
     /// The editor then shows the line with the error.
     #[test]
     fn an_invalid_script_opens_with_any_line_ends() {
         for end in ["\n", "\r\n", "\r"] {
             let text = ["# Mine", "clients A", "nonsense"].join(end);
-            assert!(matches!(read(text.as_bytes()), Ok(ImportedFile::Script(_))), "{end:?}");
+            assert!(matches!(read(&text), Ok(ImportedFile::Script(_))), "{end:?}");
         }
     }
 
     #[test]
     fn a_title_never_changes_a_files_type() {
         for text in ["title \"<svg> or {json}\"\nleese orders", "# <svg\nunfinished"] {
-            assert!(matches!(read(text.as_bytes()), Ok(ImportedFile::Script(it)) if it == text));
+            assert!(matches!(read(text), Ok(ImportedFile::Script(it)) if it == text));
         }
         let log = frontend_core::test_logs::lesson("the-paused-holder", "strict");
         let file = recording::write("<svg>\u{b}\0", log.events());
         assert!(
-            matches!(read(file.as_bytes()), Ok(ImportedFile::Recording(it)) if it.title == "<svg>\u{b}\0")
+            matches!(read(&file), Ok(ImportedFile::Recording(it)) if it.title == "<svg>\u{b}\0")
         );
     }
 
     #[test]
     fn file_type_is_detected_from_its_contents() {
+        assert!(matches!(read("clients A"), Ok(ImportedFile::Script(text)) if text == "clients A"));
         assert!(
-            matches!(read(b"\xef\xbb\xbfclients A"), Ok(ImportedFile::Script(text)) if text == "clients A")
-        );
-        assert!(
-            read(b"{\"recording\":1,\"events\":[]}")
+            read("{\"recording\":1,\"events\":[]}")
                 .is_err_and(|error| error.contains("events are missing"))
         );
-        assert!(read(b"The fence\n\n 0.000 s").is_err_and(|error| error.contains("not a script")));
-        assert!(matches!(read(b"lease orders"), Ok(ImportedFile::Script(_))), "it has no clients");
-        assert!(read(b"GIF89a\0\0").is_err_and(|error| error.contains("opens scripts")));
-        assert!(read(b"<svg xmlns='x'></svg>").is_err_and(|error| error.contains("no scenario")));
+        assert!(read("The fence\n\n 0.000 s").is_err_and(|error| error.contains("not a script")));
+        assert!(matches!(read("lease orders"), Ok(ImportedFile::Script(_))), "it has no clients");
+        assert!(read("<svg xmlns='x'></svg>").is_err_and(|error| error.contains("no scenario")));
         assert_eq!(slugify("Two at once, \"late\""), "two-at-once-late");
         assert_eq!(slugify("…"), "scenario");
     }

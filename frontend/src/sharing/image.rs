@@ -16,7 +16,7 @@ use crate::client::api;
 
 /// Identifies the embedded scenario: an element id in an SVG, or a `tEXt` keyword in a PNG.
 const SCENARIO_KEY: &str = "fencepost-scene";
-const PNG_SIGNATURE: &[u8] = b"\x89PNG\r\n\x1a\n";
+pub(super) const PNG_SIGNATURE: &[u8] = b"\x89PNG\r\n\x1a\n";
 /// The length of the signature and the `IHDR` chunk, which must come first.
 const PNG_HEADER_LEN: usize = 33;
 
@@ -297,35 +297,33 @@ fn crc(bytes: &[u8]) -> u32 {
     })
 }
 
-/// Extracts the URL fragment embedded in an image. Returns `None` if `file` is not a PNG or SVG,
-/// and an error if the image has no scenario.
-pub(super) fn embedded_fragment(file: &[u8]) -> Option<Result<String, String>> {
-    let found = if file.starts_with(PNG_SIGNATURE) {
-        let marker = format!("tEXt{SCENARIO_KEY}\0");
-        let start = file.windows(marker.len()).position(|window| window == marker.as_bytes());
-        start.and_then(|start| {
-            let length = file.get(start.checked_sub(4)?..start)?.try_into().ok()?;
-            let end = start + 4 + usize::try_from(u32::from_be_bytes(length)).ok()?;
-            core::str::from_utf8(file.get(start + marker.len()..end)?).ok().map(str::to_owned)
-        })
-    } else {
-        let text = core::str::from_utf8(file).ok()?;
-        let head: String =
-            text.trim_start_matches('\u{feff}').trim_start().chars().take(1_000).collect();
-        if !head.starts_with('<') || !head.contains("<svg") {
-            return None;
-        }
-        // A title can contain the key too, but its `<` is escaped.
-        let mut elements = text.split("<metadata").skip(1).filter_map(|rest| rest.split_once('>'));
-        let inside = elements.find(|(attributes, _)| attributes.contains(SCENARIO_KEY));
-        let inside = inside.and_then(|(_, rest)| rest.split_once('<'));
-        inside.map(|(fragment, _)| fragment.replace("&amp;", "&"))
-    };
-    Some(found.ok_or_else(|| {
-        "This image contains no scenario. Only images exported from Fencepost include one, and \
-         many chat apps strip it. Ask the sender for the original file or a link."
-            .to_owned()
-    }))
+const NO_SCENARIO: &str = "This image contains no scenario. Only images exported from Fencepost \
+    include one, and many chat apps strip it. Ask the sender for the original file or a link.";
+
+/// Extracts the URL fragment embedded in a PNG.
+pub(super) fn fragment_in_png(file: &[u8]) -> Result<String, String> {
+    let marker = format!("tEXt{SCENARIO_KEY}\0");
+    let start = file.windows(marker.len()).position(|window| window == marker.as_bytes());
+    let fragment = start.and_then(|start| {
+        let length = file.get(start.checked_sub(4)?..start)?.try_into().ok()?;
+        let end = start + 4 + usize::try_from(u32::from_be_bytes(length)).ok()?;
+        str::from_utf8(file.get(start + marker.len()..end)?).ok()
+    });
+    Ok(fragment.ok_or(NO_SCENARIO)?.to_owned())
+}
+
+pub(super) fn is_svg(text: &str) -> bool {
+    let head: String = text.trim_start().chars().take(1_000).collect();
+    head.starts_with('<') && head.contains("<svg")
+}
+
+/// Extracts the URL fragment embedded in an SVG.
+pub(super) fn fragment_in_svg(text: &str) -> Result<String, String> {
+    // A title can contain the key too, but its `<` is escaped.
+    let mut elements = text.split("<metadata").skip(1).filter_map(|rest| rest.split_once('>'));
+    let inside = elements.find(|(attributes, _)| attributes.contains(SCENARIO_KEY));
+    let (fragment, _) = inside.and_then(|(_, rest)| rest.split_once('<')).ok_or(NO_SCENARIO)?;
+    Ok(fragment.replace("&amp;", "&"))
 }
 
 #[cfg(test)]
@@ -345,18 +343,15 @@ mod tests {
         assert_eq!(crc(b"IEND"), 0xae42_6082);
         let mut png = PNG_SIGNATURE.to_vec();
         png.extend([0; PNG_HEADER_LEN - 8]);
-        assert!(
-            embedded_fragment(&png)
-                .is_some_and(|found| found.is_err_and(|error| error.contains("no scenario")))
-        );
+        assert!(fragment_in_png(&png).is_err_and(|error| error.contains("no scenario")));
         png.extend(text_chunk("step=1&deflate=2.ab"));
         png.extend(b"\0\0\0\0IEND");
-        assert_eq!(embedded_fragment(&png), Some(Ok("step=1&deflate=2.ab".to_owned())));
+        assert_eq!(fragment_in_png(&png).as_deref(), Ok("step=1&deflate=2.ab"));
         let svg = format!(
             "<svg><title>{SCENARIO_KEY}</title><metadata id=\"{SCENARIO_KEY}\">step=1&amp;deflate=2.ab</metadata></svg>"
         );
-        assert_eq!(embedded_fragment(svg.as_bytes()), Some(Ok("step=1&deflate=2.ab".to_owned())));
-        assert_eq!(embedded_fragment(b"clients A"), None);
+        assert_eq!(fragment_in_svg(&svg).as_deref(), Ok("step=1&deflate=2.ab"));
+        assert!(is_svg(&svg) && !is_svg("clients A"));
         assert_eq!(wrap("a write with token 1", 12.0), ["a write with", "token 1"]);
     }
 }

@@ -49,7 +49,6 @@ impl<'de> Deserialize<'de> for Event {
 
 /// Parses and validates a recording. The error is a message for the user.
 pub(crate) fn read(text: &str) -> Result<Recording, String> {
-    let text = text.trim_start_matches('\u{feff}');
     let header: Header = serde_json::from_str(text).map_err(|_| {
         "This file is not a recording, or it is incomplete. Export it again. For a lock client \
          test, choose the .json file next to the report. Open an exercise's schedule at /schedule."

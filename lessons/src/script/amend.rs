@@ -3,7 +3,7 @@
 //!
 //! The text need not parse, so its lines are recognized one at a time.
 
-use super::decode::normalize_punctuation;
+use super::normalize::normalize_punctuation;
 use super::tokens::Tokens;
 use super::{Line, Step, TimedScript, parse_command};
 

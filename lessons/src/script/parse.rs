@@ -13,7 +13,7 @@ use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::trace::DeliveryMode;
 
-use super::decode;
+use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
     ClientCommand, Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault,
@@ -45,14 +45,15 @@ pub fn parse_timed(text: &str) -> Parsed<TimedScript> {
 
 fn parse_lines(text: &str, may_hold_time: bool) -> Parsed<TimedScript> {
     let mut script = TimedScript::default();
-    for (index, line) in decode::lines(text).enumerate() {
-        let line = decode::normalize_punctuation(line);
+    for (index, line) in normalize::lines(text).enumerate() {
+        let line = normalize::normalize_punctuation(line);
         let mut tokens = Tokens::new(index + 1, &line)?;
         tokens.place = if script.steps.is_empty() { Place::Setup } else { Place::Step };
         tokens.script = text;
         // A rejected line leaves the script unchanged, so retry it with lowercase keywords.
         if let Err(problem) = parse_line(&mut script, &mut tokens) {
-            let lowercased = decode::lowercase_keywords(&line, |word| is_name(&script.cast, word));
+            let lowercased =
+                normalize::lowercase_keywords(&line, |word| is_name(&script.cast, word));
             let retry = Tokens::new(index + 1, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
         }
@@ -75,9 +76,9 @@ pub fn parse_command(declarations: &Declarations, text: &str) -> Parsed<Command>
         tokens.finish()?;
         Ok(command)
     };
-    let line = decode::normalize_punctuation(text);
+    let line = normalize::normalize_punctuation(text);
     try_parse(&line).or_else(|problem| {
-        try_parse(&decode::lowercase_keywords(&line, |word| is_name(declarations, word)))
+        try_parse(&normalize::lowercase_keywords(&line, |word| is_name(declarations, word)))
             .map_err(|_| problem)
     })
 }

@@ -2,7 +2,7 @@
 #![cfg(feature = "publish")]
 
 use lessons::publish::SOURCES;
-use lessons::script::{decode, parse};
+use lessons::script::parse;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
@@ -46,15 +46,6 @@ proptest! {
                 prop_assert_eq!(parse(&printed).map(|reparsed| reparsed.to_string()), Ok(printed));
             }
             Err(error) => prop_assert!(error.line <= text.lines().count(), "{error}"),
-        }
-    }
-
-    #[test]
-    fn utf8_and_utf16_decode_to_the_same_text(text in "\\PC{0,40}") {
-        let marked = format!("\u{feff}{text}");
-        let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect();
-        for file in [marked.as_bytes().to_vec(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
-            prop_assert_eq!(decode(&file), Ok(text.as_str().into()));
         }
     }
 }

@@ -2,11 +2,10 @@
 
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use frontend_core::wording::count;
-use js_sys::Uint8Array;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use protocol::room::plan::{Choices, Content, Plan, Stop};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 
 use super::course::Course;
 use super::plan_document::{self, PlanDocument};
@@ -15,6 +14,7 @@ use super::stop_draft::{self, StopDraft};
 use super::stop_form::{Planning, StopForm};
 use super::{DEMO, TALK};
 use crate::browser::documents::{change_library, library};
+use crate::browser::files;
 use crate::browser::focus::{focus, is_lost, when_painted};
 use crate::browser::scroll::after_paint;
 use crate::components::document_list::DocumentList;
@@ -91,9 +91,7 @@ impl Editor {
 
 async fn read_file(file: &web_sys::File, course: &[Entry]) -> Result<Plan, String> {
     plan_file::check_size(file.size())?;
-    let buffer = JsFuture::from(file.array_buffer()).await;
-    let buffer = buffer.map_err(|_| "The browser could not read it. Choose it again.")?;
-    plan_file::read(&Uint8Array::new(&buffer).to_vec(), course)
+    plan_file::read(&files::text(file).await?, course)
 }
 
 pub(super) fn plan_editor(editor: Editor) -> AnyView {

@@ -63,8 +63,7 @@ pub(super) struct Table {
 
 impl Schedule {
     pub(super) fn parse(text: &str) -> Result<Self, String> {
-        let json: Value =
-            serde_json::from_str(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+        let json: Value = serde_json::from_str(text).unwrap_or_default();
         let format = json["schedule"].as_u64().ok_or(
             "This file is not a schedule, or it is incomplete. Choose the JSON file that \
              `fencepost check` wrote.",

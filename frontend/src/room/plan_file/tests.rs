@@ -4,7 +4,7 @@ use protocol::room::plan::Choices;
 
 use super::*;
 
-fn parse(bytes: impl AsRef<[u8]>) -> Result<Plan, String> {
+fn parse(text: impl AsRef<str>) -> Result<Plan, String> {
     let course = [
         (2, "the-paused-holder", "The paused holder: stale writes"),
         (3, "the-fence", "The fence: fencing tokens"),
@@ -23,7 +23,7 @@ fn parse(bytes: impl AsRef<[u8]>) -> Result<Plan, String> {
         minutes: 5,
         in_an_hour: true,
     });
-    read(bytes.as_ref(), &course)
+    read(text.as_ref(), &course)
 }
 
 /// The answers of a question with these lines, with an asterisk before the correct one.
@@ -300,19 +300,13 @@ fn an_unknown_page_gets_the_nearest_one_as_a_suggestion() {
 }
 
 #[test]
-fn the_manuals_example_loads_in_every_encoding() {
+fn the_manuals_example_loads_with_any_line_endings() {
     let manual = include_str!("../../../../docs/workshop-plans.md");
     let text = manual.split("```").nth(1).unwrap().trim_start_matches("text");
     let plan = parse(text).unwrap();
     assert_eq!(plan.stops.len(), 6);
-    let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-    for bytes in [
-        windows.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        windows.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        windows.into_bytes(),
-        write(&plan).into_bytes(),
-    ] {
-        assert_eq!(parse(bytes).as_ref(), Ok(&plan));
+    for text in [text.replace('\n', "\r\n"), text.replace('\n', "\r"), write(&plan)] {
+        assert_eq!(parse(text).as_ref(), Ok(&plan));
     }
 }
 
@@ -321,7 +315,6 @@ fn errors_name_the_line() {
     let large = format!("slide: a\n| {}\n", "x".repeat(2_000)).repeat(30);
     for (text, expected) in [
         ("", "The file has no stops"),
-        ("GIF89a\0", "This is not a text file"),
         ("\r\nlesson: nope", "Line 2: There is no lesson “nope”"),
         ("challenge: the-paused-holder", "Line 1: There is no challenge “the-paused-holder”"),
         ("minutes: 3", "Line 1: “minutes: 3” is outside a stop"),
@@ -375,14 +368,14 @@ fn notes_keep_their_relative_indentation() {
     let notes = "Ask:\n  - who failed\n\n\t- and why".to_owned();
     let stop = Stop { notes, ..Stop::new("Hello", Content::Slide(String::new())) };
     let plan = Plan { title: String::new(), stops: vec![stop] };
-    assert_eq!(read(write(&plan).as_bytes(), &[]), Ok(plan));
-    let aligned = read(b"slide: Hello\nnotes:    one\nnotes:      two", &[]).unwrap();
+    assert_eq!(read(&write(&plan), &[]), Ok(plan));
+    let aligned = read("slide: Hello\nnotes:    one\nnotes:      two", &[]).unwrap();
     assert_eq!(aligned.stops[0].notes, "one\n  two");
 }
 
 #[test]
 fn answers_are_counted_before_they_are_compared() {
     let answers: String = (0..20_000).map(|n| format!("- {}\n", n % 19_999)).collect();
-    let problem = read(format!("question: Which?\n{answers}").as_bytes(), &[]).unwrap_err();
+    let problem = read(&format!("question: Which?\n{answers}"), &[]).unwrap_err();
     assert_eq!(problem, "Line 8: A question needs 2 to 6 answers, and this one has 20000.");
 }

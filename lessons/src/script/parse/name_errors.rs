@@ -8,7 +8,7 @@ use protocol::ids::{Label, Name, ObjectKind};
 use super::lookup::{Kind, entries, find_ignoring_case, is_name};
 use super::{is_declaration, is_keyword, parse_declaration};
 use crate::script::tokens::{Place, Tokens};
-use crate::script::{Declarations, ScriptError, decode};
+use crate::script::{Declarations, ScriptError, normalize};
 
 /// The object kinds that fit where a client is needed.
 pub(super) const CLIENT: &[ObjectKind] = &[];
@@ -119,7 +119,7 @@ pub(super) fn with_later_declarations(
     tokens: &Tokens<'_>,
 ) -> Declarations {
     let mut all = declarations.clone();
-    for line in decode::lines(tokens.script).skip(tokens.number) {
+    for line in normalize::lines(tokens.script).skip(tokens.number) {
         if let Ok(mut tokens) = Tokens::new(0, line)
             && tokens.peek().is_some_and(|word| is_declaration(&word.to_ascii_lowercase()))
             && let Ok(updated) = parse_declaration(&all, &mut tokens)

@@ -1,34 +1,8 @@
-//! Normalizes saved and pasted scripts: text encodings, line endings, typographic punctuation and
-//! autocapitalized keywords.
+//! Normalizes typed and pasted scripts: line endings, typographic punctuation and autocapitalized
+//! keywords.
 
-use std::borrow::Cow;
-
-/// Decodes a file as UTF-8, UTF-16 or Windows-1252. Fails on binary data or invalid UTF-16.
-pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, &'static str> {
-    let utf_16 = |read: fn([u8; 2]) -> u16, bytes: &[u8]| {
-        let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| read([pair[0], pair[1]])).collect();
-        let text = String::from_utf16(&units).map(Cow::Owned);
-        text.map_err(|_| "This file is not valid UTF-16. Save it as UTF-8.")
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf_16(u16::from_le_bytes, rest),
-        [0xfe, 0xff, rest @ ..] => utf_16(u16::from_be_bytes, rest),
-        _ if bytes.contains(&0) => Err("This is not a text file."),
-        _ => Ok(match core::str::from_utf8(bytes) {
-            Ok(text) => Cow::Borrowed(text.trim_start_matches('\u{feff}')),
-            Err(_) => bytes.iter().copied().map(from_windows_1252).collect(),
-        }),
-    }
-}
-
-/// Decodes a Windows-1252 byte. Only the bytes from 0x80 to 0x9f differ from their code points.
-fn from_windows_1252(byte: u8) -> char {
-    const DIFFERING: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
-    let differing = byte.checked_sub(0x80).and_then(|index| DIFFERING.chars().nth(index.into()));
-    differing.unwrap_or(char::from(byte))
-}
-
-/// Splits text into lines with LF, CRLF or CR endings, and drops any byte order mark.
+/// Splits text into lines with LF, CRLF or CR endings. Drops a leading U+FEFF, which is invisible
+/// in pasted text.
 pub fn lines(text: &str) -> impl Iterator<Item = &str> {
     let text = text.trim_start_matches('\u{feff}');
     // Classic Mac OS ends lines with a bare CR.
@@ -127,21 +101,6 @@ mod tests {
 
     const SCRIPT: &str =
         "clients A B\r\nlease orders\r\nstep one \"A asks\"\r\n\tA acquire orders ttl=2s\r\n";
-
-    #[test]
-    fn common_encodings_are_decoded() {
-        let as_16 = |bytes: fn(u16) -> [u8; 2]| {
-            let units = core::iter::once(0xfeff).chain(SCRIPT.encode_utf16());
-            units.flat_map(bytes).collect::<Vec<u8>>()
-        };
-        let with_bom = format!("\u{feff}{SCRIPT}").into_bytes();
-        for file in [with_bom, as_16(u16::to_le_bytes), as_16(u16::to_be_bytes)] {
-            assert_eq!(decode(&file).as_deref(), Ok(SCRIPT));
-        }
-        assert_eq!(decode(b"note \x93hi\x94").as_deref(), Ok("note “hi”"));
-        assert_eq!(decode(b"\x95 It\x92s \x805\x85").as_deref(), Ok("• It’s €5…"));
-        assert!(decode(b"\x89PNG\r\n\x1a\n\0\0").unwrap_err().contains("not a text file"));
-    }
 
     #[test]
     fn typographic_punctuation_and_capitals_are_normalized() {
