@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 const PERMANENT_CODES = [
-  /^(invalid|not_found|key_reused|unsettled|misconfigured)$/,
+  /^(invalid|not_found|key_reused|misconfigured)$/,
   // PostgreSQL's SQLSTATEs for bad values, logins, databases and statements.
   /^(22|23|28|3D|42|54)\w{3}$/,
 ];

@@ -15,7 +15,7 @@ import { startPostgres } from "./harness/postgres.mjs";
 import { ADJUST, LEASE, MIXABLE, REDIS, SWAP } from "./harness/programs.mjs";
 import { pauseInCompute } from "./harness/scenarios.mjs";
 import { startRedis, startStores } from "./harness/services.mjs";
-import { PRICE, World } from "./harness/world.mjs";
+import { World } from "./harness/world.mjs";
 
 const stores = await startStores();
 const RELEASED = readFileSync(new URL("released.sql", import.meta.url), "utf8");
@@ -79,32 +79,10 @@ test("transfer moves money under one key, and nothing for bad input or a reused 
   assert.deepEqual((await world.observe()).money, {
     shop: -100,
     other: 100,
-    card: 0,
     announced: 0,
     object: 0,
     mugs: 0,
   });
-});
-
-test("the outbox stores nothing for bad input or a reused key", async (t) => {
-  const { recipes, db, clients, shop, order, provider } = await World.create(t, stores);
-  const created = { id: order, account: shop, amount: PRICE };
-  const createOrder = (changes) => recipes.createOrder(db, { ...created, ...changes });
-  await assertChecksFields(createOrder, created);
-  await assert.rejects(createOrder({ amount: 8 }), /already used/);
-  await assert.rejects(createOrder({ id: "second", account: "missing" }), /doesn't exist/);
-  await createOrder({ id: "second" });
-
-  const payment = { order, id: "p1", card: "good" };
-  const checkout = (changes) => recipes.checkout(db, { ...payment, ...changes });
-  await assertChecksFields(checkout, payment);
-  await assert.rejects(checkout({ order: "missing" }), /doesn't exist/);
-  assert.equal(await checkout(), "pending");
-  for (const reuse of [{ card: "other" }, { order: "second" }]) await assert.rejects(checkout(reuse), /already used/);
-
-  await assert.rejects(recipes.sendNext(db), /charge must be a function/);
-  for (const isDue of [true, false]) assert.equal(await recipes.sendNext(db, clients.charge), isDue);
-  assert.deepEqual(provider.charges, [PRICE]);
 });
 
 test("a Redis crash grants the lock twice and repeats an INCR, but loses no update", async (t) => {
@@ -182,23 +160,6 @@ test("a duplicate waits for the standby: canceling that wait only warns, and ter
   while ((await pool.query(terminateWait)).rowCount === 0) assert.ok(Date.now() < deadline, "no call waited");
   await terminated;
   assert.match(warnings[0], /already committed locally/);
-});
-
-test("a payment is credited once if a webhook also passes its key to adjust", async (t) => {
-  const world = await World.create(t, stores);
-  const { recipes, db, clients } = world;
-  const send = () => recipes.sendNext(db, clients.charge);
-  const webhook = () => adjust(db, { account: world.shop, id: world.order, amount: PRICE });
-  for (const calls of [
-    [send, webhook],
-    [webhook, send],
-  ]) {
-    await world.reset();
-    await recipes.checkout(db, { order: world.order, id: world.order, card: "good" });
-    for (const call of calls) await call();
-    const { money, state } = await world.observe();
-    assert.deepEqual([money.shop, state], [PRICE, "paid"]);
-  }
 });
 
 test("a lost reply to SET leaves no Redis lock behind", async (t) => {

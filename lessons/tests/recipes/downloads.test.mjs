@@ -48,7 +48,6 @@ test("the page's program runs, and then the example at the top of each file", as
     "adjust.mjs",
     "compare-and-swap.mjs",
     "redis-lock.mjs",
-    "outbox.mjs",
     "transaction.mjs",
     "retry.mjs",
     "messages.mjs",
@@ -65,13 +64,10 @@ test("the page's program runs, and then the example at the top of each file", as
   assert.deepEqual([...receiver.accepted], [["refund-11", { account: "bob", amount: 500 }]]);
 });
 
-/** Released versions printed this file. It keeps its URL, and no page offers it. */
-const UNLISTED = "outbox.mjs";
-
 test("the pages offer every file as a download, and print no untested code", () => {
   const headers = readFileSync(join(ROOT, "frontend/site/headers.txt"), "utf8");
   for (const file of FILES) {
-    assert.equal(PAGES.includes(`](/${file})`) || PAGES.includes(`recipe ${file}#`), file !== UNLISTED, file);
+    assert.ok(PAGES.includes(`](/${file})`) || PAGES.includes(`recipe ${file}#`), file);
     assert.ok(headers.includes(`/${file}\n  Content-Disposition: attachment`), file);
   }
   // The first program, the unsafe Redis function, and the Wrangler command. write-skew.test.mjs runs the SQL.
@@ -82,7 +78,7 @@ test("the pages quote every declaration that has SQL, and none twice", () => {
   const quotes = [...PAGES.matchAll(/^```recipe (.+)#(.+)$/gm)];
   const quoted = quotes.flatMap(([, file, names]) => names.split(" ").map((name) => `${file}#${name}`));
   assert.equal(new Set(quoted).size, quoted.length);
-  const withSql = FILES.filter((file) => !file.includes(".test.") && file !== UNLISTED).flatMap((file) => {
+  const withSql = FILES.filter((file) => !file.includes(".test.")).flatMap((file) => {
     const declarations = readSource(file)
       .split(/^(?:export )?(?:async function|function|class|const) /m)
       .slice(1);

@@ -29,9 +29,6 @@ for (const [title, scenario, programs] of [
   ["a statement that times out stops waiting on the server", scenarios.timeoutFreesConnection],
   ["opposite transfers don't deadlock", scenarios.oppositeTransfersFinish],
   ["a change and its message are stored together or not at all", scenarios.everyChangeIsAnnounced],
-  ["a declined order can be paid again", scenarios.declinedOrderIsPaidAgain],
-  ["a payment isn't resent once the provider may have forgotten it", scenarios.oldPaymentIsNotResent],
-  ["a payment that keeps failing blocks no other", scenarios.failingPaymentBlocksNoOther],
 ]) {
   test(title, async (t) => scenario(await World.create(t, stores), programs));
 }

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { assertSays } from "./harness/advice.mjs";
 import * as keys from "./harness/foreign-keys.mjs";
-import { ADJUST, LEASE, MESSAGE, PAYMENT, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
+import { ADJUST, LEASE, MESSAGE, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
 import { startStores } from "./harness/services.mjs";
 import { transaction } from "./harness/sql.mjs";
 import { World } from "./harness/world.mjs";
@@ -21,25 +21,19 @@ test("a purchase doesn't deadlock with a transaction that references its product
   await keys.cartIsSavedDuringPurchase(await World.create(t, stores));
 });
 
-test("a checkout doesn't deadlock with a transaction that references its order and then updates it", async (t) => {
-  await keys.orderIsEditedDuringCheckout(await World.create(t, stores));
-});
-
-for (const program of [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE, PAYMENT]) {
+for (const program of [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE]) {
   test(`${program.name} doesn't wait for a transaction that references the account`, async (t) =>
     keys.referenceBlocksNothing(await World.create(t, stores), [program]));
 }
 
 test("a sender doesn't skip a message that an open transaction references", async (t) => {
   const world = await World.create(t, stores);
-  const { recipes, db, clients, shop, order } = world;
+  const { recipes, db, clients, shop } = world;
   await recipes.adjustAndEnqueue(db, { account: shop, id: "a", amount: 5 });
-  await recipes.checkout(db, { order, id: "b", card: "good" });
-  await db.query("CREATE TABLE notes (message text REFERENCES messages, payment text REFERENCES outbox)");
+  await db.query("CREATE TABLE notes (message text REFERENCES messages)");
   await transaction(db, async (tx) => {
-    await tx.query("INSERT INTO notes VALUES ('a', 'b')");
-    const sent = [await recipes.sendNextMessage(db, clients.notify), await recipes.sendNext(db, clients.charge)];
-    assert.deepEqual(sent, [true, true]);
+    await tx.query("INSERT INTO notes VALUES ('a')");
+    assert.equal(await recipes.sendNextMessage(db, clients.notify), true);
   });
 });
 

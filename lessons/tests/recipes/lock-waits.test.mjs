@@ -79,21 +79,3 @@ test("a sender that waited for a table lock has its message for the whole 30 sec
   );
   await assertCountsFrom(world, endedAt, "messages", "due_at");
 });
-
-test("a payment's deadlines count from the end of its sender's wait for a table lock", async (t) => {
-  const world = await World.create(t, stores);
-  const { recipes, db, clients, order } = world;
-  await recipes.checkout(db, { order, id: "a", card: "good" });
-  const { endedAt } = await afterWaiting(world, "LOCK TABLE outbox", () => recipes.sendNext(db, clients.charge));
-  await assertCountsFrom(world, endedAt, "outbox", "due_at");
-  await assertCountsFrom(world, endedAt, "outbox", "first_sent_at", 0);
-});
-
-test("a payment that became too old during its sender's wait is not resent", async (t) => {
-  const world = await World.create(t, stores);
-  const { recipes, db, clients, order } = world;
-  await recipes.checkout(db, { order, id: "a", card: "good" });
-  const send = () => recipes.sendNext(db, clients.charge).catch((error) => error.code);
-  const age = "UPDATE outbox SET first_sent_at = clock_timestamp() - interval '12 hours'";
-  assert.equal((await afterWaiting(world, "LOCK TABLE outbox", send, age)).result, "unsettled");
-});

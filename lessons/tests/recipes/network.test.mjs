@@ -7,8 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { assertSays } from "./harness/advice.mjs";
 import { intercept } from "./harness/faults.mjs";
 import { Operation, verify } from "./harness/oracle.mjs";
-import { checkout } from "./harness/payments.mjs";
-import { ADJUST, LEASE, MESSAGE, PAYMENT, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
+import { ADJUST, LEASE, MESSAGE, PURCHASE, REDIS, SWAP, TRANSFER } from "./harness/programs.mjs";
 import { startProxy } from "./harness/proxy.mjs";
 import { forEachRequest } from "./harness/schedules.mjs";
 import { startStores } from "./harness/services.mjs";
@@ -27,13 +26,11 @@ async function start(t, program, fault, step, edits) {
   const proxies = {
     db: await startProxy(t, { path: stores.postgres.path }),
     redis: await startProxy(t, { path: stores.redis.path }),
-    provider: await startProxy(t, { host: "127.0.0.1", port: world.provider.port }),
     receiver: await startProxy(t, { host: "127.0.0.1", port: world.receiver.port }),
   };
   const clients = world.connect(t, {
     db: `postgres://test@127.0.0.1:${proxies.db.port}/postgres`,
     redis: `redis://127.0.0.1:${proxies.redis.port}`,
-    provider: proxies.provider.port,
     receiver: proxies.receiver.port,
   });
   // Connect first, so that the fault hits the request and not the handshake.
@@ -62,7 +59,7 @@ async function start(t, program, fault, step, edits) {
   };
 }
 
-const PROGRAMS = [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE, PAYMENT];
+const PROGRAMS = [ADJUST, TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE];
 
 describe("a service stops responding", { concurrency: true }, () => {
   test("the page states the limit", () =>
@@ -83,22 +80,11 @@ describe("a service stops responding", { concurrency: true }, () => {
     });
   }
 
-  test("settle ends in time, and leaves the payment pending, if the provider's lookup hangs", async (t) => {
-    const world = await World.create(t, stores);
-    await checkout(world);
-    const isCharged = t.mock.fn(() => new Promise(() => {}));
-    const settled = world.recipes.settle(world.db, world.order, isCharged);
-    const limit = setTimeout(LIMIT_SECONDS * 1000, IN_TIME, { ref: false });
-    await assert.rejects(Promise.race([settled, limit]), /timed out/);
-    assert.ok(isCharged.mock.calls[0].arguments[1].aborted);
-    assert.equal(await checkout(world), "pending");
-  });
-
   for (const [name, file, edit, program, step] of [
     ["query", "pool.mjs", ["query_timeout: 5000,", ""], ADJUST, 1],
     ["connection", "pool.mjs", ["connectionTimeoutMillis: 5000,", ""], LEASE, 2],
     ["command", "redis-lock.mjs", ["commandTimeout: 5000,", ""], REDIS, 1],
-    ["charge", "adjust.mjs", ["reject(new", "void (new"], PAYMENT, 4],
+    ["send", "adjust.mjs", ["reject(new", "void (new"], MESSAGE, 6],
   ]) {
     test(`${file} without the ${name} timeout fails "${IN_TIME}"`, async (t) => {
       const call = await start(t, program, "stopResponding", step, { [file]: [edit] });

@@ -26,8 +26,6 @@ test("a permanent error has a code, and is not retried", async (t) => {
     ["not_found", move],
     ["key_reused", () => move({ id: "used" })],
     ["invalid", () => move({ to: shop })],
-    ["not_found", () => recipes.checkout(db, { order: "missing", id: "new", card: "good" })],
-    ["not_found", () => recipes.recordOutcome(db, "missing", "paid")],
     ["23514", () => recipes.adjust(db, { ...used, id: "new", amount: Number.MAX_SAFE_INTEGER })],
     ["22021", () => recipes.adjust(db, { ...used, id: "\0" })],
     ["42P01", () => db.query("SELECT FROM missing")],

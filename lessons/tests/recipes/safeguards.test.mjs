@@ -7,14 +7,13 @@ import { test } from "node:test";
 import { assertSays } from "./harness/advice.mjs";
 import { codeBlocks } from "./harness/files.mjs";
 import * as foreignKeys from "./harness/foreign-keys.mjs";
-import * as payments from "./harness/payments.mjs";
 import * as programs from "./harness/programs.mjs";
 import * as scenarios from "./harness/scenarios.mjs";
 import { injectEachFault, interleave } from "./harness/schedules.mjs";
 import { startStores } from "./harness/services.mjs";
 import { World } from "./harness/world.mjs";
 
-const { ADJUST, DECLINE, LARGE_TRANSFER, LEASE, MESSAGE, PAYMENT, REDIS, SWAP, TRANSFER } = programs;
+const { ADJUST, LARGE_TRANSFER, LEASE, MESSAGE, REDIS, SWAP, TRANSFER } = programs;
 const { LARGE_PURCHASE, PURCHASE, RIVAL_PURCHASE } = programs;
 const FIRST_DEPOSIT = programs.fromMissingRows(ADJUST);
 
@@ -23,8 +22,6 @@ const stores = await startStores();
 const MONEY = "safety: money adds up";
 const FINAL = "safety: an outcome is final";
 const OVERDRAFT = "safety: a transfer never overdraws";
-const ONE_CHARGE = "safety: a card is charged once";
-const ORDER = "progress: an order reaches its final state";
 const RETRY = "progress: a retry gets an outcome";
 const KEEPS = "progress: a holder keeps its lock until the TTL";
 const FREES = "progress: a finished holder frees its lock";
@@ -157,44 +154,6 @@ const SAFEGUARDS = {
     "the receiver's key": [["encodeURIComponent(id)", "Math.random()"], MONEY, injectEachFault, MESSAGE],
     "marking only after the send": [["SET due_at =", "SET sent_at = now(), due_at ="], MONEY, injectEachFault, MESSAGE],
     resending: [["clock_timestamp() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, MESSAGE],
-  },
-  "outbox.mjs": {
-    "the provider's key": [
-      ["charge(request,", "charge({ ...request, key: Math.random() },"],
-      MONEY,
-      injectEachFault,
-      PAYMENT,
-    ],
-    "finishing only once": [[" AND state = 'paying'", ""], MONEY, payments.collidingKeyIsCreditedOnce],
-    "ending the claim": [KEEP_CLAIM, MONEY, injectEachFault, LEASE, PAYMENT],
-    "checking the order's state": [["WHEN state = 'unpaid'", "WHEN true"], RETRY, injectEachFault, PAYMENT, PAYMENT],
-    "the order's row lock": [["$1 FOR UPDATE", "$1"], RETRY, interleave, PAYMENT, PAYMENT],
-    "the order's lock mode": [STRONGER_LOCK.toReversed(), NO_DEADLOCK, foreignKeys.orderIsEditedDuringCheckout],
-    "the account's lock mode": [STRONGER_LOCK, NO_WAIT, foreignKeys.referenceBlocksNothing, PAYMENT],
-    "finishing the order": [["SET state = $3", "SET state = coalesce(state, $3)"], ORDER, injectEachFault, PAYMENT],
-    "reopening a declined order": [[': "unpaid"', ': "paying"'], ORDER, injectEachFault, DECLINE],
-    "checking the order's payment": [["payment = $1 AND", ""], RETRY, scenarios.declinedOrderIsPaidAgain],
-    resending: [["clock_timestamp() + interval '30 seconds'", "'infinity'"], RETRY, injectEachFault, PAYMENT],
-    "taking turns": [
-      ["clock_timestamp() + interval '30 seconds'", "due_at"],
-      ORDER,
-      scenarios.failingPaymentBlocksNoOther,
-    ],
-    "telling a refusal from a decline": [
-      [
-        'if (outcome === "refused") {',
-        'if (outcome === "refused") { return recordOutcome(db, request.key, "declined");',
-      ],
-      MONEY,
-      payments.refusedResendIsNoDecline,
-    ],
-    "waiting for the last attempt": [["!rows[0].has_ended", "false"], MONEY, payments.refusalsLoseNothing],
-    "the 12-hour limit": [["rows[0].too_old", "false"], ONE_CHARGE, scenarios.oldPaymentIsNotResent],
-    "keeping the first attempt's time": [
-      ["coalesce(first_sent_at, clock_timestamp())", "clock_timestamp()"],
-      ONE_CHARGE,
-      scenarios.oldPaymentIsNotResent,
-    ],
   },
 };
 

@@ -60,7 +60,7 @@ async function commitSlowly({ service, connection: own, args, send, stall }, poo
 }
 
 /** Clients that pass their request number `step`, counted from 1, to `replace`. */
-export function intercept({ db, redis, charge, notify, worker }, step, replace) {
+export function intercept({ db, redis, notify, worker }, step, replace) {
   let count = 0;
   const wrap =
     (service, request, connection) =>
@@ -77,7 +77,6 @@ export function intercept({ db, redis, charge, notify, worker }, step, replace) 
   return {
     db: { query: wrap("db", db.query.bind(db)), connect },
     redis: { call: wrap("redis", redis.call.bind(redis)) },
-    charge: wrap("provider", charge),
     notify: wrap("receiver", notify),
     worker: wrap("worker", worker),
   };

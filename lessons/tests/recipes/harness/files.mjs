@@ -47,6 +47,6 @@ export function download({ files = FILES, packages = ["pg", "ioredis"], edits = 
 /** The exports of all recipes that run on Node. */
 export async function importRecipes(edits) {
   const folder = download({ edits });
-  const names = ["adjust", "compare-and-swap", "messages", "outbox", "pool", "redis-lock", "retry", "transaction"];
+  const names = ["adjust", "compare-and-swap", "messages", "pool", "redis-lock", "retry", "transaction"];
   return Object.assign({}, ...(await Promise.all(names.map((name) => import(join(folder, `${name}.mjs`))))));
 }

@@ -70,26 +70,11 @@ export async function referenceBlocksNothing(world, [program]) {
   let call;
   const nOutcomes = await transaction(world.db, async (tx) => {
     await reference(tx, world.shop);
-    // A payment's first attempt only starts it.
-    call = operation.attempt().then(() => operation.attempt());
+    call = operation.attempt();
     await untilDoneOrBlocked(world, call);
     return operation.outcomes.length;
   });
   await call;
   assert.ok(nOutcomes > 0, NO_WAIT);
   await verify(world, [operation]);
-}
-
-/** Another transaction references the order and then updates it, while a checkout waits to change its unique key. */
-export async function orderIsEditedDuringCheckout(world) {
-  const { db, recipes, order } = world;
-  const reference = await addForeignKey(world, "orders");
-  let status;
-  const edited = await transaction(db, async (tx) => {
-    await reference(tx, order);
-    status = recipes.checkout(db, { order, id: "payment", card: "good" }).catch(String);
-    await untilDoneOrBlocked(world, status);
-    await tx.query("UPDATE orders SET amount = amount WHERE id = $1", [order]);
-  }).then(() => "edited", String);
-  assert.deepEqual([edited, await status], ["edited", "pending"], NO_DEADLOCK);
 }

@@ -6,11 +6,11 @@ import { DatabaseError } from "pg";
 
 import { STOCK } from "./world.mjs";
 
-const SUCCESSES = ["applied", "duplicate", "paid", "bought"];
+const SUCCESSES = ["applied", "duplicate", "bought"];
 /** The errors with which PostgreSQL ends an idle transaction, and with which `World.passTime` does. */
 const ENDED = ["25P03", "57P01"];
 
-/** Enough to replace a dead connection, wait out a lock, send a payment and read its status. */
+/** Enough to replace a dead connection, wait out a lock, and resend a message. */
 const ATTEMPTS_MAX = 4;
 
 /** An operation with one idempotency key, and every outcome that its attempts returned. */
@@ -50,10 +50,10 @@ export async function verify(world, operations) {
 }
 
 async function checkInvariants(world, operations) {
-  const { money, state } = await world.observe();
-  const expected = { shop: 0, other: 0, card: 0, announced: 0, object: 0, mugs: 0 };
+  const { money } = await world.observe();
+  const expected = { shop: 0, other: 0, announced: 0, object: 0, mugs: 0 };
   const told = operations.map(({ outcomes }) => outcomes);
-  const named = (name) => `${name}\n${JSON.stringify({ told, money, expected, state })}`;
+  const named = (name) => `${name}\n${JSON.stringify({ told, money, expected })}`;
 
   for (const { program, amount, outcomes, errors } of operations) {
     // A retry would hide a deadlock, or a statement that fails only under contention.
@@ -72,5 +72,4 @@ async function checkInvariants(world, operations) {
   assert.ok(STOCK + money.mugs >= 0, named("safety: nothing is oversold"));
   const isRepeated = (outcomes) => outcomes.filter((outcome) => outcome === "applied").length > 1;
   assert.ok(!told.some(isRepeated), named("safety: one attempt reports that it applied the operation"));
-  assert.equal(state, money.card === 0 ? "unpaid" : "paid", named("progress: an order reaches its final state"));
 }

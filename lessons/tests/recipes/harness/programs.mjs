@@ -1,7 +1,7 @@
 // One attempt at each recipe's operation. `run` returns an outcome or throws, and `effect` is what a success must
 // do to the money. A program with `rejections` may also end in one of those, which must move nothing.
 
-import { MUG_PRICE, PRICE, STOCK } from "./world.mjs";
+import { MUG_PRICE, STOCK } from "./world.mjs";
 
 export const add = async (balance, amount) => balance + amount;
 
@@ -70,32 +70,16 @@ export const MESSAGE = {
   effect: (amount) => ({ shop: amount, announced: amount }),
 };
 
-const paying = (name, card, rejections) => ({
-  name,
-  rejections,
-  async run({ recipes, order }, { db, charge }, { id }) {
-    const status = await recipes.checkout(db, { order, id, card });
-    if (status !== "pending") return status;
-    await recipes.sendNext(db, charge);
-    throw new Error("The payment was pending. Poll again.");
-  },
-  effect: () => ({ shop: PRICE, card: -PRICE }),
-});
-
-export const PAYMENT = paying("a card payment", "good", ["rejected"]);
-export const DECLINE = paying("a declined payment", "empty", ["rejected", "declined"]);
-
 /** The programs that the pages say can share an account. */
-export const MIXABLE = [ADJUST, TRANSFER, LARGE_TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE, PAYMENT, DECLINE];
+export const MIXABLE = [ADJUST, TRANSFER, LARGE_TRANSFER, PURCHASE, SWAP, LEASE, REDIS, MESSAGE];
 
 /** The same program, in a caller that first creates the rows. */
 export const fromMissingRows = (program) => ({
   ...program,
   isMissing: true,
   async run(world, clients, operation) {
-    const { recipes, shop, other, order } = world;
+    const { recipes, shop, other } = world;
     for (const account of [shop, other]) await recipes.openAccount(clients.db, account);
-    await recipes.createOrder(clients.db, { id: order, account: shop, amount: PRICE });
     if (program === PURCHASE) await recipes.addProduct(clients.db, { id: world.mug, price: MUG_PRICE, stock: STOCK });
     return program.run(world, clients, operation);
   },

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { PAUSE, startWithFault } from "./faults.mjs";
 import { Operation, verify } from "./oracle.mjs";
-import { ADJUST, DECLINE, LEASE, PAYMENT, PURCHASE, REDIS, add } from "./programs.mjs";
+import { ADJUST, LEASE, PURCHASE, REDIS, add } from "./programs.mjs";
 import { countBlocked, forEachRequest, untilDoneOrBlocked } from "./schedules.mjs";
 
 /** The number of a purchase's last request. */
@@ -110,42 +110,6 @@ export async function pausedBuyerIsDisconnected(world) {
   await verify(world, [buyer, deposit]);
 }
 
-/** A second sender records the decline, and the customer starts another payment before the first sender resumes. */
-export function declinedOrderIsPaidAgain(world) {
-  return forEachRequest(async (step) => {
-    await world.reset();
-    const [declined, paid] = [DECLINE, PAYMENT].map((program, name) => new Operation(world, program, name));
-    const call = await startWithFault(world, declined.attempt, PAUSE, step);
-    await declined.redeliver();
-    await world.recipes.checkout(world.db, { order: world.order, id: paid.id, card: "good" });
-    await call.resume();
-    await paid.redeliver();
-    assert.deepEqual(paid.outcomes, ["paid"], "progress: a declined order can be paid again");
-    await verify(world, [declined, paid]);
-    return call.isHit;
-  });
-}
-
-/** Every reply is lost for more than a day, and then the provider forgets the key. */
-export async function oldPaymentIsNotResent(world) {
-  const { db, recipes, order, provider, clients } = world;
-  const loseReply = (request) => clients.charge(request).then(() => Promise.reject(new Error("lost")));
-  await recipes.checkout(db, { order, id: "old", card: "good" });
-  for (let hours = 0; hours < 24; hours += 5) {
-    await assert.rejects(recipes.sendNext(db, loseReply));
-    await world.passTime(5 * 3600);
-  }
-  provider.forgetKeys();
-  const result = await recipes.sendNext(db, clients.charge).catch(String);
-  assert.equal(provider.charges.length, 1, "safety: a card is charged once");
-  assert.match(result, /Payment old has no outcome/);
-
-  await recipes.recordOutcome(db, "old", "paid");
-  await assert.rejects(recipes.recordOutcome(db, "old", "declined"), /Payment old is paid/);
-  const { money, state } = await world.observe();
-  assert.deepEqual([money.shop, state], [-money.card, "paid"]);
-}
-
 /** The caller is killed after each request, and never retries. */
 export function everyChangeIsAnnounced(world) {
   const { recipes, db, clients } = world;
@@ -158,16 +122,4 @@ export function everyChangeIsAnnounced(world) {
     assert.equal(money.announced, money.shop, "safety: money adds up");
     return call.isHit;
   });
-}
-
-export async function failingPaymentBlocksNoOther(world) {
-  const { db, recipes } = world;
-  await recipes.checkout(db, { order: world.order, id: "failing", card: "good" });
-  await world.reset();
-  await recipes.checkout(db, { order: world.order, id: "healthy", card: "good" });
-  const charge = async ({ key }) => (key === "failing" ? "processing" : "paid");
-  await assert.rejects(recipes.sendNext(db, charge), /outcome must be/, "safety: only a final outcome is stored");
-  await world.passTime();
-  await recipes.sendNext(db, charge).catch(() => {});
-  assert.equal((await world.observe()).state, "paid", "progress: an order reaches its final state");
 }

@@ -38,33 +38,6 @@ export async function startRedis(folder = temporaryFolder()) {
   };
 }
 
-/**
- * A mock payment provider. It deduplicates by key, and declines the card "empty" with 402. While `refusal` is set, it
- * responds with that status before it looks up the key, as https://docs.stripe.com/error-low-level describes for
- * 400, 401 and 429.
- */
-export async function startProvider() {
-  const [statuses, references] = [new Map(), new Set()];
-  const provider = {
-    charges: [],
-    refusal: undefined,
-    forgetKeys: () => statuses.clear(),
-    isCharged: async (key) => references.has(key),
-  };
-  const server = createServer(async (request, response) => {
-    const { key, card, amount } = await json(request);
-    if (!provider.refusal && !statuses.has(key)) {
-      statuses.set(key, card === "empty" ? 402 : 200);
-      if (card !== "empty") {
-        provider.charges.push(amount);
-        references.add(key);
-      }
-    }
-    response.writeHead(provider.refusal ?? statuses.get(key)).end();
-  });
-  return Object.assign(provider, await listen(server));
-}
-
 /** A mock service that accepts messages. It deduplicates by key, or responds with `refusal` while that is set. */
 export async function startReceiver() {
   const receiver = { accepted: new Map(), refusal: undefined };

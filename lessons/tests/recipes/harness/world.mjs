@@ -1,11 +1,9 @@
 // One test's tables, clients and mock services.
 
 import { importRecipes } from "./files.mjs";
-import { startProvider, startReceiver } from "./services.mjs";
+import { startReceiver } from "./services.mjs";
 
-/** The price of the order that `World.reset` creates. */
-export const PRICE = 7;
-/** The price and the stock of its product. */
+/** The price and the stock of the product that `World.reset` creates. */
 export const [MUG_PRICE, STOCK] = [26, 5];
 
 let lastId = 0;
@@ -13,21 +11,19 @@ let lastId = 0;
 export class World {
   /** `edits` changes the recipes, `tables` replaces their schema, and `worker` runs the Durable Object. */
   static async create(t, stores, { edits, tables, worker } = {}) {
-    const [recipes, provider, receiver] = [await importRecipes(edits), await startProvider(), await startReceiver()];
-    t.after(() => provider.stop());
+    const [recipes, receiver] = [await importRecipes(edits), await startReceiver()];
     t.after(() => receiver.stop());
-    const world = Object.assign(new World(), { recipes, provider, receiver, worker, schema: `world_${++lastId}` });
+    const world = Object.assign(new World(), { recipes, receiver, worker, schema: `world_${++lastId}` });
     const addresses = {
       db: stores.postgres.url,
       redis: stores.redis.path,
-      provider: provider.port,
       receiver: receiver.port,
     };
     world.clients = world.connect(t, addresses);
     world.db = world.clients.db;
     await world.db.query(
       `CREATE SCHEMA ${world.schema}; ${tables ?? recipes.SCHEMA};
-       ${recipes.OUTBOX_SCHEMA} ${recipes.SHOP_SCHEMA} ${recipes.MESSAGES_SCHEMA}`,
+       ${recipes.SHOP_SCHEMA} ${recipes.MESSAGES_SCHEMA}`,
     );
     await world.reset();
     return world;
@@ -44,30 +40,21 @@ export class World {
     return {
       db,
       redis,
-      // These two ignore the signal, so that the recipe's own timeout is tested.
+      // This ignores the signal, so that the recipe's own timeout is tested.
       notify: (message) => this.recipes.postTo(`http://127.0.0.1:${addresses.receiver}`)(message),
-      async charge(request) {
-        const response = await post(`http://127.0.0.1:${addresses.provider}`, request);
-        const outcome = { 200: "paid", 402: "declined", 400: "refused" }[response.status];
-        await response.text();
-        if (!outcome) throw new Error(`The provider responded with ${response.status}.`);
-        return outcome;
-      },
       worker: async (operation) => (await (await post(this.worker.url, operation)).json()).outcome,
     };
   }
 
-  /** Switches to two new accounts with 100 each, an unpaid order and a product, or to rows that don't exist yet. */
+  /** Switches to two new accounts with 100 each and a product, or to rows that don't exist yet. */
   async reset({ isMissing = false } = {}) {
     const id = ++lastId;
-    Object.assign(this, { shop: `shop-${id}`, other: `other-${id}`, order: `order-${id}`, mug: `mug-${id}` });
+    Object.assign(this, { shop: `shop-${id}`, other: `other-${id}`, mug: `mug-${id}` });
     this.opening = isMissing ? 0 : 100;
-    this.provider.charges.length = 0;
     this.receiver.accepted.clear();
     if (isMissing) return;
     await this.db.query(
       `INSERT INTO accounts VALUES ('${this.shop}', 100), ('${this.other}', 100);
-       INSERT INTO orders VALUES ('${this.order}', '${this.shop}', ${PRICE});
        INSERT INTO products VALUES ('${this.mug}', ${MUG_PRICE}, ${STOCK})`,
     );
   }
@@ -83,33 +70,29 @@ export class World {
         `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
          WHERE application_name = '${this.schema}' AND state = 'idle in transaction';
          UPDATE leases SET until = until - ${passed} WHERE account = '${this.shop}';
-         UPDATE outbox SET due_at = due_at - ${passed}, first_sent_at = first_sent_at - ${passed}
-         WHERE status = 'pending';
          UPDATE messages SET due_at = due_at - ${passed} WHERE sent_at IS NULL`,
       ),
       this.clients.redis.eval(shorten, 1, `lock:${this.shop}`, seconds * 1000),
     ]);
   }
 
-  /** The order's state, and how much each balance has changed. It doesn't use the recipes' own records. */
+  /** How much each balance has changed. It doesn't use the recipes' own records. */
   async observe() {
     const { rows } = await this.db.query(
       `SELECT (SELECT balance FROM accounts WHERE id = $1) AS shop,
               (SELECT balance FROM accounts WHERE id = $2) AS other,
-              (SELECT state FROM orders WHERE id = $3),
-         (SELECT stock FROM products WHERE id = $4)`,
-      [this.shop, this.other, this.order, this.mug],
+              (SELECT stock FROM products WHERE id = $3)`,
+      [this.shop, this.other, this.mug],
     );
-    const { shop, other, state, stock } = rows[0];
+    const { shop, other, stock } = rows[0];
     const object = this.worker && (await (await fetch(`${this.worker.url}?account=${this.shop}`)).json());
     const money = {
       shop: shop - this.opening,
       other: other - this.opening,
-      card: this.provider.charges.reduce((total, amount) => total - amount, 0),
       announced: this.receiver.accepted.values().reduce((total, { amount }) => total + amount, 0),
       object: object?.balance ?? 0,
       mugs: (stock ?? STOCK) - STOCK,
     };
-    return { money, state };
+    return { money };
   }
 }
