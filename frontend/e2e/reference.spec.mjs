@@ -129,7 +129,7 @@ test("a recipe's link downloads its file, and fencepost.sql keeps its URL", () =
       const link = page.getByRole("link", { name }).first();
       const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
       assert.equal(download.suggestedFilename(), name);
-      assert.equal(await readFile(await download.path(), "utf8"), await source(`lessons/keep/${name}`));
+      assert.equal(await readFile(await download.path(), "utf8"), await source(`lessons/recipes/${name}`));
     }
     const script = await page.request.get("/fencepost.sql");
     assert.equal(script.headers()["content-disposition"], "attachment");

@@ -1,4 +1,4 @@
-//! Quotes declarations from a recipe's file in `lessons/keep`:
+//! Quotes declarations from a recipe's file in `lessons/recipes`:
 //!
 //! ````text
 //! ```recipe adjust.mjs#transfer creditKey
@@ -11,7 +11,7 @@ use crate::html::escape_text;
 
 macro_rules! recipe {
     ($name:literal) => {
-        ($name, include_str!(concat!("../../keep/", $name)))
+        ($name, include_str!(concat!("../../recipes/", $name)))
     };
 }
 

@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import pg from "pg";
 
-import { SCHEMA, adjust } from "../../keep/adjust.mjs";
+import { SCHEMA, adjust } from "../../recipes/adjust.mjs";
 import { assertSays } from "./harness/advice.mjs";
 import { startWithFault } from "./harness/faults.mjs";
 import { codeBlocks, temporaryFolder } from "./harness/files.mjs";

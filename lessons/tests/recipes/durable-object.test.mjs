@@ -10,7 +10,7 @@ import { Response } from "miniflare";
 import { unstable_readConfig as readConfig } from "wrangler";
 
 import { assertSays } from "./harness/advice.mjs";
-import { KEEP, ROOT, codeBlocks, download } from "./harness/files.mjs";
+import { RECIPES, ROOT, codeBlocks, download } from "./harness/files.mjs";
 import { OBJECT } from "./harness/programs.mjs";
 import { injectEachFault } from "./harness/schedules.mjs";
 import { startStores, startWorker, waitForOutput } from "./harness/services.mjs";
@@ -86,7 +86,7 @@ test("the page's Wrangler command serves the two downloaded files", async (t) =>
 });
 
 test("the Wrangler file gives the Worker no public URL", () => {
-  const config = readConfig({ config: join(KEEP, "durable-object.toml") });
+  const config = readConfig({ config: join(RECIPES, "durable-object.toml") });
   assert.deepEqual(
     [config.workers_dev, config.preview_urls, config.route, config.routes],
     [false, false, undefined, undefined],

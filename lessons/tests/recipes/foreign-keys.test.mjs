@@ -56,7 +56,7 @@ for (const program of [ADJUST, TRANSFER]) {
     const outcomes = [await transaction(world.db, run, { end: "ROLLBACK" }), await transaction(world.db, run)];
     assert.deepEqual([...outcomes, await run(world.db)], ["applied", "applied", "duplicate"]);
     assertSays(
-      "keep/adjust.mjs",
+      "recipes/adjust.mjs",
       "`adjust` and `transfer` can run inside your own transaction, as in messages.mjs, but then report their outcome only after its COMMIT.",
     );
   });

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 
-import { SCHEMA, adjust } from "../../keep/adjust.mjs";
-import { inTransaction } from "../../keep/transaction.mjs";
+import { SCHEMA, adjust } from "../../recipes/adjust.mjs";
+import { inTransaction } from "../../recipes/transaction.mjs";
 import { assertSays } from "./harness/advice.mjs";
 import { overlap, startDatabase } from "./harness/sql.mjs";
 

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 
-import { SCHEMA, adjust } from "../../keep/adjust.mjs";
+import { SCHEMA, adjust } from "../../recipes/adjust.mjs";
 import { assertSays } from "./harness/advice.mjs";
 import { compile, listing, overlap, readLesson, startDatabase, transaction } from "./harness/sql.mjs";
 

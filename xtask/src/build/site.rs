@@ -19,7 +19,7 @@ use crate::project::{Profile, Project};
 const SOURCES: &[&str] = &[
     "assets",
     "frontend/site",
-    "lessons/keep",
+    "lessons/recipes",
     "worker/protocol/src",
     "package-lock.json",
     "xtask/src/build",
@@ -75,7 +75,7 @@ pub(crate) fn assemble(
     install::remove(&next)?;
     fs::create_dir_all(&next)?;
     install::copy_below(&project.path("assets"), &next, |below| !below.starts_with("styles"))?;
-    install::copy_below(&project.path("lessons/keep"), &next, |_| true)?;
+    install::copy_below(&project.path("lessons/recipes"), &next, |_| true)?;
     install::copy_below(published, &next, |_| true)?;
     install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
         below.extension().is_some_and(|extension| extension == "rs")

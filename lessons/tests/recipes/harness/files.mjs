@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "../../../..");
-export const KEEP = join(ROOT, "lessons/keep");
-export const FILES = globSync("*", { cwd: KEEP });
+export const RECIPES = join(ROOT, "lessons/recipes");
+export const FILES = globSync("*", { cwd: RECIPES });
 /** The text of the chooser and of the pages that it leads to. */
 export const PAGES = globSync(["in-our-system.md", "in-our-system/*.md"], { cwd: join(ROOT, "lessons/articles") })
   .toSorted()
@@ -27,7 +27,7 @@ export function codeBlocks(info) {
 
 /** A recipe's text, with each `[text, replacement]` applied everywhere. */
 export function readSource(file, edits = []) {
-  let source = readFileSync(join(KEEP, file), "utf8");
+  let source = readFileSync(join(RECIPES, file), "utf8");
   for (const [text, replacement] of edits) {
     assert.ok(source.includes(text), `${file} no longer contains ${text}`);
     source = source.replaceAll(text, () => replacement);

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { after } from "node:test";
 
-import { KEEP, readSource, temporaryFolder } from "./files.mjs";
+import { RECIPES, readSource, temporaryFolder } from "./files.mjs";
 import { startPostgres } from "./postgres.mjs";
 
 /** Resolves to the first match in a child's output, and rejects if the child exits first. */
@@ -65,7 +65,7 @@ export async function startScript(script, overrides) {
   // These take a second to load, and most test files don't need them.
   const { Miniflare, convertV4MiniflareOptions } = await import("miniflare");
   const { unstable_getMiniflareWorkerOptions: readConfig } = await import("wrangler");
-  const { compatibilityDate, durableObjects } = readConfig(join(KEEP, "durable-object.toml")).workerOptions;
+  const { compatibilityDate, durableObjects } = readConfig(join(RECIPES, "durable-object.toml")).workerOptions;
   const options = { modules: true, script, compatibilityDate, durableObjects, cf: false, ...overrides };
   const runtime = new Miniflare(convertV4MiniflareOptions({ ...options, handleStructuredLogs() {} }));
   return { url: await runtime.ready, stop: () => runtime.dispose() };
