@@ -1,4 +1,4 @@
-// Tests the reference material: the glossary, docs, citations, SQL download and article anchors.
+// Tests the reference material: the glossary, docs, citations and SQL download.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -9,45 +9,6 @@ import { LessonPage, assertAccessible, browserForTests } from "./pages.mjs";
 import { HOLDER } from "./published.mjs";
 
 const browser = browserForTests();
-
-/** Readers may have bookmarked these anchors, so they must survive a renamed heading. */
-const RELEASED_ANCHORS = {
-  "/electors": ["try-yours", "what-came-of-the-usual-ones", "the-number-to-compare", "on-trial"],
-  "/in-our-system": [
-    "a-nightly-job-starts-on-two-machines",
-    "we-lock-in-the-database-already",
-    "workers-take-jobs-from-a-queue",
-    "a-payment-goes-through-two-services",
-    "the-steps-take-hours-or-wait-for-people",
-    "one-of-several-servers-leads",
-    "shops-and-phones-go-on-without-a-network",
-    "many-machines-must-agree-on-one-thing",
-    "two-at-once-would-only-be-a-waste",
-    "send-the-operation-to-one-durable-object",
-    "you-use-a-redis-lock",
-    "two-clients-update-one-row",
-    "build-a-fenced-lease-in-postgresql",
-    "renew-a-lease-and-cancel-the-work",
-    "choose-a-ttl",
-    "recover-after-a-failover-or-a-restore",
-    "checklist",
-    "which-do-i-need",
-    "run-a-recipe",
-    "retry-a-call",
-    "the-shared-tables",
-    "port-a-recipe-to-another-language",
-    "one-atomic-statement",
-    "one-transaction",
-  ],
-  "/trial": [
-    "get-the-cli",
-    "count-each-round-counts-once",
-    "pay-each-order-is-paid-once",
-    "lead-stop-when-your-time-is-over",
-    "what-it-tells-you",
-    "in-a-pipeline",
-  ],
-};
 
 for (const path of sweep([
   "/in-our-system",
@@ -168,40 +129,4 @@ test("every source link in /docs/architecture opens its file", () =>
     }
     await page.getByRole("link", { name: "gateway", exact: true }).first().click();
     assert.match(await page.locator(":target").innerText(), /^worker\/src\/gateway\.rs\s+\/\/! The stateless Worker/);
-  }));
-
-for (const [path, anchors] of Object.entries(RELEASED_ANCHORS)) {
-  test(`${path} keeps its released anchors`, () =>
-    browser.visit({}, async (page) => {
-      await page.goto(path);
-      for (const anchor of anchors) await page.locator(`main #${anchor}`).waitFor();
-    }));
-}
-
-/** The released anchors of /in-our-system whose text has its own page. */
-const MOVED_ANCHORS = {
-  "a-payment-goes-through-two-services": "outbox",
-  "send-the-operation-to-one-durable-object": "durable-object",
-  "you-use-a-redis-lock": "redis-lock",
-  "two-clients-update-one-row": "compare-and-swap",
-  "build-a-fenced-lease-in-postgresql": "fenced-lease",
-  "renew-a-lease-and-cancel-the-work": "fenced-lease#renewal-and-the-ttl",
-  "choose-a-ttl": "fenced-lease#renewal-and-the-ttl",
-  "run-a-recipe": "run",
-  "retry-a-call": "run#retry-a-call",
-  "the-shared-tables": "run#the-shared-tables",
-  "port-a-recipe-to-another-language": "run#port-a-recipe-to-another-language",
-  "one-atomic-statement": "one-statement",
-  "one-transaction": "one-transaction",
-};
-
-test("a released link to a recipe opens its page, and Back leaves it", () =>
-  browser.visit({}, async (page) => {
-    await page.goto("/glossary");
-    for (const [anchor, target] of Object.entries(MOVED_ANCHORS)) {
-      await page.goto(`/in-our-system#${anchor}`, { waitUntil: "commit" });
-      await page.waitForURL(`/in-our-system/${target}`);
-      await page.goBack();
-      await page.waitForURL("/glossary");
-    }
   }));

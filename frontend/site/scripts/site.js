@@ -8,11 +8,9 @@ import { enableExperiments } from "./site/experiments.js";
 import { enableMenus, enableThemePicker } from "./site/header.js";
 import { fillOrigin } from "./site/origin.js";
 import { trackProgress } from "./site/progress.js";
-import { followRedirects } from "./site/redirects.js";
 import { enableSearch } from "./site/search.js";
 import { guardSliders } from "./site/sliders.js";
 
-followRedirects();
 guardDoubleClicks();
 guardSliders();
 enableMenus();

@@ -5,8 +5,6 @@
 //! - `[the fence](lesson:the-fence)`: another lesson;
 //! - `[the electors](article:electors)`: an article;
 //! - `[Objects](pane:tables)`: opens a tab next to the diagram;
-//! - `[a nightly job](anchor:nightly)`: no link, but the target of the URL fragment `#nightly`;
-//! - `[the outbox](anchor:outbox:/new-page)`: a link that the URL fragment `#outbox` redirects to;
 //! - `[a report](https://example.com)` and `[the glossary](/glossary)`: ordinary links.
 //!
 //! A code block tagged `experiment` embeds an experiment (`experiments.rs`), and one tagged
@@ -122,7 +120,7 @@ impl Renderer {
     pub(super) fn html(&mut self, markdown: &str) -> String {
         // The nesting depth of links, emphasis and code blocks, which get no tooltips.
         let mut n_plain = 0_u32;
-        let mut link_end = None;
+        let mut in_source_link = false;
         let mut in_copyable = false;
         let mut in_javascript = false;
         // The info string and the text of an open code block that embeds something.
@@ -150,19 +148,15 @@ impl Renderer {
             events.push(match event {
                 Event::Start(Tag::Link { link_type, dest_url, title, id }) => {
                     if let Some(target) = dest_url.strip_prefix("source:") {
-                        link_end = Some("</a>");
+                        in_source_link = true;
                         Event::InlineHtml(self.source_tag(target).into())
-                    } else if let Some(target) = dest_url.strip_prefix("anchor:") {
-                        let (start, end) = self.anchor_tags(target);
-                        link_end = Some(end);
-                        Event::InlineHtml(start.into())
                     } else {
                         let dest_url = self.resolve(&dest_url).into();
                         Event::Start(Tag::Link { link_type, dest_url, title, id })
                     }
                 }
-                Event::End(TagEnd::Link) if let Some(tag) = link_end.take() => {
-                    Event::InlineHtml(CowStr::Borrowed(tag))
+                Event::End(TagEnd::Link) if std::mem::take(&mut in_source_link) => {
+                    Event::InlineHtml(CowStr::Borrowed("</a>"))
                 }
                 Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language)))
                     if COPYABLE_LANGUAGES.contains(&language.as_ref()) =>
@@ -249,15 +243,6 @@ impl Renderer {
             "<a class=\"source\" rel=\"external\" href=\"{url}#L{line}\" \
              data-file=\"{file}\" data-line=\"{line}\">"
         )
-    }
-
-    /// The start and end tags for `ID` or `ID:URL`.
-    fn anchor_tags(&mut self, target: &str) -> (String, &'static str) {
-        let Some((id, url)) = target.split_once(':') else {
-            return (format!("<span id=\"{}\">", escape_attribute(target)), "</span>");
-        };
-        let (id, url) = (escape_attribute(id), escape_attribute(&self.resolve(url)));
-        (format!("<a id=\"{id}\" href=\"{url}\" data-redirect>"), "</a>")
     }
 
     fn resolve(&mut self, url: &str) -> String {
@@ -376,13 +361,10 @@ mod tests {
     #[test]
     fn a_link_into_an_article_must_name_one_of_its_pages_and_sections() {
         let mut renderer = Renderer::new(Vec::new());
-        let html = renderer.inline_html("[a](anchor:old:/in-our-system/run#retry-a-call)");
-        assert_eq!(
-            html,
-            r#"<a id="old" href="/in-our-system/run#retry-a-call" data-redirect>a</a>"#
-        );
+        let html = renderer.inline_html("[a](/in-our-system/run#retry-a-call)");
+        assert_eq!(html, r#"<a href="/in-our-system/run#retry-a-call">a</a>"#);
         assert_eq!(renderer.problems, Vec::<String>::new());
-        renderer.html("[a](/in-our-system/no) [b](/in-our-system/run#no) [c](anchor:c:/trial#no)");
+        renderer.html("[a](/in-our-system/no) [b](/in-our-system/run#no) [c](/trial#no)");
         assert_eq!(renderer.problems.len(), 3, "{:?}", renderer.problems);
     }
 
