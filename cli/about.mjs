@@ -9,7 +9,7 @@ const manifest = existsSync(packaged) ? packaged : new URL("../package.json", im
 /** @type {{ version: string, commit?: string | null, engines: { node: string } }} */
 export const about = JSON.parse(readFileSync(manifest, "utf8"));
 
-/** For example, `0.2.0 (1a2b3c4)`. */
+/** For example, `0.3.0 (1a2b3c4)`. */
 export const release = about.commit ? `${about.version} (${about.commit})` : about.version;
 
 /** @param {string} text a version, which may be followed by a commit as in `release` */

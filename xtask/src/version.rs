@@ -16,7 +16,7 @@ pub(crate) const PLACEHOLDER: &str = "@VERSION@";
 const ASSIGNMENT: &str = "\nglobalThis.FENCEPOST_COMMIT = ";
 const HASH_DIGITS: usize = 7;
 
-/// For example, `0.2.0 (1a2b3c4)`.
+/// For example, `0.3.0 (1a2b3c4)`.
 pub(crate) fn label(project: &Project) -> String {
     let version = env!("CARGO_PKG_VERSION");
     commit(project).map_or_else(|| version.to_owned(), |commit| format!("{version} ({commit})"))

@@ -133,7 +133,7 @@ export async function download(url) {
 /** Asserts that a site serves its archive under the name of each release, with a checksum that `shasum -c` accepts. */
 export async function assertServesFormerNames(site) {
   const archive = await download(`${site}/${ARCHIVE}`);
-  for (const name of new Set(["fencepost-0.2.0.tgz", ...FORMER_NAMES])) {
+  for (const name of FORMER_NAMES) {
     assert.ok(archive.equals(await download(`${site}/${name}`)), name);
     assert.equal(String(await download(`${site}/${name}.sha256`)), `${sha256(archive)}  ${name}\n`);
   }
