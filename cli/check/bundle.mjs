@@ -1,15 +1,14 @@
 // Compiles the learner's TypeScript into the module that `runtime/modules.d.ts` describes.
 
-import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { builtinModules, SourceMap } from "node:module";
-import { basename, join, relative, resolve } from "node:path";
+import { basename, resolve } from "node:path";
 
 import { build, formatMessages, stop } from "esbuild";
 
-import { createTemporaryFolder } from "../files.mjs";
-import { detectEncoding, readText } from "./encoding.mjs";
+import { EncodingError, readText } from "./text.mjs";
 
-/** @import { BuildFailure, BuildOptions, Plugin } from "esbuild" */
+/** @import { BuildFailure, Plugin } from "esbuild" */
 
 /**
  * @typedef {object} Program
@@ -54,13 +53,9 @@ const DECODE = {
   },
 };
 
-/**
- * @param {string} entry
- * @param {BuildOptions} [options]
- */
-async function compile(entry, options) {
+/** @param {string} entry */
+async function compile(entry) {
   const { outputFiles } = await build({
-    ...options,
     entryPoints: [entry],
     bundle: true,
     // Unlike an ES module, a function can be evaluated again, so a crash also clears module-level state.
@@ -83,33 +78,6 @@ async function compile(entry, options) {
 }
 
 /**
- * esbuild reads `package.json` and `tsconfig.json` without plugins, and only as UTF-8. If one is
- * UTF-16, this compiles a converted copy of the project.
- *
- * @param {string} entry the absolute path of a file in the project's `src` folder
- */
-async function compileAnyEncoding(entry) {
-  try {
-    return await compile(entry);
-  } catch (error) {
-    const file = /** @type {BuildFailure} */ (error).errors?.[0]?.location?.file;
-    if (!file?.endsWith(".json") || detectEncoding(readFileSync(file)) === "utf-8") throw error;
-  }
-  const project = join(entry, "../..");
-  const { path: copy, remove } = createTemporaryFolder("source");
-  try {
-    const filter = (/** @type {string} */ path) => !/^(\.|node_modules$)/.test(relative(project, path));
-    cpSync(project, copy, { recursive: true, dereference: true, filter });
-    for (const name of globSync("**/*.json", { cwd: copy }))
-      writeFileSync(join(copy, name), readText(join(copy, name)));
-    const options = { absWorkingDir: copy, nodePaths: [join(project, "node_modules")] };
-    return await compile(join(copy, relative(project, entry)), options);
-  } finally {
-    remove();
-  }
-}
-
-/**
  * @param {string} entry
  * @param {string} className
  * @returns {Promise<Program>}
@@ -117,7 +85,7 @@ async function compileAnyEncoding(entry) {
 export async function bundle(entry, className) {
   if (!existsSync(entry)) throw new Error(`${entry} does not exist. Create it, and export the class ${className}.`);
   try {
-    const [sourceMap, script] = await compileAnyEncoding(resolve(entry));
+    const [sourceMap, script] = await compile(resolve(entry));
     const map = new SourceMap(JSON.parse(sourceMap.text));
     const code = `export const className = ${JSON.stringify(className)};
 export function load(module, require, __onCaught) {
@@ -127,6 +95,9 @@ ${reportCaught(script.text)}
   } catch (cause) {
     const [first] = /** @type {BuildFailure} */ (cause).errors ?? [];
     if (!first) throw cause;
+    if (first.detail instanceof EncodingError) throw first.detail;
+    // esbuild reads `package.json` and `tsconfig.json` without plugins, and reports UTF-16 as a syntax error.
+    if (first.location?.file.endsWith(".json")) readText(first.location.file);
     // The notes suggest esbuild options, which the learner cannot set.
     const [message] = await formatMessages([{ ...first, notes: [] }], { kind: "error" });
     throw new Error(`Cannot compile your code.\n\n${message.trimEnd()}`, { cause });

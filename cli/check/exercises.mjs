@@ -4,8 +4,8 @@ import { join } from "node:path";
 
 import { absoluteLauncher, serveCommand } from "../launcher.mjs";
 import { NPM } from "../shell.mjs";
-import { readText } from "./encoding.mjs";
 import { EXAMPLE, EXERCISES } from "./paths.mjs";
+import { EncodingError, readText } from "./text.mjs";
 
 /** @typedef {{ name: string, title: string, summary: string, class: string }} Exercise */
 
@@ -31,6 +31,7 @@ export function exerciseIn(folder) {
   try {
     name = JSON.parse(read(MANIFEST, folder)).exercise;
   } catch (cause) {
+    if (cause instanceof EncodingError) throw cause;
     const { code, message } = /** @type {NodeJS.ErrnoException} */ (cause);
     const problem =
       code === "ENOENT" || code === "ENOTDIR"

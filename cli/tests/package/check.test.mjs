@@ -150,24 +150,30 @@ test("an exception that the class caught is shown before the violation", LIMIT, 
   assert.match(stdout, /^Your code catches `TypeError: .* \(index\.ts:7\)`\.\n\nInvariant violated: Availability/m);
 });
 
-test("files in UTF-16 or with a byte-order mark are read", LIMIT, async (t) => {
+test("UTF-8 is read with or without a byte-order mark, and a file in another encoding is named", LIMIT, async (t) => {
   const learner = await Learner.of(t, "renewal");
-  const utf16 = (source) => Buffer.from(source, "utf16le");
   const write = (path, bytes) => writeFileSync(join(learner.home, "work", path), bytes);
-  write("src/first.ts", utf16('\ufeffexport const first = "é";').swap16());
-  write("src/second.json", utf16('\ufeff"ü"'));
-  write("src/third.js", utf16('export const third = "ñ";'));
-  const imports =
-    'import { first } from "./first"; import second from "./second.json"; import { third } from "./third.js";';
-  learner.save(utf16(`\ufeff${imports} ${withAcquire("throw new Error(first + second + third)")}`));
+  const imports = 'import { first } from "./first"; import second from "./second.json";';
+  const files = {
+    "src/index.ts": `${imports} ${withAcquire("throw new Error(first + second)")}`,
+    "src/first.ts": 'export const first = "é";',
+    "src/second.json": '"ü"',
+  };
+  for (const name of ["fencepost.json", "package.json", "tsconfig.json"]) files[name] = learner.read(`work/${name}`);
+  for (const mark of ["\ufeff", ""]) {
+    for (const [path, text] of Object.entries(files)) write(path, mark + text);
+    assert.match((await learner.run("check work", { code: 1 })).stdout, /Error: éü \(index\.ts:7\)/);
+  }
 
-  const settings = ["fencepost.json", "package.json", "tsconfig.json"].map((name) => [
-    name,
-    learner.read(`work/${name}`),
-  ]);
-  for (const encode of [Buffer.from, utf16]) {
-    for (const [name, json] of settings) write(name, encode(`\ufeff${json}`));
-    assert.match((await learner.run("check work", { code: 1 })).stdout, /Error: éüñ \(index\.ts:7\)/);
+  for (const [path, bytes] of [
+    ...Object.entries(files).map(([name, text]) => [name, Buffer.from(`\ufeff${text}`, "utf16le")]),
+    ["src/index.ts", Buffer.from(files["src/index.ts"], "utf16le")],
+    ["src/first.ts", Buffer.from(files["src/first.ts"], "latin1")],
+  ]) {
+    write(path, bytes);
+    const { stderr } = await learner.run("check work", { code: 3 });
+    assert.ok(stderr.includes(`${join(path)} is not UTF-8 text. Save it as UTF-8.`), stderr);
+    write(path, files[path]);
   }
 });
 
