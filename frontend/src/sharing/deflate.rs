@@ -1,5 +1,6 @@
 //! Compression with the browser's Compression Streams API. The zlib checksum detects corruption.
 
+use base64ct::{Base64UrlUnpadded, Encoding as _};
 use js_sys::{Array, Promise, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
@@ -36,8 +37,7 @@ pub(super) async fn compress(text: &str) -> Option<String> {
     let stream = CompressionStream::new(FORMAT).ok()?;
     let compressed =
         pipe_through(text.as_bytes(), stream.unchecked_ref(), usize::MAX).await.ok()?;
-    let encoded = encode_base64(&compressed)?;
-    Some(encoded.replace('+', "-").replace('/', "_").trim_end_matches('=').to_owned())
+    Some(Base64UrlUnpadded::encode_string(&compressed))
 }
 
 pub(super) enum DecompressError {
@@ -49,8 +49,7 @@ pub(super) enum DecompressError {
 /// Reverses [`compress`]. Stops as soon as the text exceeds `max_len` bytes.
 pub(super) async fn decompress(encoded: &str, max_len: usize) -> Result<String, DecompressError> {
     use DecompressError::{TooLong, Unreadable};
-    let compressed =
-        decode_base64(&encoded.replace('-', "+").replace('_', "/")).ok_or(Unreadable)?;
+    let compressed = Base64UrlUnpadded::decode_vec(encoded).map_err(|_| Unreadable)?;
     let stream = DecompressionStream::new(FORMAT).map_err(|_| Unreadable)?;
     let bytes = pipe_through(&compressed, stream.unchecked_ref(), max_len).await;
     let bytes = bytes.map_err(|_| Unreadable)?;
@@ -58,16 +57,6 @@ pub(super) async fn decompress(encoded: &str, max_len: usize) -> Result<String, 
         return Err(TooLong);
     }
     String::from_utf8(bytes).map_err(|_| Unreadable)
-}
-
-pub(super) fn encode_base64(bytes: &[u8]) -> Option<String> {
-    let text: String = bytes.iter().copied().map(char::from).collect();
-    web_sys::window()?.btoa(&text).ok()
-}
-
-pub(super) fn decode_base64(encoded: &str) -> Option<Vec<u8>> {
-    let text = web_sys::window()?.atob(encoded).ok()?;
-    text.chars().map(|c| u8::try_from(u32::from(c)).ok()).collect()
 }
 
 /// Reads the stream's output until it ends or exceeds `max_len` bytes.

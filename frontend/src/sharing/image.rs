@@ -3,6 +3,8 @@
 //!
 //! Invariant: computed styles are inlined as attributes, since the file has no stylesheet.
 
+use base64ct::{Base64, Encoding as _};
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use leptos::prelude::document;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -11,7 +13,6 @@ use web_sys::{
     XmlSerializer,
 };
 
-use super::deflate::{decode_base64, encode_base64};
 use crate::client::api;
 
 /// Identifies the embedded scenario: an element id in an SVG, or a `tEXt` keyword in a PNG.
@@ -19,6 +20,8 @@ const SCENARIO_KEY: &str = "fencepost-scene";
 pub(super) const PNG_SIGNATURE: &[u8] = b"\x89PNG\r\n\x1a\n";
 /// The length of the signature and the `IHDR` chunk, which must come first.
 const PNG_HEADER_LEN: usize = 33;
+/// A lookup table would add a kilobyte to the wasm, for one short chunk.
+const CHUNK_CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 
 const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
 /// The spacing between the parts of the image, in pixels.
@@ -82,7 +85,7 @@ pub(crate) async fn png(title: &str, fragment: Option<&str>) -> Option<Vec<u8>> 
         .draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)
         .ok()?;
     let url = canvas.to_data_url().ok()?;
-    let mut png = decode_base64(url.split_once(',')?.1)?;
+    let mut png = Base64::decode_vec(url.split_once(',')?.1).ok()?;
     if let Some(fragment) = fragment {
         png.splice(PNG_HEADER_LEN..PNG_HEADER_LEN, text_chunk(fragment));
     }
@@ -113,7 +116,7 @@ pub(crate) async fn font_faces(fonts: &[Font]) -> String {
             document().query_selector(&format!("link[as=font][href*='{file}']")).ok().flatten();
         let Some(url) = link.and_then(|link| link.get_attribute("href")) else { continue };
         let Ok(bytes) = api::bytes(&url).await else { continue };
-        let encoded = encode_base64(&bytes).unwrap_or_default();
+        let encoded = Base64::encode_string(&bytes);
         styles += &format!(
             "@font-face{{font-family:'{family}';font-weight:200 900;src:url(data:font/woff2;base64,{encoded})}}"
         );
@@ -281,20 +284,11 @@ fn portable(value: String) -> String {
 fn text_chunk(fragment: &str) -> Vec<u8> {
     let mut body = format!("tEXt{SCENARIO_KEY}\0{fragment}").into_bytes();
     let length = u32::try_from(body.len() - 4).unwrap_or(0);
-    let sum = crc(&body);
+    let sum = CHUNK_CRC.checksum(&body);
     let mut chunk = length.to_be_bytes().to_vec();
     chunk.append(&mut body);
     chunk.extend(sum.to_be_bytes());
     chunk
-}
-
-/// The CRC-32 of a chunk (PNG specification, annex D).
-fn crc(bytes: &[u8]) -> u32 {
-    !bytes.iter().fold(u32::MAX, |sum, byte| {
-        (0..8).fold(sum ^ u32::from(*byte), |sum, _| {
-            if sum & 1 == 1 { sum >> 1 ^ 0xedb8_8320 } else { sum >> 1 }
-        })
-    })
 }
 
 const NO_SCENARIO: &str = "This image contains no scenario. Only images exported from Fencepost \
@@ -340,7 +334,7 @@ mod tests {
     #[test]
     fn scenario_is_extracted_from_png_and_svg() {
         // The checksum that every PNG ends with.
-        assert_eq!(crc(b"IEND"), 0xae42_6082);
+        assert_eq!(CHUNK_CRC.checksum(b"IEND"), 0xae42_6082);
         let mut png = PNG_SIGNATURE.to_vec();
         png.extend([0; PNG_HEADER_LEN - 8]);
         assert!(fragment_in_png(&png).is_err_and(|error| error.contains("no scenario")));

@@ -1,7 +1,6 @@
 //! Opens the sandbox links of earlier releases.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use base64ct::{Base64UrlUnpadded, Encoding as _};
 use lessons::script::{TimedScript, parse_timed};
 use miniz_oxide::inflate::decompress_to_vec_zlib;
 use protocol::ids::NodeId;
@@ -14,7 +13,7 @@ use crate::playback::{Playback, Tone};
 /// Decodes a link's payload, which the page leaves to the browser's Compression Streams API.
 fn script_in(link: &str) -> TimedScript {
     let (_, payload) = link.rsplit_once('.').expect("a payload");
-    let bytes = decompress_to_vec_zlib(&URL_SAFE_NO_PAD.decode(payload).unwrap()).unwrap();
+    let bytes = decompress_to_vec_zlib(&Base64UrlUnpadded::decode_vec(payload).unwrap()).unwrap();
     parse_timed(str::from_utf8(&bytes).unwrap()).unwrap()
 }
 
