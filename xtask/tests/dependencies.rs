@@ -82,7 +82,8 @@ fn lessons_adds_only_strsim_to_protocol() {
 
 #[test]
 fn the_front_ends_core_adds_no_dependencies_to_lessons() {
-    let own = &["frontend-core", "lessons", "percent-encoding", "protocol", "strsim"];
+    let own =
+        &["form_urlencoded", "frontend-core", "lessons", "percent-encoding", "protocol", "strsim"];
     check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 

@@ -1,40 +1,32 @@
-//! Opens the links that mail and chat apps have changed, and those of earlier releases.
+//! Reads the parameters of a shared link.
+
+use std::borrow::Cow;
 
 use lessons::script::TimedScript;
-use percent_encoding::percent_decode_str;
-
-/// Each redirect on a link's way can encode it once more.
-const ENCODINGS_MAX: usize = 3;
-const TRACKING_PARAMS: [&str; 4] = ["utm_", "fbclid=", "gclid=", "mc_"];
 
 /// The sandbox's default run: a lost update.
 pub const READY_LOCK: &str = "2.lock.100.-5.20.30.40.A.A.halt-A.B.expire.B.B.B.B.recover-A.A.end";
 
-/// A URL's fragment or query without its `#` or `?`, its escapes, and any text that follows the link.
-/// It keeps punctuation that a compressed script can end with.
-pub fn decoded(text: &str) -> String {
-    let mut text = text.trim_start_matches(['#', '?']).to_owned();
-    for _ in 0..ENCODINGS_MAX {
-        text = percent_decode_str(&text).decode_utf8_lossy().replace("&amp;", "&");
-    }
-    // Markdown escapes `_` and `-` with a backslash.
-    text.retain(|it| it != '\\');
-    let is_own = |field: &&str| !TRACKING_PARAMS.iter().any(|param| field.starts_with(param));
-    let own: Vec<_> = text.split('&').filter(is_own).collect();
-    own.join("&")
-        .chars()
-        .take_while(|it| it.is_ascii_alphanumeric() || "=&.,-_".contains(*it))
-        .collect()
+/// The decoded names and values in a URL's fragment or query, as `URLSearchParams` reads them.
+pub fn params(text: &str) -> impl Iterator<Item = (Cow<'_, str>, Cow<'_, str>)> {
+    form_urlencoded::parse(text.trim_start_matches(['#', '?']).as_bytes())
 }
 
-/// Like [`decoded`], for a link that ends with a name or a number.
-pub fn restored(text: &str) -> String {
-    decoded(text).trim_end_matches(['&', '.', ',', '-', '_']).to_owned()
+/// A value that consists of IDs and numbers, without the text that follows a link in a sentence.
+pub fn trimmed(value: &str) -> &str {
+    const SEPARATORS: [char; 4] = ['.', ',', '-', '_'];
+    let ends_value = |it: char| !it.is_ascii_alphanumeric() && !SEPARATORS.contains(&it);
+    value.split(ends_value).next().unwrap_or_default().trim_end_matches(SEPARATORS)
+}
+
+/// The [`trimmed`] value of a parameter.
+pub fn param(text: &str, name: &str) -> Option<String> {
+    params(text).find(|(key, _)| trimmed(key) == name).map(|(_, value)| trimmed(&value).to_owned())
 }
 
 /// The record of the running system that a fragment names.
 pub fn run_in(fragment: &str) -> Option<String> {
-    restored(fragment).strip_prefix("run=").map(str::to_owned)
+    param(fragment, "run")
 }
 
 /// Puts the script of a released lock slider on held time, so that its pause can run live.
@@ -52,40 +44,22 @@ pub fn upgraded(mut script: TimedScript) -> TimedScript {
 
 #[cfg(test)]
 mod tests {
-    use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-
     use super::*;
 
     #[test]
-    fn a_link_survives_encoding_and_any_text_after_it() {
-        let encode = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
-        let endings = [
-            "",
-            ">",
-            ").",
-            "...",
-            ",",
-            "_",
-            "*",
-            " Try it!",
-            "|label",
-            "”",
-            "。",
-            "\u{200b}",
-            "/",
-            "#",
-            "?utm_source=a",
-            "&fbclid=1&utm_term=a+b",
-        ];
-        for link in ["run=1.lock.100.A.halt-A", "moves=a.b&fix=", "off=a_b,c&no=1"] {
-            for text in endings.map(|ending| format!("{link}{ending}")) {
-                let escaped = text.replace('&', "&amp;").replace('_', "\\_");
-                for changed in
-                    [text.replace('=', "%3d"), encode(&text), encode(&encode(&text)), escaped]
-                {
-                    assert_eq!(restored(&format!("#{changed}")), link, "{changed}");
-                }
-            }
+    fn a_link_opens_with_any_text_after_it() {
+        let record = "1.lock.100.A.halt-A";
+        let punctuation =
+            ["", ">", "%3E", ").", "...", ",", "_", "*", "”", "。", "\u{200b}", "/", "#"];
+        let text = [" Try it!", "%20Try", "|label", "?utm_source=a", "&fbclid=1&utm_term=a+b"];
+        for ending in punctuation.into_iter().chain(text) {
+            assert_eq!(run_in(&format!("#run={record}{ending}")).as_deref(), Some(record));
         }
+    }
+
+    #[test]
+    fn a_value_is_decoded_exactly_once() {
+        let found: Vec<_> = params("?off=a_b%2Cc&variant=%2541%26amp%3B").collect();
+        assert_eq!(found, [("off".into(), "a_b,c".into()), ("variant".into(), "%41&amp;".into())]);
     }
 }

@@ -5,6 +5,7 @@
 
 use std::cell::RefCell;
 
+use frontend_core::links;
 use leptos::prelude::*;
 
 thread_local! {
@@ -60,8 +61,12 @@ pub(crate) fn fragment() -> String {
     window().location().hash().unwrap_or_default()
 }
 
-/// The URL's query, without what a mail or chat app has done to it.
+/// The URL's query, without any text that followed the link.
 pub(crate) fn query() -> Option<web_sys::UrlSearchParams> {
     let search = web_sys::window()?.location().search().ok()?;
-    web_sys::UrlSearchParams::new_with_str(&frontend_core::links::restored(&search)).ok()
+    let query = web_sys::UrlSearchParams::new().ok()?;
+    for (name, value) in links::params(&search) {
+        query.append(links::trimmed(&name), links::trimmed(&value));
+    }
+    Some(query)
 }

@@ -109,10 +109,11 @@ impl InitialScenario {
 /// The first example, or the script of a run. On the sandbox's own page, `run=` opens the running
 /// system instead, so `edit=` asks for its script.
 fn generated_script(fragment: &str) -> Option<Result<TimedScript, String>> {
-    match links::restored(fragment).as_str() {
-        "scripts" => timed_scenarios().next().map(Ok),
-        text => text.strip_prefix("edit=").or(links::run_in(text).as_deref()).map(script_of_run),
+    if links::param(fragment, "scripts").is_some() {
+        return timed_scenarios().next().map(Ok);
     }
+    let record = links::param(fragment, "edit").or_else(|| links::run_in(fragment))?;
+    Some(script_of_run(&record))
 }
 
 fn script_of_run(record: &str) -> Result<TimedScript, String> {

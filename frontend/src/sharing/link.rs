@@ -93,15 +93,12 @@ fn excess(script_len: usize, payload_len: usize) -> Option<String> {
 
 /// Parses a URL fragment. The error is a message for the user.
 pub(crate) async fn read(fragment: &str, carrier: Carrier) -> Result<LinkTarget, String> {
-    let mut parts = Parts::read(fragment, carrier)?;
-    if let Ok(decoded) = js_sys::decode_uri_component(&parts.variant) {
-        parts.variant = decoded.into();
-    }
+    let parts = Parts::read(fragment, carrier)?;
     let Some(payload) = parts.payload else {
         return Ok(match parts.lesson {
             Some(slug) => LinkTarget::Lesson {
                 slug,
-                variant: links::restored(&parts.variant),
+                variant: links::trimmed(&parts.variant).to_owned(),
                 step: parts.step,
             },
             None => LinkTarget::Empty,
@@ -136,25 +133,18 @@ struct Parts {
 }
 
 impl Parts {
-    /// A variant's ID can have any character, which decoding would take for the end of the link.
     fn read(fragment: &str, carrier: Carrier) -> Result<Self, String> {
-        if is_empty(fragment) {
-            return Ok(Self::default());
-        }
-        Self::parse(&links::decoded(fragment), carrier)
-            .or_else(|error| Self::parse(fragment.trim_start_matches('#'), carrier).or(Err(error)))
-    }
-
-    fn parse(fragment: &str, carrier: Carrier) -> Result<Self, String> {
         let mut parts = Self::default();
-
-        for part in fragment.split('&') {
-            let (name, value) = part.split_once('=').unwrap_or((part, ""));
-            match name {
-                "lesson" => parts.lesson = Some(links::restored(value)),
-                "variant" => parts.variant = value.to_owned(),
-                "step" => parts.step = links::restored(value),
-                "deflate" => parts.payload = Some(parse_payload(value, carrier)?),
+        if is_empty(fragment) {
+            return Ok(parts);
+        }
+        for (name, value) in links::params(fragment) {
+            match name.as_ref() {
+                "lesson" => parts.lesson = Some(links::trimmed(&value).to_owned()),
+                // A variant's ID can have any character.
+                "variant" => parts.variant = value.into_owned(),
+                "step" => parts.step = links::trimmed(&value).to_owned(),
+                "deflate" => parts.payload = Some(parse_payload(&value, carrier)?),
                 // Truncation may have cut a parameter's name short.
                 name if PARAMS.iter().any(|known| known.starts_with(name)) => {}
                 _ => {
@@ -229,9 +219,8 @@ mod tests {
         let parts = read_link(link).expect("a link");
         assert_eq!(parts.payload.as_deref(), Some("abc_-9"));
         assert_eq!((parts.step.as_str(), parts.variant.as_str()), ("3", "strict"));
-        let mailed = link.replace('=', "%3D").replace('&', "&amp;").replace('-', "%2D");
-        assert_eq!(read_link(&format!("{mailed}&utm_source=mail")).as_ref(), Ok(&parts));
-        assert_eq!(read_link("#variant=%C3%A9%26&deflate=1.a").unwrap().variant, "%C3%A9%26");
+        assert_eq!(read_link(&link.replace('-', "%2D")).as_ref(), Ok(&parts));
+        assert_eq!(read_link("#variant=%C3%A9%26%2541&deflate=1.a").unwrap().variant, "é&%41");
         assert_eq!(read_link(&format!("{link}).")), Ok(parts), "trailing punctuation is ignored");
         for length in 2..link.len() {
             let error = read_link(&link[..length]).expect_err(&link[..length]);

@@ -80,20 +80,18 @@ impl Place {
                 "It has {n_chars} characters after the #, and the limit is {FRAGMENT_CHARS_MAX}."
             ));
         }
-        // A fragment that has nothing of a link in it is reported as it is.
-        let restored = links::restored(fragment);
-        let fragment = if restored.is_empty() { fragment } else { &restored };
         let (mut attack, mut fix, mut retry, mut beat) = (None, None, None, None);
-        for field in fragment.split('&').filter(|field| !field.is_empty()) {
-            let earlier = match field.split_once('=') {
-                Some(("moves", value)) => attack.replace(value),
-                Some(("fix", value)) => fix.replace(value),
-                Some(("try", value)) => retry.replace(value),
-                Some(("beat", value)) => beat.replace(value),
-                _ => return Err(format!("“{}” is not part of an attempt.", shorten(field))),
+        let params: Vec<_> = links::params(fragment).collect();
+        for (name, value) in &params {
+            let field = match name.as_ref() {
+                "moves" => &mut attack,
+                "fix" => &mut fix,
+                "try" => &mut retry,
+                "beat" => &mut beat,
+                _ => return Err(format!("“{}” is not part of an attempt.", shorten(name))),
             };
-            if earlier.is_some() {
-                return Err(format!("“{}” repeats an earlier field.", shorten(field)));
+            if field.replace(links::trimmed(value)).is_some() {
+                return Err(format!("“{name}={}” repeats an earlier field.", shorten(value)));
             }
         }
         let screen = match (fix, retry) {
@@ -136,7 +134,7 @@ mod tests {
         ] {
             assert_eq!(Place::parse(fragment).unwrap().to_fragment(), fragment);
         }
-        assert_eq!(Place::parse("moves%3Da.b%26fix%3D>"), Place::parse("moves=a.b&fix="));
+        assert_eq!(Place::parse("moves=a%2Eb&fix=%3E"), Place::parse("moves=a.b&fix="));
     }
 
     #[test]
