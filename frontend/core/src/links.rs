@@ -1,8 +1,8 @@
 //! Reads the parameters of a shared link.
 
-use std::borrow::Cow;
+pub mod upgrade;
 
-use lessons::script::TimedScript;
+use std::borrow::Cow;
 
 /// The sandbox's default run: a lost update.
 pub const READY_LOCK: &str = "2.lock.100.-5.20.30.40.A.A.halt-A.B.expire.B.B.B.B.recover-A.A.end";
@@ -27,19 +27,6 @@ pub fn param(text: &str, name: &str) -> Option<String> {
 /// The record of the running system that a fragment names.
 pub fn run_in(fragment: &str) -> Option<String> {
     param(fragment, "run")
-}
-
-/// Puts the script of a released lock slider on held time, so that its pause can run live.
-pub fn upgraded(mut script: TimedScript) -> TimedScript {
-    const TITLES: [&str; 4] = [
-        "A Redis-style lock",
-        "A ledger with fencing tokens",
-        "A lock with compare-and-swap",
-        "One Durable Object, no lock",
-    ];
-    let is_race = matches!(&script.steps[..], [step] if step.id == "race");
-    script.holds_time |= is_race && TITLES.contains(&script.title.as_str());
-    script
 }
 
 #[cfg(test)]

@@ -31,7 +31,6 @@ use frontend_core::session::record::Record;
 use frontend_core::stage::Scene;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::former_names;
 use lessons::lesson::Lesson;
 use lessons::short::is_short;
 
@@ -67,7 +66,7 @@ use prose::Prose;
 #[component]
 pub(crate) fn LessonPage(slug: String) -> impl IntoView {
     let step = linked_step().map(|link| link.step).unwrap_or_default();
-    let current_slug = former_names::lesson_with(&slug, &step);
+    let (current_slug, _) = frontend_core::links::upgrade::lesson_step(&slug, &step);
     if current_slug != slug {
         redirect_to(current_slug);
     }

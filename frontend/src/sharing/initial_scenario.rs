@@ -2,7 +2,6 @@
 
 use frontend_core::links;
 use frontend_core::running::Run;
-use lessons::former_names;
 use lessons::scenarios::timed_scenarios;
 use lessons::script::{self, ScriptError, TimedScript, parse_timed};
 
@@ -62,8 +61,7 @@ impl InitialScenario {
                 Ok(Self::from_text(text).at(&variant, step))
             }
             LinkTarget::Lesson { slug, variant, step } => {
-                let slug = former_names::lesson_with(&slug, &step);
-                let step = former_names::current_step(slug, &step);
+                let (slug, step) = links::upgrade::lesson_step(&slug, &step);
                 let lesson = lesson::load(slug.to_owned()).await?;
                 let mut script = without_predictions(lesson.timed_script().map_err(invalid)?);
                 script.title = lesson.entry.title;
@@ -89,7 +87,7 @@ impl InitialScenario {
         let mut text = script::lines(&text).collect::<Vec<_>>().join("\n");
         let written = parse_timed(&text).unwrap_or_default();
         let parsed = without_predictions(written.clone());
-        let script = links::upgraded(parsed.clone());
+        let script = links::upgrade::script(parsed.clone());
         // A generated script has no comments or layout that printing it again could lose.
         if script != parsed || written.to_string().trim_end() == text.trim_end() {
             text = script.to_string();

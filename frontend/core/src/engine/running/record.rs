@@ -2,7 +2,6 @@
 //!
 //! Its fields are the format's version, the design, the opening balance, the [`Settings`] unless it is
 //! a transfer, and the moves. `end` shows that nothing was cut off, and any text may follow it.
-//! Version 1 has neither settings nor `end`.
 //!
 //! Invariant: a record from any release replays to the same outcome in every later one.
 
@@ -11,6 +10,7 @@ use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use super::{Design, Move, Settings, design};
+use crate::links::upgrade;
 
 const END: &str = ".end";
 const INCOMPLETE: &str = "This link is incomplete: the end of its run is missing. Ask the sender \
@@ -66,9 +66,9 @@ impl FromStr for Record {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (body, implied) = match text.split_once('.').unwrap_or((text, "")) {
-            ("1", body) => (body, Some(Settings::VERSION_1)),
-            ("2" | "", rest) => (rest.split_once(END).ok_or(INCOMPLETE)?.0, None),
+        let text = upgrade::run(text);
+        let body = match text.split_once('.').unwrap_or((&text, "")) {
+            ("2" | "", rest) => rest.split_once(END).ok_or(INCOMPLETE)?.0,
             (version, _) => return Err(unknown("format", version)),
         };
         let mut fields = body.split('.');
@@ -79,7 +79,7 @@ impl FromStr for Record {
             Design::Transfers => (number("balance", field(), 0..=design::TOTAL)?, Settings::COURSE),
             Design::Deposits { .. } => (
                 number("balance", field(), -BALANCE_MAX..=BALANCE_MAX)?,
-                implied.map_or_else(|| settings([(); 4].map(|()| field())), Ok)?,
+                settings([(); 4].map(|()| field()))?,
             ),
         };
         if fields.clone().nth(MOVES_MAX).is_some() {
@@ -91,7 +91,7 @@ impl FromStr for Record {
 }
 
 fn settings([a, b, ttl, pause]: [&str; 4]) -> Result<Settings, String> {
-    let mut known = [Settings::COURSE.amounts, Settings::VERSION_1.amounts].into_iter();
+    let mut known = [Settings::COURSE.amounts, upgrade::VERSION_1_AMOUNTS].into_iter();
     let amounts = known.find(|amounts| amounts.map(|it| it.to_string()) == [a, b]);
     Ok(Settings {
         amounts: amounts.ok_or_else(|| unknown("amounts", &format!("{a}.{b}")))?,

@@ -22,8 +22,6 @@ impl Settings {
 
     pub(super) const COURSE: Self =
         Self { amounts: [-5, 20], ttl_s: TTL_MS / 1_000, pause_s: PAUSE_MS / 1_000 };
-    /// The numbers that a record of version 1 implies.
-    pub(super) const VERSION_1: Self = Self { amounts: [5, 20], ttl_s: 30, pause_s: 40 };
 
     pub(super) fn ttl_ms(self) -> u64 {
         self.ttl_s * 1_000

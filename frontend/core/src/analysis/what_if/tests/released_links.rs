@@ -7,7 +7,7 @@ use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
 
 use crate::analysis::what_if::{rules, simulate};
-use crate::links::upgraded;
+use crate::links::upgrade;
 use crate::playback::{Playback, Tone};
 
 /// Decodes a link's payload, which the page leaves to the browser's Compression Streams API.
@@ -34,7 +34,7 @@ fn balances(script: &TimedScript, log: &Playback) -> Vec<i64> {
 fn a_released_link_keeps_its_title_its_balances_and_its_damage() {
     for entry in include_str!("../released_links.txt").split("\n\n").skip(1) {
         let (summary, link) = entry.trim().split_once('\n').unwrap();
-        let script = upgraded(script_in(link));
+        let script = upgrade::script(script_in(link));
         let log = simulate(&script).unwrap_or_else(|| panic!("an assertion fails:\n{script}"));
         let state = if rules::outcome(&log).tone == Tone::Harm { "damaged" } else { "intact" };
         let ending = format!(", balances {:?}, {state}", balances(&script, &log));
