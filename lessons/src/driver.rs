@@ -12,7 +12,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::RulesUpdate;
 use protocol::trace::TraceEvent;
 
@@ -34,20 +34,6 @@ pub trait Driver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError>;
-
-    /// Like [`Self::send`], with all the fields that the HTTP API accepts. The default fails if
-    /// `body` has a field that a [`Request`] lacks.
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        if *body != body.request().clone().into() {
-            return Err(DriverError("this driver cannot send a write's operation".to_owned()));
-        }
-        self.send(to, envelope, body.request()).await
-    }
 
     /// Sends a control request, such as a crash or a fault injection, to an object.
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError>;

@@ -48,7 +48,7 @@ use std::rc::Rc;
 
 use protocol::control::{ControlReply, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::trace::{Annotation, TraceEvent, TraceKind};
 
 use crate::answer::answer;
@@ -472,18 +472,13 @@ impl<D: Driver + 'static> Runner<D> {
         let is_disturbed = self.disturbs(client, act);
         let context = self.request_context(client, (!is_disturbed).then_some(&self.scaler))?;
         let (to, mut request) = context.request(act)?.ok_or("this command is not a request")?;
-        let operation = context.write_operation(act)?;
         if let ClientCommand::Acquire { request: Some(id), ttl_ms, .. } = act
             && let Request::Acquire(acquire) = &mut request
         {
             acquire.ttl_ms = self.scaler.first_ttl(id, *ttl_ms, acquire.ttl_ms);
         }
-        let body = match (request.clone(), operation) {
-            (Request::Write(write), Some(text)) => RequestBody::with_operation(write, text)?,
-            (request, _) => request.into(),
-        };
         self.sync_clock(&to).await?;
-        let id = self.send_request(client, to.clone(), body)?;
+        let id = self.send_request(client, to.clone(), request.clone())?;
         if start {
             return Ok(None);
         }
@@ -520,15 +515,14 @@ impl<D: Driver + 'static> Runner<D> {
         &mut self,
         client: &Label,
         to: NodeId,
-        body: impl Into<RequestBody>,
+        request: Request,
     ) -> Result<u64, String> {
-        let (now_ms, body) = (self.driver.now_ms(), body.into());
-        let mut sent = self.client_mut(client)?.send(now_ms, to, body.request().clone());
+        let now_ms = self.driver.now_ms();
+        let mut sent = self.client_mut(client)?.send(now_ms, to, request);
         sent.envelope.events.splice(0..0, self.lab_events.iter().cloned());
         self.n_sent += 1;
         let delay = self.held.as_mut().map(|held| held.faults.delay(held.now_ms, &sent));
-        let pending =
-            InFlightRequest::new(self.n_sent, client.clone(), sent, body, delay, &self.driver);
+        let pending = InFlightRequest::new(self.n_sent, client.clone(), sent, delay, &self.driver);
         self.in_flight.push(pending);
         Ok(self.n_sent)
     }

@@ -16,7 +16,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::sim::World;
 use protocol::trace::TraceEvent;
@@ -97,21 +97,12 @@ impl Driver for SimDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
         // The Worker rejects an invalid request with status 400.
-        if let Some(problem) = body.problem() {
+        if let Some(problem) = request.problem() {
             return Err(DriverError(problem));
         }
         self.sleep((self.latency_ms)()).await;
-        let ticket = self.world.borrow_mut().submit_body(to, envelope, body.clone());
+        let ticket = self.world.borrow_mut().submit(to, envelope, request.clone());
         let answer =
             poll_fn(|_| self.world.borrow().answer(ticket).map_or(Poll::Pending, Poll::Ready));
         let answer = answer.await;

@@ -76,7 +76,7 @@ object!(
 );
 object!(
     /// Stores values and checks the fencing token of each write.
-    FencedResource, protocol::fence::HostedResource
+    FencedResource, protocol::fence::FencedResource
 );
 object!(
     /// The single writer of one shard.

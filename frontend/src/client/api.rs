@@ -11,7 +11,7 @@ use gloo_timers::callback::Timeout;
 use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::{Reply, RequestBody};
+use protocol::object::{Reply, Request};
 use protocol::room::RoomState;
 use protocol::rules::Preset;
 use protocol::sim::Answer;
@@ -225,18 +225,17 @@ pub(crate) async fn operate(
     lab: &str,
     to: &NodeId,
     envelope: &Envelope,
-    body: &RequestBody,
+    request: &Request,
     traffic: &Traffic,
 ) -> Result<WithSeq<Answer>, ApiError> {
-    let request = body.request();
     let path = format!("{}/{}", object_path(lab, to), request.operation().as_str());
-    let json = serde_json::to_string(body).map_err(malformed)?;
+    let json = serde_json::to_string(request).map_err(malformed)?;
     // Leave a margin, so that the object's own deadline passes first.
     let timeout_ms = TIMEOUT_MS.max(request.response_timeout_ms() as u32 + TIMEOUT_MS / 4);
     let trace = envelope.to_header();
     let trace = Some(("fencepost-trace", trace.as_str()));
 
-    let (exchange, started_ms) = (traffic.start(to, envelope, body), clock::uptime_ms());
+    let (exchange, started_ms) = (traffic.start(to, envelope, request), clock::uptime_ms());
     let on_error = |_: &ApiError| traffic.finish(exchange, Received::NetworkError);
     let response =
         fetch(timeout_ms, "POST", &path, Some(json), trace).await.inspect_err(on_error)?;

@@ -16,7 +16,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
@@ -132,18 +132,9 @@ impl Driver for LabDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
         match self {
-            Self::Live(server) => server.send(to, envelope, body).await,
-            Self::Simulated(lab) => lab.send(to, envelope, body).await.map_err(DriverError),
+            Self::Live(server) => server.send(to, envelope, request).await,
+            Self::Simulated(lab) => lab.send(to, envelope, request).await.map_err(DriverError),
         }
     }
 

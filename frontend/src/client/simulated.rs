@@ -6,7 +6,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::RequestBody;
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
@@ -28,12 +28,12 @@ impl Simulator for World {
         self.next_event_ms()
     }
 
-    fn problem(&self, request: &RequestBody) -> Option<String> {
+    fn problem(&self, request: &Request) -> Option<String> {
         request.problem()
     }
 
-    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &RequestBody) -> Ticket {
-        self.submit_body(to, envelope, request.clone())
+    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket {
+        self.submit(to, envelope, request.clone())
     }
 
     fn answer(&self, ticket: Ticket) -> Option<Answer> {

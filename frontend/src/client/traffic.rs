@@ -8,7 +8,7 @@ use frontend_core::requests::exchange::{Exchange, Received};
 use leptos::prelude::{ArcTrigger, Notify as _, Track as _};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::RequestBody;
+use protocol::object::Request;
 
 /// A lab's captured requests, oldest first.
 #[derive(Default)]
@@ -19,12 +19,12 @@ pub(crate) struct Traffic {
 
 impl Traffic {
     /// Records a request, and returns its index for [`Self::finish`].
-    pub(crate) fn start(&self, to: &NodeId, envelope: &Envelope, body: &RequestBody) -> usize {
+    pub(crate) fn start(&self, to: &NodeId, envelope: &Envelope, request: &Request) -> usize {
         self.push(Exchange {
             id: envelope.request.clone(),
             to: to.clone(),
-            operation: body.request().operation().as_str().to_owned(),
-            body: serde_json::to_string(body).unwrap_or_default(),
+            operation: request.operation().as_str().to_owned(),
+            body: serde_json::to_string(request).unwrap_or_default(),
             result: Received::Nothing,
         })
     }

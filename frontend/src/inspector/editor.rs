@@ -7,7 +7,7 @@ use lessons::driver::Driver as _;
 use lessons::script::{ClientCommand, Command};
 use protocol::host::Envelope;
 use protocol::ids::{Label, NodeId};
-use protocol::object::RequestBody;
+use protocol::object::Request;
 use protocol::rules::RulesUpdate;
 use wasm_bindgen_futures::spawn_local;
 
@@ -77,7 +77,7 @@ pub(super) fn Editor(inspector: Inspector, request: KnownRequest) -> impl IntoVi
 }
 
 /// Sends the request and opens the new call.
-fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
+fn send(inspector: Inspector, to: NodeId, request: Request) {
     match inspector.recorder {
         Some(session) => record(inspector, session, to, request),
         None => send_directly(inspector, to, request),
@@ -87,20 +87,20 @@ fn send(inspector: Inspector, to: NodeId, request: RequestBody) {
 }
 
 /// In the sandbox, the request is a command of the script.
-fn record(inspector: Inspector, session: Session, object: NodeId, body: RequestBody) {
+fn record(inspector: Inspector, session: Session, object: NodeId, request: Request) {
     let Ok(client) = Label::try_from(RESENDER) else { return };
     if !session.declarations().clients.contains(&client) {
         session.declare(NodeId::Client(client.clone()), RulesUpdate::default());
     }
     session.perform(Command::Act {
         client,
-        act: ClientCommand::Send { object, body },
+        act: ClientCommand::Send { object, request },
         start: false,
     });
     inspector.select_next_resent();
 }
 
-fn send_directly(inspector: Inspector, to: NodeId, request: RequestBody) {
+fn send_directly(inspector: Inspector, to: NodeId, request: Request) {
     let lab_view = inspector.lab_view;
     let Some(driver) = lab_view.driver() else { return };
     let id =
@@ -114,7 +114,7 @@ fn send_directly(inspector: Inspector, to: NodeId, request: RequestBody) {
     };
     spawn_local(async move {
         // The capture records a failure, and the call's details show it.
-        let _ = driver.send_body(&to, &envelope, &request).await;
+        let _ = driver.send(&to, &envelope, &request).await;
         lab_view.catch_up().await;
     });
     if untrack(|| lab_view.is_replay()) {

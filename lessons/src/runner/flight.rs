@@ -8,7 +8,6 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 
 use protocol::ids::Label;
-use protocol::object::RequestBody;
 
 use super::held_delays::HeldDelay;
 use crate::client::{Outcome, Outgoing};
@@ -40,12 +39,11 @@ impl InFlightRequest {
         id: u64,
         client: Label,
         sent: Outgoing,
-        body: RequestBody,
         delay: Option<HeldDelay>,
         driver: &Rc<D>,
     ) -> Self {
         let future: ResponseFuture =
-            Box::pin(round_trip(Rc::clone(driver), sent.clone(), body, delay.is_none()));
+            Box::pin(round_trip(Rc::clone(driver), sent.clone(), delay.is_none()));
         Self {
             id,
             client,
@@ -80,22 +78,17 @@ impl InFlightRequest {
 }
 
 /// Sends the request with its injected fault, if any.
-async fn round_trip<D: Driver>(
-    driver: Rc<D>,
-    sent: Outgoing,
-    body: RequestBody,
-    is_real_time: bool,
-) -> Response {
+async fn round_trip<D: Driver>(driver: Rc<D>, sent: Outgoing, is_real_time: bool) -> Response {
     match sent.fault {
         Some(MessageFault::DropRequest) => return Ok(None),
         Some(MessageFault::DelayRequest(delay_ms)) if is_real_time => driver.sleep(delay_ms).await,
         _ => {}
     }
-    let response = driver.send_body(&sent.to, &sent.envelope, &body).await?;
+    let response = driver.send(&sent.to, &sent.envelope, &sent.request).await?;
     match sent.fault {
         // The client uses the first response and ignores the second.
         Some(MessageFault::DuplicateRequest) => {
-            driver.send_body(&sent.to, &sent.envelope, &body).await?;
+            driver.send(&sent.to, &sent.envelope, &sent.request).await?;
         }
         Some(MessageFault::DelayReply(delay_ms)) if is_real_time => driver.sleep(delay_ms).await,
         _ => {}

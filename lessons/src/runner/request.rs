@@ -144,7 +144,8 @@ impl RequestContext<'_> {
                 } else {
                     None
                 };
-                let write = Write { lease, token, key, value, write_id, seq, if_version };
+                let write =
+                    Write { lease, token, key, value, write_id, operation: None, seq, if_version };
                 (resource_node(resource), Request::Write(write))
             }
             ClientCommand::Apply { shard: resource, key, value, id, seq, .. }
@@ -152,7 +153,7 @@ impl RequestContext<'_> {
             {
                 let read = (false, Term::Read(name, key.clone()));
                 let terms = [read].into_iter().chain(value.terms.iter().cloned()).collect();
-                return self.request(&ClientCommand::Write {
+                let mut write = self.request(&ClientCommand::Write {
                     resource: resource.clone(),
                     key: key.clone(),
                     value: Value { terms },
@@ -160,7 +161,11 @@ impl RequestContext<'_> {
                     id: id.clone(),
                     seq: *seq,
                     is_conditional: false,
-                });
+                })?;
+                if let Some((_, Request::Write(write))) = &mut write {
+                    write.operation = Some(format!("add {}", self.number(value)?).try_into()?);
+                }
+                return Ok(write);
             }
             ClientCommand::Apply { shard, key, add, value, id, map_epoch, seq } => {
                 let (key, value) = (key.clone(), self.value(value)?);
@@ -201,8 +206,9 @@ impl RequestContext<'_> {
                 let lock = Lock { value: value.clone(), ttl_ms: self.ttl(*ttl_ms)? };
                 (object.clone(), Request::Lock(lock))
             }
-            ClientCommand::Ask { object, request } => (object.clone(), request.clone()),
-            ClientCommand::Send { object, body } => (object.clone(), body.request().clone()),
+            ClientCommand::Ask { object, request } | ClientCommand::Send { object, request } => {
+                (object.clone(), request.clone())
+            }
             ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =
@@ -224,20 +230,6 @@ impl RequestContext<'_> {
                 (object.clone(), request)
             }
         }))
-    }
-
-    /// The `operation` that a write carries: `add 20`, for an `apply` to a resource.
-    pub(super) fn write_operation(
-        &self,
-        command: &ClientCommand,
-    ) -> Result<Option<String>, String> {
-        match command {
-            ClientCommand::Apply { shard, value, .. } if self.is_resource(shard) => {
-                Ok(Some(format!("add {}", self.number(value)?)))
-            }
-            ClientCommand::Send { body, .. } => Ok(body.write_operation().map(str::to_owned)),
-            _ => Ok(None),
-        }
     }
 
     fn is_resource(&self, name: &Name) -> bool {

@@ -68,12 +68,8 @@ fn action(act: &ClientCommand) -> String {
             let verb = if *decision == Decision::Commit { "commits" } else { "aborts" };
             format!("manually {verb} {about} at {}", describe(object))
         }
-        ClientCommand::Send { object, body } => {
-            format!(
-                "sends its {} request to {}",
-                body.request().operation().as_str(),
-                describe(object)
-            )
+        ClientCommand::Send { object, request } => {
+            format!("sends its {} request to {}", request.operation().as_str(), describe(object))
         }
         ClientCommand::Ask { object, request } => match request.operation() {
             Operation::OpenAccount => format!("opens {}", describe(object)),

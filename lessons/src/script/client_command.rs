@@ -1,7 +1,7 @@
 //! The commands that clients run.
 
 use protocol::ids::{Label, Name, NodeId, TtlMs, VoteWithinMs, WaitMs};
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::transaction::{Acceptors, Decision, Legs, Reason};
 
 use super::Value;
@@ -192,7 +192,7 @@ pub enum ClientCommand {
         /// The destination.
         object: NodeId,
         /// The request.
-        body: RequestBody,
+        request: Request,
     },
 }
 

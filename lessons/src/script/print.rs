@@ -4,7 +4,7 @@ use core::fmt::{self, Display, Formatter};
 
 use protocol::control::{Crash, Fault, FaultAction, OutboxAction};
 use protocol::ids::{Label, Name, NodeId};
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::server::Lock;
 use serde_json::Value as Json;
@@ -152,12 +152,10 @@ impl Display for ClientCommand {
                     duration_text(ttl_ms.get())
                 )
             }
-            Self::Ask { object, request } => {
-                fmt_request(f, object.name(), &request.clone().into(), |_| true)
-            }
-            Self::Send { object, body } => {
+            Self::Ask { object, request } => fmt_request(f, object.name(), request, |_| true),
+            Self::Send { object, request } => {
                 f.write_str("send ")?;
-                fmt_request(f, object.name(), body, is_plain)
+                fmt_request(f, object.name(), request, is_plain)
             }
             Self::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 write!(f, "run {transaction}")?;
@@ -244,11 +242,11 @@ impl Display for ClientCommand {
 fn fmt_request(
     f: &mut Formatter<'_>,
     object: &str,
-    body: &RequestBody,
+    request: &Request,
     is_plain: fn(&str) -> bool,
 ) -> fmt::Result {
-    write!(f, "{} {object}", body.request().operation().as_str())?;
-    let Ok(Json::Object(fields)) = serde_json::to_value(body) else { return Ok(()) };
+    write!(f, "{} {object}", request.operation().as_str())?;
+    let Ok(Json::Object(fields)) = serde_json::to_value(request) else { return Ok(()) };
     for (name, value) in fields {
         let text = match value {
             Json::String(text) if is_plain(&text) => text,

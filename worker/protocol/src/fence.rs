@@ -22,7 +22,6 @@ use crate::machine::{Effect, Effects, Machine};
 use outside::{Statement, StoreOperation, StoreResponse};
 
 mod fingerprint;
-mod hosted;
 mod operation;
 pub mod outside;
 mod record;
@@ -31,8 +30,7 @@ mod rules;
 #[cfg(test)]
 mod tests;
 
-pub use hosted::{HostedInput, HostedResource};
-pub(crate) use operation::{WriteBody, WriteOperation};
+pub use operation::WriteOperation;
 pub use outside::Store;
 pub use record::{FenceRecord, Mark, RememberedWrite, Stored};
 pub use request::{Claim, FenceInput, FenceReply, FirstWrite, Read, Write};
@@ -178,7 +176,43 @@ impl Machine for FencedResource {
     }
 
     fn step(&mut self, _now_ms: u64, input: FenceInput, effects: &mut Effects<Self>) {
-        self.handle_input(input, None, std::convert::identity, effects);
+        let before = self.record.clone();
+        let mut events = Events::new();
+        let mut deferred = None;
+        let mut store_request = None;
+        let reply = match input {
+            FenceInput::Read(read) if self.rules.store != Store::Own => {
+                store_request = Some(self.statement(StoreOperation::Read(read)));
+                None
+            }
+            FenceInput::Write(write) if self.rules.store != Store::Own => {
+                self.write_external(write, &mut store_request, &mut events)
+            }
+            FenceInput::Outside(statement, response) => {
+                // The shell queries the store first, unless the input is superseded.
+                let response = response
+                    .unwrap_or_else(|| StoreResponse::Failed("store not queried".to_owned()));
+                Some(self.handle_store_response(statement, response, &mut events))
+            }
+            FenceInput::Claim(claim) => Some(self.claim(claim, &mut events)),
+            FenceInput::Write(write) => self.write(write, &mut deferred, &mut events),
+            // Another new key may have been stored since this one was admitted.
+            FenceInput::StorePayload(write) if self.exceeds_key_limit(&write.key) => Some(FULL),
+            FenceInput::StorePayload(write) => Some(self.store(write, &mut events)),
+            FenceInput::Read(read) => Some(self.read(read, &mut events)),
+            FenceInput::Tick => None,
+        };
+        if self.record != before {
+            effects.push(Effect::Persist(self.record.clone()));
+        }
+        let evicted = self.write_ids.take_evicted().into_iter();
+        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(reply.map(Effect::Reply));
+        effects
+            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        let store_request = store_request.map(|statement| FenceInput::Outside(statement, None));
+        let deferred = deferred.map(FenceInput::StorePayload).or(store_request);
+        effects.extend(deferred.map(Effect::Defer));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -186,7 +220,7 @@ impl Machine for FencedResource {
     }
 
     fn is_superseded(&self, input: &FenceInput) -> bool {
-        Self::asks_store(input).is_some_and(|statement| self.completed(statement, None).is_some())
+        Self::asks_store(input).is_some_and(|statement| self.completed(statement).is_some())
     }
 
     fn asks_store(input: &FenceInput) -> Option<&Statement> {
@@ -205,53 +239,6 @@ impl Machine for FencedResource {
 }
 
 impl FencedResource {
-    /// Runs one step. `wrap` converts a deferred input to the caller's input type.
-    fn handle_input<Input>(
-        &mut self,
-        input: FenceInput,
-        operation: Option<&WriteOperation>,
-        wrap: impl FnOnce(FenceInput) -> Input,
-        effects: &mut Vec<Effect<FenceRecord, FenceReply, Input>>,
-    ) {
-        let before = self.record.clone();
-        let mut events = Events::new();
-        let mut deferred = None;
-        let mut store_request = None;
-        let reply = match input {
-            FenceInput::Read(read) if self.rules.store != Store::Own => {
-                store_request = Some(self.statement(StoreOperation::Read(read)));
-                None
-            }
-            FenceInput::Write(write) if self.rules.store != Store::Own => {
-                self.write_external(write, operation, &mut store_request, &mut events)
-            }
-            FenceInput::Outside(statement, response) => {
-                // The shell queries the store first, unless the input is superseded.
-                let response = response
-                    .unwrap_or_else(|| StoreResponse::Failed("store not queried".to_owned()));
-                Some(self.handle_store_response(statement, response, operation, &mut events))
-            }
-            FenceInput::Claim(claim) => Some(self.claim(claim, &mut events)),
-            FenceInput::Write(write) => self.write(write, operation, &mut deferred, &mut events),
-            // Another new key may have been stored since this one was admitted.
-            FenceInput::StorePayload(write) if self.exceeds_key_limit(&write.key) => Some(FULL),
-            FenceInput::StorePayload(write) => Some(self.store(write, operation, &mut events)),
-            FenceInput::Read(read) => Some(self.read(read, &mut events)),
-            FenceInput::Tick => None,
-        };
-        if self.record != before {
-            effects.push(Effect::Persist(self.record.clone()));
-        }
-        let evicted = self.write_ids.take_evicted().into_iter();
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
-        effects.extend(reply.map(Effect::Reply));
-        effects
-            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
-        let store_request = store_request.map(|statement| FenceInput::Outside(statement, None));
-        let deferred = deferred.map(FenceInput::StorePayload).or(store_request);
-        effects.extend(deferred.map(wrap).map(Effect::Defer));
-    }
-
     /// The name of the fence that guards this key: one per lease, or one per key (C5).
     fn scope(&self, lease: &Name, key: &Label) -> String {
         if self.rules.fence_per_lease { format!("lease/{lease}") } else { format!("key/{key}") }
@@ -337,11 +324,10 @@ impl FencedResource {
     fn write(
         &mut self,
         write: Write,
-        operation: Option<&WriteOperation>,
         deferred: &mut Option<Write>,
         events: &mut Events,
     ) -> Option<FenceReply> {
-        if let Some(reply) = self.deduplicate(&write, operation, events) {
+        if let Some(reply) = self.deduplicate(&write, events) {
             return Some(reply);
         }
         let scope = self.scope(&write.lease, &write.key);
@@ -367,7 +353,7 @@ impl FencedResource {
         }
         self.record.marks.insert(scope, mark);
         if self.rules.atomic_write {
-            return Some(self.store(write, operation, events));
+            return Some(self.store(write, events));
         }
         // The paper raises the high-water mark, then stores the value after an await (C4).
         let kind = TraceKind::WriteAdmitted {
@@ -382,12 +368,7 @@ impl FencedResource {
     }
 
     /// Deduplicates by `write_id`. Returns the response, or `None` if the write should go ahead.
-    fn deduplicate(
-        &self,
-        write: &Write,
-        operation: Option<&WriteOperation>,
-        events: &mut Events,
-    ) -> Option<FenceReply> {
+    fn deduplicate(&self, write: &Write, events: &mut Events) -> Option<FenceReply> {
         if !self.rules.remember_write_ids {
             return None;
         }
@@ -397,7 +378,7 @@ impl FencedResource {
             return (n_ids >= IDS_MAX).then_some(FenceReply::TooManyIds { ids_max: IDS_MAX });
         };
         let key = write.key.clone();
-        if !self.is_retry(original, write, operation) {
+        if !self.is_retry(original, write) {
             let kind = TraceKind::WriteConflicted { write_id: write_id.clone(), key };
             events.push((kind, decided!("remember_write_ids")));
             return Some(FenceReply::Conflict { write_id });
@@ -413,17 +394,12 @@ impl FencedResource {
 
     /// Whether `write` retries `original`, rather than reusing its `write_id`. A job that runs
     /// again computes another value, so an operation is compared instead of the value.
-    fn is_retry(
-        &self,
-        original: &RememberedWrite,
-        write: &Write,
-        operation: Option<&WriteOperation>,
-    ) -> bool {
+    fn is_retry(&self, original: &RememberedWrite, write: &Write) -> bool {
         let fingerprint_matches = match self.write_ids.fingerprint(original.write_id.as_str()) {
-            Some(original) => fingerprint::matches(original, write, operation),
-            None => operation.is_none(),
+            Some(original) => fingerprint::matches(original, write),
+            None => write.operation.is_none(),
         };
-        let value_matches = operation.is_some() || original.value == write.value.get();
+        let value_matches = write.operation.is_some() || original.value == write.value.get();
         original.key == write.key && value_matches && fingerprint_matches
     }
 
@@ -487,17 +463,12 @@ impl FencedResource {
         }
     }
 
-    fn store(
-        &mut self,
-        write: Write,
-        operation: Option<&WriteOperation>,
-        events: &mut Events,
-    ) -> FenceReply {
+    fn store(&mut self, write: Write, events: &mut Events) -> FenceReply {
         let version = self.version(&write.key) + 1;
         let stored = Stored { value: write.value.get(), token: write.token.get(), version };
         self.record.values.insert(write.key.as_str().to_owned(), stored);
         if let (true, Some(write_id)) = (self.rules.remember_write_ids, write.write_id.clone()) {
-            let fingerprint = fingerprint::of(&write, operation);
+            let fingerprint = fingerprint::of(&write);
             self.write_ids.fingerprints.insert(write_id.to_string(), fingerprint);
             self.remember(write_id, &write, version, None);
         }

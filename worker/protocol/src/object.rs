@@ -26,19 +26,11 @@ use crate::transaction::coordinator::{
 };
 use crate::transaction::{Acceptors, REASON_LENGTH_MAX};
 
-mod body;
-
-pub use body::RequestBody;
-
 /// Converts a state machine's own types to and from the wire types that all kinds share:
 /// [`Request`], [`Reply`] and [`ObjectRecord`].
 pub trait Addressed: Machine {
     /// Converts a request to an input; `None` if the request is for another kind of object.
     fn input(request: Request) -> Option<Self::Input>;
-    /// Like [`Addressed::input`], and also `None` if the state machine would ignore a field.
-    fn body_input(body: RequestBody) -> Option<Self::Input> {
-        Self::input(body.request).filter(|_| body.write_operation.is_none())
-    }
     /// Wraps a response in the shared wire type.
     fn reply(reply: Self::Reply) -> Reply;
     /// Wraps a record for the event log.
@@ -104,7 +96,6 @@ macro_rules! objects {
                 generator: &mut schemars::SchemaGenerator,
             ) -> (schemars::Schema, schemars::Schema) {
                 let body = match self {
-                    _ if self == Self::Write => generator.subschema_for::<crate::fence::WriteBody>(),
                     $($(Self::$operation => generator.subschema_for::<$body>(),)+)+
                 };
                 let reply = match self.kind() {
@@ -251,7 +242,7 @@ macro_rules! with_machine {
                 $body
             }
             $crate::ids::ObjectKind::Resource => {
-                type $machine = $crate::fence::HostedResource;
+                type $machine = $crate::fence::FencedResource;
                 $body
             }
             $crate::ids::ObjectKind::Shard => {
@@ -335,6 +326,9 @@ impl Request {
             }
             Self::Acquire(Acquire { wait_ms: Some(_), request_id: None, .. }) => {
                 "`wait_ms` needs `request_id`: you poll for the outcome with that ID"
+            }
+            Self::Write(Write { operation: Some(_), write_id: None, .. }) => {
+                "`operation` needs `write_id`: add the write's idempotency key"
             }
             Self::ForceRelease(ForceRelease { reason, .. }) => {
                 let length = reason.chars().count();

@@ -14,7 +14,7 @@ use crate::fence::outside::Memory;
 use crate::held_time::{HoldTime, TimeHeld};
 use crate::host::{ControlRefused, Envelope, Outgoing, Unavailable};
 use crate::ids::{NodeId, ObjectKind};
-use crate::object::{Reply, Request, RequestBody, with_machine};
+use crate::object::{Reply, Request, with_machine};
 use crate::rules::Preset;
 use crate::table::{Rows, TableSchema};
 use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent, TraceKind};
@@ -130,13 +130,8 @@ impl World {
     /// Delivers a request to its object, which is created on first use. The result is `unreachable`
     /// if the request is invalid or `node` is not an object of the request's kind.
     pub fn submit(&mut self, node: &NodeId, envelope: &Envelope, request: Request) -> Ticket {
-        self.submit_body(node, envelope, request.into())
-    }
-
-    /// Like [`World::submit`], with all the fields that the HTTP API accepts.
-    pub fn submit_body(&mut self, node: &NodeId, envelope: &Envelope, body: RequestBody) -> Ticket {
         let ticket = self.new_ticket();
-        if node.object_kind() != Some(body.request.kind()) || body.problem().is_some() {
+        if node.object_kind() != Some(request.kind()) || request.problem().is_some() {
             self.answers.insert(ticket, Answer::Unavailable(Unavailable::Unreachable));
             return ticket;
         }
@@ -144,7 +139,7 @@ impl World {
         let annotations = envelope.events.iter().take_while(|event| event.node == NodeId::Lab);
         self.report(annotations.cloned().collect());
         self.add_object(node);
-        self.open_call(ticket, node, envelope, body);
+        self.open_call(ticket, node, envelope, request);
         ticket
     }
 

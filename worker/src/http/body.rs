@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 use protocol::control::{Control, ControlKind};
 use protocol::held_time::HoldTime;
 use protocol::ids::ObjectKind;
-use protocol::object::{Operation, RequestBody};
+use protocol::object::{Operation, Request};
 use serde::de::{DeserializeOwned, DeserializeSeed as _};
 use serde_json::{Value as Json, json};
 
@@ -37,10 +37,9 @@ pub(crate) fn parse<T: DeserializeOwned>(body: &str) -> Result<T, Problem> {
 }
 
 /// Parses an operation's body. The body may be empty if no field is required.
-pub(crate) fn parse_request(operation: Operation, body: &str) -> Result<RequestBody, Problem> {
-    let seed = RequestBody::seed(operation);
-    let request = if body.is_empty() { seed.deserialize(json!({})).ok() } else { None };
-    let request = request.map_or_else(|| parse_object(BODY, body, seed), Ok)?;
+pub(crate) fn parse_request(operation: Operation, body: &str) -> Result<Request, Problem> {
+    let request = if body.is_empty() { operation.deserialize(json!({})).ok() } else { None };
+    let request = request.map_or_else(|| parse_object(BODY, body, operation), Ok)?;
     request.problem().map_or(Ok(request), |problem| Err(Problem::Malformed(problem)))
 }
 

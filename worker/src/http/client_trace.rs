@@ -174,7 +174,6 @@ mod tests {
     fn a_malformed_or_out_of_range_trace_header_is_rejected() {
         let header = format!(r#"{{"lamport":{}}}"#, u64::MAX);
         let request = body::parse_request(Operation::Read, r#"{"key":"a"}"#).unwrap();
-        let request = request.request().clone();
         assert!(parse_envelope(Some(&header), None, &request).is_err());
         assert!(parse_envelope(Some(r#"{"lamport":7}"#), None, &request).is_ok());
         assert!(parse_envelope(Some("{"), None, &request).is_err());
@@ -183,7 +182,7 @@ mod tests {
     #[test]
     fn without_a_header_the_holder_is_the_sender() {
         let request = body::parse_request(Operation::Acquire, r#"{"holder":"A","ttl_ms":1000}"#);
-        let request = request.unwrap().request().clone();
+        let request = request.unwrap();
         let from =
             |header| parse_envelope(None, header, &request).map(|envelope| envelope.from.unwrap());
         assert_eq!(from(None).unwrap().as_str(), "A");

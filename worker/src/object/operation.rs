@@ -34,11 +34,10 @@ impl<M: Addressed + 'static> MachineObject<M> {
         operation: Operation,
         incoming: &ApiRequest,
     ) -> Result<ApiResponse, Problem> {
-        let body = body::parse_request(operation, incoming.json()?)?;
-        let request = body.request().clone();
+        let request = body::parse_request(operation, incoming.json()?)?;
         let (trace, from) = (incoming.trace.as_deref(), incoming.from.as_deref());
         let mut envelope = parse_envelope(trace, from, &request)?;
-        let input = M::body_input(body).ok_or(Problem::UnknownRoute)?;
+        let input = M::input(request.clone()).ok_or(Problem::UnknownRoute)?;
         self.load_or_create(lab, node, Origin::Client).await?;
         self.mark_active()?;
         if let Some(reply) = self.replay_at_limit(&request, &input)? {

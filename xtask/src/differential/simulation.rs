@@ -13,7 +13,7 @@ use lessons::sim_driver::SimDriver;
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
@@ -124,16 +124,7 @@ impl Driver for BoundedDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        self.inner.send_body(to, envelope, body).await
+        self.inner.send(to, envelope, request).await
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {

@@ -12,7 +12,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::trace::TraceEvent;
 
 use super::lab::Lab;
@@ -66,17 +66,8 @@ impl Driver for HttpDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        let (to, envelope, body) = (to.clone(), envelope.clone(), body.clone());
-        self.call(move |lab| lab.send(&to, &envelope, &body)).await
+        let (to, envelope, request) = (to.clone(), envelope.clone(), request.clone());
+        self.call(move |lab| lab.send(&to, &envelope, &request)).await
     }
 
     async fn control(&self, to: &NodeId, control: &Control) -> Result<ControlReply, DriverError> {

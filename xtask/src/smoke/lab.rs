@@ -7,7 +7,7 @@ use lessons::driver::Answer;
 use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::NodeId;
-use protocol::object::{Reply, RequestBody};
+use protocol::object::{Reply, Request};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 use serde::Deserialize;
@@ -132,14 +132,16 @@ impl Lab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        body: &RequestBody,
+        request: &Request,
     ) -> Result<Answer> {
-        let request = body.request();
         let kind = request.kind();
         let path = format!("/{}/{}/{}", kind.plural(), to.name(), request.operation().as_str());
         let envelope = envelope.to_header();
-        let parsed =
-            self.post(&path, &serde_json::to_value(body)?, Some(("fencepost-trace", &envelope)))?;
+        let parsed = self.post(
+            &path,
+            &serde_json::to_value(request)?,
+            Some(("fencepost-trace", &envelope)),
+        )?;
         if parsed.status == 503 {
             let reason = parsed.body["reason"].clone();
             let why: Unavailable = serde_json::from_value(reason)

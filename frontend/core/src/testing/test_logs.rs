@@ -92,6 +92,7 @@ pub fn write(key: &str, value: i64, token_value: u64) -> Request {
         key: label(key),
         value: value.try_into().expect("a safe integer"),
         write_id: None,
+        operation: None,
         seq: None,
         if_version: None,
     })

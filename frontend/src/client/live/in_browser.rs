@@ -18,7 +18,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::RequestBody;
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::sim::Ticket;
 use protocol::trace::TraceEvent;
@@ -46,9 +46,9 @@ pub(crate) trait Simulator {
     /// The time of the next scheduled event.
     fn next_event_ms(&self) -> Option<u64>;
     /// Why the Worker would reject this request as invalid, if it would.
-    fn problem(&self, request: &RequestBody) -> Option<String>;
+    fn problem(&self, request: &Request) -> Option<String>;
     /// Submits a request and returns a ticket for polling its response.
-    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &RequestBody) -> Ticket;
+    fn submit(&mut self, to: &NodeId, envelope: &Envelope, request: &Request) -> Ticket;
     /// The response, if it is ready.
     fn answer(&self, ticket: Ticket) -> Option<Answer>;
     /// Applies a control command to an object.
@@ -204,7 +204,7 @@ impl SimulatedLab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        request: &RequestBody,
+        request: &Request,
     ) -> Result<Answer, String> {
         if let Some(problem) = self.simulator.borrow().problem(request) {
             return Err(problem);

@@ -11,7 +11,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::RequestBody;
+use protocol::object::Request;
 use protocol::trace::TraceEvent;
 
 use super::log::EventLog;
@@ -80,14 +80,14 @@ impl ServerLab {
         &self,
         to: &NodeId,
         envelope: &Envelope,
-        body: &RequestBody,
+        request: &Request,
     ) -> Result<Answer, DriverError> {
         let recover = |mut events: Vec<TraceEvent>| {
             envelope.request.as_ref()?;
             events.retain(|event| event.request == envelope.request);
-            lost_response::of_request(body.request(), &events)
+            lost_response::of_request(request, &events)
         };
-        let attempt = async || api::operate(&self.lab, to, envelope, body, &self.traffic).await;
+        let attempt = async || api::operate(&self.lab, to, envelope, request, &self.traffic).await;
         self.send_once(to, attempt, recover).await.map_err(|error| self.driver_error(error))
     }
 

@@ -1,7 +1,7 @@
 //! Parses client commands.
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind, VoteWithinMs, WaitMs};
-use protocol::object::{Operation, RequestBody};
+use protocol::object::{Operation, Request};
 use protocol::transaction::{Acceptors, Leg, Legs, Reason};
 use serde::de::DeserializeSeed as _;
 use serde_json::{Map, Value as Json};
@@ -67,8 +67,8 @@ pub(super) fn parse_client_command(
         "send" => {
             let operation = tokens.next("an operation: A send read ledger key=balance")?;
             let json = |text: &str| serde_json::from_str(text).ok();
-            let (object, body) = parse_body(declarations, &operation, Map::new(), json, tokens)?;
-            ClientCommand::Send { object, body }
+            let (object, request) = parse_body(declarations, &operation, Map::new(), json, tokens)?;
+            ClientCommand::Send { object, request }
         }
         "resolve" => parse_resolve(declarations, tokens)?,
         "open" if opens_account(declarations, tokens) => {
@@ -263,8 +263,8 @@ fn parse_generic_request(
     tokens: &mut Tokens<'_>,
 ) -> Parsed<ClientCommand> {
     let integer = |text: &str| text.parse::<i64>().ok().map(Json::from);
-    let (object, body) = parse_body(declarations, verb, fields, integer, tokens)?;
-    Ok(ClientCommand::Ask { object, request: body.request().clone() })
+    let (object, request) = parse_body(declarations, verb, fields, integer, tokens)?;
+    Ok(ClientCommand::Ask { object, request })
 }
 
 /// Parses an object's name and the fields of a request to it. A value is text unless `read` takes it.
@@ -274,7 +274,7 @@ fn parse_body(
     mut fields: Map<String, Json>,
     read: fn(&str) -> Option<Json>,
     tokens: &mut Tokens<'_>,
-) -> Parsed<(NodeId, RequestBody)> {
+) -> Parsed<(NodeId, Request)> {
     let mut kinds = Vec::new();
     for kind in ObjectKind::ALL {
         if Operation::find(kind, verb).is_some() {
@@ -292,8 +292,7 @@ fn parse_body(
     for (name, value) in tokens.pairs("balance=100")? {
         fields.insert(name, read(&value).unwrap_or(Json::String(value)));
     }
-    let body =
-        RequestBody::seed(operation).deserialize(protocol::json::Reader(&Json::Object(fields)));
+    let body = operation.deserialize(protocol::json::Reader(&Json::Object(fields)));
     Ok((
         object,
         body.map_err(|error| tokens.error(format!("{error} (write fields as name=value)")))?,

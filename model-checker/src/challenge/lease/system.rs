@@ -227,6 +227,7 @@ impl LeaseGame {
             key: valid(KEY),
             value: valid(local.balance + program.delta),
             write_id: self.write_id(state, client).map(valid),
+            operation: None,
             seq: None,
             if_version: (program.write == WriteOption::Version).then(|| valid(local.version)),
         };

@@ -54,6 +54,7 @@ impl LeaseStateSpace {
             key: key(self.plan.keys[usize::from(client)][usize::from(n)]),
             value: Value::try_from(value).expect("a valid value"),
             write_id: Some(label(&format!("{}.{round}.{n}", nonce(client)))),
+            operation: None,
             seq: self
                 .plan
                 .numbers_writes

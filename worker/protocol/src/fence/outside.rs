@@ -14,7 +14,7 @@ use strum::{EnumString, IntoStaticStr};
 
 use super::{
     Events, FULL, FenceReply, FencedResource, FirstWrite, Mark, Read, RememberedWrite, Stored,
-    Write, WriteOperation, fingerprint, token,
+    Write, fingerprint, token,
 };
 use crate::event::{TraceKind, decided};
 use crate::hash::content_hash;
@@ -151,20 +151,19 @@ impl FencedResource {
     pub(super) fn write_external(
         &mut self,
         mut write: Write,
-        operation: Option<&WriteOperation>,
         store_request: &mut Option<Statement>,
         events: &mut Events,
     ) -> Option<FenceReply> {
-        if let Some(reply) = self.deduplicate(&write, operation, events) {
+        if let Some(reply) = self.deduplicate(&write, events) {
             return Some(reply);
         }
         if self.exceeds_key_limit(&write.key) {
             return Some(FULL);
         }
-        if operation.is_some() {
+        if write.operation.is_some() {
             self.restore_first_attempt(&mut write);
         }
-        let fingerprint = fingerprint::of(&write, operation);
+        let fingerprint = fingerprint::of(&write);
         write.if_version = write.if_version.filter(|_| self.rules.check_version);
         // A key that was never written cannot match a nonzero version.
         let key_exists = self.record.values.contains_key(write.key.as_str());
@@ -173,7 +172,6 @@ impl FencedResource {
             return Some(self.handle_store_response(
                 statement,
                 StoreResponse::Refused(NOTHING),
-                operation,
                 events,
             ));
         }
@@ -209,19 +207,14 @@ impl FencedResource {
     }
 
     /// Records the result under the write ID, or frees the ID if the store rejected the write.
-    fn record_result(
-        &mut self,
-        write: &Write,
-        operation: Option<&WriteOperation>,
-        stored: Option<Row>,
-    ) {
+    fn record_result(&mut self, write: &Write, stored: Option<Row>) {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return };
         self.record.writes.retain(|entry| entry.over.is_none() || entry.write_id != *write_id);
         if let Some(row) = stored {
-            if operation.is_some() {
+            if write.operation.is_some() {
                 // A concurrent attempt that the store rejected may have removed the fingerprint.
-                let fingerprint = fingerprint::of(write, operation);
+                let fingerprint = fingerprint::of(write);
                 self.write_ids.fingerprints.insert(write_id.to_string(), fingerprint);
             }
             self.remember(write_id.clone(), write, row.version, None);
@@ -232,13 +225,8 @@ impl FencedResource {
 
     /// Builds the event for a write that the store applied. Attempts at the same key whose outcome
     /// is unknown note its version, so that their retries do not log this row again.
-    fn applied_event(
-        &mut self,
-        write: Write,
-        operation: Option<&WriteOperation>,
-        row: Row,
-    ) -> TraceKind {
-        self.record_result(&write, operation, Some(row));
+    fn applied_event(&mut self, write: Write, row: Row) -> TraceKind {
+        self.record_result(&write, Some(row));
         for entry in &mut self.record.writes {
             if entry.over.is_some() && entry.key == write.key {
                 entry.first.version = row.version;
@@ -266,15 +254,11 @@ impl FencedResource {
     }
 
     /// The entry of this statement's write, if another attempt has completed it.
-    pub(super) fn completed(
-        &self,
-        statement: &Statement,
-        operation: Option<&WriteOperation>,
-    ) -> Option<&RememberedWrite> {
+    pub(super) fn completed(&self, statement: &Statement) -> Option<&RememberedWrite> {
         let StoreOperation::Write(write) = &statement.asked else { return None };
         self.find_write(write).filter(|original| {
-            let is_same = match operation {
-                Some(_) => self.is_retry(original, write, operation),
+            let is_same = match write.operation {
+                Some(_) => self.is_retry(original, write),
                 None => original.key == write.key && original.value == write.value.get(),
             };
             original.over.is_none() && is_same
@@ -296,19 +280,17 @@ impl FencedResource {
         &mut self,
         statement: Statement,
         response: StoreResponse,
-        write_operation: Option<&WriteOperation>,
         events: &mut Events,
     ) -> FenceReply {
-        if let Some(original) = self
-            .completed(&statement, write_operation)
-            .filter(|_| !matches!(response, StoreResponse::Row(_)))
+        if let Some(original) =
+            self.completed(&statement).filter(|_| !matches!(response, StoreResponse::Row(_)))
         {
             let RememberedWrite { write_id, key, first, .. } = original.clone();
             let kind = TraceKind::WriteRepeated { write_id, key };
             events.push((kind, decided!("remember_write_ids")));
             return FenceReply::Duplicate { first };
         }
-        let is_completed = self.completed(&statement, write_operation).is_some();
+        let is_completed = self.completed(&statement).is_some();
         let Statement { store, asked: operation, has_fence, is_repeated: is_retry } = statement;
         let key = match &operation {
             StoreOperation::Read(read) => read.key.clone(),
@@ -360,10 +342,10 @@ impl FencedResource {
                 // The first attempt succeeded, but its response was lost.
                 let write = Write { token, ..write };
                 if self.is_logged(&write, row) {
-                    self.record_result(&write, write_operation, Some(row));
+                    self.record_result(&write, Some(row));
                 } else {
                     // `TraceEvent::is_recovered_write` recognizes the event by this rule.
-                    let kind = self.applied_event(write.clone(), write_operation, row);
+                    let kind = self.applied_event(write.clone(), row);
                     events.push((kind, decided!("remember_write_ids")));
                 }
                 if let Some(write_id) = write.write_id {
@@ -375,7 +357,7 @@ impl FencedResource {
                 }
             }
             StoreOperation::Write(write) if is_rejected => {
-                self.record_result(&write, write_operation, None);
+                self.record_result(&write, None);
                 let is_fenced = store == Store::Table && has_fence && row.token > write.token.get();
                 let outcome = if is_fenced { "fenced" } else { "changed" };
                 let kind = TraceKind::WriteRefused {
@@ -397,7 +379,7 @@ impl FencedResource {
             StoreOperation::Write(write) => {
                 // A concurrent retry may have found this attempt's row, and logged it.
                 if !(is_completed && self.is_logged(&write, row)) {
-                    let kind = self.applied_event(write, write_operation, row);
+                    let kind = self.applied_event(write, row);
                     events.push((kind, decided!("store")));
                 }
                 FenceReply::Applied { version: row.version }

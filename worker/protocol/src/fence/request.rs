@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::WriteOperation;
 use super::outside::{Statement, StoreResponse};
 use crate::ids::{Count, FencingToken, Label, Name, Value};
 use crate::json::{DeserializeTagged, macro_rules_derive};
@@ -43,6 +44,11 @@ pub struct Write {
     /// after a rejection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_id: Option<Label>,
+    /// What the write does, such as `refund 20`. A retry must repeat it instead of `value`,
+    /// `if_version` and `seq`, so a job that rereads and recomputes gets `duplicate`. Requires
+    /// `write_id`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operation: Option<WriteOperation>,
     /// The write's sequence number within this grant, starting at 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seq: Option<Count>,

@@ -39,6 +39,7 @@ fn input(text: &str, pending: &mut Vec<Write>) -> Option<FenceInput> {
                 key: key.try_into().expect("a key"),
                 value,
                 write_id: option("id").map(|id| Label::try_from(id).expect("an id")),
+                operation: None,
                 seq: option("seq").map(number),
                 if_version: option("if").map(number),
             })

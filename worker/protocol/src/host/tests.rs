@@ -110,6 +110,7 @@ impl Resource {
             key: "k".try_into().expect("a key"),
             value: 7.try_into().expect("a value"),
             write_id: None,
+            operation: None,
             seq: None,
             if_version: None,
         });

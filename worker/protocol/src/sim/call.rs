@@ -8,7 +8,7 @@ use crate::control::{FollowUp, Takeover};
 use crate::host::{Envelope, Unavailable};
 use crate::ids::NodeId;
 use crate::lease::LeaseReply;
-use crate::object::{Reply, Request, RequestBody};
+use crate::object::{Reply, Request};
 
 /// The faults that apply once the object has handled a request.
 #[derive(Clone, Copy, Default)]
@@ -26,7 +26,7 @@ pub(super) struct OpenCall {
 
 enum Stage {
     /// A `delay` fault holds the request.
-    Arriving { at_ms: u64, envelope: Envelope, body: RequestBody },
+    Arriving { at_ms: u64, envelope: Envelope, request: Request },
     /// The object is handling the request.
     Running { request: Request, faults: ResponseFaults },
     /// The follow-up awaits the response to `sent`, or has not sent anything yet.
@@ -42,22 +42,22 @@ impl World {
         ticket: Ticket,
         node: &NodeId,
         envelope: &Envelope,
-        body: RequestBody,
+        request: Request,
     ) {
         let Some(object) = self.objects.get_mut(node) else { return };
-        match object.take_call_delay(self.now_ms, envelope, ticket, &body.request) {
+        match object.take_call_delay(self.now_ms, envelope, ticket, &request) {
             Some((delay_ms, result)) => {
                 self.report(result.events);
                 let (at_ms, envelope) = (self.now_ms + delay_ms, envelope.clone());
-                self.set_stage(ticket, node, Stage::Arriving { at_ms, envelope, body });
+                self.set_stage(ticket, node, Stage::Arriving { at_ms, envelope, request });
             }
-            None => self.run_call(ticket, node, envelope, body),
+            None => self.run_call(ticket, node, envelope, request),
         }
     }
 
-    fn run_call(&mut self, ticket: Ticket, node: &NodeId, envelope: &Envelope, body: RequestBody) {
+    fn run_call(&mut self, ticket: Ticket, node: &NodeId, envelope: &Envelope, request: Request) {
         let Some(object) = self.objects.get_mut(node) else { return };
-        let result = object.request(self.now_ms, envelope, ticket, body.clone());
+        let result = object.request(self.now_ms, envelope, ticket, request.clone());
         // An object that the request never reached cannot forward the client's events.
         if !matches!(
             result.answer,
@@ -65,11 +65,7 @@ impl World {
         ) {
             self.report(envelope.events.clone());
         }
-        self.set_stage(
-            ticket,
-            node,
-            Stage::Running { request: body.request, faults: result.faults },
-        );
+        self.set_stage(ticket, node, Stage::Running { request, faults: result.faults });
         self.apply_result(node, ticket, result);
     }
 
@@ -131,8 +127,8 @@ impl World {
         let due = due.and_then(|(_, ticket)| self.calls.remove_entry(&ticket));
         let Some((ticket, OpenCall { node, stage })) = due else { return false };
         match stage {
-            Stage::Arriving { envelope, body, .. } => {
-                self.run_call(ticket, &node, &envelope, body);
+            Stage::Arriving { envelope, request, .. } => {
+                self.run_call(ticket, &node, &envelope, request);
             }
             Stage::FollowingUp { mut takeover, sent, answer, delay_ms } => {
                 let granted = match sent.and_then(|sent| self.answers.remove(&sent)) {
@@ -151,7 +147,7 @@ impl World {
                 let stage = Stage::FollowingUp { takeover, sent: Some(sent), answer, delay_ms };
                 self.set_stage(ticket, &node, stage);
                 self.add_object(&to);
-                self.open_call(sent, &to, &self.takeover_envelope(sent), request.into());
+                self.open_call(sent, &to, &self.takeover_envelope(sent), request);
             }
             Stage::Responding { answer, .. } => self.send_response(ticket, &node, answer, 0),
             Stage::Running { .. } => unreachable!("a running call is never due"),

@@ -16,7 +16,7 @@ use crate::host::{
 use crate::idempotency::Fingerprints;
 use crate::ids::NodeId;
 use crate::machine::Machine;
-use crate::object::{Addressed, Request, RequestBody};
+use crate::object::{Addressed, Request};
 use crate::rules::{Preset, Rules};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent};
@@ -52,7 +52,7 @@ pub(super) trait SimObject {
         now_ms: u64,
         envelope: &Envelope,
         ticket: Ticket,
-        body: RequestBody,
+        request: Request,
     ) -> TurnResult;
     fn deferred(&mut self, now_ms: u64, ticket: Ticket, stores: &mut Memory) -> TurnResult;
     /// When the next waiting caller times out.
@@ -212,11 +212,10 @@ impl<M: Addressed> SimObject for Sim<M> {
         now_ms: u64,
         envelope: &Envelope,
         ticket: Ticket,
-        body: RequestBody,
+        request: Request,
     ) -> TurnResult {
-        let request = &body.request;
         let (operation, timeout_ms) = (request.operation().as_str(), request.response_timeout_ms());
-        let Some(input) = M::body_input(body) else {
+        let Some(input) = M::input(request) else {
             let answer = Some(Answer::Unavailable(Unavailable::Unreachable));
             return TurnResult { answer, ..TurnResult::default() };
         };

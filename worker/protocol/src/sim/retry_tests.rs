@@ -6,13 +6,13 @@ use serde_json::{Value as Json, json};
 use super::{Answer, Ticket, World};
 use crate::control::Control;
 use crate::fence::outside::Memory;
-use crate::fence::{FenceInput, FenceRules, FencedResource, HostedResource, Store};
+use crate::fence::{FenceInput, FenceRules, FencedResource, Store};
 use crate::host::{Envelope, Host, HostRecord};
 use crate::ids::NodeId;
 use crate::invariant::{self, Invariant};
 use crate::machine::scripted::restore_and_step;
 use crate::machine::{Effect, Machine as _};
-use crate::object::{Addressed as _, Operation, RequestBody};
+use crate::object::{Addressed as _, Operation};
 use crate::rules::{Preset, Rules as _};
 use crate::shard::{ShardCoordinator, ShardRules};
 use crate::trace::TraceKind;
@@ -46,8 +46,8 @@ impl Object {
 
     fn start(&mut self, operation: &str, body: Json) -> Ticket {
         let operation = Operation::find(self.node.object_kind().unwrap(), operation).unwrap();
-        let body = RequestBody::seed(operation).deserialize(body).unwrap();
-        self.world.submit_body(&self.node, &Envelope::default(), body)
+        let body = operation.deserialize(body).unwrap();
+        self.world.submit(&self.node, &Envelope::default(), body)
     }
 
     fn finish(&mut self, ticket: Ticket) -> &'static str {
@@ -173,7 +173,7 @@ fn a_recomputed_operation_applies_once_if_the_first_attempt_has_an_unknown_outco
         for (first_arrives, outcome) in [(true, "duplicate"), (false, "applied")] {
             let rules = FenceRules { store, ..FenceRules::repaired() };
             let (mut resource, mut memory) =
-                (HostedResource::restore(None, rules), Memory::default());
+                (FencedResource::restore(None, rules), Memory::default());
             let mut step = |input| {
                 let mut effects = Vec::new();
                 resource.step(0, input, &mut effects);
@@ -181,14 +181,13 @@ fn a_recomputed_operation_applies_once_if_the_first_attempt_has_an_unknown_outco
             };
             // Runs a write, and returns its outcome unless the store's response is lost.
             let mut send = |body: Json, arrives: bool, responds: bool| {
-                let body = RequestBody::seed(Operation::Write).deserialize(body).unwrap();
-                let Some(Effect::Defer(input)) = step(HostedResource::body_input(body)?).pop()
-                else {
+                let body = Operation::Write.deserialize(body).unwrap();
+                let Some(Effect::Defer(input)) = step(FencedResource::input(body)?).pop() else {
                     panic!("the write never reached the store");
                 };
-                let statement = HostedResource::asks_store(&input).filter(|_| arrives)?;
+                let statement = FencedResource::asks_store(&input).filter(|_| arrives)?;
                 let response = Some(memory.perform("r", statement)).filter(|_| responds)?;
-                step(HostedResource::hears_store(input, response)).iter().find_map(|effect| {
+                step(FencedResource::hears_store(input, response)).iter().find_map(|effect| {
                     match effect {
                         Effect::Reply(reply) => Some(json!(reply)),
                         _ => None,

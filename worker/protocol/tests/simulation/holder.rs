@@ -103,6 +103,7 @@ impl Holder {
             key: self.key(),
             value: value.try_into().expect("a value"),
             write_id: Some(label(&format!("{}.{value}", self.name))),
+            operation: None,
             seq: Some((self.n_written + 1).try_into().expect("a seq")),
             if_version: None,
         })

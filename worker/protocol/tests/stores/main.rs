@@ -74,6 +74,7 @@ fn parse_request(request: &str, last_version: u64) -> FenceInput {
         key,
         value: value.parse::<i64>().expect("a value").try_into().expect("in range"),
         write_id: write_id.map(|id| id.try_into().expect("an id")),
+        operation: None,
         seq: None,
         if_version: version.map(|version| version.try_into().expect("in range")),
     })

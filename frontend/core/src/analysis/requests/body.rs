@@ -1,6 +1,6 @@
 //! Formats and validates request bodies, and builds `curl` commands.
 
-use protocol::object::{Operation, RequestBody};
+use protocol::object::{Operation, Request};
 use serde::de::{DeserializeSeed as _, IgnoredAny};
 use serde_json::Value;
 
@@ -38,7 +38,7 @@ pub fn indent(json: &str) -> String {
 }
 
 /// Parses a body with the same types and checks as the server.
-pub fn parse(operation: Operation, text: &str) -> Result<RequestBody, String> {
+pub fn parse(operation: Operation, text: &str) -> Result<Request, String> {
     if text.len() > BODY_BYTES_MAX {
         return Err(format!("The body has {} bytes: use at most {BODY_BYTES_MAX}.", text.len()));
     }
@@ -50,7 +50,7 @@ pub fn parse(operation: Operation, text: &str) -> Result<RequestBody, String> {
         );
     };
     let read = |fields| {
-        RequestBody::seed(operation)
+        operation
             .deserialize(protocol::json::Reader(&Value::Object(fields)))
             .map_err(|e| e.to_string())
     };

@@ -52,6 +52,7 @@ fn input(event: &TraceEvent) -> Option<FenceInput> {
             key: key.clone(),
             value: Value::try_from(*value).ok()?,
             write_id: None,
+            operation: None,
             seq: None,
             if_version: None,
         }),

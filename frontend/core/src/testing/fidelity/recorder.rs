@@ -9,7 +9,7 @@ use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::trace::{MessageId, TraceEvent};
 use serde_json::{Value, json};
 
@@ -44,21 +44,12 @@ impl Driver for Recorder {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        let answer = self.lab.send_body(to, envelope, body).await?;
+        let answer = self.lab.send(to, envelope, request).await?;
         let reply = match &answer {
             Answer::Reply { reply, .. } => json!(reply),
             Answer::Unavailable(_) => Value::Null,
         };
-        self.exchanges.borrow_mut().insert(envelope.request.clone(), (json!(body), reply));
+        self.exchanges.borrow_mut().insert(envelope.request.clone(), (json!(request), reply));
         Ok(answer)
     }
 

@@ -8,7 +8,7 @@ use protocol::control::{Control, ControlReply, FaultAction};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::{Request, RequestBody};
+use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 
@@ -60,16 +60,7 @@ impl Driver for StallingDriver {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        let answer = self.inner.send_body(to, envelope, body).await;
+        let answer = self.inner.send(to, envelope, request).await;
         // Redlock's responses are concurrent, and the diagram draws them as they arrive.
         if to.object_kind() == Some(ObjectKind::Server) { answer } else { self.late(answer).await }
     }

@@ -1,5 +1,5 @@
 use frontend_core::test_logs::{COURSE, START_MS};
-use protocol::object::RequestBody;
+use protocol::object::Request;
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -44,18 +44,8 @@ impl Driver for Checked {
         envelope: &Envelope,
         request: &Request,
     ) -> Result<Answer, DriverError> {
-        self.send_body(to, envelope, &request.clone().into()).await
-    }
-
-    async fn send_body(
-        &self,
-        to: &NodeId,
-        envelope: &Envelope,
-        body: &RequestBody,
-    ) -> Result<Answer, DriverError> {
-        let request = body.request();
         let before = self.n_events();
-        let answer = self.lab.send_body(to, envelope, body).await?;
+        let answer = self.lab.send(to, envelope, request).await?;
         let events =
             self.events(before, |event| event.node == *to && event.request == envelope.request);
         assert_eq!(of_request(request, &[]), None, "the original may arrive late");
