@@ -40,11 +40,11 @@ fn verdict(log: &str) -> Result<String, JsError> {
 }
 
 async fn run(text: &str, variant: &str) -> RunResult {
-    let script = script::parse_timed(text).map_err(|error| error.to_string())?;
+    let script = script::parse(text).map_err(|error| error.to_string())?;
     let created =
         api::create_lab(script.preset(variant)).await.map_err(|error| error.to_string())?;
     let driver = Rc::new(LabDriver::live(created.lab.clone(), created.now_ms));
-    let mut runner = Runner::timed(script, variant, driver);
+    let mut runner = Runner::new(script, variant, driver);
     let mut failures = Vec::new();
     let result = loop {
         match runner.run_step().await {

@@ -11,7 +11,8 @@ use any_spawner::Executor;
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
-use lessons::catalogue::{FIRST_LESSON, parse_script};
+use lessons::catalogue::FIRST_LESSON;
+use lessons::script::parse;
 use lessons::script::{Command, Line};
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
@@ -58,7 +59,7 @@ fn home_page() -> String {
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
 fn lesson(slug: &str, text: &str) -> [String; 2] {
-    let mut script = parse_script(slug, text).expect("a script");
+    let mut script = parse(text).expect("a script");
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let lines = script.setup.iter().chain(steps.iter().flat_map(|step| &step.lines));

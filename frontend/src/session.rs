@@ -30,7 +30,7 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use lessons::runner::Runner;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 
 use crate::client::live::LabDriver;
 use crate::client::socket::ConnectionState;
@@ -60,7 +60,7 @@ pub(crate) struct Session {
     /// The ID of the latest action, if it was pressed during another job.
     deferred: RwSignal<Option<usize>>,
     games: RwSignal<Option<goal::Games>>,
-    script: Memo<Arc<TimedScript>>,
+    script: Memo<Arc<Script>>,
     log_state: Memo<LogState>,
     machine: RwSignal<Machine>,
     shell: StoredValue<Shell, LocalStorage>,
@@ -108,12 +108,12 @@ struct Shell {
 
 impl Session {
     /// Creates a session for a scenario. Nothing is shown until [`Self::open`].
-    pub(crate) fn new(role: Role, script: TimedScript) -> Self {
+    pub(crate) fn new(role: Role, script: Script) -> Self {
         Self::with_plan(role, Plan::of_scenario(script))
     }
 
     /// Creates a session whose actions are recorded into its script.
-    pub(crate) fn for_author(script: TimedScript) -> Self {
+    pub(crate) fn for_author(script: Script) -> Self {
         let session = Self::new(Role::Author, script);
         session.shell.write_value().start_recording = Some(Runner::start_recording);
         provide_context(Recorder(session));

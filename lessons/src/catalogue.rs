@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::path;
-use crate::script::{ScriptError, TimedScript, parse_timed};
 use crate::short::{Version, full_slug, is_short};
 use crate::track::{self, Place, Track};
 
@@ -78,15 +77,6 @@ impl Entry {
             None => format!("Extra lesson · about {} min", self.minutes),
         }
     }
-}
-
-/// Parses one of a lesson's scripts, on the time that the course runs it on. The texts lack
-/// `time held`, so that [`crate::script::parse`] accepts them.
-pub fn parse_script(slug: &str, text: &str) -> Result<TimedScript, ScriptError> {
-    let script = parse_timed(text)?;
-    // Lesson 0 demonstrates a real alarm. A counterexample, which has no slug, sets clocks itself.
-    let stays_real = full_slug(slug) == FIRST_LESSON || slug.is_empty();
-    Ok(if stays_real { script } else { script.with_leases_held() })
 }
 
 /// The entry with this slug.

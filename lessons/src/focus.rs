@@ -11,7 +11,7 @@ use crate::goal::{Goal, Skipped};
 use crate::lesson::SecondHalf;
 use crate::listing::{Listing, PullRequest};
 use crate::picture::{Designs, Picture};
-use crate::script::{Script, ScriptError, TimedScript, parse};
+use crate::script::Script;
 use crate::talk::{Notes, Takeaway, WhatIf};
 
 /// The most invariants that the diagram shows while they hold.
@@ -63,8 +63,6 @@ pub struct Focus {
 pub struct Attempts {
     /// The script.
     pub script: String,
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub(crate) holds_time: bool,
     /// Each variant's step.
     pub steps: Vec<StepFocus>,
     /// The repairs that the learner attacks. Each has the ID of its variant, and of a step without
@@ -74,11 +72,6 @@ pub struct Attempts {
 }
 
 impl Attempts {
-    /// The parsed script, on the time that it runs on.
-    pub fn timed_script(&self) -> Result<TimedScript, ScriptError> {
-        Ok(TimedScript { script: parse(&self.script)?, holds_time: self.holds_time })
-    }
-
     /// The variant for a question's option: `gap-1` for the first.
     pub fn variant(question: &str, option: usize) -> String {
         format!("{question}-{}", option + 1)

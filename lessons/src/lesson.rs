@@ -1,14 +1,14 @@
 //! A lesson, in the form that the front end loads from `/lessons/SLUG.json`.
 //!
 //! Prose is trusted HTML, rendered from Markdown at build time. The script is plain text, which
-//! the front end parses ([`Lesson::timed_script`]) and runs.
+//! the front end parses ([`Lesson::parse_script`]) and runs.
 
 use protocol::hash::fnv1a_64;
 use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
-use crate::catalogue::{Entry, parse_script};
-use crate::script::{ScriptError, TimedScript};
+use crate::catalogue::Entry;
+use crate::script::{Script, ScriptError, parse};
 
 /// A compiled lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,9 +42,9 @@ pub struct Lesson {
 }
 
 impl Lesson {
-    /// The parsed script, on the time that the lesson runs on.
-    pub fn timed_script(&self) -> Result<TimedScript, ScriptError> {
-        parse_script(&self.entry.slug, &self.script)
+    /// Parses the script.
+    pub fn parse_script(&self) -> Result<Script, ScriptError> {
+        parse(&self.script)
     }
 
     /// The prose of a step.

@@ -38,7 +38,7 @@ use std::collections::BTreeMap;
 
 use crate::article::Article;
 use crate::case::Case;
-use crate::catalogue::{Entry, parse_script};
+use crate::catalogue::Entry;
 use crate::challenge::Challenge;
 use crate::claim::{Claim, Findings};
 use crate::estimate::Estimate;
@@ -46,12 +46,12 @@ use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::path;
 use crate::plan::{Plan, PresenterGuide};
-use crate::script::{Script, ScriptError, Step, TimedScript, Variant, parse, parse_timed};
+use crate::script::{Script, Step, Variant, parse};
 
 pub use glossary::GlossaryEntry;
 use markdown::Renderer;
 use page::Page;
-pub use simulate::{run_at_reading_pace, run_timed_at_reading_pace};
+pub use simulate::run_at_reading_pace;
 use talk_text::Kind;
 
 /// The files of one lesson.
@@ -71,11 +71,6 @@ impl Source {
         let mut course = SOURCES.iter().filter(|source| !EXTRA_LESSONS.contains(&source.slug));
         let position = course.position(|source| source.slug == self.slug);
         position.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
-    }
-
-    /// The parsed script, on the time that the lesson runs on.
-    pub fn timed_script(&self) -> Result<TimedScript, ScriptError> {
-        parse_script(self.slug, self.script)
     }
 
     /// The estimated duration, or 0 if the lesson has errors.
@@ -359,7 +354,7 @@ fn json<T: serde::Serialize>(value: &T) -> Result<String, Problems> {
 
 /// Compiles and validates one lesson, or returns all of its problems.
 pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
-    let script = source.timed_script().map_err(|error| vec![error.to_string()])?;
+    let script = parse(source.script).map_err(|error| vec![error.to_string()])?;
     let page = Page::parse(source.markdown).map_err(|error| vec![error])?;
     let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
     let mut lesson = assemble(source, &script, &page, &mut renderer);
@@ -376,10 +371,7 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     problems.extend(check::structure(&script, &page));
     problems.extend(check::behavior(&script, &mut lesson));
     problems.extend(
-        lesson
-            .measure
-            .iter()
-            .flat_map(|measure| simulate::problems("measure", parse_timed(measure))),
+        lesson.measure.iter().flat_map(|measure| simulate::problems("measure", parse(measure))),
     );
     if problems.is_empty() { Ok(lesson) } else { Err(problems) }
 }

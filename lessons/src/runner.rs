@@ -7,7 +7,7 @@
 //!
 //! let script = script::parse("clients A\nlease orders\nstep one \"A asks\"\nA acquire orders ttl=1s\n-> granted token=1")?;
 //! let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
-//! let mut runner = Runner::new(script, driver);
+//! let mut runner = Runner::new(script, "", driver);
 //! let report = block_on(runner.run_step())?.expect("there is a step");
 //! assert!(report.is_as_expected());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -54,7 +54,7 @@ use protocol::trace::{Annotation, TraceEvent, TraceKind};
 use crate::answer::answer;
 use crate::client::{Client, Outcome};
 use crate::driver::{Driver, DriverError};
-use crate::script::{ClientCommand, Command, Line, ObjectCommand, Script, Step, TimedScript};
+use crate::script::{ClientCommand, Command, Line, ObjectCommand, Script, Step};
 
 pub use checks::Check;
 pub use report::{CommandReport, RunError, StepReport};
@@ -72,7 +72,7 @@ const POLL_MS: u64 = 150;
 
 /// A running script and the state of its clients.
 pub struct Runner<D> {
-    script: TimedScript,
+    script: Script,
     variant: String,
     driver: Rc<D>,
     clients: BTreeMap<Label, Client>,
@@ -102,20 +102,9 @@ pub struct Runner<D> {
 }
 
 impl<D: Driver + 'static> Runner<D> {
-    /// Creates a runner for the script's default variant in a new lab.
-    pub fn new(script: Script, driver: Rc<D>) -> Self {
-        let variant = script.default_variant().to_owned();
-        Self::with_variant(script, &variant, driver)
-    }
-
     /// Creates a runner for `variant` in a new lab. The lab's objects must start with the variant's
-    /// preset ([`Script::preset`]).
-    pub fn with_variant(script: Script, variant: &str, driver: Rc<D>) -> Self {
-        Self::timed(script.into(), variant, driver)
-    }
-
-    /// Like [`Self::with_variant`], for a script that may hold time.
-    pub fn timed(script: TimedScript, variant: &str, driver: Rc<D>) -> Self {
+    /// preset ([`Script::preset`]). A script without variants has the variant `""`.
+    pub fn new(script: Script, variant: &str, driver: Rc<D>) -> Self {
         let now_ms = driver.now_ms();
         let clients = script.cast.clients.iter();
         let clients = clients.map(|name| (name.clone(), Client::new(name.clone(), now_ms)));
@@ -142,21 +131,15 @@ impl<D: Driver + 'static> Runner<D> {
         }
     }
 
-    /// Resumes a run from the end of `log`, in the variant that the log records.
+    /// Resumes a run from the end of `log`, in the variant and on the time that the log records.
     pub fn restore(script: Script, driver: Rc<D>, log: &[TraceEvent]) -> Self {
-        Self::restore_timed(script.into(), driver, log)
-    }
-
-    /// Like [`Self::restore`], for a script that may hold time. A lab that has been set up stays on the
-    /// time that its log records.
-    pub fn restore_timed(script: TimedScript, driver: Rc<D>, log: &[TraceEvent]) -> Self {
         let remarks_newest_first = || log.iter().rev().filter_map(|event| event.kind.annotation());
         let chosen = remarks_newest_first().find_map(|remark| match remark {
             Annotation::Variant(id) => Some(id),
             _ => None,
         });
         let variant = chosen.unwrap_or(script.default_variant()).to_owned();
-        let mut runner = Self::timed(script, &variant, driver);
+        let mut runner = Self::new(script, &variant, driver);
         let now_ms = runner.driver.now_ms();
         for (name, client) in &mut runner.clients {
             *client = Client::restore(name.clone(), now_ms, log);
@@ -203,11 +186,6 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// The script.
     pub fn script(&self) -> &Script {
-        &self.script
-    }
-
-    /// The script, with its `time held` declaration.
-    pub fn timed_script(&self) -> &TimedScript {
         &self.script
     }
 

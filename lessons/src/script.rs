@@ -30,7 +30,6 @@ mod print;
 mod normalize;
 mod reference;
 mod value;
-mod timed;
 mod tokens;
 #[cfg(test)]
 mod tests;
@@ -46,9 +45,8 @@ pub use amend::amend;
 pub use client_command::{ClientCommand, GrantRef};
 pub use normalize::lines;
 pub use object_command::ObjectCommand;
-pub use parse::{parse, parse_command, parse_timed};
+pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
-pub use timed::TimedScript;
 pub use value::{Term, Value, duration_text, parse_duration};
 
 /// A parsed script.
@@ -56,6 +54,9 @@ pub use value::{Term, Value, duration_text, parse_duration};
 pub struct Script {
     /// The scenario's title: `title "Two at once"`. A lesson's title is in its Markdown instead.
     pub title: String,
+    /// Whether the clocks of leases, lock servers and clients advance only when the script waits:
+    /// `time held`.
+    pub holds_time: bool,
     /// The variants, with the default first. If empty, the script has one unnamed variant.
     pub variants: Vec<Variant>,
     /// The declared clients and objects.

@@ -96,7 +96,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
 fn compare(url: &str, script: &Generated) -> Result<()> {
     let lab = Lab::create(url, script.preset, None)?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
-    let runner = Runner::new(script.declarations.clone(), Rc::clone(&driver));
+    let runner = Runner::new(script.declarations.clone(), "", Rc::clone(&driver));
     let mut live = LiveRun { lab: lab.clone(), runner, driver, state: State::default() };
     let compared = script.steps.iter().enumerate().try_for_each(|(index, step)| {
         block_on(live.compare(step)).with_context(|| script.text(index + 1))

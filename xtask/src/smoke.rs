@@ -26,7 +26,7 @@ use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::former_names;
 use lessons::publish::{self, SOURCES, Source};
 use lessons::runner::Runner;
-use lessons::script::{TimedScript, parse_timed};
+use lessons::script::{Script, parse};
 use lessons::sim_driver::block_on;
 use search::challenge::{self, Attempt};
 
@@ -87,7 +87,7 @@ struct Job {
     source: Option<&'static Source>,
     /// The name of the lesson, the challenge or the file.
     title: String,
-    script: TimedScript,
+    script: Script,
     variant: String,
     /// Whether a learner who only presses Next runs this variant.
     is_played: bool,
@@ -198,7 +198,7 @@ fn skip_bucket_jobs(jobs: VecDeque<Job>) -> Result<VecDeque<Job>> {
 fn jobs() -> Result<VecDeque<Job>> {
     let mut jobs = VecDeque::new();
     for source in SOURCES {
-        let script = source.timed_script().with_context(|| source.slug.to_owned())?;
+        let script = parse(source.script).with_context(|| source.slug.to_owned())?;
         let mut variants = in_each_variant(&script, Some(source), source.slug);
         let lesson = publish::lesson(source).map_err(|problems| anyhow!(problems.join("\n")))?;
         for job in &mut variants {
@@ -214,16 +214,16 @@ fn jobs() -> Result<VecDeque<Job>> {
 }
 
 /// The script of a shortest win, as the model checker finds it.
-fn shortest_win(slug: &str) -> Result<TimedScript> {
+fn shortest_win(slug: &str) -> Result<Script> {
     let win = Attempt::new(slug, None, &[])?.advice().win.context("it has no win")?;
-    Ok(parse_timed(&Attempt::new(slug, None, &win)?.view().replay.script)?)
+    Ok(parse(&Attempt::new(slug, None, &win)?.view().replay.script)?)
 }
 
 /// Decodes and parses a script file, and returns one job per variant.
 fn jobs_from_file(file: &str) -> Result<VecDeque<Job>> {
     let bytes = fs::read(file).with_context(|| format!("cannot read {file}"))?;
     let text = decode(&bytes).with_context(|| file.to_owned())?;
-    let script = parse_timed(&text).with_context(|| file.to_owned())?;
+    let script = parse(&text).with_context(|| file.to_owned())?;
     if script.steps.is_empty() {
         bail!("{file} has no step: a script begins each with `step one \"What happens\"`");
     }
@@ -239,7 +239,7 @@ fn decode(bytes: &[u8]) -> Result<String> {
     Ok(text.into_owned())
 }
 
-fn in_each_variant(script: &TimedScript, source: Option<&'static Source>, title: &str) -> Vec<Job> {
+fn in_each_variant(script: &Script, source: Option<&'static Source>, title: &str) -> Vec<Job> {
     let mut ids: Vec<_> = script.variants.iter().map(|variant| variant.id.clone()).collect();
     if ids.is_empty() {
         ids.push(String::new());
@@ -264,7 +264,7 @@ fn play(
     let started_at = Instant::now();
     let lab = Lab::create(url, job.script.preset(&job.variant), access)?;
     let driver = Rc::new(HttpDriver::new(lab.clone()));
-    let mut runner = Runner::timed(job.script.clone(), &job.variant, driver);
+    let mut runner = Runner::new(job.script.clone(), &job.variant, driver);
     let reports = block_on(async {
         let mut reports = Vec::new();
         let mut n_evicted = 0;

@@ -9,7 +9,7 @@
 
 use std::sync::Arc;
 
-use lessons::script::{ClientCommand, Command, TimedScript};
+use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::rules::{Preset, RulesUpdate};
@@ -119,7 +119,7 @@ impl Playback {
     }
 
     /// Creates an empty log whose initial snapshot has the variant's clients, objects and rules.
-    pub fn for_script(script: &TimedScript, variant: &str) -> Self {
+    pub fn for_script(script: &Script, variant: &str) -> Self {
         let mut log = Self::new(script.preset(variant));
         let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
         for line in lines.filter(|line| line.only.includes(variant)) {

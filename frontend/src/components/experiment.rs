@@ -9,7 +9,7 @@ use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
 use lessons::experiment::{ATTRIBUTE, Experiment as ExperimentSpec, LAB, POSTGRES, READY};
-use lessons::script::{Step, parse_timed};
+use lessons::script::{Step, parse};
 use protocol::trace::TraceKind;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
@@ -49,11 +49,11 @@ fn mount_experiment(placeholder: HtmlElement) {
 
 #[component]
 fn Experiment(spec: ExperimentSpec) -> impl IntoView {
-    let Ok(script) = parse_timed(&spec.script) else { return ().into_any() };
+    let Ok(script) = parse(&spec.script) else { return ().into_any() };
     let titles: Vec<String> = script.steps.iter().map(|step| step.title.clone()).collect();
     let run_label = script.variants.first().map_or("Run", |variant| variant.title.as_str());
     let run_label = run_label.to_owned();
-    let run = MeasuredRun::new(script.with_leases_held());
+    let run = MeasuredRun::new(script);
     let session = run.session;
     let results = run.measure(results);
     let rows =
@@ -151,7 +151,7 @@ mod tests {
     #[test]
     fn the_late_payment_changes_no_row() {
         let text = include_str!("../../../lessons/experiments/late-payday.txt");
-        let script = parse_timed(text).expect("a script");
+        let script = parse(text).expect("a script");
         let log = play(script.clone(), "paused");
         let actual = results(&script.steps, &log);
         assert_eq!(actual, [Some("1 row changed"), Some("1 row changed"), Some("0 rows changed")]);

@@ -4,7 +4,7 @@ use frontend_core::playback::Playback;
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
-use lessons::script::{Step, TimedScript};
+use lessons::script::{Script, Step};
 use protocol::trace::TraceEvent;
 
 use crate::session::Session;
@@ -20,7 +20,7 @@ pub(crate) struct MeasuredRun {
 }
 
 impl MeasuredRun {
-    pub(crate) fn new(script: TimedScript) -> Self {
+    pub(crate) fn new(script: Script) -> Self {
         let steps = StoredValue::new(script.steps.clone());
         Self {
             steps,

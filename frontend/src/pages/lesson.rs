@@ -146,7 +146,7 @@ pub(crate) fn error_view(message: &str) -> AnyView {
 /// Plays a loaded lesson. Progress is not saved if `slug` is empty.
 #[component]
 pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
-    let script = match lesson.timed_script() {
+    let script = match lesson.parse_script() {
         Ok(script) => script,
         Err(error) => return error_view(&format!("This lesson's script is invalid: {error}")),
     };

@@ -20,7 +20,7 @@ use frontend_core::links;
 use frontend_core::session::machine::Press;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
@@ -231,7 +231,7 @@ fn Sandbox(
     }
 }
 
-fn title_of(script: &TimedScript) -> String {
+fn title_of(script: &Script) -> String {
     if script.title.is_empty() { "Untitled scenario".to_owned() } else { script.title.clone() }
 }
 

@@ -67,7 +67,7 @@ pub(crate) fn estimate(guide: &PresenterGuide, content: &Content) -> Estimate {
             guide.estimates.get(slug.as_str()).copied().unwrap_or_default()
         }
         Content::Scenario(text) => {
-            let script = script::parse_timed(text).unwrap_or_default();
+            let script = script::parse(text).unwrap_or_default();
             Estimate::scenario(script.steps_of(script.default_variant()).count())
         }
         Content::Question(_) => Estimate::QUESTION,
@@ -88,7 +88,7 @@ pub(crate) fn article(slug: &str) -> Option<Stop> {
 }
 
 pub(crate) fn scenario(text: &str) -> Option<Stop> {
-    let title = script::parse_timed(text).ok()?.script.title;
+    let title = script::parse(text).ok()?.title;
     let title = if title.is_empty() { "Untitled scenario" } else { &title };
     Some(Stop::new(title, Content::Scenario(text.trim_end().to_owned())))
 }

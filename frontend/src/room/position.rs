@@ -1,30 +1,30 @@
 //! Translates between a session's position and the room's.
 
 use frontend_core::session::record::{NO_GUESS, Record, Run};
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use protocol::ids::Name;
 use protocol::room::Bookmark;
 
 /// A variant's name in the room. A scenario may have no variants, or IDs that are not valid names.
-pub(super) fn variant_name(script: &TimedScript, id: &str) -> Option<Name> {
+pub(super) fn variant_name(script: &Script, id: &str) -> Option<Name> {
     let index = script.variants.iter().position(|variant| variant.id == id).unwrap_or(0);
     Name::try_from(id).or_else(|_| format!("variant-{index}").try_into()).ok()
 }
 
 /// The inverse of [`variant_name`].
-pub(crate) fn variant_id(script: &TimedScript, name: &Name) -> String {
+pub(crate) fn variant_id(script: &Script, name: &Name) -> String {
     let mut ids = script.variants.iter().map(|variant| variant.id.as_str());
     let found = ids.find(|id| variant_name(script, id).as_ref() == Some(name));
     found.unwrap_or(script.default_variant()).to_owned()
 }
 
 /// The record of a position in the room, with no lab or answers.
-pub(super) fn record_of(script: &TimedScript, variant: &Name, step: u32) -> Record {
+pub(super) fn record_of(script: &Script, variant: &Name, step: u32) -> Record {
     Record::new(&variant_id(script, variant), step as usize, Run::default())
 }
 
 /// The record that a presenter continues with. A lab that was left mid-step is not reused.
-pub(super) fn record_at(script: &TimedScript, bookmark: &Bookmark) -> Record {
+pub(super) fn record_at(script: &Script, bookmark: &Bookmark) -> Record {
     let Bookmark { shown, lab, is_running } = bookmark;
     let (variant, stored) = (variant_id(script, &shown.variant), shown.step as usize);
     // An earlier release may have asked the open question at another step.
@@ -60,7 +60,7 @@ mod tests {
             json!({ "lesson": slug, "variant": "unguarded", "step": 4, "question": question });
         let stored = json!({ "shown": shown, "lab": "old", "is_running": false });
         let record =
-            record_at(&demo.timed_script().unwrap(), &serde_json::from_value(stored).unwrap());
+            record_at(&demo.parse_script().unwrap(), &serde_json::from_value(stored).unwrap());
         assert_eq!(record, Record::new("unguarded", 3, Run::default()));
     }
 }

@@ -7,7 +7,7 @@ use frontend_core::session::outline::Part;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::{Position, Record};
 use leptos::prelude::*;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 
 use super::Session;
 
@@ -21,7 +21,7 @@ impl Session {
     /// Like [`Self::open`], with another script.
     pub(crate) fn open_script(
         self,
-        script: TimedScript,
+        script: Script,
         record: Record,
         runtime: Runtime,
         intent: Intent,

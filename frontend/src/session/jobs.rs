@@ -123,13 +123,13 @@ impl Session {
         let (script, variant) = ((*self.script()).clone(), self.variant.get_untracked());
         let (mut runner, n_steps, is_hidden) = match *load {
             Load::Connect(_) => {
-                (Runner::restore_timed(script, Rc::clone(driver), &driver.log().after(0)), 0, true)
+                (Runner::restore(script, Rc::clone(driver), &driver.log().after(0)), 0, true)
             }
             Load::Preview { n_steps } => {
-                (Runner::timed(script, &variant, Rc::clone(driver)), n_steps, true)
+                (Runner::new(script, &variant, Rc::clone(driver)), n_steps, true)
             }
             Load::Build { n_steps, is_hidden } => {
-                (Runner::timed(script, &variant, Rc::clone(driver)), n_steps, is_hidden)
+                (Runner::new(script, &variant, Rc::clone(driver)), n_steps, is_hidden)
             }
         };
         if let Some(start_recording) = self.shell.read_value().start_recording {
@@ -221,10 +221,10 @@ impl Session {
                     let work = Rc::clone(&self.shell.read_value().actions[id]);
                     let result = work(&mut runner).await;
                     end_job(driver).await?;
-                    if self.is_recording() && *runner.timed_script() != *self.script() {
+                    if self.is_recording() && *runner.script() != *self.script() {
                         self.shell.write_value().last_step_end =
                             self.playback.read_untracked().len();
-                        self.dispatch(Input::Recorded(runner.timed_script().clone()));
+                        self.dispatch(Input::Recorded(runner.script().clone()));
                     }
                     self.finish_job(driver, None);
                     match result {

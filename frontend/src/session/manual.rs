@@ -14,6 +14,7 @@ use lessons::driver::Driver as _;
 use lessons::focus::Focus;
 use lessons::runner::RunError;
 use lessons::runner::delivery::{held_messages, target_of};
+use lessons::runner::experiment;
 use lessons::script::{Command, ObjectCommand, parse_command};
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
@@ -161,7 +162,7 @@ impl Session {
         Box::pin(async move {
             match self.is_recording() {
                 true => runner.perform(command).await?.accepted(),
-                false => runner.run_experiment("", vec![command]).await,
+                false => runner.run_experiment(None, "", &mut experiment::once(command)).await,
             }
         })
     }

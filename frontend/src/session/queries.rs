@@ -9,13 +9,13 @@ use frontend_core::session::record::Position;
 use frontend_core::session::step_starts;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::{Declarations, Predict, TimedScript};
+use lessons::script::{Declarations, Predict, Script};
 
 use super::{CursorTarget, Mode, Session};
 
 impl Session {
     /// The current script. Does not subscribe; see [`Self::track_script`].
-    pub(crate) fn script(self) -> Arc<TimedScript> {
+    pub(crate) fn script(self) -> Arc<Script> {
         self.script.get_untracked()
     }
 

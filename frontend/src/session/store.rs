@@ -100,6 +100,8 @@ impl Session {
         let Plan { goals, skipped, .. } = self.machine.read_untracked().plan.clone();
         let changed =
             goals.iter().flat_map(|goal| &goal.steps).chain(skipped.iter().map(|it| &it.0.step));
+        // A lab resumes on the time that its log records, so that declaration is not part of the digest.
+        let script = script.replacen("time held\n", "", 1);
         let digest = fnv1a_32(script.bytes().chain(changed.flat_map(|id| id.bytes())));
         let mut store = Store { slug: slug.to_owned(), digest, seen: None };
         let record = store.initial_record(&self.machine.read_untracked().plan);

@@ -84,7 +84,7 @@ fn read(text: String) -> Result<ImportedFile, String> {
         return Err("This script exceeds the 64 MB limit. Choose a smaller one.".to_owned());
     }
     // An unfinished script has some valid line. A transcript or a Mermaid diagram has none.
-    let is_valid = |line: &str| !line.trim().is_empty() && script::parse_timed(line).is_ok();
+    let is_valid = |line: &str| !line.trim().is_empty() && script::parse(line).is_ok();
     let has_clients = |line: &str| line.trim_start().to_lowercase().starts_with("clients");
     if !script::lines(&text).any(|line| has_clients(line) || is_valid(line)) {
         return Err(

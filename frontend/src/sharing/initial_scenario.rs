@@ -2,8 +2,8 @@
 
 use frontend_core::links;
 use frontend_core::running::Run;
-use lessons::scenarios::timed_scenarios;
-use lessons::script::{self, ScriptError, TimedScript, parse_timed};
+use lessons::scenarios::all_scenarios;
+use lessons::script::{self, Script, ScriptError};
 
 use crate::browser::history::{self, replace_url};
 use crate::browser::storage::sandbox_tab;
@@ -19,7 +19,7 @@ pub(crate) struct InitialScenario {
     /// The script as its author wrote it, with its comments.
     pub(crate) text: String,
     /// Empty if the text has an error.
-    pub(crate) script: TimedScript,
+    pub(crate) script: Script,
     pub(crate) variant: String,
     /// The number of steps to run before the scenario is shown.
     pub(crate) step: usize,
@@ -63,7 +63,7 @@ impl InitialScenario {
             LinkTarget::Lesson { slug, variant, step } => {
                 let (slug, step) = links::upgrade::lesson_step(&slug, &step);
                 let lesson = lesson::load(slug.to_owned()).await?;
-                let mut script = without_predictions(lesson.timed_script().map_err(invalid)?);
+                let mut script = without_predictions(lesson.parse_script().map_err(invalid)?);
                 script.title = lesson.entry.title;
                 let opening = Self::at_end(script);
                 let found = opening.script.find_step(&variant, step);
@@ -76,7 +76,7 @@ impl InitialScenario {
     }
 
     /// Opens a script after the last step of its default variant.
-    pub(crate) fn at_end(script: TimedScript) -> Self {
+    pub(crate) fn at_end(script: Script) -> Self {
         let variant = script.default_variant().to_owned();
         Self { text: script.to_string(), step: script.steps_of(&variant).count(), script, variant }
     }
@@ -85,7 +85,7 @@ impl InitialScenario {
     pub(crate) fn from_text(text: String) -> Self {
         // A text field turns every line ending into a line feed.
         let mut text = script::lines(&text).collect::<Vec<_>>().join("\n");
-        let written = parse_timed(&text).unwrap_or_default();
+        let written = script::parse(&text).unwrap_or_default();
         let parsed = without_predictions(written.clone());
         let script = links::upgrade::script(parsed.clone());
         // A generated script has no comments or layout that printing it again could lose.
@@ -106,20 +106,20 @@ impl InitialScenario {
 
 /// The first example, or the script of a run. On the sandbox's own page, `run=` opens the running
 /// system instead, so `edit=` asks for its script.
-fn generated_script(fragment: &str) -> Option<Result<TimedScript, String>> {
+fn generated_script(fragment: &str) -> Option<Result<Script, String>> {
     if links::param(fragment, "scripts").is_some() {
-        return timed_scenarios().next().map(Ok);
+        return all_scenarios().next().map(Ok);
     }
     let record = links::param(fragment, "edit").or_else(|| links::run_in(fragment))?;
     Some(script_of_run(&record))
 }
 
-fn script_of_run(record: &str) -> Result<TimedScript, String> {
+fn script_of_run(record: &str) -> Result<Script, String> {
     Ok(Run::simulate(&record.parse()?)?.into_drawn().script())
 }
 
-pub(crate) fn parse(text: &str) -> Result<TimedScript, ScriptError> {
-    parse_timed(text).map(without_predictions)
+pub(crate) fn parse(text: &str) -> Result<Script, ScriptError> {
+    script::parse(text).map(without_predictions)
 }
 
 pub(crate) fn invalid(error: ScriptError) -> String {
@@ -127,7 +127,7 @@ pub(crate) fn invalid(error: ScriptError) -> String {
 }
 
 /// Removes a script's `predict` directives. Their text is in the lesson, which the sandbox lacks.
-fn without_predictions(mut script: TimedScript) -> TimedScript {
+fn without_predictions(mut script: Script) -> Script {
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
 }

@@ -102,14 +102,14 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use super::*;
 
     #[test]
     fn names_that_start_with_a_keyword_are_unchanged() {
         let text = "clients end\nresource endpoint\nstep s \"S\"\nend read endpoint end token=none";
-        let source = diagram(play(parse_timed(text).expect("a script"), "").events());
+        let source = diagram(play(parse(text).expect("a script"), "").events());
         for line_end in [" as end\n", " · endpoint\n", ": read end\n"] {
             assert!(source.contains(line_end), "{source}");
         }
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn lesson_renders_as_mermaid_and_long_logs_are_truncated() {
         let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
-        let log = play(parse_timed(text).expect("a script"), "strict");
+        let log = play(parse(text).expect("a script"), "strict");
         let source = diagram(log.events());
         let prefix =
             "sequenceDiagram\n  participant n0 as B\n  participant n1 as lease · job-lock\n";

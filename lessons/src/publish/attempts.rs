@@ -3,7 +3,6 @@
 use super::page::Page;
 use super::talk_text::Kind;
 use super::{attacks, focus, maps, simulate};
-use crate::catalogue::parse_script;
 use crate::focus::{Attempts, Focus};
 use crate::lesson::Lesson;
 use crate::script::parse;
@@ -59,7 +58,7 @@ fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attem
         page.attempts.iter().cloned().partition(attacks::takes);
     let attacks = attacks::read(&own, full)?;
     let text = text.to_owned() + &attacks::script(&attacks);
-    let script = parse_script(&lesson.entry.slug, &text).map_err(|error| error.to_string())?;
+    let script = parse(&text).map_err(|error| error.to_string())?;
     if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
         return Err(format!("variant {} is not one of {}", variant.id, ids.join(", ")));
     }
@@ -77,7 +76,7 @@ fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attem
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
     let attacks = attacks.into_iter().map(|it| it.goal).collect();
-    Ok(Attempts { script: text, holds_time: script.holds_time, steps, attacks })
+    Ok(Attempts { script: text, steps, attacks })
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use crate::driver::Driver as _;
 use crate::goal::Skipped;
 use crate::lesson::{Lesson, SecondHalf};
 use crate::runner::{Runner, StepReport};
-use crate::script::{Predict, Script, Step, TimedScript};
+use crate::script::{Predict, Script, Step};
 use crate::sim_driver::{SimDriver, block_on};
 
 const NO_OUTCOME: &str = "the step has no outcome. A single lock server's reply doesn't count, \
@@ -124,11 +124,11 @@ fn questions(step: &Step, questions: &[Question], errors: &mut Errors) {
 
 /// Checks the script's assertions and the correct answers in the simulator. Also records how long
 /// each variant waits.
-pub(super) fn behavior(script: &TimedScript, lesson: &mut Lesson) -> Vec<String> {
+pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
     let mut errors = Errors::default();
     for variant in &script.variants {
         let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
-        let mut runner = Runner::timed(script.clone(), &variant.id, Rc::clone(&driver));
+        let mut runner = Runner::new(script.clone(), &variant.id, Rc::clone(&driver));
         match block_on(runner.run_to_end()) {
             Ok(reports) => {
                 for report in &reports {

@@ -12,7 +12,7 @@
 use super::simulate;
 use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
 use crate::html::escape_attribute;
-use crate::script::{parse, parse_timed};
+use crate::script::parse;
 
 const SCRIPTS: &[(&str, &str)] =
     &[("late-payday", include_str!("../../experiments/late-payday.txt"))];
@@ -27,7 +27,7 @@ pub(super) fn html(name: &str, outputs: &str) -> Result<String, String> {
         let n_steps = script.steps.len();
         return Err(format!("experiment {name}: write {n_steps} answers, one for each step"));
     }
-    let problems = simulate::problems(&format!("experiment {name}"), parse_timed(text));
+    let problems = simulate::problems(&format!("experiment {name}"), parse(text));
     if !problems.is_empty() {
         return Err(problems.join("\n"));
     }

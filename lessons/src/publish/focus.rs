@@ -5,13 +5,13 @@ use protocol::invariant::Checkers;
 
 use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, set_once};
 use super::page::Page;
-use super::simulate::run_timed_at_reading_pace;
+use super::simulate::run_at_reading_pace;
 use super::{goals, listing, maps, review};
 use crate::catalogue::FIRST_LESSON;
 use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
 use crate::lesson::Lesson;
 use crate::picture::{Map, Picture};
-use crate::script::{Command, TimedScript};
+use crate::script::{Command, Script};
 
 /// A longer label does not fit the playback bar on a phone.
 const ACTION_CHARS_MAX: usize = 22;
@@ -20,7 +20,7 @@ const RESULT_CHARS_MAX: usize = 28;
 
 pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
     let front_matter = &page.front_matter;
-    let script = lesson.timed_script().map_err(|error| error.to_string())?;
+    let script = lesson.parse_script().map_err(|error| error.to_string())?;
     let mut focus = build(&script, &front_matter.invariants)?;
     for (id, (title, text)) in &page.listings {
         let listing = listing::read(id, title, text);
@@ -61,7 +61,7 @@ pub(super) fn check_listings(steps: &[StepFocus], page: &Page) -> Result<(), Str
 }
 
 /// The steps of another script than the lesson's.
-pub(super) fn steps(script: &TimedScript) -> Result<Vec<StepFocus>, String> {
+pub(super) fn steps(script: &Script) -> Result<Vec<StepFocus>, String> {
     Ok(build(script, &[])?.steps)
 }
 
@@ -169,13 +169,13 @@ fn add_damage(step: &mut StepFocus, entry: (NodeId, String)) -> Result<(), Strin
     Ok(())
 }
 
-fn build(script: &TimedScript, invariants: &[String]) -> Result<Focus, String> {
+fn build(script: &Script, invariants: &[String]) -> Result<Focus, String> {
     if invariants.len() > INVARIANTS_MAX {
         return Err(format!("list at most {INVARIANTS_MAX} invariants, not {}", invariants.len()));
     }
     let (mut steps, mut checked) = (Vec::new(), Vec::new());
     for variant in &script.variants {
-        let log = run_timed_at_reading_pace(script, &variant.id)?;
+        let log = run_at_reading_pace(script, &variant.id)?;
         for (mut step, scripted) in
             StepFocus::from_log(&variant.id, &log).into_iter().zip(script.steps_of(&variant.id))
         {
@@ -203,7 +203,7 @@ fn build(script: &TimedScript, invariants: &[String]) -> Result<Focus, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::parse_timed;
+    use crate::script::parse;
 
     const SCRIPT: &str = r#"variant only "Only"
 variant other "Other"
@@ -219,7 +219,7 @@ step first "A acquires"
 
     #[test]
     fn a_step_involves_the_nodes_that_act_in_it() {
-        let steps = build(&parse_timed(SCRIPT).unwrap(), &[]).unwrap().steps_of("only");
+        let steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap().steps_of("only");
         let names = |step: &StepFocus| step.nodes.iter().map(ToString::to_string).collect();
         let names: Vec<Vec<String>> = steps.iter().map(names).collect();
         assert_eq!(names, [["client/A", "lease/orders"], ["client/B", "lease/orders"]]);
@@ -229,7 +229,7 @@ step first "A acquires"
         let script = format!(
             "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
         );
-        build(&parse_timed(&script).unwrap(), &[])
+        build(&parse(&script).unwrap(), &[])
             .unwrap()
             .steps
             .iter()
@@ -244,7 +244,7 @@ step first "A acquires"
     }
 
     fn directed(step: &str, lines: &str) -> Result<Vec<StepFocus>, String> {
-        let mut steps = build(&parse_timed(SCRIPT).unwrap(), &[]).unwrap().steps;
+        let mut steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap().steps;
         for line in lines.lines() {
             apply(&mut steps, Some(step), &Directive::parse(line).unwrap(), &[])?;
         }
@@ -292,8 +292,7 @@ step first "A acquires"
 
     #[test]
     fn invariants_must_be_few_and_apply_to_the_lesson() {
-        let build =
-            |keyword: &str, n| build(&parse_timed(SCRIPT).unwrap(), &vec![keyword.to_owned(); n]);
+        let build = |keyword: &str, n| build(&parse(SCRIPT).unwrap(), &vec![keyword.to_owned(); n]);
         assert!(build("one_holder", 1).is_ok());
         assert!(build("one_holder", 4).unwrap_err().contains("at most 3"));
         assert!(build("agreement", 1).unwrap_err().contains("agreement is not"));

@@ -6,7 +6,7 @@ use super::directive::Directive;
 use super::page::{MapText, Page, fenced_block};
 use super::simulate;
 use crate::picture::{Designs, Frame, Map, Place};
-use crate::script::{Script, parse_timed};
+use crate::script::{Script, parse};
 
 /// The most columns and rows that a phone can show.
 const GRID_MAX: (u8, u8) = (5, 3);
@@ -19,7 +19,7 @@ pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<(String, Map)>, S
 pub(super) fn designs(page: &Page) -> Result<Designs, String> {
     let text = page.designs.as_ref().ok_or("add `## designs SUBJECT`")?;
     let (_, source) = fenced_block(&page.designs_script)?;
-    let script = parse_timed(source).map_err(|error| error.to_string())?;
+    let script = parse(source).map_err(|error| error.to_string())?;
     if script.steps.len() != 2 {
         return Err("write one step that sets the scene, and one with the fault".to_owned());
     }

@@ -9,10 +9,9 @@ use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
 use super::{SOURCES, check, estimates, step_prose, talk, variant_prose};
-use crate::catalogue::parse_script;
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
-use crate::script::{Command, Script, TimedScript, VariantFilter};
+use crate::script::{Command, Script, VariantFilter, parse};
 use crate::short::Version;
 
 const VOTES_MAX: usize = 2;
@@ -53,7 +52,7 @@ pub(super) fn read(
     };
     selection.drop_questions(&mut script, &mut lesson);
     screens::reword(page, &mut script, &mut lesson)?;
-    lesson.script = script.script.to_string();
+    lesson.script = script.to_string();
 
     let mut problems = renderer.problems;
     problems.extend(check::behavior(&script, &mut lesson));
@@ -69,7 +68,7 @@ pub(super) fn read(
     focus.what_ifs = talk::raised_in(&focus, &full_focus.what_ifs);
     focus.takeaway = takeaway::read(text, &focus)?;
     remove_unused_nodes(&mut script, &focus);
-    lesson.script = script.script.to_string();
+    lesson.script = script.to_string();
     keep_omitted_questions(&mut lesson, full);
     Ok((lesson, focus))
 }
@@ -113,7 +112,7 @@ impl Selection {
     }
 
     /// The selected steps of the version's own script, or else of the lesson's.
-    fn script(&self, text: &Section, page: &Page, full: &Lesson) -> Result<TimedScript, String> {
+    fn script(&self, text: &Section, page: &Page, full: &Lesson) -> Result<Script, String> {
         let extended = || {
             // A part can end with a step that the full lesson lacks.
             let last_steps = self.steps.iter().filter_map(|(_, steps)| steps.last());
@@ -130,8 +129,7 @@ impl Selection {
             }
             false => text.script().map_or_else(extended, str::to_owned),
         };
-        let mut script =
-            parse_script(&full.entry.slug, &source).map_err(|error| error.to_string())?;
+        let mut script = parse(&source).map_err(|error| error.to_string())?;
         self.cut(&mut script);
         self.check_names(&script)?;
         Ok(script)
@@ -219,7 +217,7 @@ mod tests {
     #[test]
     fn a_dropped_question_leaves_its_explanation() {
         let lesson = shorten(SELECTION).unwrap();
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         let (step, prose) = (script.steps.last().unwrap(), lesson.steps.last().unwrap());
         assert!(step.prediction("unguarded").is_some() && step.prediction("strict").is_none());
         assert!(prose.in_variant("strict").unwrap().contains("$120 is safe"));

@@ -19,42 +19,28 @@ pub use super::step_id::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 pub type NextCommand<'f, 'a> =
     dyn FnMut(Option<&Outcome>) -> Option<(Command, Option<&'a str>)> + 'f;
 
+/// The [`NextCommand`] of an experiment with one command.
+pub fn once<'a>(command: Command) -> Box<NextCommand<'a, 'a>> {
+    let mut only = Some((command, None));
+    Box::new(move |_| only.take())
+}
+
 impl<D: Driver + 'static> Runner<D> {
-    /// Runs `commands` until one fails or its control is rejected. While recording, those that
-    /// succeed become one step with this title.
-    ///
-    /// TTLs are not lengthened on a slow connection, because the user is waiting for the result.
-    pub async fn run_experiment(
-        &mut self,
-        title: &str,
-        commands: Vec<Command>,
-    ) -> Result<(), RunError> {
-        let commands = commands.into_iter().map(|command| (command, None)).collect();
-        self.run_experiment_for(None, title, commands).await
-    }
-
-    /// Like [`Self::run_experiment`], and logs the keyword of the `outcome` that it sets out to show.
-    ///
-    /// A request can come with the response that the later commands depend on, such as `granted`.
-    /// Its client retries once if no response arrives. After any other response, the experiment stops.
-    pub async fn run_experiment_for(
-        &mut self,
-        outcome: Option<&str>,
-        title: &str,
-        commands: Vec<(Command, Option<&str>)>,
-    ) -> Result<(), RunError> {
-        let mut commands = commands.into_iter();
-        self.run_experiment_with(outcome, title, &mut |_| commands.next()).await
-    }
-
     /// How long one request of an experiment takes on this connection. A second round trip logs its
     /// response.
     pub fn experiment_request_ms(&self) -> u64 {
         2 * self.scaler.expected_rtt_ms()
     }
 
-    /// Like [`Self::run_experiment_for`], for commands that depend on the responses.
-    pub async fn run_experiment_with(
+    /// Runs the commands that `next` returns, until one fails or its control is rejected. While
+    /// recording, those that succeed become one step with this title. The log gets the keyword of the
+    /// `outcome` that the experiment sets out to show.
+    ///
+    /// A request can come with the response that the later commands depend on, such as `granted`.
+    /// Its client retries once if no response arrives. After any other response, the experiment stops.
+    ///
+    /// TTLs are not lengthened on a slow connection, because the user is waiting for the result.
+    pub async fn run_experiment(
         &mut self,
         outcome: Option<&str>,
         title: &str,

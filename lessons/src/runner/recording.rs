@@ -79,7 +79,7 @@ impl<D: Driver + 'static> Runner<D> {
                 script.cast.objects.push(node.clone());
                 // A `rules` line in the setup makes the diagram show the object from the start.
                 script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
-                self.script.script = script;
+                self.script = script;
             }
             NodeId::Lab => return Err("a scenario cannot have a second lab".to_owned()),
         }

@@ -5,10 +5,10 @@
 
 use super::normalize::normalize_punctuation;
 use super::tokens::Tokens;
-use super::{Line, Step, TimedScript, parse_command};
+use super::{Line, Script, Step, parse_command};
 
 /// Returns `text`, which is `before` or an edit of it, with what the recorder added to make `after`.
-pub fn amend(text: &str, before: &TimedScript, after: &TimedScript) -> String {
+pub fn amend(text: &str, before: &Script, after: &Script) -> String {
     let mut source = Source::new(text);
     source.declare(before, after);
     source.header.update(before, &before.setup, &after.setup, "");
@@ -61,7 +61,7 @@ impl Source {
         self.steps.last_mut().map_or(&mut self.header, |(_, block)| block)
     }
 
-    fn declare(&mut self, before: &TimedScript, after: &TimedScript) {
+    fn declare(&mut self, before: &Script, after: &Script) {
         let is_clients = |line: &String| {
             words(line).first().is_some_and(|it| it.eq_ignore_ascii_case("clients"))
         };
@@ -98,7 +98,7 @@ impl Source {
 
 impl Block {
     /// Replaces the commands that have changed, and appends the new ones.
-    fn update(&mut self, before: &TimedScript, old: &[Line], new: &[Line], indent: &str) {
+    fn update(&mut self, before: &Script, old: &[Line], new: &[Line], indent: &str) {
         for (old, new) in old.iter().zip(new).filter(|(old, new)| old.command != new.command) {
             let is_old = |line: &String| {
                 let code = code_of(line).trim_start();
@@ -156,7 +156,7 @@ fn code_of(line: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::parse_timed;
+    use crate::script::parse;
 
     const TEXT: &str = r#"# Incident 7
 Clients A   # the cron job
@@ -171,12 +171,12 @@ step two “Later”
 "#;
 
     fn amended(text: &str, edits: &[(&str, &str)]) -> String {
-        let before = parse_timed(TEXT).unwrap();
+        let before = parse(TEXT).unwrap();
         let edit = |script: String, (old, new): &(&str, &str)| script.replace(old, new);
-        let after = parse_timed(&edits.iter().fold(before.to_string(), edit)).unwrap();
+        let after = parse(&edits.iter().fold(before.to_string(), edit)).unwrap();
         let amended = amend(text, &before, &after);
         if text == TEXT {
-            assert_eq!(parse_timed(&amended).unwrap().to_string(), after.to_string());
+            assert_eq!(parse(&amended).unwrap().to_string(), after.to_string());
         }
         amended
     }
@@ -208,7 +208,7 @@ step two “Later”
 
     #[test]
     fn an_empty_script_gets_only_the_new_lines() {
-        let after = parse_timed("clients A").unwrap();
-        assert_eq!(amend("", &TimedScript::default(), &after), "clients A\n");
+        let after = parse("clients A").unwrap();
+        assert_eq!(amend("", &Script::default(), &after), "clients A\n");
     }
 }

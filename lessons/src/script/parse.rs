@@ -17,7 +17,7 @@ use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
     ClientCommand, Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault,
-    Predict, ReplyExpected, Script, ScriptError, Step, TimedScript, Value, Variant, VariantFilter,
+    Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
     parse_duration,
 };
 use client_commands::{parse_client_command, parse_watchdog};
@@ -33,18 +33,9 @@ type Parsed<T> = Result<T, ScriptError>;
 const MISPLACED_DECLARATION: &str =
     "a declaration is not a command: put it at the top of the script";
 
-/// Parses a script that runs on real time. Returns the first error, with its line number.
+/// Parses a script. Returns the first error, with its line number.
 pub fn parse(text: &str) -> Parsed<Script> {
-    Ok(parse_lines(text, false)?.script)
-}
-
-/// Like [`parse`], and also accepts the declaration `time held`.
-pub fn parse_timed(text: &str) -> Parsed<TimedScript> {
-    parse_lines(text, true)
-}
-
-fn parse_lines(text: &str, may_hold_time: bool) -> Parsed<TimedScript> {
-    let mut script = TimedScript::default();
+    let mut script = Script::default();
     for (index, line) in normalize::lines(text).enumerate() {
         let line = normalize::normalize_punctuation(line);
         let mut tokens = Tokens::new(index + 1, &line)?;
@@ -56,9 +47,6 @@ fn parse_lines(text: &str, may_hold_time: bool) -> Parsed<TimedScript> {
                 normalize::lowercase_keywords(&line, |word| is_name(&script.cast, word));
             let retry = Tokens::new(index + 1, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
-        }
-        if script.holds_time && !may_hold_time {
-            return Err(tokens.error("`parse` cannot keep this declaration: use `parse_timed`"));
         }
     }
     Ok(script)
@@ -95,7 +83,7 @@ fn is_keyword(word: &str) -> bool {
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
-fn parse_line(script: &mut TimedScript, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     if tokens.is_empty() {
         return Ok(());
     }
@@ -157,11 +145,7 @@ fn parse_title(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
     Ok(())
 }
 
-fn parse_time(
-    script: &mut TimedScript,
-    only: &VariantFilter,
-    tokens: &mut Tokens<'_>,
-) -> Parsed<()> {
+fn parse_time(script: &mut Script, only: &VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     tokens.next("time")?;
     if !tokens.take("held") {
         return Err(tokens.error("write: time held. For real time, remove this line"));

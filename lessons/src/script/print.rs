@@ -16,6 +16,9 @@ use super::{
 
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if self.holds_time {
+            writeln!(f, "time held")?;
+        }
         if !self.title.is_empty() {
             writeln!(f, "title {}", quoted(&self.title))?;
         }

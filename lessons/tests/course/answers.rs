@@ -23,7 +23,7 @@ fn scripts() -> Vec<(String, Script)> {
 /// answer at the end of the step, and its answer as computed later from the log.
 fn answers(script: &Script, variant: &str, pause_ms: u64) -> Vec<(String, [Option<String>; 2])> {
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, script.preset(variant)));
-    let mut runner = Runner::with_variant(script.clone(), variant, Rc::clone(&driver));
+    let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
     let mut reports = Vec::new();
     while let Some(report) = block_on(runner.run_step()).unwrap() {
         reports.push(report);

@@ -16,7 +16,7 @@ const PREAMBLE: &str = "clients A B\nlease jobs\nresource ledger\nshard stock ot
 fn checks(lines: &str) -> Vec<Check> {
     let script = parse(&format!("{PREAMBLE}{lines}")).unwrap_or_else(|error| panic!("{error}"));
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let reports = block_on(Runner::new(script, driver).run_to_end()).unwrap();
+    let reports = block_on(Runner::new(script, "", driver).run_to_end()).unwrap();
     reports[0].checks().cloned().collect()
 }
 

@@ -21,7 +21,7 @@ const PREAMBLE: &str =
 fn run(text: &str) -> Result<Rc<SimDriver>, RunError> {
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
     let script = parse(&format!("{PREAMBLE}{text}")).unwrap_or_else(|error| panic!("{error}"));
-    let mut runner = Runner::new(script, Rc::clone(&driver));
+    let mut runner = Runner::new(script, "", Rc::clone(&driver));
     for report in block_on(runner.run_to_end())? {
         for check in report.checks() {
             assert!(check.met, "line {}: {} but {}", check.line, check.expected, check.found);
@@ -138,7 +138,7 @@ fn single_command_runs_outside_a_script() {
     let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
     let script = parse(PREAMBLE).unwrap();
     let command = lessons::script::parse_command(&script.cast, "A acquire orders ttl=1s").unwrap();
-    let mut runner = Runner::new(script, driver);
+    let mut runner = Runner::new(script, "", driver);
     let report = block_on(runner.perform(command)).unwrap();
     assert_eq!(report.outcome.unwrap().summary(), "granted · token 1");
 }
@@ -230,7 +230,7 @@ fn events_after_an_expiry_have_later_timestamps_although_the_clock_lags() {
             reports_until_failure: Cell::new(u32::MAX),
             requests_until_failure: Cell::new(u32::MAX),
         });
-        let mut runner = Runner::new(parse(&text).expect("a script"), Rc::clone(&driver));
+        let mut runner = Runner::new(parse(&text).expect("a script"), "", Rc::clone(&driver));
         block_on(runner.run_to_end()).expect("a run");
         let world = driver.inner.world();
         let paused = world.log().iter().find(|event| event.kind == TraceKind::ClientPaused);
@@ -254,7 +254,7 @@ fn step_is_retried_if_reporting_its_start_fails() {
             reports_until_failure: Cell::new(failing_report),
             requests_until_failure: Cell::new(u32::MAX),
         });
-        let mut runner = Runner::new(script, Rc::clone(&driver));
+        let mut runner = Runner::new(script, "", Rc::clone(&driver));
         let mut ran = Vec::new();
         let mut n_failed = 0;
         loop {
@@ -278,7 +278,7 @@ fn step_is_retried_if_its_first_request_fails() {
         reports_until_failure: Cell::new(u32::MAX),
         requests_until_failure: Cell::new(0),
     });
-    let mut runner = Runner::new(parse(&text).expect("a script"), driver);
+    let mut runner = Runner::new(parse(&text).expect("a script"), "", driver);
     block_on(runner.run_step()).expect_err("the injected failure");
     let report = block_on(runner.run_step()).expect("the step runs").expect("the same step");
     assert_eq!((report.step.as_str(), report.is_as_expected()), ("one", true));
@@ -299,7 +299,7 @@ fn eviction_from_a_full_outbox_is_logged() {
     text += &"alarm t fire\n".repeat(9);
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
     let script = parse(&text).unwrap_or_else(|error| panic!("{error}"));
-    let mut runner = Runner::new(script, Rc::clone(&driver));
+    let mut runner = Runner::new(script, "", Rc::clone(&driver));
     block_on(runner.run_to_end()).unwrap_or_else(|error| panic!("{error}"));
     let world = driver.world();
     let outbox = world.outbox(&NodeId::try_from("transaction/t".to_owned()).unwrap());
@@ -334,7 +334,7 @@ fn step_skips_a_manually_delivered_message_but_fails_on_a_dropped_one() {
         let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
         let command =
             lessons::script::parse_command(&script.cast, manual_command).expect("a command");
-        let mut runner = Runner::new(script, driver);
+        let mut runner = Runner::new(script, "", driver);
         block_on(runner.run_step()).expect("the first step");
         block_on(runner.perform(command)).expect("the message is held");
         match block_on(runner.run_step()) {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lessons::driver::Driver as _;
 use lessons::focus::count_commands;
 use lessons::runner::Runner;
-use lessons::script::{Command, parse, parse_command, parse_timed};
+use lessons::script::{Command, parse, parse_command};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::held_time::{HeldClocks, HoldTime};
 use protocol::ids::NodeId;
@@ -29,7 +29,7 @@ fn run(commands: &str) -> Run {
 #[track_caller]
 fn run_script(text: &str) -> Run {
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired).with_latency_ms(1_500));
-    let mut runner = Runner::timed(parse_timed(text).unwrap(), "", Rc::clone(&driver));
+    let mut runner = Runner::new(parse(text).unwrap(), "", Rc::clone(&driver));
     for report in block_on(runner.run_to_end()).unwrap() {
         report.checks().for_each(|check| assert!(check.met, "{check}"));
     }
@@ -49,9 +49,8 @@ impl Run {
     }
 
     fn reload(&mut self) {
-        let (script, log) =
-            (self.runner.timed_script().clone(), self.driver.world().log().to_vec());
-        self.runner = Runner::restore_timed(script, Rc::clone(&self.driver), &log);
+        let (script, log) = (self.runner.script().clone(), self.driver.world().log().to_vec());
+        self.runner = Runner::restore(script, Rc::clone(&self.driver), &log);
     }
 }
 
@@ -61,9 +60,8 @@ fn orders() -> NodeId {
 
 #[test]
 fn the_declaration_round_trips_and_is_never_dropped() {
-    let script = parse_timed("clients A\nTime Held").unwrap();
-    assert!(script.holds_time && parse_timed(&script.to_string()).unwrap() == script);
-    assert!(parse("time held").unwrap_err().problem.contains("parse_timed"));
+    let script = parse("clients A\nTime Held").unwrap();
+    assert!(script.holds_time && parse(&script.to_string()).unwrap() == script);
     assert!(
         parse_command(&script.cast, "time held").unwrap_err().problem.contains("top of the script")
     );
@@ -74,7 +72,7 @@ fn the_declaration_round_trips_and_is_never_dropped() {
         "step a \"A\"\ntime held",
         "variant a \"A\"\n[a] time held",
     ] {
-        assert!(parse_timed(bad).is_err(), "{bad}");
+        assert!(parse(bad).is_err(), "{bad}");
     }
     assert!(parse("clients time\nlease orders\ntime acquire orders ttl=1s").is_ok());
 }
@@ -175,7 +173,7 @@ fn a_recording_has_no_wait_that_the_user_did_not_make() {
     run.perform("start A run rent alice-30 bob+30 within=20s");
     block_on(run.runner.idle(60_000)).unwrap();
     assert_eq!(run.perform("B acquire orders ttl=1s"), "refused");
-    let replay = run_script(&format!("{}expect rent.phase=done_abort", run.runner.timed_script()));
+    let replay = run_script(&format!("{}expect rent.phase=done_abort", run.runner.script()));
     assert_eq!(replay.skipped_ms(), 0);
 }
 

@@ -19,7 +19,7 @@ const WARM_UP: &str = "A open alice balance=100\nA open bob balance=100\nA apply
 fn runner(latency_ms: u64, text: &str) -> (Runner<SimDriver>, Rc<SimDriver>) {
     let script = parse(&format!("{PREAMBLE}{text}")).unwrap_or_else(|error| panic!("{error}"));
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired).with_latency_ms(latency_ms));
-    (Runner::new(script, Rc::clone(&driver)), driver)
+    (Runner::new(script, "", Rc::clone(&driver)), driver)
 }
 
 fn assert_met(reports: &[StepReport], text: &str) {

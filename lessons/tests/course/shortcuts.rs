@@ -131,7 +131,7 @@ fn planted_shortcuts_are_found() {
 fn the_paths_right_answers_are_spread_over_the_positions() {
     let mut questions = Vec::new();
     for lesson in COURSE.lessons.iter().filter(|lesson| lesson.entry.in_an_hour) {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         let part_two = lesson.then.as_ref().map(|then| then.variant.as_str());
         for variant in [script.default_variant()].into_iter().chain(part_two) {
             let asked = script.steps_of(variant).filter_map(|step| {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lessons::driver::Driver as _;
 use lessons::runner::Runner;
-use lessons::script::{parse, parse_timed};
+use lessons::script::parse;
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::TraceKind;
@@ -13,15 +13,15 @@ const CAST: &str = "clients A\nlease orders";
 
 /// How many renewals A sends during `commands`, after a reload that follows its grant.
 fn n_renewals(time: &str, clock: &str, commands: &str) -> Result<usize, String> {
-    let script = parse_timed(&format!(
+    let script = parse(&format!(
         "{time}\n{CAST}\nstep one \"One\"\nA watchdog orders {clock}\nA acquire orders ttl=30s\n\
          step two \"Two\"\n{commands}"
     ))
     .unwrap();
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, Preset::Repaired));
-    block_on(Runner::timed(script.clone(), "", Rc::clone(&driver)).run_step()).unwrap();
+    block_on(Runner::new(script.clone(), "", Rc::clone(&driver)).run_step()).unwrap();
     let log = || block_on(driver.log_after(0)).unwrap();
-    let mut runner = Runner::restore_timed(script, Rc::clone(&driver), &log());
+    let mut runner = Runner::restore(script, Rc::clone(&driver), &log());
     block_on(runner.run_step()).map_err(|error| error.problem)?;
     let renews = |kind: &TraceKind| matches!(kind, TraceKind::RequestSent { operation, .. } if operation == "renew");
     Ok(log().iter().filter(|event| renews(&event.kind)).count())

@@ -12,10 +12,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use lessons::catalogue::parse_script;
 use lessons::driver::Driver;
 use lessons::runner::{Runner, StepReport};
-use lessons::script::{Command, Script, TimedScript, parse, parse_timed};
+use lessons::script::{Command, Script, parse};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::{DeltaEncoder, Records, TraceEvent};
@@ -28,13 +27,12 @@ fn folder(name: &str) -> PathBuf {
 }
 
 /// Loads the lesson scripts, and the test scripts for object kinds that no lesson covers.
-fn scripts() -> Vec<(String, TimedScript)> {
+fn scripts() -> Vec<(String, Script)> {
     let found = ["scripts", "tests/scripts"].map(|name| test_support::files(folder(name), "txt"));
     let read = |path: PathBuf| {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         let text = fs::read_to_string(&path).unwrap();
-        let is_lesson = path.starts_with(folder("scripts"));
-        let script = if is_lesson { parse_script(&name, &text) } else { parse_timed(&text) };
+        let script = parse(&text);
         (name.clone(), script.unwrap_or_else(|error| panic!("{name}: {error}")))
     };
     found.into_iter().flatten().map(read).collect()
@@ -51,12 +49,12 @@ fn failed_assertions(name: &str, variant: &str, reports: &[StepReport]) -> Vec<S
 
 /// Runs a script with a pause of `pause_ms` after each step, to simulate a reader.
 fn play(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     pause_ms: u64,
 ) -> Result<(Vec<StepReport>, Rc<SimDriver>), String> {
     let driver = Rc::new(SimDriver::new(START_MS, script.preset(variant)));
-    let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
+    let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
     let run = async {
         let mut reports = Vec::new();
         while let Some(report) = runner.run_step().await.map_err(|error| error.to_string())? {
@@ -146,12 +144,13 @@ fn scripts_pass_with_long_pauses_between_steps() {
     }
 }
 
-/// A caller of `parse` runs a lesson's text on real time.
+/// A user can open a lesson in the sandbox, and remove `time held`.
 #[test]
 fn held_scripts_also_pass_on_real_time() {
     for (name, held) in scripts().into_iter().filter(|(_, script)| script.holds_time) {
         for variant in variants(&held) {
-            let (reports, _) = play(&held.script.clone().into(), &variant, 0).unwrap();
+            let (reports, _) =
+                play(&Script { holds_time: false, ..held.clone() }, &variant, 0).unwrap();
             assert_eq!(failed_assertions(&name, &variant, &reports), [""; 0]);
         }
     }
@@ -174,7 +173,7 @@ fn sweep_no_script_depends_on_message_order_or_latency() {
             for (seed, max_ms) in sweep::cases((0..60).zip([10, 50, 150].into_iter().cycle())) {
                 let driver = SimDriver::new(START_MS, script.preset(&variant));
                 let driver = Rc::new(driver.with_jitter(jitter(seed, max_ms)));
-                let mut runner = Runner::timed(script.clone(), &variant, driver);
+                let mut runner = Runner::new(script.clone(), &variant, driver);
                 let first_problem = match block_on(runner.run_to_end()) {
                     Ok(reports) => failed_assertions(&name, &variant, &reports).into_iter().next(),
                     Err(error) => Some(format!("{name} [{variant}] {error}")),
@@ -204,12 +203,12 @@ fn scripts_resume_after_a_reload_between_steps() {
     for (name, script) in scripts() {
         for variant in variants(&script) {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant)));
-            let mut runner = Runner::timed(script.clone(), &variant, Rc::clone(&driver));
+            let mut runner = Runner::new(script.clone(), &variant, Rc::clone(&driver));
             let mut reports = Vec::new();
             while let Some(report) = block_on(runner.run_step()).unwrap() {
                 reports.push(report);
                 let log = driver.world().log().to_vec();
-                runner = Runner::restore_timed(script.clone(), Rc::clone(&driver), &log);
+                runner = Runner::restore(script.clone(), Rc::clone(&driver), &log);
             }
             assert_eq!(reports.len(), script.steps_of(&variant).count());
             let problems = failed_assertions(&name, &variant, &reports);
@@ -225,7 +224,7 @@ fn a_short_lease_still_allows_for_a_slow_connection_after_a_reload() {
         step two \"2\"\nA acquire orders ttl=1s\nA check orders\n-> valid\n";
     let script = parse(text).unwrap();
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired).with_latency_ms(600));
-    block_on(Runner::new(script.clone(), Rc::clone(&driver)).run_step()).unwrap();
+    block_on(Runner::new(script.clone(), "", Rc::clone(&driver)).run_step()).unwrap();
     let log = driver.world().log().to_vec();
     let report = block_on(Runner::restore(script, driver, &log).run_step()).unwrap().unwrap();
     assert_eq!((report.step.as_str(), report.is_as_expected()), ("two", true));
@@ -240,7 +239,7 @@ fn interrupted_setup_is_completed_after_a_reload() {
         )
     };
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired));
-    let mut runner = Runner::new(parse(&text("")).unwrap(), Rc::clone(&driver));
+    let mut runner = Runner::new(parse(&text("")).unwrap(), "", Rc::clone(&driver));
     block_on(runner.perform(Command::Wait(0))).unwrap();
     let log = driver.world().log().to_vec();
     let mut runner = Runner::restore(parse(&text("A open two balance=7\n")).unwrap(), driver, &log);
@@ -256,7 +255,7 @@ fn run_resumes_after_a_step_that_was_removed() {
     };
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired));
     let before = parse(&text("step old \"Old\"\nA check orders\n")).unwrap();
-    let mut runner = Runner::new(before, Rc::clone(&driver));
+    let mut runner = Runner::new(before, "", Rc::clone(&driver));
     for step in ["one", "old"] {
         assert_eq!(block_on(runner.run_step()).unwrap().unwrap().step, step);
     }
@@ -272,7 +271,7 @@ fn failed_assertions_report_their_line_and_actual_value() {
         A acquire orders ttl=1h\n  -> granted token=2\n  -> refused\n  -> granted tokens=1\n\
         expect orders.token=7\nexpect broken tokens_rise\n";
     let script = parse(text).unwrap();
-    let (reports, _) = play(&script.into(), "", 0).unwrap();
+    let (reports, _) = play(&script, "", 0).unwrap();
     let unmet: Vec<_> = reports[0].checks().filter(|check| !check.met).collect();
     let found: Vec<_> = unmet.iter().map(|check| (check.line, check.found.as_str())).collect();
     assert_eq!(

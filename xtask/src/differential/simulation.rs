@@ -62,7 +62,7 @@ impl Simulation {
         let inner =
             SimDriver::new(START_MS, preset).with_jitter(move || random.below(schedule.latency_ms));
         let driver = Rc::new(BoundedDriver { inner, deadline_ms: Cell::new(0) });
-        let runner = Runner::new(declarations.clone(), Rc::clone(&driver));
+        let runner = Runner::new(declarations.clone(), "", Rc::clone(&driver));
         Self { schedule, driver, runner, state: State::default() }
     }
 

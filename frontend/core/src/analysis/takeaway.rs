@@ -1,7 +1,7 @@
 //! Simulates the two runs that end a lesson in a talk.
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use lessons::talk::{Comparison, RunEnd};
 
 use crate::analysis::explain::stake::result_tone;
@@ -9,7 +9,7 @@ use crate::analysis::two_runs::{Run, dilemma};
 use crate::engine::simulation::{START_MS, Simulation};
 
 /// `None` if a run cannot be simulated.
-pub fn runs(comparison: &Comparison, script: &TimedScript, focus: &Focus) -> Option<Vec<Run>> {
+pub fn runs(comparison: &Comparison, script: &Script, focus: &Focus) -> Option<Vec<Run>> {
     match comparison {
         Comparison::Steps(ends) => ends.iter().map(|end| run(end, script, focus)).collect(),
         Comparison::InDoubt => Some(dilemma()),
@@ -18,7 +18,7 @@ pub fn runs(comparison: &Comparison, script: &TimedScript, focus: &Focus) -> Opt
 
 fn run(
     RunEnd { title, variant, step, .. }: &RunEnd,
-    script: &TimedScript,
+    script: &Script,
     focus: &Focus,
 ) -> Option<Run> {
     let mut simulation = Simulation::of_variant(script.clone(), variant.clone(), START_MS);
@@ -51,7 +51,7 @@ mod tests {
             else {
                 continue;
             };
-            let both = runs(&takeaway.runs, &lesson.timed_script().unwrap(), focus).unwrap();
+            let both = runs(&takeaway.runs, &lesson.parse_script().unwrap(), focus).unwrap();
             // A map counts its own results.
             if both[0].snapshot.emphasis.picture.is_none() {
                 let is_sound = both.iter().map(|run| run.result.0 == Tone::Protection);

@@ -4,7 +4,7 @@
 use std::slice;
 
 use lessons::focus::StepFocus;
-use lessons::script::{TimedScript, parse_timed};
+use lessons::script::{Script, parse};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 
@@ -33,8 +33,7 @@ pub fn runs(guess: Option<Decision>) -> Vec<Run> {
             it.as_str()
         )
     });
-    let script =
-        parse_timed(&format!("{SCRIPT}{}", line.unwrap_or_default())).expect("a valid script");
+    let script = parse(&format!("{SCRIPT}{}", line.unwrap_or_default())).expect("a valid script");
     let run = |variant: &str, title: &str| {
         let events = events_of_objects(&script, variant);
         let mut log = Playback::for_script(&script, variant);
@@ -75,7 +74,7 @@ fn damage(money: &Money) -> Option<String> {
 }
 
 /// The run without its client, whose requests then appear as each object's own acts.
-fn events_of_objects(script: &TimedScript, variant: &str) -> Vec<TraceEvent> {
+fn events_of_objects(script: &Script, variant: &str) -> Vec<TraceEvent> {
     let mut simulation = Simulation::of_variant(script.clone(), variant.to_owned(), START_MS);
     simulation.run_to_end().expect("the script runs");
     let (sent, mut events): (Vec<_>, Vec<_>) =

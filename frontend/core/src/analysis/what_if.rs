@@ -7,7 +7,7 @@ pub mod rules;
 #[cfg(test)]
 mod tests;
 
-use lessons::script::{Command, TimedScript};
+use lessons::script::{Command, Script};
 
 use crate::engine::simulation::Simulation;
 use crate::playback::{Playback, Tone};
@@ -44,7 +44,7 @@ impl Advice {
 }
 
 /// The log of the script's default variant. `None` if a command or an assertion fails.
-pub fn simulate(script: &TimedScript) -> Option<Playback> {
+pub fn simulate(script: &Script) -> Option<Playback> {
     let mut simulation = Simulation::new(script.clone(), START_MS);
     let steps = simulation.run_to_end().ok()?;
     steps.iter().all(|step| step.is_as_expected()).then(|| simulation.playback())
@@ -58,7 +58,7 @@ fn damage(log: &Playback) -> Option<String> {
 }
 
 /// The commands of a script's setup and steps.
-fn commands(script: &TimedScript) -> impl DoubleEndedIterator<Item = &Command> {
+fn commands(script: &Script) -> impl DoubleEndedIterator<Item = &Command> {
     let steps = script.steps.iter().flat_map(|step| &step.lines);
     script.setup.iter().chain(steps).map(|line| &line.command)
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use lessons::runner::{Runner, StepReport};
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use lessons::sim_driver::SimDriver;
 use protocol::trace::TraceEvent;
 
@@ -50,15 +50,15 @@ impl fmt::Display for SimulationError {
 
 impl Simulation {
     /// Prepares the default variant. The lab's clock starts at `start_ms`.
-    pub fn new(script: TimedScript, start_ms: u64) -> Self {
+    pub fn new(script: Script, start_ms: u64) -> Self {
         let variant = script.default_variant().to_owned();
         Self::of_variant(script, variant, start_ms)
     }
 
-    pub(crate) fn of_variant(script: TimedScript, variant: String, start_ms: u64) -> Self {
+    pub(crate) fn of_variant(script: Script, variant: String, start_ms: u64) -> Self {
         let driver = SimDriver::new(start_ms, script.preset(&variant));
         let driver = Rc::new(driver.with_tick_limit(TICKS_MAX));
-        Self { runner: Runner::timed(script, &variant, Rc::clone(&driver)), driver, variant }
+        Self { runner: Runner::new(script, &variant, Rc::clone(&driver)), driver, variant }
     }
 
     /// Runs `work` to its end. The simulator advances its own clock, so one poll is enough.
@@ -80,8 +80,8 @@ impl Simulation {
         Rc::clone(&self.driver)
     }
 
-    pub(crate) fn script(&self) -> &TimedScript {
-        self.runner.timed_script()
+    pub(crate) fn script(&self) -> &Script {
+        self.runner.script()
     }
 
     /// The events so far, also after an error.
@@ -98,14 +98,13 @@ impl Simulation {
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::{Command, parse_timed};
+    use lessons::script::{Command, parse};
 
     use super::*;
 
     #[test]
     fn a_run_that_never_ends_is_an_error_and_keeps_its_log() {
-        let script =
-            parse_timed("clients A\nlease job\nstep s \"S\"\nA acquire job ttl=1s").unwrap();
+        let script = parse("clients A\nlease job\nstep s \"S\"\nA acquire job ttl=1s").unwrap();
         let mut simulation = Simulation::new(script, 0);
         simulation.run_to_end().unwrap();
         let result = simulation.run(async |runner| {

@@ -1,6 +1,6 @@
 //! The actors and requests of one script variant, so that menus offer the script's own amounts.
 
-use lessons::script::{ClientCommand, Command, Declarations, TimedScript};
+use lessons::script::{ClientCommand, Command, Declarations, Script};
 
 /// What the action menus need from a script.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -14,7 +14,7 @@ pub struct Scenario {
 
 impl Scenario {
     /// Collects the requests that `variant` makes.
-    pub fn new(script: &TimedScript, variant: &str) -> Self {
+    pub fn new(script: &Script, variant: &str) -> Self {
         let lines =
             script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
         let acts = lines.filter(|line| line.only.includes(variant)).filter_map(|line| match &line
@@ -29,7 +29,7 @@ impl Scenario {
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::{parse_command, parse_timed};
+    use lessons::script::{parse, parse_command};
     use protocol::ids::ObjectKind::{self, Account, Transaction};
 
     use super::*;
@@ -48,7 +48,7 @@ step pay "Pay"
 
     /// The menu's button that runs a transaction or opens an account.
     fn main_button(variant: &str, kind: ObjectKind, name: &str) -> (String, String) {
-        let scenario = Scenario::new(&parse_timed(SCRIPT).expect("a script"), variant);
+        let scenario = Scenario::new(&parse(SCRIPT).expect("a script"), variant);
         let mut actions = kinds::menu_actions(kind, "App", name, &scenario).into_iter();
         let action = if kind == Transaction { actions.next() } else { actions.last() };
         let Some(MenuAction::Button { label, command }) = action else {

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use lessons::former_names;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 
 /// The clients' amounts in a run of version 1. A run that continues from one keeps them.
 pub(crate) const VERSION_1_AMOUNTS: [i64; 2] = [5, 20];
@@ -28,7 +28,7 @@ pub fn lesson_step<'a>(slug: &'a str, step: &'a str) -> (&'a str, &'a str) {
 
 /// Puts the script of a lock scenario that was made with sliders on held time, so that its pause
 /// can run live.
-pub fn script(mut script: TimedScript) -> TimedScript {
+pub fn script(mut script: Script) -> Script {
     const TITLES: [&str; 4] = [
         "A Redis-style lock",
         "A ledger with fencing tokens",

@@ -138,13 +138,13 @@ mod tests {
     use std::fs;
     use std::path::Path;
 
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use crate::playback::Playback;
     use crate::testing::test_logs::{node, shortest_wins};
 
     fn titles(text: &str) -> String {
-        let script = parse_timed(text).unwrap();
+        let script = parse(text).unwrap();
         let log = Playback::for_script(&script, "");
         let titles = script.cast.objects.iter().map(|node| log.names().title(node));
         titles.collect::<Vec<_>>().join(", ")
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn an_object_added_to_an_empty_scenario_has_the_name_that_a_reload_gives_it() {
-        let empty = Playback::for_script(&parse_timed("clients A").unwrap(), "");
+        let empty = Playback::for_script(&parse("clients A").unwrap(), "");
         let (mut names, added) = (empty.names().clone(), node("transaction/tx-1"));
         names.add(&added);
         assert_eq!(names.title(&added), titles("clients A\ntransaction tx-1"));
@@ -172,7 +172,7 @@ mod tests {
     fn every_example_and_challenge_is_named_by_role() {
         let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons/scenes");
         for file in test_support::files(examples, "txt") {
-            let script = parse_timed(&fs::read_to_string(file).unwrap()).unwrap();
+            let script = parse(&fs::read_to_string(file).unwrap()).unwrap();
             assert!(Playback::for_script(&script, "").names().uses_roles, "{}", script.title);
         }
         for (name, log, _) in shortest_wins() {
@@ -183,7 +183,7 @@ mod tests {
     #[test]
     fn clients_have_different_letters() {
         let clients = "App Admin web-1 web-2 db-1";
-        let log = Playback::for_script(&parse_timed(&format!("clients {clients}")).unwrap(), "");
+        let log = Playback::for_script(&parse(&format!("clients {clients}")).unwrap(), "");
         let letters = clients.split(' ').map(|it| log.names().badge(it).unwrap().letter);
         assert_eq!(letters.collect::<String>(), "AD12B");
     }

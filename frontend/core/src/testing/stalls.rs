@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use lessons::driver::Driver as _;
 use lessons::runner::Runner;
-use lessons::scenarios::timed_scenarios;
-use lessons::script::{Command, TimedScript, parse_timed};
+use lessons::scenarios::all_scenarios;
+use lessons::script::{Command, Script, parse};
 use lessons::sim_driver::block_on;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
@@ -73,9 +73,9 @@ struct Page {
 }
 
 impl Page {
-    fn open(script: &TimedScript, variant: &str, n_steps: usize, seed: u64) -> Self {
+    fn open(script: &Script, variant: &str, n_steps: usize, seed: u64) -> Self {
         let driver = Rc::new(StallingDriver::new(script.preset(variant), seed));
-        let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
+        let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
         block_on(runner.ensure_set_up()).unwrap();
         for _ in 0..n_steps {
             assert!(block_on(runner.run_step()).unwrap().unwrap().is_as_expected(), "{script}");
@@ -87,15 +87,15 @@ impl Page {
     fn maybe_reload(&mut self) {
         if self.driver.flip_coin() && !self.runner.clients().any(|client| client.has_fault()) {
             let (script, log) =
-                (self.runner.timed_script().clone(), self.driver.inner.world().log().to_vec());
-            self.runner = Runner::restore_timed(script, Rc::clone(&self.driver), &log);
+                (self.runner.script().clone(), self.driver.inner.world().log().to_vec());
+            self.runner = Runner::restore(script, Rc::clone(&self.driver), &log);
         }
     }
 
     fn log(&mut self) -> Playback {
         // The messages between objects arrive.
         block_on(self.runner.idle(200)).unwrap();
-        let mut log = Playback::for_script(self.runner.timed_script(), self.runner.variant());
+        let mut log = Playback::for_script(self.runner.script(), self.runner.variant());
         self.driver.inner.world().log().iter().for_each(|event| log.push(event.clone()));
         log
     }
@@ -117,23 +117,23 @@ fn assert_unchanged<T: PartialEq + std::fmt::Debug>(name: &str, play: impl Fn(u6
     }
 }
 
-fn scripts() -> Vec<(String, TimedScript)> {
-    let mut all: Vec<_> = timed_scenarios().map(|it| (it.title.clone(), it)).collect();
-    let experiment = parse_timed(include_str!("../../../../lessons/experiments/late-payday.txt"));
-    all.push(("late-payday".to_owned(), experiment.unwrap().with_leases_held()));
+fn scripts() -> Vec<(String, Script)> {
+    let mut all: Vec<_> = all_scenarios().map(|it| (it.title.clone(), it)).collect();
+    let experiment = parse(include_str!("../../../../lessons/experiments/late-payday.txt"));
+    all.push(("late-payday".to_owned(), experiment.unwrap()));
     for lesson in COURSE.lessons.iter().chain(COURSE.short_versions.iter().map(|it| &it.0)) {
-        all.push((lesson.entry.slug.clone(), lesson.timed_script().unwrap()));
+        all.push((lesson.entry.slug.clone(), lesson.parse_script().unwrap()));
     }
     for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
         let name = format!("{}, attempts", lesson.entry.slug);
-        all.extend(focus.attempts.as_ref().map(|it| (name, it.timed_script().unwrap())));
+        all.extend(focus.attempts.as_ref().map(|it| (name, parse(&it.script).unwrap())));
     }
     all
 }
 
 #[test]
 fn every_script_with_a_lease_is_held_or_has_a_reason() {
-    let replay = |slug| parse_timed(&shortest_win(slug).0.replay.script).unwrap();
+    let replay = |slug| parse(&shortest_win(slug).0.replay.script).unwrap();
     let challenges = SLUGS.map(|slug| (format!("challenge {slug}"), replay(slug)));
     for (name, script) in scripts().into_iter().chain(challenges) {
         let reason = REAL.iter().find(|(prefix, _)| name.starts_with(prefix));
@@ -167,7 +167,7 @@ fn every_held_lock_has_the_same_ttl_unless_its_story_is_about_another() {
 fn the_same_stalls_do_change_a_script_on_real_time() {
     let text =
         "clients A\nlease orders\nstep one \"One\"\nA acquire orders ttl=30s\nA release orders";
-    let screen = |seed| Page::open(&parse_timed(text).unwrap(), "", 1, seed).screen();
+    let screen = |seed| Page::open(&parse(text).unwrap(), "", 1, seed).screen();
     assert_ne!(screen(1), screen(0));
 }
 
@@ -232,7 +232,7 @@ fn sweep_stalls_and_reloads_change_no_fault() {
     let steps =
         lessons.flat_map(|(lesson, focus)| focus.steps.iter().map(move |it| (lesson, focus, it)));
     for (lesson, focus, step) in sweep::cases(steps) {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         if !script.holds_time
             || step.nodes.iter().all(|it| it.object_kind() != Some(ObjectKind::Resource))
         {

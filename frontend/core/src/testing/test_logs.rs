@@ -9,11 +9,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use lessons::catalogue::parse_script;
 use lessons::focus::{Focus, StepFocus};
-use lessons::publish::{Course, SOURCES, Source, run_timed_at_reading_pace};
-use lessons::scenarios::timed_scenarios;
-use lessons::script::{self, TimedScript};
+use lessons::publish::{Course, run_at_reading_pace};
+use lessons::scenarios::all_scenarios;
+use lessons::script::Script;
+use lessons::script::parse;
 use protocol::control::{Control, Crash};
 use protocol::hash::fnv1a_64;
 use protocol::host::Envelope;
@@ -328,13 +328,7 @@ fn run(legs: [(&str, i64); 2]) -> Request {
 pub fn lesson(name: &str, variant: &str) -> Playback {
     let read = |folder: &str| fs::read_to_string(scripts().join(format!("{folder}/{name}.txt")));
     let text = read(".").or_else(|_| read("../tests/scripts")).expect("a lesson or a test script");
-    play(parse_file(name, &text), variant)
-}
-
-/// A test script runs on the time that it declares.
-fn parse_file(name: &str, text: &str) -> TimedScript {
-    let source = SOURCES.iter().find(|source| source.slug == name);
-    source.map_or_else(|| script::parse_timed(text), Source::timed_script).expect("a script")
+    play(parse(&text).expect("a script"), variant)
 }
 
 /// A named log for every variant of every lesson, plus the test scripts that cover the kinds of
@@ -344,7 +338,7 @@ pub fn all_lessons() -> Vec<(String, Playback)> {
     let folders = [scripts(), scripts().join("../tests/scripts")];
     for path in folders.iter().flat_map(|folder| test_support::files(folder, "txt")) {
         let text = fs::read_to_string(&path).expect("a lesson");
-        let script = parse_file(&path.file_stem().expect("a name").to_string_lossy(), &text);
+        let script = parse(&text).expect("a script");
         let mut variants: Vec<_> =
             script.variants.iter().map(|variant| variant.id.clone()).collect();
         if variants.is_empty() {
@@ -407,10 +401,10 @@ pub fn scripted_talks() -> Vec<ScriptedLesson> {
 
 fn scripted(slug: &str, script: &str, steps: &[StepFocus]) -> Vec<ScriptedLesson> {
     let mut all = Vec::new();
-    let script = parse_script(slug, script).expect("a script");
+    let script = parse(script).expect("a script");
     for variant in script.variants.iter().map(|variant| &variant.id) {
         let mut log = Playback::for_script(&script, variant);
-        run_timed_at_reading_pace(&script, variant)
+        run_at_reading_pace(&script, variant)
             .expect("it runs")
             .into_iter()
             .for_each(|event| log.push(event));
@@ -426,7 +420,7 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().expect("a 
 pub fn played_lessons() -> Vec<(Plan, Focus)> {
     let all = COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.goals.is_empty());
     all.map(|(lesson, focus)| {
-        let (script, mut focus) = (lesson.timed_script().expect("a script"), focus.clone());
+        let (script, mut focus) = (lesson.parse_script().expect("a script"), focus.clone());
         (Plan::with_goals(script, &mut lesson.clone(), &mut focus), focus)
     })
     .collect()
@@ -435,7 +429,7 @@ pub fn played_lessons() -> Vec<(Plan, Focus)> {
 pub fn shortest_win(slug: &str) -> (View, Playback) {
     let win = Attempt::new(slug, None, &[]).expect("a challenge").advice().win.expect("a win");
     let view = Attempt::new(slug, None, &win).expect("valid moves").view();
-    let script = script::parse_timed(&view.replay.script).expect("a script");
+    let script = parse(&view.replay.script).expect("a script");
     let variant = script.default_variant().to_owned();
     let log = play(script, &variant);
     (view, log)
@@ -456,9 +450,9 @@ pub fn shortest_wins() -> Vec<(String, Playback, Snapshot)> {
 }
 
 /// The sandbox's examples on real time, as a user may have saved them, and then those that hold time.
-pub fn scenarios_on_both_times() -> impl Iterator<Item = TimedScript> {
-    let real = timed_scenarios().map(|timed| timed.script.into());
-    real.chain(timed_scenarios().filter(|timed| timed.holds_time))
+pub fn scenarios_on_both_times() -> impl Iterator<Item = Script> {
+    let real = all_scenarios().map(|script| Script { holds_time: false, ..script });
+    real.chain(all_scenarios().filter(|script| script.holds_time))
 }
 
 /// A seeded sequence of numbers.
@@ -475,7 +469,7 @@ fn scripts() -> PathBuf {
 }
 
 /// Runs a variant of a script to its end in the simulator.
-pub fn play(script: TimedScript, variant: &str) -> Playback {
+pub fn play(script: Script, variant: &str) -> Playback {
     let mut simulation = Simulation::of_variant(script, variant.to_owned(), START_MS);
     simulation.run_to_end().expect("it runs");
     simulation.playback()

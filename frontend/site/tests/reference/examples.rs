@@ -34,7 +34,7 @@ fn the_example_script_passes_its_assertions() {
     assert!(!script.variants.is_empty() && !script.steps.is_empty());
     for variant in &script.variants {
         let driver = Rc::new(SimDriver::new(1_700_000_000_000, script.preset(&variant.id)));
-        let mut runner = Runner::with_variant(script.clone(), &variant.id, driver);
+        let mut runner = Runner::new(script.clone(), &variant.id, driver);
         for report in block_on(runner.run_to_end()).unwrap() {
             for check in report.checks() {
                 assert!(check.met, "[{}] {check}", variant.id);

@@ -249,7 +249,7 @@ fn is_flush(sent: &TraceEvent) -> bool {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use super::*;
 
@@ -257,7 +257,7 @@ mod tests {
 
     /// The state at the end of each step.
     fn steps() -> Vec<Anatomy> {
-        let log = play(parse_timed(SCRIPT).expect("a script"), "counter");
+        let log = play(parse(SCRIPT).expect("a script"), "counter");
         let starts = log.events().enumerate().filter(|(_, event)| event.kind.step().is_some());
         let ends = starts.map(|(index, _)| index).skip(1).chain([log.len()]);
         ends.map(|end| Anatomy::of(log.events().take(end))).collect()

@@ -7,7 +7,7 @@ use frontend_core::requests::body;
 use frontend_core::requests::calls::Calls;
 use frontend_core::requests::rows::rows;
 use leptos::prelude::*;
-use lessons::script::{ClientCommand, parse_timed};
+use lessons::script::{ClientCommand, parse};
 
 use super::SharedScenario;
 use crate::client::known_request::KnownRequest;
@@ -17,7 +17,7 @@ use crate::client::lab_view::LabView;
 pub(super) fn added_to(scenario: SharedScenario, lab_view: LabView) -> SharedScenario {
     let log = lab_view.playback.read_untracked();
     let commands = resent(lab_view, &log);
-    let script = parse_timed(&scenario.text).ok().filter(|_| !commands.is_empty());
+    let script = parse(&scenario.text).ok().filter(|_| !commands.is_empty());
     let Some(mut script) = script else { return scenario };
     script.steps.retain(|step| log.step(&step.id).is_some());
     if script.cast.clients.iter().all(|client| client.as_str() != RESENDER) {

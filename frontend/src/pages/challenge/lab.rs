@@ -12,7 +12,7 @@ use frontend_core::simulation::Simulation;
 use futures_util::TryFutureExt as _;
 use leptos::prelude::*;
 use lessons::runner::Runner;
-use lessons::script::{self, TimedScript};
+use lessons::script::{self, Script};
 use protocol::invariant::Invariant;
 use wasm_bindgen_futures::spawn_local;
 
@@ -47,7 +47,7 @@ pub(super) struct Lab {
     pub(super) pane: RwSignal<&'static str>,
     /// The index of each step's first event.
     step_starts: Memo<Vec<usize>>,
-    script: StoredValue<TimedScript>,
+    script: StoredValue<Script>,
 }
 
 impl Lab {
@@ -63,13 +63,13 @@ impl Lab {
             live_run: RwSignal::new(LiveRun::NotStarted),
             pane: initial_pane(),
             step_starts,
-            script: StoredValue::new(TimedScript::default()),
+            script: StoredValue::new(Script::default()),
         }
     }
 
     /// Shows a simulated run of the script. Animates the steps after the first `n_seen`, or none.
     pub(super) fn simulate(self, text: &str, n_seen: Option<usize>) -> Result<(), String> {
-        let script = script::parse_timed(text).map_err(|error| error.to_string())?;
+        let script = script::parse(text).map_err(|error| error.to_string())?;
         let mut simulation = Simulation::new(script.clone(), js_sys::Date::now() as u64);
         let result = simulation.run_to_end();
         self.view.reset(Playback::for_script(&script, script.default_variant()));
@@ -127,7 +127,7 @@ impl Lab {
         });
     }
 
-    async fn run_script(self, script: &TimedScript, generation: u32) -> Result<Finished, LiveRun> {
+    async fn run_script(self, script: &Script, generation: u32) -> Result<Finished, LiveRun> {
         let preset = script.preset(script.default_variant());
         let mut recovery = Recovery::default();
         while self.view.is_current(generation) {
@@ -145,11 +145,11 @@ impl Lab {
     /// Returns whether the run met the script's assertions.
     async fn run_steps(
         self,
-        script: &TimedScript,
+        script: &Script,
         driver: &Rc<LabDriver>,
         generation: u32,
     ) -> Result<bool, String> {
-        let mut runner = Runner::timed(script.clone(), "", Rc::clone(driver));
+        let mut runner = Runner::new(script.clone(), "", Rc::clone(driver));
         let mut is_as_expected = true;
         while self.view.is_current(generation)
             && let Some(report) = runner.run_step().await.map_err(|error| error.problem)?
@@ -160,7 +160,7 @@ impl Lab {
         Ok(is_as_expected)
     }
 
-    fn show_live(self, script: &TimedScript, run: Finished) -> LiveRun {
+    fn show_live(self, script: &Script, run: Finished) -> LiveRun {
         let simulated = self.violated();
         self.view.reset(Playback::for_script(script, script.default_variant()));
         self.view.attach(run.driver, Mode::Live(run.lab));

@@ -71,7 +71,7 @@ mod tests {
     fn drawn(slug: &str, fix: Option<&str>, moves: &[&str], step: usize) -> (Vec<String>, String) {
         let moves: Vec<_> = moves.iter().map(|id| id.to_string()).collect();
         let view = Attempt::new(slug, fix, &moves).unwrap().view();
-        let script = script::parse_timed(&view.replay.script).unwrap();
+        let script = script::parse(&view.replay.script).unwrap();
         let log = play(script.clone(), script.default_variant());
         let staged = stage(&log, log.snapshot_at(log.len()), &view, Some(step));
         let rows = sequence::rows(&log, &staged, 0);

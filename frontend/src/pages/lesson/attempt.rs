@@ -5,6 +5,7 @@ use frontend_core::session::record::Record;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
 use lessons::focus::{Attempts, Focus};
+use lessons::script::parse;
 
 use super::code::Code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
@@ -42,7 +43,7 @@ pub(super) struct Run {
 impl Run {
     pub(super) fn start(mut focus: Focus, variant: &str, pace: f64) -> Option<Self> {
         let attempts = focus.attempts.take()?;
-        let script = attempts.timed_script().ok()?;
+        let script = parse(&attempts.script).ok()?;
         focus.steps = attempts.steps;
         provide_context(focus.clone());
         let session = Session::new(Role::Learner, script);

@@ -5,7 +5,7 @@
 
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use lessons::script::{Step, TimedScript};
+use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
 
 use crate::components::measured_run::{MeasuredRun, by_step};
@@ -29,7 +29,7 @@ struct Case {
 #[component]
 pub(in crate::pages::lesson) fn AvailabilityExperiment(
     /// A script with one step per case.
-    script: TimedScript,
+    script: Script,
 ) -> impl IntoView {
     let run = MeasuredRun::new(script);
     let cases = run.measure(cases);
@@ -150,14 +150,14 @@ fn percent(fraction: f64) -> String {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use super::*;
 
     #[test]
     fn failure_probability_matches_the_three_node_formula() {
         let text = include_str!("../../../../lessons/measures/blast-radius.txt");
-        let script = parse_timed(text).expect("a script");
+        let script = parse(text).expect("a script");
         let cases = cases(&script.steps, &play(script.clone(), ""));
         let all: f64 = cases.iter().map(|case| probability(case, 0.1)).sum();
         assert!((all - 1.0).abs() < 1e-9, "{cases:?}");

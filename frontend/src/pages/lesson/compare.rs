@@ -106,7 +106,7 @@ fn both_parts(session: Session, lesson: Arc<Lesson>) -> AnyView {
 /// Runs another variant in a separate lab, for as many steps as the current one has run. A goal
 /// has no counterpart there, so a variant with goals is compared as scripted, in the simulator.
 fn steps_so_far(session: Session, lesson: Arc<Lesson>) -> AnyView {
-    let Ok(script) = lesson.timed_script() else { return ().into_any() };
+    let Ok(script) = lesson.parse_script() else { return ().into_any() };
     let length = |step| session.goal(step).map_or(1, |goal| goal.steps.len());
     let up_to: usize = (1..=session.n_run.get_untracked()).map(length).sum();
     if up_to == 0 {
@@ -333,7 +333,7 @@ mod tests {
     #[test]
     fn compare_has_a_conclusion_if_both_parts_end_in_damage() {
         for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
-            let (slug, script) = (&lesson.entry.slug, lesson.timed_script().unwrap());
+            let (slug, script) = (&lesson.entry.slug, lesson.parse_script().unwrap());
             let outline = Outline::of(lesson, &script);
             let has_damage = |variant: &str| {
                 !play_lesson(slug, variant).violations().is_empty()

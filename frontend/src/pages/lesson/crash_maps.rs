@@ -9,7 +9,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::picture::{Designs, Map, Picture};
-use lessons::script::{TimedScript, Variant, parse_timed};
+use lessons::script::{Script, Variant, parse};
 use protocol::ids::NodeId;
 
 use crate::chunks::lazy_view;
@@ -27,7 +27,7 @@ pub(super) fn scripted(designs: Designs) -> AnyView {
 }
 
 fn scripted_sides(designs: &Designs) -> Option<AnyView> {
-    let script = parse_timed(&designs.script).ok()?;
+    let script = parse(&designs.script).ok()?;
     let has_crashed = RwSignal::new(use_context::<InRoom>().is_some());
     let sides = script.variants.iter().zip(&designs.maps).map(|(variant, map)| {
         let (script, id) = (script.clone(), variant.id.clone());
@@ -48,8 +48,8 @@ fn scripted_sides(designs: &Designs) -> Option<AnyView> {
 }
 
 /// A node that the learner crashes is down in every variant of the lesson.
-pub(super) fn figure(script: TimedScript, focus: Focus) -> AnyView {
-    frame(lazy_view!(simulator, |script: TimedScript, focus: Focus| content(&script, &focus)))
+pub(super) fn figure(script: Script, focus: Focus) -> AnyView {
+    frame(lazy_view!(simulator, |script: Script, focus: Focus| content(&script, &focus)))
 }
 
 fn frame(sides: AnyView) -> AnyView {
@@ -59,7 +59,7 @@ fn frame(sides: AnyView) -> AnyView {
     .into_any()
 }
 
-fn content(script: &TimedScript, focus: &Focus) -> AnyView {
+fn content(script: &Script, focus: &Focus) -> AnyView {
     let crashed = RwSignal::new(Vec::new());
     let side = |variant: &Variant| {
         let Picture::Map(map) = focus.step(&variant.id, 1)?.picture.clone()? else { return None };
@@ -83,7 +83,7 @@ fn content(script: &TimedScript, focus: &Focus) -> AnyView {
 
 /// Also returns whether every transfer is stuck in this design.
 fn side(
-    script: TimedScript,
+    script: Script,
     variant: Variant,
     map: Map,
     crashed: RwSignal<Vec<NodeId>>,

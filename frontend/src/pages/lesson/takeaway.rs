@@ -4,7 +4,7 @@ use frontend_core::takeaway;
 use frontend_core::two_runs::Run;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use lessons::talk::Comparison;
 
 use super::two_runs::shade;
@@ -13,12 +13,7 @@ use crate::components::diagram::Diagram;
 use crate::components::picture;
 use crate::components::stake::punchline;
 
-pub(super) fn figure(
-    runs: Comparison,
-    heading: String,
-    script: TimedScript,
-    focus: Focus,
-) -> AnyView {
+pub(super) fn figure(runs: Comparison, heading: String, script: Script, focus: Focus) -> AnyView {
     view! {
         <section class="figure takeaway" id="stage" aria-label="Two simulated runs">
             <h2 class="presented serif">{heading}</h2>
@@ -28,13 +23,13 @@ pub(super) fn figure(
     .into_any()
 }
 
-pub(in crate::pages) fn sides(runs: Comparison, script: TimedScript, focus: Focus) -> AnyView {
-    lazy_view!(simulator, |runs: Comparison, script: TimedScript, focus: Focus| simulate(
+pub(in crate::pages) fn sides(runs: Comparison, script: Script, focus: Focus) -> AnyView {
+    lazy_view!(simulator, |runs: Comparison, script: Script, focus: Focus| simulate(
         &runs, &script, &focus
     ))
 }
 
-fn simulate(runs: &Comparison, script: &TimedScript, focus: &Focus) -> AnyView {
+fn simulate(runs: &Comparison, script: &Script, focus: &Focus) -> AnyView {
     match takeaway::runs(runs, script, focus) {
         Some(both) => both
             .into_iter()

@@ -33,7 +33,7 @@ pub(super) fn card(search: Search, counterexample: Counterexample) -> AnyView {
         (Some(replay), _) => {
             let (text, title) = (replay.script.clone(), title(&counterexample));
             let open_in_sandbox = move |_| {
-                let Ok(mut script) = script::parse_timed(&text) else { return };
+                let Ok(mut script) = script::parse(&text) else { return };
                 script.title.clone_from(&title);
                 spawn_local(async move {
                     // Include every step, up to the violation.

@@ -2,13 +2,13 @@
 
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;
 
 pub(super) fn diagram(script: &str) -> AnyView {
-    let Some(log) = parse_timed(script).ok().and_then(|script| simulate(&script)) else {
+    let Some(log) = parse(script).ok().and_then(|script| simulate(&script)) else {
         return view! { <p role="alert">"This schedule could not be simulated."</p> }.into_any();
     };
     let mut snapshot = log.snapshot_at(log.len());

@@ -1,6 +1,6 @@
 //! Derives the model checker's settings (model and rules) from a sandbox scenario.
 
-use lessons::script::{Command, ObjectCommand, TimedScript};
+use lessons::script::{Command, ObjectCommand, Script};
 use protocol::ids::ObjectKind;
 use protocol::rules::Rules;
 use search::lease::property::LeaseProperty;
@@ -10,7 +10,7 @@ use super::query::url;
 use super::{lease_form, transfer_form};
 
 /// Returns the URL of a search with the scenario's rules.
-pub(in crate::pages) fn search_url(script: &TimedScript, variant: &str) -> String {
+pub(in crate::pages) fn search_url(script: &Script, variant: &str) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     let mut invariant = None;
     if script.cast.of_kind(ObjectKind::Transaction).next().is_some() {
@@ -29,7 +29,7 @@ pub(in crate::pages) fn search_url(script: &TimedScript, variant: &str) -> Strin
 }
 
 /// Returns the rules of the first object of `kind` at the end of the scenario.
-fn final_rules<R: Rules>(script: &TimedScript, variant: &str, kind: ObjectKind, defaults: R) -> R {
+fn final_rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, defaults: R) -> R {
     let Some(name) = script.cast.of_kind(kind).next() else { return defaults };
     let steps = script.steps_of(variant).flat_map(|step| &step.lines);
     let lines = script.setup.iter().chain(steps).filter(|line| line.only.includes(variant));
@@ -45,7 +45,7 @@ fn final_rules<R: Rules>(script: &TimedScript, variant: &str, kind: ObjectKind, 
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
     use protocol::fence::{FenceRules, Guard};
 
     use super::*;
@@ -54,7 +54,7 @@ mod tests {
     fn final_rules_apply_every_update_to_the_first_object() {
         let text = "clients A\nresource ledger\nresource other\nrules ledger published\n\
                     rules other guard=none\nstep one \"x\"\nrules ledger guard=at_least";
-        let script = parse_timed(text).expect("a script");
+        let script = parse(text).expect("a script");
         let rules = final_rules(&script, "", ObjectKind::Resource, FenceRules::repaired());
         assert_eq!(rules, FenceRules { guard: Guard::AtLeast, ..FenceRules::published() });
     }

@@ -21,7 +21,7 @@ pub(super) struct Question {
 /// A lesson's questions, each linked to the first variant that asks it. A goal asks none, and an
 /// optional ending's question counts only once it is answered.
 pub(super) fn questions(lesson: &Lesson, focus: &Focus, answers: &Answers) -> Vec<Question> {
-    let Ok(script) = lesson.timed_script() else { return Vec::new() };
+    let Ok(script) = lesson.parse_script() else { return Vec::new() };
     let mut found: Vec<Question> = Vec::new();
     for variant in &lesson.variants {
         let is_played = |step: &str| {
@@ -94,7 +94,7 @@ mod tests {
     fn every_question_on_the_path_is_graded_once_and_named_by_its_content() {
         for lesson in lessons::publish::lessons().unwrap().iter().filter(|one| one.entry.in_an_hour)
         {
-            let script = lesson.timed_script().unwrap();
+            let script = lesson.parse_script().unwrap();
             let ids: Vec<_> =
                 script.steps.iter().flat_map(|step| &step.predicts).map(|it| &it.id).collect();
             let mut asked: Vec<_> =

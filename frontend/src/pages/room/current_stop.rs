@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
-use lessons::script::{self, Step, TimedScript};
+use lessons::script::{self, Script, Step};
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
 
@@ -44,7 +44,7 @@ pub(super) struct CurrentStop {
     pub(super) stop: Memo<Option<Stop>>,
     pub(super) source: Memo<Option<Result<Source, String>>>,
     pub(super) retry: Trigger,
-    pub(super) script: Memo<Option<TimedScript>>,
+    pub(super) script: Memo<Option<Script>>,
     /// The ID of the presenter's variant, and the step.
     pub(super) position: Memo<Option<(String, usize)>>,
     /// The screens of a lesson or a scenario.
@@ -79,8 +79,8 @@ impl CurrentStop {
             }
         });
         let script = Memo::new(move |_| match (stop.get()?.content, &*source.read()) {
-            (Content::Scenario(text), _) => script::parse_timed(&text).ok(),
-            (_, Some(Ok(Source::Lesson(lesson, _)))) => lesson.timed_script().ok(),
+            (Content::Scenario(text), _) => script::parse(&text).ok(),
+            (_, Some(Ok(Source::Lesson(lesson, _)))) => lesson.parse_script().ok(),
             _ => None,
         });
         let position = Memo::new(move |_| {

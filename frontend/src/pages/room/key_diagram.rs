@@ -6,7 +6,7 @@ use frontend_core::session::outline::Page;
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use lessons::talk::Comparison;
 
 use super::screens::Screen;
@@ -20,7 +20,7 @@ use crate::session::staging::{Staged, staged};
 const PRINTED: StillSize = StillSize(680.0, None);
 
 /// The diagram after `screen` of `script`, if it is a key diagram.
-pub(super) fn key_diagram(script: &TimedScript, focus: &Focus, screen: &Screen) -> Option<AnyView> {
+pub(super) fn key_diagram(script: &Script, focus: &Focus, screen: &Screen) -> Option<AnyView> {
     let runs = match screen.page {
         Page::Takeaways => focus.takeaway.as_ref().map(|it| it.runs.clone()),
         _ => {
@@ -36,14 +36,14 @@ pub(super) fn key_diagram(script: &TimedScript, focus: &Focus, screen: &Screen) 
     }
 }
 
-fn diagram_after(script: &TimedScript, focus: &Focus, screen: &Screen) -> AnyView {
+fn diagram_after(script: &Script, focus: &Focus, screen: &Screen) -> AnyView {
     let (script, focus, variant, step) =
         (script.clone(), focus.clone(), screen.variant.clone(), screen.step);
     view! { <Simulated script focus variant step /> }.into_any()
 }
 
 #[component]
-fn Simulated(script: TimedScript, focus: Focus, variant: String, step: usize) -> impl IntoView {
+fn Simulated(script: Script, focus: Focus, variant: String, step: usize) -> impl IntoView {
     provide_context(focus);
     let session = Session::new(Role::Learner, script);
     // The later steps run too, so that this one has the responses that arrive after its last command.

@@ -24,7 +24,7 @@ use crate::room::present_mode::{PresentButton, present_mode};
 use crate::session::Session;
 
 pub(super) fn screen(room: InRoom, title: String, text: &str) -> AnyView {
-    match script::parse_timed(text) {
+    match script::parse(text) {
         Ok(mut script) => {
             // A script copied from a lesson refers to questions in that lesson's prose.
             script.steps.iter_mut().for_each(|step| step.predicts.clear());

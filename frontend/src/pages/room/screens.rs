@@ -8,7 +8,7 @@ use lessons::focus::Focus;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
 use lessons::listing::Listing;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use lessons::talk::{Notes, WhatIf};
 
 use crate::components::stage::code;
@@ -96,7 +96,7 @@ pub(super) fn listing(listing: &Listing) -> AnyView {
 }
 
 /// A scenario's introduction and steps.
-pub(super) fn of_scenario(script: &TimedScript) -> Vec<Screen> {
+pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
     let variant = script.default_variant();
     let steps = script.steps_of(variant).zip(1..).map(|(step, number)| Screen {
         is_drawn: true,
@@ -108,7 +108,7 @@ pub(super) fn of_scenario(script: &TimedScript) -> Vec<Screen> {
 
 /// The screens that Next goes through in a run that includes `variant`, or else the default run.
 pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -> Vec<Screen> {
-    let Ok(script) = lesson.timed_script() else { return Vec::new() };
+    let Ok(script) = lesson.parse_script() else { return Vec::new() };
     let (outline, variant) =
         (Outline::of(lesson, &script), variant.unwrap_or(script.default_variant()));
     let n_steps = |variant: &str| script.steps_of(variant).count();
@@ -144,7 +144,7 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
 fn step_screen(
     lesson: &Lesson,
     focus: &Focus,
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     outline: Option<&Outline>,
     number: usize,

@@ -6,7 +6,7 @@
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::plan::PresenterGuide;
-use lessons::script::{self, TimedScript};
+use lessons::script::{self, Script};
 use protocol::room::plan::{Content, Plan, Stop};
 use web_sys::UrlSearchParams;
 
@@ -158,7 +158,7 @@ impl Writer<'_> {
                 view! { <p class="text">"Page through " <a href=format!("/{slug}")>"the article"</a> "."</p> }
                     .into_any()
             }
-            Content::Scenario(text) => match script::parse_timed(text) {
+            Content::Scenario(text) => match script::parse(text) {
                 Ok(script) => all(&screens::of_scenario(&script), &script, &Focus::default(), later),
                 Err(error) => plain_text(&format!("The scenario's script is invalid: {error}.")),
             },
@@ -179,7 +179,7 @@ impl Writer<'_> {
         match self.material.lesson_with_focus(slug) {
             Some((lesson, focus)) => all(
                 &screens::of_lesson(lesson, focus, None),
-                &lesson.timed_script().unwrap_or_default(),
+                &lesson.parse_script().unwrap_or_default(),
                 focus,
                 later,
             ),
@@ -188,7 +188,7 @@ impl Writer<'_> {
     }
 }
 
-fn all(screens: &[Screen], script: &TimedScript, focus: &Focus, later: &[Stop]) -> AnyView {
+fn all(screens: &[Screen], script: &Script, focus: &Focus, later: &[Stop]) -> AnyView {
     let one = |(index, screen): (usize, &Screen)| {
         let question = screen.question.clone().map(|it| answer_key(it, Signal::default()));
         view! {

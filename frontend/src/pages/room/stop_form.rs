@@ -2,7 +2,7 @@
 
 use frontend_core::documents::Kind;
 use leptos::prelude::*;
-use lessons::scenarios::timed_scenarios;
+use lessons::scenarios::all_scenarios;
 use lessons::script;
 use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
@@ -114,7 +114,7 @@ fn finish(mut stop: Stop) -> Result<Stop, String> {
         if text.trim().is_empty() {
             return Err("The script is empty. Choose a scenario, or paste a script.".to_owned());
         }
-        script::parse_timed(text).map_err(|error| format!("The script is invalid: {error}."))?;
+        script::parse(text).map_err(|error| format!("The script is invalid: {error}."))?;
     }
     Ok(stop)
 }
@@ -194,9 +194,7 @@ fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
         let saved = saved.filter_map(|saved| catalog::scenario(&saved.latest.text));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
         saved
-            .chain(
-                timed_scenarios().filter_map(|it| catalog::scenario(&it.to_string())).map(labeled),
-            )
+            .chain(all_scenarios().filter_map(|it| catalog::scenario(&it.to_string())).map(labeled))
             .collect()
     };
     let options = Memo::new(move |_| available()).into();

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::scenarios::{described_scenarios, new_scenario};
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use protocol::ids::ObjectKind;
 use web_sys::File;
 
@@ -53,7 +53,7 @@ pub(super) fn Library(
         is_open.set(false);
         sandbox.open(InitialScenario::at_end(new.clone()));
     };
-    let card = move |(script, description): (TimedScript, &'static str)| {
+    let card = move |(script, description): (Script, &'static str)| {
         let title = title_of(&script);
         let open = move |_| on_open.run(InitialScenario::at_end(script.clone()));
         view! { <button class="card-button" type="button" on:click=open><b>{title}</b> " " <span>{description}</span></button> }

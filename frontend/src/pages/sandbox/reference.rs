@@ -1,7 +1,7 @@
 //! Examples of the commands that the open scenario accepts, from the script language's reference.
 
 use leptos::prelude::*;
-use lessons::script::{Declarations, REFERENCE, parse_command, parse_timed};
+use lessons::script::{Declarations, REFERENCE, parse, parse_command};
 use protocol::ids::NodeId;
 
 /// A command, and what it does.
@@ -32,7 +32,7 @@ pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyV
 fn examples(cast: &Declarations) -> Vec<(&'static str, Vec<Example>)> {
     let [(_, declarations), sections @ ..] = &REFERENCE;
     let declarations: Vec<_> = declarations.iter().map(|(line, _)| *line).collect();
-    let reference = parse_timed(&declarations.join("\n")).expect("a test parses the reference");
+    let reference = parse(&declarations.join("\n")).expect("a test parses the reference");
     let names = counterparts(&reference.cast, cast);
     let adapt = |(line, meaning): &(&str, &'static str)| {
         let command = renamed(line, &names)?;
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     fn listed(declarations: &str) -> Vec<String> {
-        let sections = examples(&parse_timed(declarations).unwrap().cast).into_iter();
+        let sections = examples(&parse(declarations).unwrap().cast).into_iter();
         sections.flat_map(|(_, examples)| examples).map(|(command, _)| command).collect()
     }
 

@@ -6,7 +6,7 @@ use frontend_core::session::machine::{Intent, Runtime};
 use frontend_core::session::record::Record;
 use frontend_core::wording::span;
 use leptos::prelude::*;
-use lessons::script::{ClientCommand, Command, TimedScript};
+use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::Name;
 use protocol::object::Request;
 
@@ -21,7 +21,7 @@ const LIVE_WAIT_MAX_MS: u64 = 15_000;
 pub(super) struct RuntimeChoice {
     session: Session,
     /// The script that the session was given, or has last recorded.
-    running: StoredValue<TimedScript>,
+    running: StoredValue<Script>,
     /// The runtime that the user last switched to.
     preferred: StoredValue<Option<Runtime>>,
     /// Why the scenario is simulated although the user did not ask for that.
@@ -52,7 +52,7 @@ impl RuntimeChoice {
     }
 
     /// Opens `script` after its first `n_steps`, in the runtime that suits it.
-    pub(super) fn open(self, script: TimedScript, variant: &str, n_steps: usize, intent: Intent) {
+    pub(super) fn open(self, script: Script, variant: &str, n_steps: usize, intent: Intent) {
         let (wait_ms, preferred) =
             (total_wait_ms(&script, variant), self.preferred.get_value().unwrap_or(Runtime::Live));
         let reason = (preferred == Runtime::Live && wait_ms > LIVE_WAIT_MAX_MS).then(|| {
@@ -65,7 +65,7 @@ impl RuntimeChoice {
     }
 
     /// The session's script, if an action has extended it since the last call.
-    pub(super) fn take_recorded(self) -> Option<TimedScript> {
+    pub(super) fn take_recorded(self) -> Option<Script> {
         let script = self.session.script();
         (*script != *self.running.read_value()).then(|| {
             self.running.set_value((*script).clone());
@@ -113,7 +113,7 @@ impl RuntimeChoice {
 }
 
 /// An estimate of the time that a variant spends in `wait` commands for durations and expiries.
-fn total_wait_ms(script: &TimedScript, variant: &str) -> u64 {
+fn total_wait_ms(script: &Script, variant: &str) -> u64 {
     if script.holds_time {
         return 0;
     }
@@ -150,7 +150,7 @@ fn requested_ttl_ms(command: &ClientCommand) -> Option<(Option<&Name>, u64)> {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::COURSE;
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use super::*;
 
@@ -158,13 +158,13 @@ mod tests {
     fn a_wait_for_an_expiry_lasts_for_the_latest_ttl_of_that_lease() {
         let text = "clients A\nlease a b\nstep one \"One\"\nA acquire a ttl=1h\nA renew a ttl=1min\n\
                     A acquire b ttl=1s\nwait until a expires\nwait 2s";
-        assert_eq!(total_wait_ms(&parse_timed(text).unwrap(), ""), 62_000);
+        assert_eq!(total_wait_ms(&parse(text).unwrap(), ""), 62_000);
     }
 
     #[test]
     fn every_lesson_and_example_can_open_live() {
-        let lessons = COURSE.lessons.iter().map(|lesson| lesson.timed_script().unwrap());
-        for script in lessons.chain(lessons::scenarios::timed_scenarios()) {
+        let lessons = COURSE.lessons.iter().map(|lesson| lesson.parse_script().unwrap());
+        for script in lessons.chain(lessons::scenarios::all_scenarios()) {
             assert!(total_wait_ms(&script, "") <= LIVE_WAIT_MAX_MS, "{script}");
         }
     }

@@ -3,7 +3,7 @@
 use frontend_core::documents::{Fork, Kind};
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use super::SandboxState;
 use crate::browser::documents::OpenDocument;
@@ -83,13 +83,13 @@ fn lines_with<'a>(text: &'a str, keyword: &'a str) -> impl DoubleEndedIterator<I
 }
 
 pub(super) fn title_in(text: &str) -> String {
-    let script = lines_with(text, "title").rev().find_map(|line| parse_timed(line).ok());
+    let script = lines_with(text, "title").rev().find_map(|line| parse(line).ok());
     super::title_of(&script.unwrap_or_default())
 }
 
 /// The title has the last step too, because all copies of an example share a title.
 fn describe(text: &str) -> (String, String) {
-    let step = lines_with(text, "step").rev().find_map(|line| parse_timed(line).ok()?.steps.pop());
+    let step = lines_with(text, "step").rev().find_map(|line| parse(line).ok()?.steps.pop());
     let step = step.map(|step| format!(" ({})", step.title)).unwrap_or_default();
     let title: String = (title_in(text) + &step).chars().take(120).collect();
     (title, count(text.lines().count(), "line"))

@@ -7,8 +7,8 @@ use frontend_core::documents::{Document, DocumentId, Edit, Fork, Kind, VERSIONS_
 use frontend_core::session::machine::Intent;
 use frontend_core::what_if::Outcome;
 use leptos::prelude::*;
-use lessons::scenarios::timed_scenarios;
-use lessons::script::{ScriptError, Step, TimedScript, amend};
+use lessons::scenarios::all_scenarios;
+use lessons::script::{Script, ScriptError, Step, amend};
 
 use super::runtime::RuntimeChoice;
 use crate::browser::documents::{OpenDocument, confirm_unload, library};
@@ -55,7 +55,7 @@ pub(super) struct SandboxState {
     pub(super) document: OpenDocument,
     pub(super) run: RwSignal<Run>,
     /// The script that is running.
-    pub(super) script: Memo<TimedScript>,
+    pub(super) script: Memo<Script>,
     pub(super) runtime: RuntimeChoice,
     /// Whether the text says something that the running script doesn't.
     pub(super) has_changes: Memo<bool>,
@@ -249,7 +249,7 @@ impl SandboxState {
     /// Runs the editor's text, or reports why it can't.
     pub(super) fn run_text(self, extent: Extent) {
         let text = self.document.text.get_untracked();
-        if timed_scenarios().all(|example| example.to_string() != text) {
+        if all_scenarios().all(|example| example.to_string() != text) {
             self.document.keep();
         }
         let script = match parse(&text) {
@@ -322,7 +322,7 @@ fn earlier_versions(document: &Document) -> Vec<Undo> {
 
 /// Whether `script` keeps every step of `base`. Acting in the middle of a scenario drops its later
 /// steps, which the original must keep.
-fn extends(script: &TimedScript, base: &TimedScript) -> bool {
+fn extends(script: &Script, base: &Script) -> bool {
     let is_kept =
         |(old, new): (&Step, &Step)| old.id == new.id && old.lines.len() <= new.lines.len();
     base.steps.len() <= script.steps.len() && base.steps.iter().zip(&script.steps).all(is_kept)

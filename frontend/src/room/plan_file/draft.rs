@@ -135,7 +135,7 @@ impl Draft {
             if text.trim().is_empty() {
                 return Err(at_line(first_line, "The scenario has no script. Add `|` lines."));
             }
-            script::parse_timed(text).map_err(|error| {
+            script::parse(text).map_err(|error| {
                 let line = text_lines.get(error.line.saturating_sub(1)).unwrap_or(&first_line);
                 at_line(*line, &format!("{}: {}.", quote(&error.text), error.problem))
             })?;

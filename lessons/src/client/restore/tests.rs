@@ -26,7 +26,7 @@ fn assert_restored_after_each(commands: &[&str]) {
     let text = "clients A B\nlease orders\nresource ledger\nshard stock\naccount alice\n\
         apiserver jobs\nserver north south west";
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired));
-    let mut runner = Runner::new(parse(text).unwrap(), Rc::clone(&driver));
+    let mut runner = Runner::new(parse(text).unwrap(), "", Rc::clone(&driver));
     for text in commands {
         let command = parse_command(&runner.script().cast, text).expect(text);
         block_on(runner.perform(command)).expect(text);
@@ -46,7 +46,7 @@ fn clients_are_restored_after_every_step_of_every_lesson() {
         let script = parse(&fs::read_to_string(&path).unwrap()).unwrap();
         for variant in &script.variants {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
-            let mut runner = Runner::with_variant(script.clone(), &variant.id, Rc::clone(&driver));
+            let mut runner = Runner::new(script.clone(), &variant.id, Rc::clone(&driver));
             while let Some(report) = block_on(runner.run_step()).unwrap() {
                 let context = format!("{} [{}] {}", path.display(), variant.id, report.step);
                 assert_restored(&runner, driver.world().log(), &context);

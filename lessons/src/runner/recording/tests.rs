@@ -7,6 +7,7 @@ use protocol::rules::{Preset, RuleValue};
 use protocol::trace::{Annotation, CrashPoint, NOTE_LENGTH_MAX};
 
 use super::*;
+use crate::runner::experiment;
 use crate::script::{parse, parse_command};
 use crate::sim_driver::{SimDriver, block_on};
 
@@ -23,7 +24,7 @@ const SCENARIO: &str = "title \"Late\"\nclients A\nlease orders\nrules orders re
 #[test]
 fn recorded_commands_replay_with_the_same_outcomes() {
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let mut runner = Runner::new(parse(SCENARIO).expect("valid script"), Rc::clone(&driver));
+    let mut runner = Runner::new(parse(SCENARIO).expect("valid script"), "", Rc::clone(&driver));
     runner.start_recording();
     let store = NodeId::Object(ObjectKind::Resource, "ledger".try_into().expect("a name"));
     let mut declare = |node| block_on(runner.declare(node, RulesUpdate::default()));
@@ -54,7 +55,7 @@ fn recorded_commands_replay_with_the_same_outcomes() {
     let reparsed = parse(&text).expect(&text);
     assert_eq!(reparsed.to_string(), text);
     let driver = Rc::new(SimDriver::new(5_000_000, Preset::Repaired));
-    let reports = block_on(Runner::new(reparsed, driver).run_to_end()).expect("a run");
+    let reports = block_on(Runner::new(reparsed, "", driver).run_to_end()).expect("a run");
     assert_eq!(reports.len(), 5, "one step per response: {text}");
     let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
     assert!(unmet.is_none(), "{unmet:?} in {text}");
@@ -67,7 +68,7 @@ const THREE_STEPS: &str = "clients A B\nlease orders\nresource ledger\ntransacti
 /// A recording of [`THREE_STEPS`], after `n_run` of them.
 fn recording_at(n_run: usize) -> (Runner<SimDriver>, Rc<SimDriver>) {
     let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-    let mut runner = Runner::new(parse(THREE_STEPS).unwrap(), Rc::clone(&driver));
+    let mut runner = Runner::new(parse(THREE_STEPS).unwrap(), "", Rc::clone(&driver));
     runner.start_recording();
     block_on(runner.ensure_set_up()).unwrap();
     for _ in 0..n_run {
@@ -100,7 +101,11 @@ fn a_rejected_command_changes_neither_the_script_nor_the_log() {
                 let (before, n_events) = (runner.script().clone(), driver.world().log().len());
                 let command = parse_command(&before.cast, text).expect(text);
                 let result = match is_experiment {
-                    true => block_on(runner.run_experiment("Fault", vec![command])),
+                    true => block_on(runner.run_experiment(
+                        None,
+                        "Fault",
+                        &mut experiment::once(command),
+                    )),
                     false => perform(&mut runner, text),
                 };
                 result.expect_err(text);
@@ -157,7 +162,7 @@ fn a_note_stays_a_note_whatever_its_text() {
 /// Records `commands` after `setup`, and returns their outcomes. `+lease` adds a lease.
 fn record(setup: &str, commands: &[&str]) -> Result<Vec<&'static str>, String> {
     let simulate =
-        |script| Runner::new(script, Rc::new(SimDriver::new(1_000_000, Preset::Repaired)));
+        |script| Runner::new(script, "", Rc::new(SimDriver::new(1_000_000, Preset::Repaired)));
     let mut runner = simulate(parse(setup).unwrap());
     runner.start_recording();
     let mut outcomes = Vec::new();

@@ -34,7 +34,7 @@ pub fn simulate(view: &View) -> Vec<TraceEvent> {
     let text = &view.replay.script;
     let script = parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, Preset::Repaired));
-    let mut runner = Runner::new(script, Rc::clone(&driver));
+    let mut runner = Runner::new(script, "", Rc::clone(&driver));
     let reports = block_on(async {
         // Runs the setup, even if there are no steps.
         runner.perform(Command::Wait(0)).await?;

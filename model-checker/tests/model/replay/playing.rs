@@ -11,7 +11,7 @@ use protocol::rules::Preset;
 pub fn run_script(text: &str) -> Result<(), String> {
     let parsed = parse(text).map_err(|error| error.to_string())?;
     let driver = Rc::new(SimDriver::new(1_700_000_000_000, Preset::Repaired));
-    let mut runner = Runner::new(parsed, driver);
+    let mut runner = Runner::new(parsed, "", driver);
     let reports: Result<Vec<StepReport>, RunError> = block_on(async {
         let mut reports = Vec::new();
         while let Some(report) = runner.run_step().await? {

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use lessons::script::{ClientCommand, Command, TimedScript};
+use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::{Label, ObjectKind};
 use protocol::object::Request;
 use protocol::trace::{ObjectRecord, TraceKind, sender_of};
@@ -26,7 +26,7 @@ struct Timeout {
 
 /// The notice for `events`, or `None` if they used every duration as scripted.
 pub fn notice(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     log: &Playback,
     events: Range<usize>,
@@ -50,7 +50,7 @@ pub fn notice(
 
 /// The latest value of each lengthened duration, by its kind of object and its scripted value.
 fn lengthened(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     log: &Playback,
     events: Range<usize>,

@@ -56,7 +56,7 @@ pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String>
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
 
     use super::*;
     use crate::testing::test_logs::play;
@@ -64,7 +64,7 @@ mod tests {
     fn last_write(steps: &str) -> Option<String> {
         let head = "clients A B\nlease orders\nresource ledger\nrules ledger guard=at_least\n\
                     step one \"One\"\n  A acquire orders ttl=1s\n";
-        let log = play(parse_timed(&format!("{head}{steps}")).expect("a script"), "");
+        let log = play(parse(&format!("{head}{steps}")).expect("a script"), "");
         let is_write = |index: &usize| {
             log.event(*index)
                 .is_some_and(|event| matches!(event.kind, TraceKind::WriteApplied { .. }))

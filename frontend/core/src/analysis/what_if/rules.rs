@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::script::{ClientCommand, Command, Line, ObjectCommand, Script, TimedScript};
+use lessons::script::{ClientCommand, Command, Line, ObjectCommand, Script};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::rules;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
@@ -26,7 +26,7 @@ const GUARD: &str = "guard";
 /// A changed script, with how the original run ends.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replay {
-    pub script: TimedScript,
+    pub script: Script,
     pub before: Outcome,
 }
 
@@ -48,14 +48,14 @@ enum Start {
 
 /// The run that a change is compared with.
 struct Baseline {
-    script: TimedScript,
+    script: Script,
     log: Playback,
 }
 
 /// The fixes for a variant's damage, or else the reverse of its last rejection. `None` if there is
 /// neither. Awaits `between_runs` before each simulation, so that a long script cannot freeze a page.
 pub async fn advice(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     between_runs: impl AsyncFn(),
 ) -> Option<Advice> {
@@ -96,12 +96,12 @@ pub async fn advice(
 }
 
 /// One variant as a script of its own. Its assertions describe the old outcome, so they go.
-fn without_assertions(script: &TimedScript, variant: &str) -> TimedScript {
+fn without_assertions(script: &Script, variant: &str) -> Script {
     let mut script = script.clone();
     script.variants.clear();
     script.machines.retain_mut(|machine| std::mem::take(&mut machine.only).includes(variant));
     script.steps.retain_mut(|step| std::mem::take(&mut step.only).includes(variant));
-    let Script { steps, setup, .. } = &mut *script;
+    let Script { steps, setup, .. } = &mut script;
     for lines in steps.iter_mut().map(|step| &mut step.lines).chain([setup]) {
         lines.retain_mut(|line| {
             line.replies.clear();

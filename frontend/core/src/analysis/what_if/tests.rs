@@ -1,7 +1,7 @@
 mod released_links;
 
-use lessons::scenarios::timed_scenarios;
-use lessons::script::parse_timed;
+use lessons::scenarios::all_scenarios;
+use lessons::script::parse;
 use lessons::sim_driver::block_on;
 use protocol::object::rules as rules_of;
 use protocol::rules::Preset;
@@ -15,11 +15,11 @@ use crate::kinds::rule_info;
 use crate::links::READY_LOCK;
 use crate::testing::test_logs::COURSE;
 
-fn advice_for(script: &TimedScript, variant: &str) -> Option<Advice> {
+fn advice_for(script: &Script, variant: &str) -> Option<Advice> {
     block_on(rules::advice(script, variant, async || {}))
 }
 
-fn lost_update() -> TimedScript {
+fn lost_update() -> Script {
     Run::simulate(&READY_LOCK.parse().unwrap()).unwrap().script()
 }
 
@@ -36,12 +36,12 @@ const STALE_WRITE: &str = "clients A B\nlease orders\nresource ledger\n\
 #[test]
 fn a_rule_that_rejects_valid_requests_is_not_offered() {
     // These clients never claim, so a fence that needs claims would reject all of their writes.
-    let advice = advice_for(&parse_timed(STALE_WRITE).unwrap(), "").unwrap();
+    let advice = advice_for(&parse(STALE_WRITE).unwrap(), "").unwrap();
     assert_eq!(labels(&advice), ["Fencing tokens"]);
     let fixed = &advice.offers[0].1;
     assert_eq!(fixed.before.text, "B's $20 is lost");
 
-    let reverse = advice_for(&parse_timed(&fixed.script.to_string()).unwrap(), "").unwrap();
+    let reverse = advice_for(&parse(&fixed.script.to_string()).unwrap(), "").unwrap();
     assert_eq!(labels(&reverse), ["Replay without fencing tokens"]);
     assert_eq!(rules::outcome(&simulate(&reverse.offers[0].1.script).unwrap()), fixed.before);
 }
@@ -65,7 +65,7 @@ fn damage_that_no_rule_fixes_gets_the_fitting_recipe() {
         (duplicate, "idempotency keys", Recipe::IdempotencyKeys),
         (two_holders, "fencing tokens", Recipe::FencedRedisLock),
     ] {
-        let advice = advice_for(&parse_timed(script).unwrap(), "").expect(script);
+        let advice = advice_for(&parse(script).unwrap(), "").expect(script);
         assert!(advice.text.contains(fix), "{advice:?}");
         assert_eq!(advice.recipe, Some(recipe.url()));
     }
@@ -82,11 +82,11 @@ fn every_recipe_links_a_page_that_exists() {
 fn every_fix_for_a_lessons_damage_replays_without_any() {
     let mut offered = Vec::new();
     for lesson in &COURSE.lessons {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         for variant in &script.variants {
             let offers = advice_for(&script, &variant.id).into_iter().flat_map(|it| it.offers);
             for (label, replay) in offers {
-                let log = simulate(&parse_timed(&replay.script.to_string()).unwrap()).unwrap();
+                let log = simulate(&parse(&replay.script.to_string()).unwrap()).unwrap();
                 assert!(replay.before.tone != Tone::Harm || log.violations().is_empty(), "{label}");
                 offered.push(format!("{} {}: {label}", lesson.entry.slug, variant.id));
             }
@@ -108,7 +108,7 @@ fn every_fix_for_a_lessons_damage_replays_without_any() {
 fn a_script_that_waits_forever_is_given_up() {
     let text = "clients A\naccount a b\ntransaction t\nA open a balance=9\nA open b balance=9\n\
                 step s \"S\"\ndrop t commit\nA run t a-1 b+1\ndrop t status\nwait 1000h";
-    assert!(simulate(&parse_timed(text).unwrap()).is_none());
+    assert!(simulate(&parse(text).unwrap()).is_none());
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn the_examples_that_end_in_damage_have_a_fix() {
         ("A clock", "Fencing tokens"),
         ("An overdraft", "Reservations"),
     ] {
-        let script = timed_scenarios().find(|it| it.title.starts_with(title)).unwrap();
+        let script = all_scenarios().find(|it| it.title.starts_with(title)).unwrap();
         assert_eq!(labels(&advice_for(&script, "").unwrap()), [fix]);
     }
 }
@@ -141,7 +141,7 @@ fn a_keyless_write_after_a_lost_response_gets_a_warning_instead_of_a_tick() {
              rules ledger guard=none fence_reads=off\nA write ledger balance=100 token=none\n\
              step s \"S\"\nA read ledger balance token=none\n{fault}\n{first}\n{second}"
         );
-        let script = parse_timed(&text).unwrap();
+        let script = parse(&text).unwrap();
         let (log, featured) = (simulate(&script).unwrap(), featured(&[]));
         let snapshot = log.snapshot_at(log.len());
         let (tone, line) =

@@ -1,7 +1,7 @@
 //! Simulates the same crashes in each of a lesson's designs.
 
 use lessons::picture::Map;
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use protocol::ids::NodeId;
 
 use super::transfers;
@@ -18,7 +18,7 @@ fn failure_domain(map: &Map, node: &NodeId) -> Vec<NodeId> {
 /// Runs a variant's first step, which leaves its decisions held. Then crashes the failure domain of
 /// each of `crashed`, and lets every object that is still up send its messages.
 pub fn run(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     map: &Map,
     crashed: &[NodeId],
@@ -37,7 +37,7 @@ pub fn run(
 
 /// Runs a variant's first step, and if it `has_crashed`, the script's own crashes that follow.
 pub fn run_scripted(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     has_crashed: bool,
 ) -> Result<Playback, SimulationError> {

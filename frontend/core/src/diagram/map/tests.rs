@@ -8,7 +8,7 @@ use crate::testing::test_logs::{COURSE, lesson, scripted_lessons};
 #[test]
 fn sweep_crashes_block_exactly_the_transfers_that_need_their_nodes() {
     let index = COURSE.lessons.iter().position(|it| it.entry.slug == "blast-radius").unwrap();
-    let script = COURSE.lessons[index].timed_script().unwrap();
+    let script = COURSE.lessons[index].parse_script().unwrap();
     for variant in ["shared", "own"] {
         let picture = &COURSE.focus[index].step(variant, 1).unwrap().picture;
         let Some(Picture::Map(map)) = picture else { panic!("no map") };
@@ -72,8 +72,7 @@ fn a_quorum_that_has_lost_a_server_is_only_a_belief() {
         _ => None,
     });
     let map_state = |script: &str| {
-        let log =
-            crate::testing::test_logs::play(lessons::script::parse_timed(script).unwrap(), "");
+        let log = crate::testing::test_logs::play(lessons::script::parse(script).unwrap(), "");
         quorum::state(map.unwrap(), &log, &log.snapshot_at(log.len()))
     };
     let headline = |script: &str| map_state(script).tally.headline;

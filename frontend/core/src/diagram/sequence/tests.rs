@@ -1,7 +1,7 @@
 //! What the rows say after particular faults.
 
 use crate::playback::Snapshot;
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use protocol::host::Envelope;
 use protocol::rules::Preset;
 
@@ -16,7 +16,7 @@ const BANK: &str = "clients A\naccount alice bob\ntransaction t u\n\
     A open alice balance=100\nA open bob balance=100\n";
 
 fn run(cast: &str, lines: &str) -> Playback {
-    let log = play(parse_timed(&format!("{cast}step one \"One\"\n{lines}")).unwrap(), "");
+    let log = play(parse(&format!("{cast}step one \"One\"\n{lines}")).unwrap(), "");
     (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), lines));
     log
 }

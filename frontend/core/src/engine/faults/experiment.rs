@@ -172,7 +172,7 @@ impl Experiment {
         // The setup measures the connection.
         runner.ensure_set_up().await?;
         let (mut schedule, cast) = (self.schedule, runner.script().cast.clone());
-        if !runner.timed_script().holds_time {
+        if !runner.script().holds_time {
             schedule.fit_ttl(runner.experiment_request_ms());
         }
         let mut parsed = Ok(());
@@ -181,9 +181,7 @@ impl Experiment {
             let command = command::parse(&cast, &text).map_err(|problem| parsed = Err(problem));
             Some((command.ok()?, expected))
         };
-        runner
-            .run_experiment_with(self.promise.map(Into::into), &plain(&self.title), &mut next)
-            .await?;
+        runner.run_experiment(self.promise.map(Into::into), &plain(&self.title), &mut next).await?;
         parsed.map_err(failed)
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lessons::focus::{Focus, StepFocus};
 use lessons::picture::{Map, Picture};
-use lessons::script::{ClientCommand, Command, Machine, TimedScript};
+use lessons::script::{ClientCommand, Command, Machine, Script};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 
@@ -18,7 +18,7 @@ use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
 #[derive(Clone)]
 pub struct Lab<'a> {
     pub(super) log: &'a Playback,
-    pub(super) script: &'a TimedScript,
+    pub(super) script: &'a Script,
     pub(super) variant: &'a str,
     pub(super) state: Snapshot,
     pub(super) now_ms: u64,
@@ -36,7 +36,7 @@ impl<'a> Lab<'a> {
     /// `step` is the ID of the open step.
     pub fn new(
         log: &'a Playback,
-        script: &'a TimedScript,
+        script: &'a Script,
         variant: &'a str,
         focus: &Focus,
         step: Option<&str>,

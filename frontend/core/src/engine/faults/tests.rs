@@ -1,7 +1,7 @@
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
-use lessons::scenarios::READY_SCENARIOS;
-use lessons::script::{TimedScript, parse_timed};
+use lessons::scenarios::TRANSFER;
+use lessons::script::{Script, parse};
 use lessons::sim_driver::block_on;
 
 use crate::engine::session::end_of_step;
@@ -27,7 +27,7 @@ use test_support::sweep;
 
 /// Returns from the experiments in `log` as the page does, and finishes the lesson.
 fn return_and_finish(
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     step: usize,
     log: Playback,
@@ -48,7 +48,7 @@ fn return_and_finish(
 fn sweep_every_lesson_survives_every_entry_at_every_step() {
     let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
     for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let steps: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
             for n_run in 0..=steps.len() {
@@ -110,7 +110,7 @@ fn sweep_random_experiments_in_each_example_record_a_script_that_replays() {
                 run.try_entry(entry)
                     .unwrap_or_else(|problem| panic!("{problem}\n{}", run.runner.script()));
             }
-            let recorded = parse_timed(&run.runner.timed_script().to_string()).unwrap();
+            let recorded = parse(&run.runner.script().to_string()).unwrap();
             let replay = Run::at(&recorded, "", recorded.steps.len(), seed);
             assert_eq!(effects(&replay.log), effects(&run.log), "{recorded}");
         }
@@ -123,7 +123,7 @@ fn reading_while_a_participant_is_in_doubt_records_no_wait() {
         ("Crash the coordinator before it tells", "Restart", "restart tx-1"),
         ("Partition Bob", "Heal", "heal bob"),
     ] {
-        let mut run = Run::at(&parse_timed(READY_SCENARIOS[1]).unwrap(), "", 0, 1);
+        let mut run = Run::at(&parse(TRANSFER).unwrap(), "", 0, 1);
         run.runner.start_recording();
         run.choose(fault);
         while run.driver.now_ms() < START_MS + 30_000 {

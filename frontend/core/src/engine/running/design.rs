@@ -1,6 +1,6 @@
 //! Which system runs, and with which fixes. A fix edits the program and the rules.
 
-use lessons::script::{TimedScript, parse_timed};
+use lessons::script::{Script, parse};
 use protocol::ids::ObjectKind;
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
@@ -118,14 +118,14 @@ impl Design {
     }
 
     /// The setup, and an empty step for the moves. `balance` is the ledger's, or Alice's.
-    pub(super) fn script(self, balance: i64) -> TimedScript {
+    pub(super) fn script(self, balance: i64) -> Script {
         let setup = match self {
             Self::Deposits { guard, .. } => format!("clients A B\n{}", guard.setup(balance)),
             Self::Transfers => accounts_setup(balance),
         };
         let text =
             format!("title \"{}\"\n{setup}\nstep experiment-program-1 \"The run\"", self.title());
-        let mut script = parse_timed(&text).expect("every design has a valid setup");
+        let mut script = parse(&text).expect("every design has a valid setup");
         script.holds_time = self != Self::Transfers;
         script
     }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lessons::client::Outcome;
 use lessons::driver::Driver;
 use lessons::runner::Runner;
-use lessons::script::{Command, TimedScript, parse_timed};
+use lessons::script::{Command, Script, parse};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::ids::NodeId;
 use protocol::rules::{Preset, RulesUpdate};
@@ -35,8 +35,7 @@ pub struct Run<D> {
 impl<D: Driver + 'static> Run<D> {
     /// Sets up an empty lab, and performs the moves of `record`.
     pub async fn start(record: &Record, driver: Rc<D>) -> Result<Self, String> {
-        let mut runner =
-            Runner::timed(record.design.script(record.balance), "", Rc::clone(&driver));
+        let mut runner = Runner::new(record.design.script(record.balance), "", Rc::clone(&driver));
         runner.run_step().await.map_err(|error| error.problem)?;
         let system = System::at_start_of(record);
         let mut run = Self {
@@ -103,11 +102,11 @@ impl<D: Driver + 'static> Run<D> {
     }
 
     /// An ordinary script that repeats the run, and asserts each response.
-    pub fn script(&self) -> TimedScript {
+    pub fn script(&self) -> Script {
         let Record { design, balance, .. } = self.system.record;
         let mut head = design.script(balance);
         head.cast.clone_from(&self.runner.script().cast);
-        parse_timed(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
+        parse(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
     }
 
     pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {

@@ -143,7 +143,7 @@ fn describe_response(expected: &ReplyExpected, outcome: Option<&Outcome>, check:
 mod tests {
     use std::rc::Rc;
 
-    use lessons::script::parse_timed;
+    use lessons::script::parse;
     use lessons::sim_driver::{SimDriver, block_on};
     use protocol::rules::Preset;
 
@@ -156,7 +156,7 @@ mod tests {
              A open alice balance=100\n{lines}"
         );
         let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
-        let mut runner = Runner::timed(parse_timed(&text).expect("a script"), "", driver);
+        let mut runner = Runner::new(parse(&text).expect("a script"), "", driver);
         let step = runner.next_step().cloned().expect("a step");
         let report = block_on(runner.run_step()).expect("it runs").expect("a step");
         mismatch(&step, &report, &runner.script().cast, answer)

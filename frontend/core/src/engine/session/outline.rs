@@ -13,7 +13,7 @@
 //! Any other variant has one part, and its takeaways follow its last step.
 
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script::{Step, TimedScript};
+use lessons::script::{Script, Step};
 
 /// The kind of page that is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ pub enum Part {
 /// A step's heading where no step counter names the part. If Part 2 repeats a step, it says what differs.
 pub fn step_heading(
     outline: Option<&Outline>,
-    script: &TimedScript,
+    script: &Script,
     variant: &str,
     step: &Step,
 ) -> String {
@@ -73,12 +73,12 @@ pub struct Outline {
 
 impl Outline {
     /// `None` if the lesson has one part.
-    pub fn of(lesson: &Lesson, script: &TimedScript) -> Option<Self> {
+    pub fn of(lesson: &Lesson, script: &Script) -> Option<Self> {
         let outline = Self::new(script, lesson.then.as_ref()?);
         Some(Self { has_compare: outline.has_compare && !lesson.entry.in_an_hour, ..outline })
     }
 
-    fn new(script: &TimedScript, part_two: &SecondHalf) -> Self {
+    fn new(script: &Script, part_two: &SecondHalf) -> Self {
         let (first, second) = (script.default_variant().to_owned(), part_two.variant.clone());
         let n_shared = script.find_step(&second, &part_two.from).map_or(0, |(_, index)| index);
         let n_first = script.steps_of(&first).count();
@@ -127,7 +127,7 @@ mod tests {
     fn step_numbers_continue_through_part_two() {
         let text = "variant a \"A\"\nvariant b \"B\"\n\
                     step one \"1\"\nstep two \"2\"\n[a] step three \"3\"\n[b] step four \"4\"\n";
-        let script = lessons::script::parse_timed(text).expect("a script");
+        let script = lessons::script::parse(text).expect("a script");
         let outline =
             Outline::new(&script, &SecondHalf { variant: "b".into(), from: "two".into() });
         let shown =
@@ -143,7 +143,7 @@ mod tests {
     fn parts_are_compared_only_if_they_have_a_step_in_common() {
         for (steps, expected) in [("step two \"2\"", true), ("[b] step two \"2\"", false)] {
             let text = format!("variant a \"A\"\nvariant b \"B\"\n[a] step one \"1\"\n{steps}\n");
-            let script = lessons::script::parse_timed(&text).expect("a script");
+            let script = lessons::script::parse(&text).expect("a script");
             let part_two = SecondHalf { variant: "b".into(), from: "two".into() };
             assert_eq!(Outline::new(&script, &part_two).has_compare, expected, "{steps}");
         }

@@ -7,7 +7,7 @@ use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::goal::{self, Goal, Skipped};
 use lessons::lesson::Lesson;
-use lessons::script::{Command, ObjectCommand, Predict, Step, TimedScript};
+use lessons::script::{Command, ObjectCommand, Predict, Script, Step};
 use lessons::short::is_short;
 use protocol::control::OutboxAction;
 
@@ -17,7 +17,7 @@ use super::record::{NO_GUESS, Position};
 /// A script, and how it is presented. Steps count from 1 within a variant.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    pub script: Arc<TimedScript>,
+    pub script: Arc<Script>,
     /// Set if the script is a lesson with two parts.
     pub outline: Option<Outline>,
     /// The lesson's slug, or `None` for a scenario.
@@ -33,7 +33,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    pub fn of_scenario(script: TimedScript) -> Self {
+    pub fn of_scenario(script: Script) -> Self {
         Self {
             script: Arc::new(script),
             outline: None,
@@ -45,7 +45,7 @@ impl Plan {
         }
     }
 
-    pub fn of_lesson(script: TimedScript, lesson: &Lesson) -> Self {
+    pub fn of_lesson(script: Script, lesson: &Lesson) -> Self {
         let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
         let repairs = questions.filter(|question| question.is_repair()).filter_map(|question| {
             Some((question.id.clone(), question.options.iter().position(|option| option.right)?))
@@ -65,7 +65,7 @@ impl Plan {
     }
 
     /// The plan of a lesson in which each goal is one step. Changes `lesson` and `focus` to match.
-    pub fn with_goals(mut script: TimedScript, lesson: &mut Lesson, focus: &mut Focus) -> Self {
+    pub fn with_goals(mut script: Script, lesson: &mut Lesson, focus: &mut Focus) -> Self {
         let watched = Self::of_scenario(script.clone());
         goal::adapt_for_learner(&mut script, lesson, focus);
         let plan = Self::of_lesson(script, lesson).with_attacks(focus);

@@ -1,7 +1,7 @@
 //! Converts between a [`Record`] and its stored form, which every release can have written.
 
 use lessons::former_names;
-use lessons::script::{Command, TimedScript};
+use lessons::script::{Command, Script};
 use protocol::trace::{TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
 
@@ -144,7 +144,7 @@ pub fn migrated_step(log: &[TraceEvent], plan: &Plan, variant: &str, step: usize
 }
 
 /// Whether a lab holds its clocks and its messages, if the script's steps rely on that.
-fn has_setup_of(script: &TimedScript, variant: &str, log: &[TraceEvent]) -> bool {
+fn has_setup_of(script: &Script, variant: &str, log: &[TraceEvent]) -> bool {
     let has = |is_kind: fn(&TraceKind) -> bool| log.iter().any(|it| is_kind(&it.kind));
     let sets_delivery = script
         .setup

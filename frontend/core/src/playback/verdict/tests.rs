@@ -1,6 +1,6 @@
 //! Tests for what a write is found to have erased or repeated.
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use crate::analysis::explain::{caption, stake, why};
 use crate::playback::{Playback, Tone};
@@ -23,7 +23,7 @@ fn run(commands: &str) -> Playback {
     let head = "clients A B C D\nlease orders\nresource ledger\n\
                 rules ledger published guard=none atomic_write=on\nstep one \"One\"\n";
     let lines: String = ["D=100"].into_iter().chain(commands.split(' ')).map(line).collect();
-    play(parse_timed(&format!("{head}{lines}")).unwrap(), "")
+    play(parse(&format!("{head}{lines}")).unwrap(), "")
 }
 
 /// The ledger's label and its tone, and by how much its balance is wrong.
@@ -81,7 +81,7 @@ fn page_text(step: &str, commands: &[&str]) -> String {
                 rules ledger repaired guard=none fence_reads=off\n\
                 rules wallet repaired check_map_epoch=off\nB write ledger balance=100";
     let script = format!("{head}\nstep {step} \"Run\"\n{}", commands.join("\n"));
-    let log = play(parse_timed(&script).unwrap(), "");
+    let log = play(parse(&script).unwrap(), "");
     let snapshot = log.snapshot_at(log.len());
     let labels = snapshot.emphasis.shown().flat_map(|it| [Some(it.label.clone()), it.lost.clone()]);
     let texts = labels.chain([

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lessons::focus::Attempts;
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -187,7 +187,7 @@ fn planted(stories: impl Iterator<Item = Story>, slug: &str, old: &str, new: &st
     let plant = |mut story: Story| {
         let text = story.script.to_string();
         assert!(text.contains(old), "{old}");
-        story.script = parse_timed(&text.replace(old, new)).unwrap();
+        story.script = parse(&text.replace(old, new)).unwrap();
         story
     };
     stories.filter(|story| story.slug == slug).map(plant).collect()
@@ -198,7 +198,7 @@ fn a_crash_before_the_transfer_is_found() {
     let mut stories = Vec::from_iter(attempts().filter(|it| it.variant != "half-transfer-4"));
     let early = stories.iter_mut().find(|story| story.variant == "bob-down").unwrap();
     let text = early.script.to_string().replace("half-transfer-4", "unused");
-    early.script = parse_timed(&text.replace("bob-down", "half-transfer-4")).unwrap();
+    early.script = parse(&text.replace("bob-down", "half-transfer-4")).unwrap();
     early.variant = "half-transfer-4".to_owned();
     assert_eq!(favored_answers(&stories), [r#"half-transfer: differs in {"faults"}"#]);
 }

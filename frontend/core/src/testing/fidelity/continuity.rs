@@ -227,7 +227,7 @@ fn a_stop_ends_on_no_damage() {
 
 /// Each vote of a short version, with its step's variant and index.
 fn votes(lesson: &'static Lesson) -> Vec<(String, usize, &'static Prediction)> {
-    let (script, mut all) = (lesson.timed_script().unwrap(), Vec::new());
+    let (script, mut all) = (lesson.parse_script().unwrap(), Vec::new());
     for variant in &script.variants {
         for (index, step) in script.steps_of(&variant.id).enumerate() {
             let asked = step.prediction(&variant.id);

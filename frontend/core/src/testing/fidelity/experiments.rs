@@ -19,7 +19,7 @@ use crate::engine::faults::{self, Experiment};
 use crate::testing::test_logs::random;
 
 fn entries(run: &Run<'_>, step: &StepFocus) -> Vec<Experiment> {
-    let (log, script, now_ms) = (run.log(), run.runner.timed_script(), run.driver.now_ms());
+    let (log, script, now_ms) = (run.log(), run.runner.script(), run.driver.now_ms());
     let lab =
         faults::Lab::new(&log, script, &step.variant, &run.story.focus, Some(&step.step), now_ms);
     let list = faults::list(&lab);

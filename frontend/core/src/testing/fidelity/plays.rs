@@ -18,7 +18,7 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
     let mut all = Vec::new();
     for (lesson, mut focus) in COURSE.lessons.iter().zip(COURSE.focus.clone()) {
         let plan =
-            Plan::with_goals(lesson.timed_script().unwrap(), &mut lesson.clone(), &mut focus);
+            Plan::with_goals(lesson.parse_script().unwrap(), &mut lesson.clone(), &mut focus);
         for goal in focus.goals.clone() {
             let story = Story::new(&lesson.entry.slug, &goal.variant, &plan.script, &focus);
             let mut played = PlayedGoal { goal, story, plays: Vec::new() };

@@ -5,7 +5,8 @@ use std::rc::Rc;
 use lessons::driver::Driver as _;
 use lessons::focus::{Focus, StepFocus};
 use lessons::runner::Runner;
-use lessons::script::{Command, Line, ObjectCommand, TimedScript};
+use lessons::script::parse;
+use lessons::script::{Command, Line, ObjectCommand, Script};
 use lessons::sim_driver::{SimDriver, block_on};
 
 use super::recorder::Recorder;
@@ -18,13 +19,13 @@ use crate::testing::test_logs::{COURSE, START_MS};
 pub(crate) struct Story {
     pub(super) slug: String,
     pub(super) variant: String,
-    pub(super) script: TimedScript,
+    pub(super) script: Script,
     /// It has only this variant's steps.
     pub(super) focus: Focus,
 }
 
 impl Story {
-    pub(super) fn new(slug: &str, variant: &str, script: &TimedScript, focus: &Focus) -> Self {
+    pub(super) fn new(slug: &str, variant: &str, script: &Script, focus: &Focus) -> Self {
         let mut focus = focus.clone();
         focus.steps.retain(|step| step.variant == variant);
         Self { slug: slug.to_owned(), variant: variant.to_owned(), script: script.clone(), focus }
@@ -37,7 +38,7 @@ impl Story {
     pub(super) fn run(&self, n_steps: usize) -> Run<'_> {
         let lab = SimDriver::new(START_MS, self.script.preset(&self.variant));
         let driver = Rc::new(Recorder::new(lab));
-        let mut runner = Runner::timed(self.script.clone(), &self.variant, Rc::clone(&driver));
+        let mut runner = Runner::new(self.script.clone(), &self.variant, Rc::clone(&driver));
         block_on(runner.ensure_set_up()).unwrap();
         for _ in 0..n_steps {
             assert!(block_on(runner.run_step()).unwrap().unwrap().is_as_expected());
@@ -55,7 +56,7 @@ pub(super) fn is_rule(line: &Line) -> bool {
     matches!(line.command, Command::Object(_, ObjectCommand::Rules(_)))
 }
 
-fn variants(slug: &str, script: &TimedScript, focus: &Focus) -> Vec<Story> {
+fn variants(slug: &str, script: &Script, focus: &Focus) -> Vec<Story> {
     script.variants.iter().map(|variant| Story::new(slug, &variant.id, script, focus)).collect()
 }
 
@@ -63,7 +64,7 @@ fn variants(slug: &str, script: &TimedScript, focus: &Focus) -> Vec<Story> {
 pub(super) fn lessons() -> impl Iterator<Item = Story> {
     let short = COURSE.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
     let all = COURSE.lessons.iter().zip(&COURSE.focus).chain(short);
-    all.flat_map(|(it, focus)| variants(&it.entry.slug, &it.timed_script().unwrap(), focus))
+    all.flat_map(|(it, focus)| variants(&it.entry.slug, &it.parse_script().unwrap(), focus))
 }
 
 /// The scripted repairs and what-ifs.
@@ -76,7 +77,7 @@ pub(super) fn repairs() -> impl Iterator<Item = Story> {
     COURSE.lessons.iter().zip(COURSE.focus.clone()).flat_map(|(lesson, mut focus)| {
         let Some(attempts) = focus.attempts.clone() else { return Vec::new() };
         focus.steps.clone_from(&attempts.steps);
-        variants(&lesson.entry.slug, &attempts.timed_script().unwrap(), &focus)
+        variants(&lesson.entry.slug, &parse(&attempts.script).unwrap(), &focus)
     })
 }
 

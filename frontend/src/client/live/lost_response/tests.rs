@@ -92,12 +92,12 @@ impl Driver for Checked {
 fn a_recovered_response_is_the_real_one_and_an_empty_log_recovers_nothing() {
     let (mut n_found, mut n_controls_found) = (0, 0);
     for lesson in &COURSE.lessons {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         for variant in script.variants.iter().map(|variant| &variant.id) {
             let lab = SimDriver::new(START_MS, script.preset(variant));
             let driver =
                 Rc::new(Checked { lab, n_found: Cell::new(0), n_controls_found: Cell::new(0) });
-            let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
+            let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
             let reports = block_on(runner.run_to_end()).unwrap();
             let unmet = reports.iter().flat_map(|step| step.checks()).find(|check| !check.met);
             assert_eq!(unmet, None, "{} {variant}", lesson.entry.slug);

@@ -7,7 +7,7 @@ use lessons::case::Case;
 use lessons::citation::by_paper;
 use lessons::focus::Focus;
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script::{self, TimedScript};
+use lessons::script::{self, Script};
 use lessons::short::is_short;
 
 use super::next_lesson::{NextLesson, track_end};
@@ -146,8 +146,8 @@ fn follow_up(session: Session, lesson: &Lesson, variant: &str) -> AnyView {
     }
     .into_any();
     view! {
-        {lesson.measure.as_deref().and_then(|text| script::parse_timed(text).ok()).map(|script| {
-            lazy_view!(simulator, |script: TimedScript| view! { <AvailabilityExperiment script /> })
+        {lesson.measure.as_deref().and_then(|text| script::parse(text).ok()).map(|script| {
+            lazy_view!(simulator, |script: Script| view! { <AvailabilityExperiment script /> })
         })}
         {match room_with_plan {
             Some(room) => (room.hooks.next_stop)(room, CONTINUE_BUTTON),

@@ -73,7 +73,7 @@ impl Solution {
                 let is_searching = self.checker.failure.read().is_none();
                 return is_searching.then(drawing_placeholder);
             };
-            let log = simulate(&script::parse_timed(&view.replay.script).ok()?)?;
+            let log = simulate(&script::parse(&view.replay.script).ok()?)?;
             let last_step = view.replay.steps.len().checked_sub(1);
             let snapshot = stage(&log, log.snapshot_at(log.len()), &view, last_step);
             Some(still(log, snapshot, Some(cause.clone())))

@@ -54,7 +54,7 @@ pub(super) fn section(
 /// The takeaways and the last diagram. While the room is at this lesson and has answered only
 /// `n_answered` of its questions, they would give the others away.
 fn lesson(lesson: &Lesson, focus: &Focus, n_answered: Option<usize>) -> Option<AnyView> {
-    let (screens, script) = (screens::of_lesson(lesson, focus, None), lesson.timed_script().ok()?);
+    let (screens, script) = (screens::of_lesson(lesson, focus, None), lesson.parse_script().ok()?);
     if n_answered.is_some_and(|n| n < screens.iter().filter(|it| it.question.is_some()).count()) {
         return None;
     }

@@ -1,4 +1,4 @@
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use protocol::trace::TraceKind;
 use test_support::sweep;
 
@@ -135,7 +135,7 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
             Some((&it.script, it.steps.iter().find(|step| step.variant == variant)?))
         });
         let (script, step) = found.unwrap();
-        let log = play(parse_timed(script).unwrap(), variant);
+        let log = play(parse(script).unwrap(), variant);
         let mut snapshot = log.snapshot_at(log.len());
         snapshot.emphasis.show_scripted_damage(step);
         assert!(answer(&log, &snapshot).sentence.contains(cause), "{variant}");

@@ -2,7 +2,7 @@
 //!
 //! A script has no branches. If a fix prevents a COMMIT, the line that delivers that COMMIT fails.
 
-use lessons::script::{Command, TimedScript};
+use lessons::script::{Command, Script};
 use protocol::trace::DeliveryMode;
 
 use super::line;
@@ -16,7 +16,7 @@ const SETTLE: Command = Command::Wait(2_000);
 
 /// Removes the commands of the script's steps that depend on something that never happens. Returns
 /// `None` if there are too many, or if a request blocks forever.
-pub(super) fn skip_impossible_commands(script: &mut TimedScript) -> Option<()> {
+pub(super) fn skip_impossible_commands(script: &mut Script) -> Option<()> {
     for _ in 0..=SKIPPED_MAX {
         let Some((step, position, error)) = first_failure(script) else { return Some(()) };
         let lines = &mut script.steps[step].lines;
@@ -30,7 +30,7 @@ pub(super) fn skip_impossible_commands(script: &mut TimedScript) -> Option<()> {
 }
 
 /// The script, followed by the delivery of every held message.
-pub(super) fn with_everything_delivered(script: &TimedScript) -> TimedScript {
+pub(super) fn with_everything_delivered(script: &Script) -> Script {
     let mut script = script.clone();
     if let Some(last) = script.steps.last_mut() {
         last.lines.extend([Command::Delivery(DeliveryMode::Auto), SETTLE].map(line));
@@ -39,7 +39,7 @@ pub(super) fn with_everything_delivered(script: &TimedScript) -> TimedScript {
 }
 
 /// The first command that fails or waits in vain: its step's position, its own, and the error.
-fn first_failure(script: &TimedScript) -> Option<(usize, usize, SimulationError)> {
+fn first_failure(script: &Script) -> Option<(usize, usize, SimulationError)> {
     let mut simulation = Simulation::new(script.clone(), START_MS);
     let mut perform = |command: &Command| {
         let report = simulation.run(async |runner| runner.perform(command.clone()).await)?;

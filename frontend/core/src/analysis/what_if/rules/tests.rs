@@ -1,6 +1,6 @@
 mod every_rule;
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use lessons::sim_driver::block_on;
 
 use super::*;
@@ -14,8 +14,8 @@ const LATE_VOTE: &str = "clients A\naccount alice bob\ntransaction tx-1\n\
 
 /// Each offer's label, with the log of its script as the page would load it.
 fn offers(text: &str) -> Vec<(String, Playback)> {
-    let advice = block_on(advice(&parse_timed(text).unwrap(), "", async || {})).expect(text);
-    let run = |replay: Replay| simulate(&parse_timed(&replay.script.to_string()).unwrap()).unwrap();
+    let advice = block_on(advice(&parse(text).unwrap(), "", async || {})).expect(text);
+    let run = |replay: Replay| simulate(&parse(&replay.script.to_string()).unwrap()).unwrap();
     advice.offers.into_iter().map(|(label, replay)| (label, run(replay))).collect()
 }
 
@@ -55,7 +55,7 @@ fn an_opening_balance_without_a_token_does_not_hide_the_fence() {
 #[test]
 fn a_write_that_overtakes_its_predecessor_is_damage_that_the_sequence_check_fixes() {
     for script in include_str!("tests/every_rule.txt").split("\n---\n").take(2) {
-        let log = simulate(&parse_timed(script).unwrap()).unwrap();
+        let log = simulate(&parse(script).unwrap()).unwrap();
         assert_eq!(outcome(&log).text, "Older write applied last");
         crate::analysis::explain::stake::tests::check(&log, &log.snapshot_at(log.len()), script);
         assert_eq!(Vec::from_iter(offers(script).into_iter().map(|it| it.0)), ["Sequence check"]);
@@ -73,7 +73,7 @@ fn a_safeguard_can_be_turned_off_although_the_script_awaits_its_effect() {
 
 #[test]
 fn an_adapted_replay_is_judged_after_its_held_messages_arrive() {
-    let script = parse_timed(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
+    let script = parse(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
     let (replay, judged) =
         Baseline { script, log: Playback::default() }.replay(&[], Start::Setup).unwrap();
     assert!(simulate(&replay.script).unwrap().violations().is_empty());

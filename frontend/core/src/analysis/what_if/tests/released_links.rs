@@ -1,7 +1,7 @@
 //! Opens the sandbox links of earlier releases.
 
 use base64ct::{Base64UrlUnpadded, Encoding as _};
-use lessons::script::{TimedScript, parse_timed};
+use lessons::script::{Script, parse};
 use miniz_oxide::inflate::decompress_to_vec_zlib;
 use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
@@ -11,13 +11,13 @@ use crate::links::upgrade;
 use crate::playback::{Playback, Tone};
 
 /// Decodes a link's payload, which the page leaves to the browser's Compression Streams API.
-fn script_in(link: &str) -> TimedScript {
+fn script_in(link: &str) -> Script {
     let (_, payload) = link.rsplit_once('.').expect("a payload");
     let bytes = decompress_to_vec_zlib(&Base64UrlUnpadded::decode_vec(payload).unwrap()).unwrap();
-    parse_timed(str::from_utf8(&bytes).unwrap()).unwrap()
+    parse(str::from_utf8(&bytes).unwrap()).unwrap()
 }
 
-fn balances(script: &TimedScript, log: &Playback) -> Vec<i64> {
+fn balances(script: &Script, log: &Playback) -> Vec<i64> {
     let balance = |node: &NodeId| {
         let events = log.events().rev().filter(|event| event.node == *node);
         match events.filter_map(|event| event.record.as_ref()).next()? {

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use lessons::driver::{Answer, Driver, DriverError};
 use lessons::runner::Runner;
-use lessons::scenarios::READY_SCENARIOS;
-use lessons::script::parse_timed;
+use lessons::scenarios::LEASE;
+use lessons::script::parse;
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
@@ -64,11 +64,11 @@ impl Driver for Remote {
 fn a_lease_expires_soon_after_its_holder_pauses() {
     for guard in ["at_least", "claimed"] {
         for rtt_ms in [10, 150, 300, 1_000] {
-            let script = parse_timed(&READY_SCENARIOS[0].replace("at_least", guard)).unwrap();
+            let script = parse(&LEASE.replace("at_least", guard)).unwrap();
             let entry = Run::at(&script, "", 0, 1).entry("Pause A").unwrap();
             let lab = SimDriver::new(START_MS, script.preset("")).with_jitter(move || rtt_ms / 2);
             let remote = Rc::new(Remote { lab, rtt_ms });
-            block_on(entry.run(&mut Runner::timed(script, "", Rc::clone(&remote)))).unwrap();
+            block_on(entry.run(&mut Runner::new(script, "", Rc::clone(&remote)))).unwrap();
             let world = remote.lab.world();
             let [pause, expiry] = ["client_paused", "lease_expired"]
                 .map(|tag| world.log().iter().find(|event| event.kind.tag() == tag).unwrap());

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
 use test_support::sweep;
@@ -130,7 +130,7 @@ fn sweep_every_write_is_judged_correctly_under_delays_and_duplicates() {
     let mut cases = BTreeSet::new();
     for seed in sweep::cases(0..520) {
         let workload = Workload::new(seed);
-        let log = Run::at(&parse_timed(&workload.script).unwrap(), "", 1, seed).log;
+        let log = Run::at(&parse(&workload.script).unwrap(), "", 1, seed).log;
         let (mut requests, mut amounts, mut old) = (Vec::new(), BTreeSet::new(), OPENING_BALANCE);
         for (index, event) in log.events().enumerate().skip(log.step("run").unwrap().start) {
             match &event.kind {
@@ -161,7 +161,7 @@ fn a_delayed_write_erases_a_deposit_that_its_client_has_read_since() {
              A write ledger balance=95\n{depositor} read ledger balance\n\
              {depositor} write ledger balance=115\nA read ledger balance\nwait 3s"
         );
-        let log = Run::at(&parse_timed(&script).unwrap(), "", 1, 1).log;
+        let log = Run::at(&parse(&script).unwrap(), "", 1, 1).log;
         let expected = format!(
             "Client A's write of $95 lands late, so {depositor}'s $20 is lost. The balance should be $115."
         );

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::script::TimedScript;
+use lessons::script::Script;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
@@ -33,7 +33,7 @@ const DIRECTED: [(&str, &str, usize, &[&str]); 2] = [
 /// Where a chain starts.
 struct Start<'a> {
     name: String,
-    script: &'a TimedScript,
+    script: &'a Script,
     variant: &'a str,
     focus: &'a Focus,
     n_steps: usize,
@@ -295,7 +295,7 @@ fn sweep_every_verdict_agrees_with_the_books() {
         sweep::cases(0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
     }
     for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
-        let script = lesson.timed_script().unwrap();
+        let script = lesson.parse_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let (slug, n_all) = (&lesson.entry.slug, script.steps_of(variant).count());
             let after = |n_steps| {

@@ -1,8 +1,8 @@
 //! Checks what comes of a fault when clients run a lesson's code.
 
 use lessons::focus::Focus;
-use lessons::scenarios::SCENARIOS;
-use lessons::script::parse_timed;
+use lessons::scenarios::PAUSED_HOLDER;
+use lessons::script::parse;
 use protocol::invariant::Invariant;
 
 use super::run::Run;
@@ -91,7 +91,7 @@ fn a_resumed_client_continues_its_call() {
         ("crash ledger at now and stay down", "down"),
         ("resume A\nrules ledger guard=none\nA read ledger balance\npause A", "115"),
     ] {
-        let mut run = scenario(&format!("{}{commands}", SCENARIOS[1]));
+        let mut run = scenario(&format!("{}{commands}", PAUSED_HOLDER));
         run.choose("Resume A").says(expected);
     }
 }
@@ -103,7 +103,7 @@ fn a_resumed_client_writes_the_amount_of_its_next_scripted_write() {
         let mut run = lesson(slug, variant, "pause");
         run.choose_at(focus_of(slug), Some("pause"), "Resume A").draws(&["A to Ledger: write $40"]);
     }
-    let script = parse_timed(
+    let script = parse(
         "clients A B\nlease orders\nresource ledger\nrules ledger published guard=none\n\
          step one \"One\"\nA acquire orders ttl=1h\nA write ledger balance=100\n\
          A read ledger balance\npause A\n\

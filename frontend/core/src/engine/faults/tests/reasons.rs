@@ -1,7 +1,7 @@
 //! Checks that a caption names the rule, the fault or the state that decided its outcome.
 
 use lessons::focus::Focus;
-use lessons::scenarios::READY_SCENARIOS;
+use lessons::scenarios::{LEASE, TRANSFER};
 
 use super::verdicts::{lesson, scenario};
 use crate::analysis::explain::caption;
@@ -17,7 +17,7 @@ fn a_vote_says_whether_the_money_was_reserved() {
             .says("because the earlier yes vote reserved nothing.")
             .says(&format!("so Alice has $0 but {debt} $30."));
     }
-    let mut run = scenario(READY_SCENARIOS[1]);
+    let mut run = scenario(TRANSFER);
     run.choose("Crash the coordinator before it tells");
     run.choose("Try to spend Alice's reserved $30").says("because $30 of $100 is reserved.");
 }
@@ -81,7 +81,7 @@ fn a_participant_that_stays_in_doubt_has_a_reason() {
 
 #[test]
 fn a_restart_says_whether_the_storage_survived() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     for (crash, expected) in
         [("and lose storage", "with empty storage"), ("at now", "from storage")]
     {

@@ -5,7 +5,8 @@ use std::rc::Rc;
 use lessons::driver::Driver as _;
 use lessons::focus::Focus;
 use lessons::runner::Runner;
-use lessons::script::{TimedScript, parse_command};
+use lessons::runner::experiment;
+use lessons::script::{Script, parse_command};
 use lessons::sim_driver::{SimDriver, block_on};
 use protocol::invariant::Invariant;
 
@@ -34,20 +35,20 @@ pub(super) struct Screen {
 }
 
 impl Run {
-    pub(super) fn at(script: &TimedScript, variant: &str, n_steps: usize, seed: u64) -> Self {
+    pub(super) fn at(script: &Script, variant: &str, n_steps: usize, seed: u64) -> Self {
         let next = random(seed);
         Self::with_latency(script, variant, n_steps, move || 2 + next() % 20)
     }
 
     pub(super) fn with_latency(
-        script: &TimedScript,
+        script: &Script,
         variant: &str,
         n_steps: usize,
         latency_ms: impl Fn() -> u64 + 'static,
     ) -> Self {
         let driver =
             Rc::new(SimDriver::new(START_MS, script.preset(variant)).with_jitter(latency_ms));
-        let mut runner = Runner::timed(script.clone(), variant, Rc::clone(&driver));
+        let mut runner = Runner::new(script.clone(), variant, Rc::clone(&driver));
         block_on(runner.ensure_set_up()).unwrap();
         for _ in 0..n_steps {
             assert!(block_on(runner.run_step()).unwrap().unwrap().is_as_expected());
@@ -64,7 +65,7 @@ impl Run {
     }
 
     pub(super) fn entries(&self, focus: &Focus, step: Option<&str>) -> Vec<Experiment> {
-        let (script, variant) = (self.runner.timed_script(), self.runner.variant());
+        let (script, variant) = (self.runner.script(), self.runner.variant());
         let FaultList { follow_ups, faults } =
             list(&Lab::new(&self.log, script, variant, focus, step, self.driver.now_ms()));
         let entries = [follow_ups, faults].concat();
@@ -116,7 +117,7 @@ impl Run {
     /// Runs a command as the "All controls" panel does.
     pub(super) fn enter(&mut self, command: &str) {
         let command = parse_command(&self.runner.script().cast, command).unwrap();
-        block_on(self.runner.run_experiment("", vec![command])).unwrap();
+        block_on(self.runner.run_experiment(None, "", &mut experiment::once(command))).unwrap();
         self.read_log();
     }
 

@@ -10,7 +10,7 @@ use crate::testing::test_logs::COURSE;
 fn after_each<const N: usize>(slug: &str, commands: [&str; N]) -> [Vec<Unavailable>; N] {
     let mut lessons = COURSE.lessons.iter().zip(&COURSE.focus);
     let (lesson, focus) = lessons.find(|it| it.0.entry.slug == slug).unwrap();
-    let script = lesson.timed_script().unwrap();
+    let script = lesson.parse_script().unwrap();
     let variant = script.variants[0].id.as_str();
     let step = script.steps_of(variant).next().map(|step| step.id.as_str());
     let mut run = Run::at(&script, variant, 1, 1);

@@ -1,8 +1,8 @@
 //! What the page says after particular chains of faults.
 
 use lessons::focus::Focus;
-use lessons::scenarios::{READY_SCENARIOS, SCENARIOS};
-use lessons::script::parse_timed;
+use lessons::scenarios::{LEASE, TRANSFER, TWO_ELECTORS, TWO_TRANSFERS};
+use lessons::script::parse;
 use lessons::sim_driver::block_on;
 use protocol::invariant::Invariant;
 
@@ -14,7 +14,7 @@ use crate::testing::test_logs::COURSE;
 const STALE: &str = "Write with a stale token";
 
 pub(super) fn scenario(text: &str) -> Run {
-    let script = parse_timed(text).unwrap();
+    let script = parse(text).unwrap();
     Run::at(&script, "", script.steps.len(), 1)
 }
 
@@ -26,14 +26,14 @@ const UNKEYED_LEDGER: &str = "clients A\nlease orders\nresource ledger\n\
 /// A lesson after its step with the ID `step`.
 pub(super) fn lesson(slug: &str, variant: &str, step: &str) -> Run {
     let lesson = COURSE.lessons.iter().find(|lesson| lesson.entry.slug == slug).unwrap();
-    let script = lesson.timed_script().unwrap();
+    let script = lesson.parse_script().unwrap();
     let position = script.steps_of(variant).position(|other| other.id == step).unwrap();
     Run::at(&script, variant, position + 1, 1)
 }
 
 #[test]
 fn a_working_fence_keeps_every_deposit() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     for balance in [120, 140, 160] {
         run.choose(STALE).says(&format!("[ledger: stale write blocked: ${balance} is safe]"));
     }
@@ -67,7 +67,7 @@ fn each_lost_update_is_named_and_then_marked_as_earlier() {
 
 #[test]
 fn a_fence_that_is_turned_on_after_damage_gets_its_credit() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     run.enter("rules ledger guard=none");
     run.choose(STALE).says("[ledger: B's $20 is lost]");
     run.enter("rules ledger guard=at_least");
@@ -102,7 +102,7 @@ fn a_violation_from_the_lesson_is_not_blamed_on_a_fault() {
 
 #[test]
 fn a_reelected_leader_writes_with_a_new_token() {
-    let mut run = scenario(SCENARIOS[5]);
+    let mut run = scenario(TWO_ELECTORS);
     run.choose("Pause leader A").says("Client B takes over with token 3, and writes $120.");
     run.choose("Pause leader B").says("Client A takes over with token 5, and writes $140.");
     let mut run = lesson("two-leaders", "kept", "leads");
@@ -143,7 +143,7 @@ fn the_transfer_scenario_states_each_result() {
         &[("Bob votes no", "$100 is available. Transfer `tx-1` moves no money.")],
     ];
     for chain in chains {
-        let mut run = scenario(READY_SCENARIOS[1]);
+        let mut run = scenario(TRANSFER);
         for (title, expected) in chain {
             run.choose(title).says(expected);
         }
@@ -169,7 +169,7 @@ fn money_in_doubt_is_no_cause_of_a_no_vote_that_it_could_not_have_changed() {
 
 #[test]
 fn a_rejection_during_the_setup_is_not_the_headline() {
-    let screen = scenario(SCENARIOS[4]).choose("Crash the coordinator before it tells");
+    let screen = scenario(TWO_TRANSFERS).choose("Crash the coordinator before it tells");
     assert!(screen.caption.starts_with("Coordinator 3 crashes"), "{}", screen.text());
     screen.draws(&["Coordinator 3: logs COMMIT", "Coordinator 3: crashes"]);
 }
@@ -206,7 +206,7 @@ fn a_partition_acts_on_the_transfer_on_screen() {
 
 #[test]
 fn a_client_retries_a_setup_request_whose_response_is_lost() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     run.enter("drop reply to A");
     run.enter("drop reply to B");
     run.choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
@@ -214,7 +214,7 @@ fn a_client_retries_a_setup_request_whose_response_is_lost() {
 
 #[test]
 fn a_client_whose_read_fails_starts_over() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     run.choose("Lose a response");
     run.enter("unreachable ledger read times=1");
     run.choose("Lose a response").says("[ledger: retry not applied twice]");
@@ -223,7 +223,7 @@ fn a_client_whose_read_fails_starts_over() {
 
 #[test]
 fn a_client_whose_read_fails_twice_does_not_write() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     run.choose("Lose a response");
     // The entry was planned before this fault.
     let entry = run.entry("Lose a response").unwrap();
@@ -237,7 +237,7 @@ fn a_client_whose_read_fails_twice_does_not_write() {
 
 #[test]
 fn a_saved_scenario_replays_with_the_same_verdict() {
-    let mut run = scenario(SCENARIOS[4]);
+    let mut run = scenario(TWO_TRANSFERS);
     run.runner.start_recording();
     let live = run.choose("Crash the coordinator before it tells");
     let replay = scenario(&run.runner.script().to_string());
@@ -246,7 +246,7 @@ fn a_saved_scenario_replays_with_the_same_verdict() {
 
 #[test]
 fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
-    let mut run = scenario(READY_SCENARIOS[0]);
+    let mut run = scenario(LEASE);
     run.runner.start_recording();
     run.choose(STALE);
     let edited = scenario(&format!("{}  B read ledger balance", run.runner.script()));
@@ -256,13 +256,13 @@ fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
 
 #[test]
 fn an_experiment_that_names_no_outcome_still_has_a_caption() {
-    let saved = format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", READY_SCENARIOS[0]);
+    let saved = format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", LEASE);
     scenario(&saved).screen(&Focus::default(), None).unwrap().says("The ledger crashes.");
 }
 
 #[test]
 fn names_that_an_expression_cannot_contain_still_work() {
-    let script = READY_SCENARIOS[0].replace("clients A B", "clients web-1 web-2");
+    let script = LEASE.replace("clients A B", "clients web-1 web-2");
     scenario(&script).choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
 }
 

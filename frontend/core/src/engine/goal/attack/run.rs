@@ -4,6 +4,7 @@ use std::slice;
 
 use lessons::focus::{Focus, StepFocus};
 use lessons::goal::Goal;
+use lessons::script::parse;
 use protocol::ids::ObjectKind;
 
 use super::Moves;
@@ -34,7 +35,7 @@ impl Run {
             Moves::Scripted(n) => (scripted.get(..*n).unwrap_or(scripted), true),
         };
         let mut simulation =
-            Simulation::of_variant(attempts.timed_script().ok()?, id.to_owned(), START_MS);
+            Simulation::of_variant(parse(&attempts.script).ok()?, id.to_owned(), START_MS);
         let driver = simulation.driver();
         simulation.run(async |runner| runner.enter_next_step().await).ok()?;
         for choice in choices {

@@ -2,6 +2,7 @@
 
 use lessons::focus::{Attempts, Focus};
 use lessons::lesson::{Prediction, PredictionOption};
+use lessons::script::parse;
 
 use super::{Attack, Input, Run};
 use crate::engine::goal::race::{ATOMIC, FENCED, OTHER_VICTIM};
@@ -45,7 +46,7 @@ impl Repair {
         index: usize,
         is_finished: bool,
     ) -> Option<Self> {
-        let script = focus.attempts.as_ref()?.timed_script().ok()?;
+        let script = parse(&focus.attempts.as_ref()?.script).ok()?;
         let id = |index| Attempts::variant(&question.id, index);
         let others = question.shown_order().into_iter().filter(|it| is_finished && *it != index);
         let titled = |other| {

@@ -1,6 +1,6 @@
 //! The inputs that a session handles, and the effects that it asks for.
 
-use lessons::script::TimedScript;
+use lessons::script::Script;
 
 use super::Runtime;
 use crate::engine::goal::{Choice, Standing, attack};
@@ -68,7 +68,7 @@ pub enum Input {
     /// Another tab has saved this record.
     RecordChanged(Record),
     /// The running action has extended an author's script.
-    Recorded(TimedScript),
+    Recorded(Script),
     /// The job has ended, and its lab still works. `lab` is the ID of a live one.
     Finished {
         lab: Option<String>,

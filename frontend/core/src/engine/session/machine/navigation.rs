@@ -2,7 +2,7 @@
 //!
 //! Invariant: only [`Machine::go_to`] opens a page for the user.
 
-use lessons::script::TimedScript;
+use lessons::script::Script;
 
 use super::{
     Action, Autoplay, Demand, Effect, Halt, Intent, Load, Machine, Move, Phase, Role, Runtime,
@@ -268,7 +268,7 @@ impl Machine {
     }
 
     /// A recorded action is the script's last step. An edit leaves the steps as they are.
-    pub(super) fn adopt_script(&mut self, script: TimedScript) {
+    pub(super) fn adopt_script(&mut self, script: Script) {
         let has_new_step = script.steps != self.plan.script.steps;
         self.plan = Plan::of_scenario(script);
         if has_new_step {

@@ -5,7 +5,7 @@ mod goals;
 mod walks;
 mod world;
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use super::*;
 use crate::engine::session::record::{NO_GUESS, Run};
@@ -15,7 +15,7 @@ use world::{Ending, World};
 const FAULT: Input = Input::Act(Action { id: 3, needs_lab: true });
 
 fn lesson_plans() -> Vec<Plan> {
-    COURSE.lessons.iter().map(|it| Plan::of_lesson(it.timed_script().unwrap(), it)).collect()
+    COURSE.lessons.iter().map(|it| Plan::of_lesson(it.parse_script().unwrap(), it)).collect()
 }
 
 pub(in crate::engine::session) fn lesson_plan(slug: &str) -> Plan {
@@ -38,8 +38,7 @@ fn in_part_two() -> World {
 }
 
 fn sandbox(n_steps: usize) -> World {
-    let script =
-        parse_timed("clients A\nstep one \"1\"\npause A\nstep two \"2\"\nresume A\n").unwrap();
+    let script = parse("clients A\nstep one \"1\"\npause A\nstep two \"2\"\nresume A\n").unwrap();
     let mut world = World::new(Role::Author, Plan::of_scenario(script));
     world.open(Record::after("", n_steps), Intent::Look);
     world.settle();
@@ -400,7 +399,7 @@ fn a_recorded_command_becomes_the_open_step() {
     let mut world = sandbox(0);
     world.send(FAULT);
     world.end_job(Ending::Success);
-    world.send(Input::Recorded(parse_timed("clients A\nstep hand-1 \"1\"\npause A\n").unwrap()));
+    world.send(Input::Recorded(parse("clients A\nstep hand-1 \"1\"\npause A\n").unwrap()));
     assert_eq!(world.machine().record, Record::after("", 1));
 }
 

@@ -107,9 +107,10 @@ fn a_position_at_or_after_the_former_compare_page_opens_the_takeaways() {
 #[test]
 fn a_room_whose_lab_runs_on_real_time_gets_a_new_lab_at_the_same_step() {
     let plan = lesson_plan("the-paused-holder");
-    for (script, expected) in
-        [((*plan.script).clone(), None), (plan.script.script.clone().into(), Some(3))]
-    {
+    for (script, expected) in [
+        ((*plan.script).clone(), None),
+        (Script { holds_time: false, ..(*plan.script).clone() }, Some(3)),
+    ] {
         let log: Vec<_> =
             crate::testing::test_logs::play(script, "strict").events().cloned().collect();
         assert_eq!(migrated_step(&log, &plan, "strict", 3), expected);
@@ -120,7 +121,7 @@ fn a_room_whose_lab_runs_on_real_time_gets_a_new_lab_at_the_same_step() {
 fn a_talk_whose_lab_delivers_its_own_messages_gets_a_new_lab_at_the_same_step() {
     let mut versions = crate::testing::test_logs::COURSE.short_versions.iter();
     let (demo, _) = versions.find(|it| it.0.entry.slug == "the-coordinator-dies-demo").unwrap();
-    let plan = Plan::of_lesson(demo.timed_script().unwrap(), demo);
+    let plan = Plan::of_lesson(demo.parse_script().unwrap(), demo);
     let mut log: Vec<_> = crate::testing::test_logs::play((*plan.script).clone(), "decided")
         .events()
         .cloned()

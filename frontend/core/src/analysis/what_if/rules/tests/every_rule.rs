@@ -1,8 +1,8 @@
 //! Without each rule, some script shows damage that the rule prevents. Otherwise a page could tick every
 //! invariant beside a run that the rule exists to stop.
 
-use lessons::scenarios::timed_scenarios;
-use lessons::script::parse_timed;
+use lessons::scenarios::all_scenarios;
+use lessons::script::parse;
 
 use super::super::*;
 use crate::testing::test_logs::COURSE;
@@ -24,24 +24,19 @@ const WITHOUT_DAMAGE: &[(&str, &str)] = &[
     ("apiserver check_version", "No script can split `elect` between its read and its update."),
 ];
 
-fn scripts() -> Vec<TimedScript> {
-    let lessons = COURSE.lessons.iter().map(|lesson| lesson.timed_script().unwrap());
-    let own = SCRIPTS.split("\n---\n").map(|text| parse_timed(text).expect(text));
-    let variants = |script: TimedScript| {
+fn scripts() -> Vec<Script> {
+    let lessons = COURSE.lessons.iter().map(|lesson| lesson.parse_script().unwrap());
+    let own = SCRIPTS.split("\n---\n").map(|text| parse(text).expect(text));
+    let variants = |script: Script| {
         let ids = script.variants.iter().map(|variant| variant.id.as_str());
         let ids = ids.chain(script.variants.is_empty().then_some(""));
         ids.map(|id| without_assertions(&script, id)).collect::<Vec<_>>()
     };
-    own.chain(timed_scenarios()).chain(lessons).flat_map(variants).collect()
+    own.chain(all_scenarios()).chain(lessons).flat_map(variants).collect()
 }
 
 /// Whether the page calls the run harmful without the rule, for a reason that the rule removes.
-fn shows_damage(
-    script: &TimedScript,
-    kind: ObjectKind,
-    rule: &'static str,
-    on: &RuleValue,
-) -> bool {
+fn shows_damage(script: &Script, kind: ObjectKind, rule: &'static str, on: &RuleValue) -> bool {
     let baseline = Baseline { script: script.clone(), log: Playback::default() };
     let run = |value: &RuleValue| {
         let change = Change { kind, rule, value: value.clone() };

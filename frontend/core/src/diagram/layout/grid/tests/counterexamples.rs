@@ -1,6 +1,6 @@
 //! Checks the diagram of the model checker's counterexamples, at the end of each step.
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
@@ -33,7 +33,7 @@ fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
             continue;
         };
         let Some(replay) = found.replay else { continue };
-        let script = parse_timed(&replay.script).unwrap();
+        let script = parse(&replay.script).unwrap();
         let log = simulate(&script).expect(&replay.script);
         assert!(script.cast.objects.iter().all(|node| log.names().role(node).is_some()));
         let ends = log.steps().iter().skip(1).map(|next| next.start).chain([log.len()]);

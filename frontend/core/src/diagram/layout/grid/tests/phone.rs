@@ -1,6 +1,6 @@
 //! What fits in a lesson's drawing on a phone.
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use super::*;
 use crate::testing::test_logs::play;
@@ -24,7 +24,7 @@ fn held_messages_stay_in_view_in_any_order_of_delivery() {
                 }
             }
         }
-        let log = play(parse_timed(&script).unwrap(), "");
+        let log = play(parse(&script).unwrap(), "");
         for cursor in 0..=log.len() {
             let grid = Grid::new(&log, &log.snapshot_at(cursor), view(FRAME));
             check_buttons(&grid, order);

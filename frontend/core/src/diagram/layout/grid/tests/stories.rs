@@ -1,6 +1,6 @@
 //! What a reader sees in particular steps: what fits, what shrinks, and what the cards say.
 
-use lessons::script::parse_timed;
+use lessons::script::parse;
 
 use super::*;
 use crate::analysis::explain::why;
@@ -128,7 +128,7 @@ fn a_card_reports_only_on_the_latest_transfer_that_is_drawn() {
 fn a_stale_holder_without_a_token_is_described_in_words() {
     assert_eq!(card("the-paused-holder unguarded", "wakes", "Client A"), "lost its lease");
     let script = "clients A B\nserver s\nA lock s ttl=1s\nwait 2s\nB lock s ttl=1h";
-    let log = play(parse_timed(script).unwrap(), "");
+    let log = play(parse(script).unwrap(), "");
     let snapshot = log.snapshot_at(log.len());
     let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
     let values = ["client/A", "client/B"].map(|it| kinds::card(&node(it), moment, &[]).value);
@@ -139,7 +139,7 @@ fn a_stale_holder_without_a_token_is_described_in_words() {
 fn a_client_is_unaware_of_its_grant_only_if_the_response_is_lost() {
     for (fault, expected) in [("", false), ("drop reply to A", true)] {
         let script = format!("clients A\nlease l\n{fault}\nA acquire l ttl=1h");
-        let log = play(parse_timed(&script).unwrap(), "");
+        let log = play(parse(&script).unwrap(), "");
         let is_ever_unaware = (0..=log.len()).any(|cursor| {
             let snapshot = log.snapshot_at(cursor);
             let moment = Moment { snapshot: &snapshot, now_ms: snapshot.at_ms, is_running: false };
@@ -162,7 +162,7 @@ fn a_client_is_never_stale_while_it_releases() {
     for lines in
         ["lease l\nA acquire l ttl=1h\nA release l", "server s\nA lock s ttl=1h\nA unlock s"]
     {
-        let log = play(parse_timed(&format!("clients A\n{lines}")).unwrap(), "");
+        let log = play(parse(&format!("clients A\n{lines}")).unwrap(), "");
         assert!((0..=log.len()).all(|it| !log.snapshot_at(it).has_stale_holder()), "{lines}");
     }
 }
@@ -189,7 +189,7 @@ fn long_and_equal_names_never_look_alike() {
 fn a_client_does_not_remember_a_read_whose_response_was_lost() {
     let text = "clients A B\nresource r\nrules r published guard=none\nB write r balance=1\n\
         A read r balance\nB write r balance=2\ndrop reply to A\nA read r balance";
-    let log = play(parse_timed(text).unwrap(), "");
+    let log = play(parse(text).unwrap(), "");
     assert_eq!(log.snapshot_at(log.len()).clients[0].last_read().unwrap().1, "$1");
 }
 
@@ -231,8 +231,7 @@ fn a_step_that_shows_a_total_counts_every_account() {
 #[test]
 fn a_lease_and_its_clients_keep_the_part_of_a_name_that_differs() {
     let [a, b] = ["x2k4p", "m8q7z"].map(|end| format!("billing-worker-7d9f8c6b5-{end}"));
-    let log =
-        play(parse_timed(&format!("clients {a} {b}\nlease l\n{b} acquire l ttl=1h")).unwrap(), "");
+    let log = play(parse(&format!("clients {a} {b}\nlease l\n{b} acquire l ttl=1h")).unwrap(), "");
     let snapshot = &log.snapshot_at(log.len());
     for frame in FRAMES {
         let grid = Grid::new(&log, snapshot, view(frame));
@@ -259,7 +258,7 @@ fn a_transfer_is_blocked_and_its_messages_stop_only_after_a_crash() {
         ("", "termination: pending", "PREPARE +$30 in flight"),
         ("crash t at now and stay down", "termination: blocked", "PREPARE +$30: not delivered"),
     ] {
-        let log = play(parse_timed(&format!("{open}{fault}")).unwrap(), "");
+        let log = play(parse(&format!("{open}{fault}")).unwrap(), "");
         let snapshot = &log.snapshot_at(log.len());
         let standings = crate::analysis::explain::stake::standings(&log, snapshot, &[]);
         assert!(standings.iter().any(|it| it.list_line().1 == status), "{standings:?}");
