@@ -5,10 +5,9 @@
 use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
-use lessons::runner::Runner;
-use lessons::script;
 use protocol::trace::TraceEvent;
 use protocol::trial;
+use script::runner::Runner;
 use wasm_bindgen::prelude::*;
 
 use crate::chunks::load;

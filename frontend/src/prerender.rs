@@ -12,8 +12,8 @@ use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
-use lessons::script::parse;
-use lessons::script::{Command, Line};
+use script::parse;
+use script::{Command, Line};
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::components::diagram::Diagram;

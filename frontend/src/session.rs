@@ -29,8 +29,8 @@ use frontend_core::session::step_starts;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use lessons::runner::Runner;
-use lessons::script::Script;
+use script::Script;
+use script::runner::Runner;
 
 use crate::client::live::LabDriver;
 use crate::client::socket::ConnectionState;

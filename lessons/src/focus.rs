@@ -11,8 +11,8 @@ use crate::goal::{Goal, Skipped};
 use crate::lesson::SecondHalf;
 use crate::listing::{Listing, PullRequest};
 use crate::picture::{Designs, Picture};
-use crate::script::Script;
 use crate::talk::{Notes, Takeaway, WhatIf};
+use script::Script;
 
 /// The most invariants that the diagram shows while they hold.
 pub const INVARIANTS_MAX: usize = 3;

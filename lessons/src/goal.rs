@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::focus::{Focus, RowLabel, StepFocus};
 use crate::lesson::{Lesson, StepProse};
-use crate::script::{Script, Step, VariantFilter};
+use script::{Script, Step, VariantFilter};
 
 /// What the learner must make happen, and the scripted steps that show one way to do it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
 use crate::catalogue::Entry;
-use crate::script::{Script, ScriptError, parse};
+use script::{Script, ScriptError, parse};
 
 /// A compiled lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

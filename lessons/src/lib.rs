@@ -1,27 +1,10 @@
-//! Lesson content, the script language, and the script runner.
+//! The course: what the front end loads about a lesson, and the compiler that produces it.
 //!
-//! A lesson is a Markdown file in `content/` and a script in `scripts/`. The same script serves as
-//! the interactive lesson, a golden test in the simulator, and a smoke test for deployments. The
-//! [`runner`] executes it, and only the [`driver`] differs.
-//!
-//! Invariant: outcomes are hard-coded only in assertions. Everything that the learner sees comes
-//! from the objects.
-//!
-//! Start with [`script`] for the language and [`client`] for client-side behavior, then read
-//! [`runner`] and [`driver`]. [`answer`](mod@answer) derives the outcomes that quiz answers are
-//! checked against. [`lesson`], [`article`], [`experiment`], [`claim`], [`case`] and [`catalogue`]
-//! define the data that the front end loads. The `publish` feature generates that data from the
-//! Markdown and TOML files.
+//! A lesson is a Markdown file and a script. The same script serves as the interactive lesson, a
+//! golden test in the simulator, and a smoke test for deployments.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
-pub mod script;
-pub mod driver;
-pub mod client;
-pub mod runner;
-pub mod answer;
-mod fact;
-pub mod sim_driver;
 pub mod lesson;
 pub mod focus;
 pub mod goal;

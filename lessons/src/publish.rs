@@ -46,7 +46,7 @@ use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::path;
 use crate::plan::{Plan, PresenterGuide};
-use crate::script::{Script, Step, Variant, parse};
+use script::{Script, Step, Variant, parse};
 
 pub use glossary::GlossaryEntry;
 use markdown::Renderer;

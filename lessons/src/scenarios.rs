@@ -1,6 +1,6 @@
 //! The sandbox's examples. Each is a script that sets up a situation to explore.
 
-use crate::script::{Script, parse};
+use script::{Script, parse};
 
 /// A lease with a ledger, and no steps.
 pub const LEASE: &str = include_str!("../scenes/two-clients.txt");
@@ -79,8 +79,8 @@ mod tests {
     use std::rc::Rc;
 
     use super::*;
-    use crate::runner::Runner;
-    use crate::sim_driver::{SimDriver, block_on};
+    use script::runner::Runner;
+    use script::sim_driver::{SimDriver, block_on};
 
     /// The lesson on claims teaches that a read does not move the high-water mark.
     #[test]

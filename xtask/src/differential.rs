@@ -18,9 +18,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use lessons::runner::Runner;
-use lessons::script::Command;
-use lessons::sim_driver::block_on;
+use script::Command;
+use script::runner::Runner;
+use script::sim_driver::block_on;
 
 use crate::project::{Profile, Project};
 use crate::runtime::TestServer;

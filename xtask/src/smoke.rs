@@ -25,9 +25,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::former_names;
 use lessons::publish::{self, SOURCES, Source};
-use lessons::runner::Runner;
-use lessons::script::{Script, parse};
-use lessons::sim_driver::block_on;
+use script::runner::Runner;
+use script::sim_driver::block_on;
+use script::{Script, parse};
 use search::challenge::{self, Attempt};
 
 use crate::build;

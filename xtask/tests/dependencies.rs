@@ -76,14 +76,29 @@ fn checker_depends_only_on_serde_and_a_seeded_generator() {
 }
 
 #[test]
-fn lessons_adds_only_strsim_to_protocol() {
-    check("lessons", &[&["lessons", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
+fn script_adds_only_strsim_to_protocol() {
+    check("script", &[&["script", "protocol", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS]);
+}
+
+#[test]
+fn lessons_adds_no_dependencies_to_script() {
+    check(
+        "lessons",
+        &[&["lessons", "protocol", "script", "strsim"], SERDE, SERDE_JSON, STRUM, MACROS],
+    );
 }
 
 #[test]
 fn the_front_ends_core_adds_no_dependencies_to_lessons() {
-    let own =
-        &["form_urlencoded", "frontend-core", "lessons", "percent-encoding", "protocol", "strsim"];
+    let own = &[
+        "form_urlencoded",
+        "frontend-core",
+        "lessons",
+        "percent-encoding",
+        "protocol",
+        "script",
+        "strsim",
+    ];
     check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 

@@ -9,11 +9,11 @@
 
 use std::sync::Arc;
 
-use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind};
+use script::{ClientCommand, Command, Script};
 
 pub mod call;
 mod client;

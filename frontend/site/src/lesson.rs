@@ -8,8 +8,8 @@ use lessons::catalogue::{self, Entry};
 use lessons::focus::{Attempts, Focus};
 use lessons::lesson::{Lesson, Prediction, PredictionOption};
 use lessons::listing::Listing;
-use lessons::script::{self, Script};
 use lessons::track::Place;
+use script::Script;
 
 use crate::inline;
 use crate::layout::{Kind, Page};

@@ -15,9 +15,9 @@ use std::sync::Arc;
 use frontend_core::playback::{Playback, Snapshot};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use lessons::driver::Driver as _;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::driver::Driver as _;
 
 use crate::client::api::ApiError;
 use crate::client::live::LabDriver;

@@ -11,7 +11,6 @@ mod server;
 use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
-use lessons::driver::{Answer, Driver, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
@@ -19,6 +18,7 @@ use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, Driver, DriverError};
 
 use crate::client::api::{self, ApiError, LabStatus};
 use crate::client::traffic::Traffic;

@@ -1,7 +1,6 @@
 //! Adapts the protocol's simulator for use in the browser.
 
 use frontend_core::requests::exchange::Received;
-use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
@@ -10,6 +9,7 @@ use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::sim::{Ticket, World};
 use protocol::trace::TraceEvent;
+use script::driver::Answer;
 
 use crate::client::api::ObjectStatus;
 use crate::client::live::Simulator;

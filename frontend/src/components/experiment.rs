@@ -9,8 +9,8 @@ use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
 use lessons::experiment::{ATTRIBUTE, Experiment as ExperimentSpec, LAB, POSTGRES, READY};
-use lessons::script::{Step, parse};
 use protocol::trace::TraceKind;
+use script::{Step, parse};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 

@@ -4,8 +4,8 @@ use frontend_core::playback::Playback;
 use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
-use lessons::script::{Script, Step};
 use protocol::trace::TraceEvent;
+use script::{Script, Step};
 
 use crate::session::Session;
 

@@ -3,12 +3,12 @@
 use frontend_core::playback::{EDITED_ID_PREFIX, RESENDER};
 use frontend_core::requests::body;
 use leptos::prelude::*;
-use lessons::driver::Driver as _;
-use lessons::script::{ClientCommand, Command};
 use protocol::host::Envelope;
 use protocol::ids::{Label, NodeId};
 use protocol::object::Request;
 use protocol::rules::RulesUpdate;
+use script::driver::Driver as _;
+use script::{ClientCommand, Command};
 use wasm_bindgen_futures::spawn_local;
 
 use super::element_ids::{DETAILS_ID, EDIT_BUTTON_ID, EDITOR_ID};

@@ -20,7 +20,7 @@ use frontend_core::links;
 use frontend_core::session::machine::Press;
 use leptos::ev::DragEvent;
 use leptos::prelude::*;
-use lessons::script::Script;
+use script::Script;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 

@@ -3,9 +3,9 @@
 use lessons::catalogue::Entry;
 use lessons::challenge::ChallengeSummary;
 use lessons::estimate::Estimate;
+use lessons::former_names;
 use lessons::plan::PresenterGuide;
 use lessons::short::Version;
-use lessons::{former_names, script};
 use protocol::room::plan::{Content, Plan, Stop};
 
 /// The slug and title of each article.

@@ -1,9 +1,9 @@
 //! Translates between a session's position and the room's.
 
 use frontend_core::session::record::{NO_GUESS, Record, Run};
-use lessons::script::Script;
 use protocol::ids::Name;
 use protocol::room::Bookmark;
+use script::Script;
 
 /// A variant's name in the room. A scenario may have no variants, or IDs that are not valid names.
 pub(super) fn variant_name(script: &Script, id: &str) -> Option<Name> {

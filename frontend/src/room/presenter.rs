@@ -9,9 +9,9 @@ use frontend_core::session::machine::{Intent, Press as NextPress, Runtime};
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::{Command, parse_command};
 use protocol::ids::{Label, Name, NodeId};
 use protocol::room::{Bookmark, PresenterPosition, Press, Question, Request, Target};
+use script::{Command, parse_command};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;

@@ -7,7 +7,7 @@ use frontend_core::session::outline::Part;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::{Position, Record};
 use leptos::prelude::*;
-use lessons::script::Script;
+use script::Script;
 
 use super::Session;
 

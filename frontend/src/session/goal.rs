@@ -6,7 +6,7 @@ use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use lessons::goal::Goal;
-use lessons::runner::Runner;
+use script::runner::Runner;
 
 use super::Session;
 use crate::browser::storage;

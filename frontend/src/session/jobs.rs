@@ -15,9 +15,9 @@ use futures_channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
 use futures_util::StreamExt as _;
 use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, select};
 use leptos::prelude::*;
-use lessons::driver::Driver as _;
-use lessons::runner::{Check, RunError, Runner};
 use protocol::trace::TraceEvent;
+use script::driver::Driver as _;
+use script::runner::{Check, RunError, Runner};
 use wasm_bindgen_futures::spawn_local;
 
 use super::goal::Playing;

@@ -9,7 +9,7 @@ use frontend_core::session::record::Position;
 use frontend_core::session::step_starts;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::{Declarations, Predict, Script};
+use script::{Declarations, Predict, Script};
 
 use super::{CursorTarget, Mode, Session};
 

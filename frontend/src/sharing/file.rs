@@ -1,7 +1,6 @@
 //! Downloads files from the page, and imports files into it.
 
 use js_sys::{Array, Uint8Array};
-use lessons::script;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, BlobPropertyBag, File, HtmlElement, Url};
 

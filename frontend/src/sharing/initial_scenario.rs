@@ -3,7 +3,7 @@
 use frontend_core::links;
 use frontend_core::running::Run;
 use lessons::scenarios::all_scenarios;
-use lessons::script::{self, Script, ScriptError};
+use script::{Script, ScriptError};
 
 use crate::browser::history::{self, replace_url};
 use crate::browser::storage::sandbox_tab;

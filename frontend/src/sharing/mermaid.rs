@@ -102,7 +102,7 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse;
+    use script::parse;
 
     use super::*;
 

@@ -5,7 +5,7 @@ use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
 use super::goals::{add_text, check_hints};
 use crate::focus::{Focus, StepFocus};
 use crate::goal::Goal;
-use crate::script::Script;
+use script::Script;
 
 pub(super) struct Attack {
     pub(super) goal: Goal,

@@ -5,7 +5,7 @@ use super::talk_text::Kind;
 use super::{attacks, focus, maps, simulate};
 use crate::focus::{Attempts, Focus};
 use crate::lesson::Lesson;
-use crate::script::parse;
+use script::parse;
 
 macro_rules! scripts {
     ($($slug:literal,)+) => {

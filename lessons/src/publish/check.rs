@@ -5,12 +5,12 @@ use std::rc::Rc;
 use super::page::Page;
 use super::question::Question;
 use super::simulate::START_MS;
-use crate::driver::Driver as _;
 use crate::goal::Skipped;
 use crate::lesson::{Lesson, SecondHalf};
-use crate::runner::{Runner, StepReport};
-use crate::script::{Predict, Script, Step};
-use crate::sim_driver::{SimDriver, block_on};
+use script::driver::Driver as _;
+use script::runner::{Runner, StepReport};
+use script::sim_driver::{SimDriver, block_on};
+use script::{Predict, Script, Step};
 
 const NO_OUTCOME: &str = "the step has no outcome. A single lock server's reply doesn't count, \
     so ask about stored state: predict ID by OBJECT.FIELD";

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::claim::{Claim, Place, Verdict};
 use crate::lesson::Lesson;
-use crate::script::{Command, Line, Step, parse};
+use script::{Command, Line, Step, parse};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

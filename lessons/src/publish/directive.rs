@@ -1,7 +1,7 @@
 //! Parses the lines of a lesson that are data instead of prose: `@NAME [VARIANT|VARIANT] VALUE`.
 
 use crate::focus::RowLabel;
-use crate::script::VariantFilter;
+use script::VariantFilter;
 
 /// A longer caption takes a third line on a laptop.
 pub(super) const CAPTION_CHARS_MAX: usize = 110;

@@ -6,7 +6,7 @@ use crate::focus::Focus;
 use crate::goal::adapt_for_learner;
 use crate::html::plain_text;
 use crate::lesson::Lesson;
-use crate::script::{Script, Step};
+use script::{Script, Step};
 
 // A reader's pace. These are assumptions, not measurements.
 const WORDS_PER_MINUTE: usize = 160;

@@ -12,7 +12,7 @@
 use super::simulate;
 use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
 use crate::html::escape_attribute;
-use crate::script::parse;
+use script::parse;
 
 const SCRIPTS: &[(&str, &str)] =
     &[("late-payday", include_str!("../../experiments/late-payday.txt"))];

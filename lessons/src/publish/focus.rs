@@ -11,7 +11,7 @@ use crate::catalogue::FIRST_LESSON;
 use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
 use crate::lesson::Lesson;
 use crate::picture::{Map, Picture};
-use crate::script::{Command, Script};
+use script::{Command, Script};
 
 /// A longer label does not fit the playback bar on a phone.
 const ACTION_CHARS_MAX: usize = 22;
@@ -203,7 +203,7 @@ fn build(script: &Script, invariants: &[String]) -> Result<Focus, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::parse;
+    use script::parse;
 
     const SCRIPT: &str = r#"variant only "Only"
 variant other "Other"

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::article::anchor;
 use crate::claim::Place;
 use crate::lesson::Lesson;
-use crate::script::parse;
+use script::parse;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

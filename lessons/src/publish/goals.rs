@@ -5,7 +5,7 @@ use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, check_length, se
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
 use crate::goal::{Goal, MoveText};
-use crate::script::Script;
+use script::Script;
 
 pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {
     let mut goals = Vec::<Goal>::new();
@@ -105,7 +105,7 @@ fn check(goal: &Goal, page: &Page, script: &Script, others: &[Goal]) -> Result<(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::parse;
+    use script::parse;
 
     #[test]
     fn a_malformed_goal_is_rejected() {

@@ -6,7 +6,7 @@ use super::directive::Directive;
 use super::page::{MapText, Page, fenced_block};
 use super::simulate;
 use crate::picture::{Designs, Frame, Map, Place};
-use crate::script::{Script, parse};
+use script::{Script, parse};
 
 /// The most columns and rows that a phone can show.
 const GRID_MAX: (u8, u8) = (5, 3);
@@ -91,7 +91,7 @@ fn index(text: &str, max: u8) -> Result<u8, String> {
 mod tests {
     use super::*;
     use crate::publish::SOURCES;
-    use crate::script::parse;
+    use script::parse;
 
     #[test]
     fn designs_must_end_as_their_script_asserts() {

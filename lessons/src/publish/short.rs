@@ -11,8 +11,8 @@ use super::talk_text::{Kind, Section};
 use super::{SOURCES, check, estimates, step_prose, talk, variant_prose};
 use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
-use crate::script::{Command, Script, VariantFilter, parse};
 use crate::short::Version;
+use script::{Command, Script, VariantFilter, parse};
 
 const VOTES_MAX: usize = 2;
 

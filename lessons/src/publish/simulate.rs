@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use protocol::trace::TraceEvent;
 
-use crate::runner::{Runner, StepReport};
-use crate::script::{Script, ScriptError};
-use crate::sim_driver::{SimDriver, block_on};
+use script::runner::{Runner, StepReport};
+use script::sim_driver::{SimDriver, block_on};
+use script::{Script, ScriptError};
 
 pub(super) const START_MS: u64 = 1_700_000_000_000;
 

@@ -5,10 +5,10 @@ use std::fs;
 use std::path::Path;
 use std::rc::Rc;
 
-use lessons::answer::answer;
-use lessons::runner::Runner;
-use lessons::script::{Script, parse};
-use lessons::sim_driver::{SimDriver, block_on};
+use script::answer;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use script::{Script, parse};
 
 fn scripts() -> Vec<(String, Script)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");

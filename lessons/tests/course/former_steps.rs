@@ -3,7 +3,7 @@
 
 use lessons::former_names::{current_position, current_step, former_steps, lesson_with};
 use lessons::publish::SOURCES;
-use lessons::script::{Script, parse};
+use script::{Script, parse};
 
 /// Each released variant: its lesson, its ID and its steps.
 fn released() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {

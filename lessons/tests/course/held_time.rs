@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use lessons::driver::Driver as _;
 use lessons::focus::count_commands;
-use lessons::runner::Runner;
-use lessons::script::{Command, parse, parse_command};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::held_time::{HeldClocks, HoldTime};
 use protocol::ids::NodeId;
 use protocol::rules::Preset;
+use script::driver::Driver as _;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use script::{Command, parse, parse_command};
 
 const HEAD: &str = "time held\nclients A B\nlease orders\nserver redis\napiserver jobs\n\
     resource ledger\naccount alice bob\ntransaction rent\nstep one \"One\"\n";

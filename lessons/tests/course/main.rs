@@ -2,12 +2,8 @@
 
 mod answers;
 mod cases;
-mod coverage;
-mod faults;
 mod former_steps;
 mod held_time;
-mod injected;
-mod name_errors;
 mod path_terms;
 mod published;
 mod released;
@@ -16,7 +12,6 @@ mod script_properties;
 mod shortcuts;
 mod track_style;
 mod tracks;
-mod watchdog;
 
 /// The published course. Loading it plays every lesson, so the tests share one.
 #[cfg(feature = "publish")]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use lessons::focus::Focus;
 use lessons::goal::adapt_for_learner;
 use lessons::lesson::Lesson;
-use lessons::script::parse;
+use script::parse;
 
 use crate::COURSE;
 

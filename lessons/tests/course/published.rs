@@ -54,7 +54,7 @@ fn every_published_file_deserializes() {
             assert!(!article.lead_html.is_empty() && !article.sections.is_empty(), "{path}");
         } else {
             let lesson: lessons::lesson::Lesson = serde_json::from_str(&text).unwrap();
-            let script = lessons::script::parse(&lesson.script).unwrap();
+            let script = script::parse(&lesson.script).unwrap();
             assert_eq!(script.steps.len(), lesson.steps.len(), "{path}");
         }
     }

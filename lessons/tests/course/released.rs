@@ -3,8 +3,8 @@
 
 use lessons::former_names::{current_step, lesson_with};
 use lessons::lesson::Lesson;
-use lessons::script::parse;
 use lessons::short::full_slug;
+use script::parse;
 
 use crate::COURSE;
 

@@ -2,10 +2,10 @@
 #![cfg(feature = "publish")]
 
 use lessons::publish::SOURCES;
-use lessons::script::parse;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
+use script::parse;
 
 /// A lesson's script with one word replaced, extended or given a new value.
 fn mutated_script() -> impl Strategy<Value = String> {

@@ -7,7 +7,7 @@ use lessons::focus::Focus;
 use lessons::goal;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
-use lessons::script::{self, Script, Step};
+use script::{Script, Step};
 use serde_json::Value;
 
 use crate::COURSE;

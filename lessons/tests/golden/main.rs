@@ -12,12 +12,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use lessons::driver::Driver;
-use lessons::runner::{Runner, StepReport};
-use lessons::script::{Command, Script, parse};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::{DeltaEncoder, Records, TraceEvent};
+use script::driver::Driver;
+use script::runner::{Runner, StepReport};
+use script::sim_driver::{SimDriver, block_on};
+use script::{Command, Script, parse};
 use test_support::sweep;
 
 const START_MS: u64 = 1_700_000_000_000;

@@ -32,6 +32,7 @@ const SOURCES: &[&str] = &[
     "frontend/src",
     "lessons/Cargo.toml",
     "lessons/scenes",
+    "lessons/script",
     "lessons/src",
     "worker/protocol",
     "model-checker",

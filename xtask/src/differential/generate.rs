@@ -3,12 +3,12 @@
 //!
 //! Invariant: a step is kept only if every simulated schedule gives it the same results.
 
-use lessons::script::{Command, ObjectCommand, Script, parse, parse_command};
 use protocol::control::Fault;
 use protocol::ids::ObjectKind;
 use protocol::object::{self, Operation};
 use protocol::rules::{Preset, RuleValue};
 use protocol::trace::CrashPoint;
+use script::{Command, ObjectCommand, Script, parse, parse_command};
 
 use super::grammar::{self, COMMON_EXTRAS, DECLARATIONS, Delivery, Disturbance, THEMES, Theme};
 use super::observe::{CommandResult, State};

@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lessons::client::Outcome;
-use lessons::driver::Driver;
-use lessons::runner::{RunError, Runner};
-use lessons::script::Command;
 use protocol::ids::NodeId;
 use protocol::invariant::Checkers;
 use protocol::trace::TraceEvent;
+use script::Command;
+use script::client::Outcome;
+use script::driver::Driver;
+use script::runner::{RunError, Runner};
 use serde_json::{Value, json};
 
 /// A larger version is a bucket's content hash, which the simulator computes differently.

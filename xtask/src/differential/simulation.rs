@@ -5,17 +5,17 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use lessons::driver::{Answer, Driver, DriverError};
-use lessons::runner::Runner;
-use lessons::runner::delivery::{HeldMessage, held_messages};
-use lessons::script::{Command, Script};
-use lessons::sim_driver::SimDriver;
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, Driver, DriverError};
+use script::runner::Runner;
+use script::runner::delivery::{HeldMessage, held_messages};
+use script::sim_driver::SimDriver;
+use script::{Command, Script};
 
 use super::observe::{CommandResult, State, perform};
 use super::random::Random;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lessons::script::{ClientCommand, Command, Expectation, MessageFault, ObjectCommand};
 use protocol::control::{AlarmAction, OutboxAction};
 use protocol::ids::ObjectKind;
+use script::{ClientCommand, Command, Expectation, MessageFault, ObjectCommand};
 
 use super::generate::{SCRIPTS_FOR_COVERAGE, generate};
 use super::grammar::Disturbance;

@@ -7,13 +7,13 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow};
-use lessons::driver::{Answer, Driver, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, Driver, DriverError};
 
 use super::lab::Lab;
 

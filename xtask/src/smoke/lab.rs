@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use lessons::driver::Answer;
 use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::NodeId;
 use protocol::object::{Reply, Request};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::driver::Answer;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

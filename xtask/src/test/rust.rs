@@ -25,7 +25,7 @@ struct Selection {
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
 const LIGHT: Selection = Selection {
     profile: "--profile=dev",
-    packages: &["checker", "lessons", "protocol", "site", "test-support", "xtask"],
+    packages: &["checker", "lessons", "protocol", "script", "site", "test-support", "xtask"],
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.
@@ -42,7 +42,7 @@ const OPTIMIZED_CORE: [&str; 2] = [
 ];
 
 /// The integration tests of the `unit` stage. The others have their own stages.
-const UNIT_TESTS: [&str; 3] = ["course", "reference", "simulation"];
+const UNIT_TESTS: [&str; 4] = ["course", "reference", "scripts", "simulation"];
 
 /// The crates to search for documentation examples.
 const CRATES: &[&str] = &[
@@ -50,6 +50,7 @@ const CRATES: &[&str] = &[
     "frontend/core",
     "frontend/site",
     "lessons",
+    "lessons/script",
     "worker",
     "worker/protocol",
     "model-checker",
@@ -254,7 +255,7 @@ mod tests {
     fn documentation_examples_are_found_in_every_library() {
         let project = Project::at(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
         let packages = packages_with_examples(&project).unwrap();
-        for name in ["lessons", "search"] {
+        for name in ["script", "search"] {
             assert!(packages.iter().any(|package| package == name), "{name}: {packages:?}");
         }
     }

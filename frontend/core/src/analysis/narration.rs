@@ -4,9 +4,9 @@
 //! that the object knew. [`crate::analysis::explain`] explains which rule applied, and [`crate::kinds`]
 //! describes the events that are specific to one kind of object.
 
-use lessons::runner::experiment::is_experiment;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
+use script::runner::experiment::is_experiment;
 
 use crate::kinds;
 use crate::playback::{Names, Playback};
@@ -155,7 +155,7 @@ mod tests {
     fn only_a_lasting_fault_on_every_operation_is_called_a_partition() {
         let describe = |command: &str| {
             let script = format!("clients A\nresource db\nstep s S\n{command}");
-            let log = crate::testing::test_logs::play(lessons::script::parse(&script).unwrap(), "");
+            let log = crate::testing::test_logs::play(script::parse(&script).unwrap(), "");
             sentence(log.events().find(|it| it.kind.faults_in_force().is_some()).unwrap())
         };
         assert_eq!(
@@ -177,7 +177,7 @@ mod tests {
              A open a balance=9\nA open b balance=9\ndrop t commit\nA run t a-1 b+1\n\
              A resolve t a=abort reason=\"{text}\"\nA resolve b t=abort reason=\"{text}\"\nwait 1s"
         );
-        let log = crate::testing::test_logs::play(lessons::script::parse(&script).unwrap(), text);
+        let log = crate::testing::test_logs::play(script::parse(&script).unwrap(), text);
         let sentences: Vec<_> =
             log.events().map(sentence).filter(|it| it.contains("three")).collect();
         assert!(sentences.len() >= 6, "{sentences:#?}");

@@ -1,8 +1,8 @@
 //! Simulates the two runs that end a lesson in a talk.
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::script::Script;
 use lessons::talk::{Comparison, RunEnd};
+use script::Script;
 
 use crate::analysis::explain::stake::result_tone;
 use crate::analysis::two_runs::{Run, dilemma};

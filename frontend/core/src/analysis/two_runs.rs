@@ -4,9 +4,9 @@
 use std::slice;
 
 use lessons::focus::StepFocus;
-use lessons::script::{Script, parse};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
+use script::{Script, parse};
 
 use crate::engine::simulation::{START_MS, Simulation};
 use crate::playback::{Money, Playback, Snapshot, Tone};

@@ -7,7 +7,7 @@ pub mod rules;
 #[cfg(test)]
 mod tests;
 
-use lessons::script::{Command, Script};
+use script::{Command, Script};
 
 use crate::engine::simulation::Simulation;
 use crate::playback::{Playback, Tone};

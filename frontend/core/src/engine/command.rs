@@ -2,9 +2,9 @@
 //!
 //! They use text, and not [`Command`] values, because a run exports the same lines as a script.
 
-use lessons::driver::Driver;
-use lessons::runner::{CommandReport, Runner};
-use lessons::script::{Command, Declarations, parse_command};
+use script::driver::Driver;
+use script::runner::{CommandReport, Runner};
+use script::{Command, Declarations, parse_command};
 
 pub(crate) fn parse(cast: &Declarations, text: &str) -> Result<Command, String> {
     parse_command(cast, text).map_err(|error| error.problem)

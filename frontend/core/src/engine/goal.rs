@@ -16,8 +16,8 @@ pub(crate) mod tests;
 mod two_phase;
 
 use lessons::goal::Goal;
-use lessons::runner::delivery::HeldMessage;
 use protocol::control::OutboxAction;
+use script::runner::delivery::HeldMessage;
 use serde::{Deserialize, Serialize};
 
 pub use lab::{Lab, LessonLab};

@@ -9,7 +9,7 @@ pub mod plan;
 pub mod record;
 pub mod saved;
 
-use lessons::script::Script;
+use script::Script;
 
 use crate::playback::Playback;
 

@@ -5,10 +5,10 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use lessons::runner::{Runner, StepReport};
-use lessons::script::Script;
-use lessons::sim_driver::SimDriver;
 use protocol::trace::TraceEvent;
+use script::Script;
+use script::runner::{Runner, StepReport};
+use script::sim_driver::SimDriver;
 
 use crate::playback::{Playback, Snapshot};
 
@@ -98,7 +98,7 @@ impl Simulation {
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::{Command, parse};
+    use script::{Command, parse};
 
     use super::*;
 

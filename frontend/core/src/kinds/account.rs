@@ -1,9 +1,9 @@
 //! UI text and menu actions for an account (a two-phase commit participant).
 
-use lessons::script::ClientCommand;
 use protocol::object::Request;
 use protocol::trace::TraceKind;
 use protocol::transaction::account::Account;
+use script::ClientCommand;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;

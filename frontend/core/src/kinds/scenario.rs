@@ -1,6 +1,6 @@
 //! The actors and requests of one script variant, so that menus offer the script's own amounts.
 
-use lessons::script::{ClientCommand, Command, Declarations, Script};
+use script::{ClientCommand, Command, Declarations, Script};
 
 /// What the action menus need from a script.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -29,8 +29,8 @@ impl Scenario {
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::{parse, parse_command};
     use protocol::ids::ObjectKind::{self, Account, Transaction};
+    use script::{parse, parse_command};
 
     use super::*;
     use crate::kinds::{self, menu_action::MenuAction};

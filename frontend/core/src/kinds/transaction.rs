@@ -1,10 +1,10 @@
 //! UI text and menu actions for a transaction coordinator.
 
-use lessons::script::ClientCommand;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
 use protocol::transaction::message::{NoReason, Vote};
+use script::ClientCommand;
 
 use super::menu_action::{MenuAction, button};
 use super::scenario::Scenario;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use lessons::former_names;
-use lessons::script::Script;
+use script::Script;
 
 /// The clients' amounts in a run of version 1. A run that continues from one keeps them.
 pub(crate) const VERSION_1_AMOUNTS: [i64; 2] = [5, 20];

@@ -138,7 +138,7 @@ mod tests {
     use std::fs;
     use std::path::Path;
 
-    use lessons::script::parse;
+    use script::parse;
 
     use crate::playback::Playback;
     use crate::testing::test_logs::{node, shortest_wins};

@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use lessons::focus::{add_involved, is_command};
-use lessons::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
+use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 use super::Playback;
 use super::verdict::Promise;

@@ -45,7 +45,7 @@ fn snapshots_share_unchanged_objects_and_event_records() {
 #[test]
 fn initial_snapshot_has_the_scripts_guard() {
     let text = include_str!("../../../../lessons/scripts/the-paused-holder.txt");
-    let script = lessons::script::parse(text).expect("a script");
+    let script = script::parse(text).expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
         let snapshot = Playback::for_script(&script, variant).snapshot_at(0);
         let ledger = snapshot.object(&node("resource/ledger")).expect("a ledger");
@@ -145,7 +145,7 @@ fn in_doubt_bars_match_participant_records() {
 
 #[test]
 fn a_leaders_term_counts_as_an_expiry() {
-    let script = lessons::script::parse("clients A\napiserver jobs\nA elect jobs ttl=2s");
+    let script = script::parse("clients A\napiserver jobs\nA elect jobs ttl=2s");
     let log = crate::testing::test_logs::play(script.unwrap(), "");
     let snapshot = log.snapshot_at(log.len());
     assert!(snapshot.next_expiry_ms(snapshot.at_ms).is_some_and(|at| at <= snapshot.at_ms + 2_000));

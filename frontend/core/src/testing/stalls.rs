@@ -6,13 +6,13 @@ mod driver;
 
 use std::rc::Rc;
 
-use lessons::driver::Driver as _;
-use lessons::runner::Runner;
 use lessons::scenarios::all_scenarios;
-use lessons::script::{Command, Script, parse};
-use lessons::sim_driver::block_on;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
+use script::driver::Driver as _;
+use script::runner::Runner;
+use script::sim_driver::block_on;
+use script::{Command, Script, parse};
 use search::challenge::SLUGS;
 
 use crate::analysis::explain::caption;

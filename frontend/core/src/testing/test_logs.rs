@@ -12,8 +12,6 @@ use std::sync::LazyLock;
 use lessons::focus::{Focus, StepFocus};
 use lessons::publish::{Course, run_at_reading_pace};
 use lessons::scenarios::all_scenarios;
-use lessons::script::Script;
-use lessons::script::parse;
 use protocol::control::{Control, Crash};
 use protocol::hash::fnv1a_64;
 use protocol::host::Envelope;
@@ -26,6 +24,8 @@ use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use protocol::transaction::account::OpenAccount;
 use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
+use script::Script;
+use script::parse;
 use search::challenge::{Attempt, SLUGS, View};
 
 use crate::engine::goal::attack::{self, Attack};

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use lessons::publish::{self, Source};
-use lessons::runner::Runner;
-use lessons::script::{parse, parse_command};
-use lessons::sim_driver::{SimDriver, block_on};
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use script::{parse, parse_command};
 
 use crate::markdown::code_block;
 use crate::source::read;

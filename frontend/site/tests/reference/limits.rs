@@ -131,7 +131,7 @@ pub(crate) fn sandbox() -> String {
         ("Imported script, in bytes", sharing("file.rs", "SCRIPT_BYTES_MAX")),
         ("Imported recording or image, in bytes", sharing("file.rs", "SIZE_MAX")),
         ("Lines in a Mermaid export", sharing("mermaid.rs", "LINES_MAX")),
-        ("`wait until` a field, with no new events", duration(lessons::script::WAIT_FIELD_MAX_MS)),
+        ("`wait until` a field, with no new events", duration(script::WAIT_FIELD_MAX_MS)),
     ])
 }
 

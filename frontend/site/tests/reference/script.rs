@@ -1,9 +1,9 @@
 //! Renders the tables in `docs/script-language.md`.
 
-use lessons::script::REFERENCE;
 use protocol::ids::ObjectKind;
 use protocol::trace::CrashPoint;
 use protocol::transaction::message::Message;
+use script::REFERENCE;
 
 use crate::markdown::table;
 use crate::source::doc_comment;

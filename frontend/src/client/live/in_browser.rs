@@ -13,7 +13,6 @@ use std::task::Poll;
 use frontend_core::requests::exchange::Received;
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
-use lessons::driver::Answer;
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
@@ -22,6 +21,7 @@ use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::sim::Ticket;
 use protocol::trace::TraceEvent;
+use script::driver::Answer;
 
 use super::log::EventLog;
 use crate::browser::clock::Clock;

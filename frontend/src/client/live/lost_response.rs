@@ -4,7 +4,6 @@
 //! in flight, or its object may have yet to report. So nothing here ever allows a resend.
 
 use frontend_core::playback::Code;
-use lessons::driver::Answer;
 use protocol::control::{AlarmAction, Control, ControlReply, OutboxAction};
 use protocol::fence::FenceReply;
 use protocol::lease::LeaseReply;
@@ -13,6 +12,7 @@ use protocol::server::ServerReply;
 use protocol::shard::ShardReply;
 use protocol::trace::{CrashPoint, GrantedBy, TraceEvent, TraceKind};
 use protocol::transaction::account::AccountReply;
+use script::driver::Answer;
 
 /// `events` are those that the request caused at its object.
 pub(super) fn of_request(request: &Request, events: &[TraceEvent]) -> Option<Answer> {

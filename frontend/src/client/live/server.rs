@@ -6,13 +6,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use futures_util::future::try_join;
-use lessons::driver::{Answer, DriverError};
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, DriverError};
 
 use super::log::EventLog;
 use super::lost_response;

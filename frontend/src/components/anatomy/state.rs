@@ -249,7 +249,7 @@ fn is_flush(sent: &TraceEvent) -> bool {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse;
+    use script::parse;
 
     use super::*;
 

@@ -7,7 +7,7 @@ use frontend_core::requests::body;
 use frontend_core::requests::calls::Calls;
 use frontend_core::requests::rows::rows;
 use leptos::prelude::*;
-use lessons::script::{ClientCommand, parse};
+use script::{ClientCommand, parse};
 
 use super::SharedScenario;
 use crate::client::known_request::KnownRequest;

@@ -11,9 +11,9 @@ use frontend_core::recovery::{Failure, Recovery};
 use frontend_core::simulation::Simulation;
 use futures_util::TryFutureExt as _;
 use leptos::prelude::*;
-use lessons::runner::Runner;
-use lessons::script::{self, Script};
 use protocol::invariant::Invariant;
+use script::Script;
+use script::runner::Runner;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::api::ApiError;

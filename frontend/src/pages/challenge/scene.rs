@@ -3,7 +3,7 @@
 use frontend_core::playback::{Names, Playback};
 use frontend_core::stage::{Act, Control, Line, Listing, Marker, Scene};
 use leptos::prelude::*;
-use lessons::runner::delivery::held_messages;
+use script::runner::delivery::held_messages;
 use search::challenge::{Actor, Attempt, Choice, CodeLine, MoveKind, View};
 
 use super::game::{Game, Press};
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     fn assert_every_move_is_drawn(view: &View) {
-        let log = play(lessons::script::parse(&view.replay.script).unwrap(), "");
+        let log = play(script::parse(&view.replay.script).unwrap(), "");
         let snapshot = staging::stage(&log, log.snapshot_at(log.len()), view, None);
         let phone =
             grid::View { width: 390.0, height: 360.0, has_controls: true, ..Default::default() };

@@ -62,7 +62,6 @@ mod tests {
     use frontend_core::explain::why;
     use frontend_core::sequence::{self, labels};
     use frontend_core::test_logs::play;
-    use lessons::script;
     use search::challenge::Attempt;
 
     use super::*;

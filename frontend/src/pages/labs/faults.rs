@@ -3,10 +3,10 @@
 use frontend_core::playback::Playback;
 use frontend_core::wording::{capitalize, plain_name};
 use leptos::prelude::*;
-use lessons::driver::Driver as _;
 use protocol::control::{Control, Crash, Fault, FaultAction, FollowUp};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{CrashPoint, Storage};
+use script::driver::Driver as _;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::client::lab_view::{LabError, LabView};

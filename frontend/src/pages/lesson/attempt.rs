@@ -5,7 +5,7 @@ use frontend_core::session::record::Record;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
 use lessons::focus::{Attempts, Focus};
-use lessons::script::parse;
+use script::parse;
 
 use super::code::Code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;

@@ -5,8 +5,8 @@
 
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use lessons::script::{Script, Step};
 use protocol::trace::TraceKind;
+use script::{Script, Step};
 
 use crate::components::measured_run::{MeasuredRun, by_step};
 
@@ -150,7 +150,7 @@ fn percent(fraction: f64) -> String {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::play;
-    use lessons::script::parse;
+    use script::parse;
 
     use super::*;
 

@@ -9,8 +9,8 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::picture::{Designs, Map, Picture};
-use lessons::script::{Script, Variant, parse};
 use protocol::ids::NodeId;
+use script::{Script, Variant, parse};
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::observe::frame_of;

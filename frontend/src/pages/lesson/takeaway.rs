@@ -4,8 +4,8 @@ use frontend_core::takeaway;
 use frontend_core::two_runs::Run;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::Script;
 use lessons::talk::Comparison;
+use script::Script;
 
 use super::two_runs::shade;
 use crate::chunks::lazy_view;

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
-use lessons::script;
 use protocol::ids::ObjectKind;
 use search::Plan;
 use search::report::Counterexample;

@@ -2,7 +2,7 @@
 
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
-use lessons::script::parse;
+use script::parse;
 
 use crate::components::diagram::Diagram;
 use crate::components::diagram::observe::StillSize;

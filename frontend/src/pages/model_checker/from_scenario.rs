@@ -1,8 +1,8 @@
 //! Derives the model checker's settings (model and rules) from a sandbox scenario.
 
-use lessons::script::{Command, ObjectCommand, Script};
 use protocol::ids::ObjectKind;
 use protocol::rules::Rules;
+use script::{Command, ObjectCommand, Script};
 use search::lease::property::LeaseProperty;
 use search::model::Property as _;
 
@@ -45,8 +45,8 @@ fn final_rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, defau
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::parse;
     use protocol::fence::{FenceRules, Guard};
+    use script::parse;
 
     use super::*;
 

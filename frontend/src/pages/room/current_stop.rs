@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
-use lessons::script::{self, Script, Step};
 use lessons::talk::WhatIf;
 use protocol::room::plan::{Content, Stop};
+use script::{Script, Step};
 
 use super::screens::{self, Screen};
 use super::{challenge, closing, what_ifs};

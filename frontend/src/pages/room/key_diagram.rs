@@ -6,8 +6,8 @@ use frontend_core::session::outline::Page;
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::script::Script;
 use lessons::talk::Comparison;
+use script::Script;
 
 use super::screens::Screen;
 use crate::components::diagram::Diagram;

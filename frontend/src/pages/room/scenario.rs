@@ -2,7 +2,6 @@
 
 use frontend_core::session::machine::Press;
 use leptos::prelude::*;
-use lessons::script;
 use protocol::room::Target;
 
 use super::frame::unavailable;

@@ -8,8 +8,8 @@ use lessons::focus::Focus;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
 use lessons::listing::Listing;
-use lessons::script::Script;
 use lessons::talk::{Notes, WhatIf};
+use script::Script;
 
 use crate::components::stage::code;
 use crate::room::question::Question;

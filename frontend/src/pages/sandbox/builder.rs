@@ -3,10 +3,10 @@
 use frontend_core::faults;
 use leptos::prelude::*;
 use lessons::focus::Focus;
-use lessons::runner::recording::name_for_client;
-use lessons::script::Declarations;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
+use script::Declarations;
+use script::runner::recording::name_for_client;
 
 use crate::session::Session;
 

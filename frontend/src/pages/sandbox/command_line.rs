@@ -3,7 +3,7 @@
 use leptos::ev::SubmitEvent;
 use leptos::html::Input;
 use leptos::prelude::*;
-use lessons::script::parse_command;
+use script::parse_command;
 
 use super::{SandboxState, reference};
 use crate::components::inline_code::with_code;

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use lessons::scenarios::{described_scenarios, new_scenario};
-use lessons::script::Script;
 use protocol::ids::ObjectKind;
+use script::Script;
 use web_sys::File;
 
 use super::saved::saved_scenarios;

@@ -7,7 +7,7 @@ use frontend_core::what_if::rules::{self, Replay};
 use futures_util::future::{AbortHandle, abortable};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
-use lessons::script::amend;
+use script::amend;
 use wasm_bindgen_futures::spawn_local;
 
 use super::SandboxState;

@@ -1,8 +1,8 @@
 //! Examples of the commands that the open scenario accepts, from the script language's reference.
 
 use leptos::prelude::*;
-use lessons::script::{Declarations, REFERENCE, parse, parse_command};
 use protocol::ids::NodeId;
+use script::{Declarations, REFERENCE, parse, parse_command};
 
 /// A command, and what it does.
 type Example = (String, &'static str);

@@ -6,9 +6,9 @@ use frontend_core::session::machine::{Intent, Runtime};
 use frontend_core::session::record::Record;
 use frontend_core::wording::span;
 use leptos::prelude::*;
-use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::Name;
 use protocol::object::Request;
+use script::{ClientCommand, Command, Script};
 
 use crate::components::playback_bar::menu_item;
 use crate::components::ttl_notice::scaling_notice;
@@ -150,7 +150,7 @@ fn requested_ttl_ms(command: &ClientCommand) -> Option<(Option<&Name>, u64)> {
 #[cfg(test)]
 mod tests {
     use frontend_core::test_logs::COURSE;
-    use lessons::script::parse;
+    use script::parse;
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use frontend_core::documents::{Fork, Kind};
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use lessons::script::parse;
+use script::parse;
 
 use super::SandboxState;
 use crate::browser::documents::OpenDocument;

@@ -8,7 +8,7 @@ use frontend_core::session::machine::Intent;
 use frontend_core::what_if::Outcome;
 use leptos::prelude::*;
 use lessons::scenarios::all_scenarios;
-use lessons::script::{Script, ScriptError, Step, amend};
+use script::{Script, ScriptError, Step, amend};
 
 use super::runtime::RuntimeChoice;
 use crate::browser::documents::{OpenDocument, confirm_unload, library};

@@ -1,6 +1,5 @@
 //! A stop that is being read, with the line numbers for its errors.
 
-use lessons::script;
 use protocol::room::plan::{Content, MINUTES_MAX, Stop};
 
 use super::answers::{self, AnswerLine, Form};

@@ -7,7 +7,7 @@ use protocol::rules::{RuleValue, RulesUpdate};
 use super::snippet::{FILES, TYPESCRIPT};
 use super::*;
 use crate::publish::{SOURCES, run_at_reading_pace};
-use crate::script::{Command, ObjectCommand, Script, parse};
+use script::{Command, ObjectCommand, Script, parse};
 
 #[test]
 fn every_lesson_that_turns_a_rule_on_shows_a_snippet() {

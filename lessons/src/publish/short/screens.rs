@@ -5,8 +5,8 @@ use crate::lesson::Lesson;
 use crate::publish::directive::Directive;
 use crate::publish::page::Page;
 use crate::publish::{focus, talk};
-use crate::script::{Script, VariantFilter};
 use crate::talk::Notes;
+use script::{Script, VariantFilter};
 
 /// Removes the other variants from a filter. Returns whether it still applies to any.
 pub(super) fn narrow(VariantFilter(variants): &mut VariantFilter, kept: &[String]) -> bool {

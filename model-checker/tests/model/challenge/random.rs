@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lessons::runner::delivery::held_messages;
 use protocol::invariant::{self, Invariant};
+use script::runner::delivery::held_messages;
 use search::challenge::{Actor, SLUGS, View};
 
 use super::support::{attempt, simulate, variants};

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use lessons::runner::{Runner, StepReport};
-use lessons::script::{Command, parse};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::runner::{Runner, StepReport};
+use script::sim_driver::{SimDriver, block_on};
+use script::{Command, parse};
 use search::challenge::{Attempt, View, fixes};
 
 /// Splits moves as a link joins them: `a.expire.b`.

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use lessons::runner::{RunError, Runner, StepReport};
-use lessons::script::parse;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
+use script::parse;
+use script::runner::{RunError, Runner, StepReport};
+use script::sim_driver::{SimDriver, block_on};
 
 /// Runs a script. Returns a parse error, a run error or the first failed assertion as text.
 pub fn run_script(text: &str) -> Result<(), String> {

@@ -5,11 +5,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use lessons::script::{ClientCommand, Command, Script};
 use protocol::ids::{Label, ObjectKind};
 use protocol::object::Request;
 use protocol::trace::{ObjectRecord, TraceKind, sender_of};
 use protocol::transaction::VOTE_WITHIN_MS;
+use script::{ClientCommand, Command, Script};
 
 use crate::playback::Playback;
 

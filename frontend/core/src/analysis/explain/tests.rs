@@ -139,7 +139,7 @@ step lost "Lost"
   A open alice balance=100
   A run rent alice-30 bob+30 lease=payday
 "#;
-    let all = rejections(&play(lessons::script::parse(script).expect("a script"), ""));
+    let all = rejections(&play(script::parse(script).expect("a script"), ""));
     let card = all.iter().find(|card| card.rule == "notice_lost_storage").expect("a rejection");
     let counterfactual = card.counterfactual.as_ref().expect("a rerun");
     assert!(counterfactual.sentence.contains("votes yes"), "{counterfactual:?}");

@@ -56,7 +56,7 @@ pub(crate) fn explain_late_write(log: &Playback, index: usize) -> Option<String>
 
 #[cfg(test)]
 mod tests {
-    use lessons::script::parse;
+    use script::parse;
 
     use super::*;
     use crate::testing::test_logs::play;

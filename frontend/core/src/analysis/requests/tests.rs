@@ -30,7 +30,7 @@ fn without_clients(log: &Playback) -> Playback {
 fn transfer() -> Playback {
     let script = "clients A\naccount alice\naccount bob\ntransaction rent\nstep pay \"Pay\"\n\
                   A open alice balance=100\nA open bob balance=100\nA run rent alice-30 bob+30\nwait 100ms\n";
-    play(lessons::script::parse(script).expect("a script"), "")
+    play(script::parse(script).expect("a script"), "")
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn in_every_lesson_the_calls_agree_with_what_the_clients_saw() {
 fn a_dot_in_a_transactions_name_does_not_invent_a_client() {
     let script = "clients A\naccount alice\naccount bob\ntransaction order-1.1\nstep pay \"Pay\"\n\
                   A open alice balance=100\nA open bob balance=100\nA run order-1.1 alice-30 bob+30";
-    let log = play(lessons::script::parse(script).expect("a script"), "");
+    let log = play(script::parse(script).expect("a script"), "");
     assert_eq!(log.snapshot_at(log.len()).clients.len(), 1);
 }
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lessons::script::{ClientCommand, Command, Line, ObjectCommand, Script};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::rules;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use script::{ClientCommand, Command, Line, ObjectCommand, Script};
 
 use super::{Advice, Outcome, commands, damage, simulate};
 use crate::engine::recipe::Recipe;

@@ -1,10 +1,10 @@
 mod released_links;
 
 use lessons::scenarios::all_scenarios;
-use lessons::script::parse;
-use lessons::sim_driver::block_on;
 use protocol::object::rules as rules_of;
 use protocol::rules::Preset;
+use script::parse;
+use script::sim_driver::block_on;
 use strum::VariantArray as _;
 
 use super::*;

@@ -1,8 +1,8 @@
 //! Simulates the same crashes in each of a lesson's designs.
 
 use lessons::picture::Map;
-use lessons::script::Script;
 use protocol::ids::NodeId;
+use script::Script;
 
 use super::transfers;
 use crate::engine::command;

@@ -72,7 +72,7 @@ fn a_quorum_that_has_lost_a_server_is_only_a_belief() {
         _ => None,
     });
     let map_state = |script: &str| {
-        let log = crate::testing::test_logs::play(lessons::script::parse(script).unwrap(), "");
+        let log = crate::testing::test_logs::play(script::parse(script).unwrap(), "");
         quorum::state(map.unwrap(), &log, &log.snapshot_at(log.len()))
     };
     let headline = |script: &str| map_state(script).tally.headline;

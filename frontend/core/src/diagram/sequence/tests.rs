@@ -1,9 +1,9 @@
 //! What the rows say after particular faults.
 
 use crate::playback::Snapshot;
-use lessons::script::parse;
 use protocol::host::Envelope;
 use protocol::rules::Preset;
+use script::parse;
 
 use crate::analysis::explain::caption;
 use crate::analysis::narration::sentence_in_log;

@@ -1,7 +1,7 @@
 //! Faults of a commit protocol. Each says whether it acts on the transfer in progress or starts one.
 
-use lessons::runner::delivery::held_messages;
 use protocol::ids::{NodeId, ObjectKind};
+use script::runner::delivery::held_messages;
 
 use super::lab::is_healthy;
 use super::transfer::{OPENING_BALANCE, Transfer, owner, record};

@@ -1,11 +1,11 @@
 //! One entry of the list of faults.
 
-use lessons::client::Outcome;
-use lessons::driver::Driver;
-use lessons::runner::{RunError, Runner};
-use lessons::script::Declarations;
 use protocol::ids::NodeId;
 use protocol::rules::RulesUpdate;
+use script::Declarations;
+use script::client::Outcome;
+use script::driver::Driver;
+use script::runner::{RunError, Runner};
 
 use super::schedule::{CallId, Schedule, Turn};
 use crate::engine::command;

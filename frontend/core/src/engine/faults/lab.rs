@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use lessons::focus::{Focus, StepFocus};
 use lessons::picture::{Map, Picture};
-use lessons::script::{ClientCommand, Command, Machine, Script};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
+use script::{ClientCommand, Command, Machine, Script};
 
 use super::experiment::{SideEffect, is_declared};
 use super::{Experiment, WAIT_MAX_MS};

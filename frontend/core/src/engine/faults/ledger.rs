@@ -1,9 +1,9 @@
 //! The program with which a lock's holder updates a resource, and each client's place in it.
 
-use lessons::script::{ClientCommand, Term, Value};
 use protocol::fence::{FencedResource, Guard, Store};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
+use script::{ClientCommand, Term, Value};
 
 use super::experiment::SideEffect;
 use super::schedule::{CallId, Turn};

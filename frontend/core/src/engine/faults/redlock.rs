@@ -1,8 +1,8 @@
 //! A lock server's faults, each of which frees its lock while the holder still counts on it.
 
-use lessons::script::duration_text;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::server::LockServer;
+use script::duration_text;
 
 use super::experiment::SideEffect;
 use super::lab::is_healthy;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use lessons::client::Outcome;
+use script::client::Outcome;
 
 use crate::engine::program::{Call, Line, Response};
 

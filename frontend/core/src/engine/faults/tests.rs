@@ -1,8 +1,8 @@
-use lessons::driver::Driver as _;
 use lessons::focus::Focus;
 use lessons::scenarios::TRANSFER;
-use lessons::script::{Script, parse};
-use lessons::sim_driver::block_on;
+use script::driver::Driver as _;
+use script::sim_driver::block_on;
+use script::{Script, parse};
 
 use crate::engine::session::end_of_step;
 use crate::playback::Playback;

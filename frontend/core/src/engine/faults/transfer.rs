@@ -1,8 +1,8 @@
 //! A new transfer with a coordinator of its own, and what it needs before it can run.
 
-use lessons::script::{ClientCommand, Command};
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::transaction::account::{Account, AccountRecord};
+use script::{ClientCommand, Command};
 
 use super::lab::is_healthy;
 use super::{Experiment, Lab};

@@ -1,10 +1,10 @@
 //! The lab as a game sees it. Objects have the names that the lessons' scripts give them.
 
-use lessons::driver::Driver;
-use lessons::runner::Runner;
 use protocol::ids::{Label, NodeId};
 use protocol::rules::Preset;
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
+use script::driver::Driver;
+use script::runner::Runner;
 
 use crate::engine::command;
 use crate::engine::program::{Call, Line, Program, Response, TTL_MS, Target};

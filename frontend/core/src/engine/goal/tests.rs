@@ -4,7 +4,7 @@ pub(crate) mod cases;
 
 use std::collections::BTreeSet;
 
-use lessons::sim_driver::block_on;
+use script::sim_driver::block_on;
 
 use super::{Game, Standing};
 use crate::diagram::layout::grid::tests::all_rows;

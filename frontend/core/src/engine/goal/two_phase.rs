@@ -1,10 +1,10 @@
 //! The learner delivers or drops the messages of one phase of a two-phase commit, in any order.
 
-use lessons::runner::delivery::{HeldMessage, held_messages};
 use protocol::control::OutboxAction;
 use protocol::ids::ObjectKind;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
+use script::runner::delivery::{HeldMessage, held_messages};
 
 use super::{Board, Choice, Control, Lab, START, selector, step};
 use crate::engine::stage::Act;

@@ -1,9 +1,9 @@
 //! Interprets a program, one request at a time.
 
-use lessons::client::Outcome;
-use lessons::script::duration_text;
 use protocol::hash::fnv1a_32;
 use protocol::ids::{NodeId, ObjectKind};
+use script::client::Outcome;
+use script::duration_text;
 
 use super::{Line, Program};
 use crate::playback::Code;

@@ -9,9 +9,9 @@ mod luck;
 mod schedule;
 mod story;
 
-use lessons::client::Outcome;
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
+use script::client::Outcome;
 
 use super::conditions::Conditions;
 use super::model::{Effect, Model, Repeat};

@@ -1,7 +1,7 @@
 //! Which system runs, and with which fixes. A fix edits the program and the rules.
 
-use lessons::script::{Script, parse};
 use protocol::ids::ObjectKind;
+use script::{Script, parse};
 use strum::{EnumIter, IntoEnumIterator as _, IntoStaticStr};
 
 use super::Actor;

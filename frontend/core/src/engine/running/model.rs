@@ -1,8 +1,8 @@
 //! The interface that both systems implement.
 
-use lessons::client::Outcome;
 use protocol::ids::NodeId;
 use protocol::trace::TraceEvent;
+use script::client::Outcome;
 
 use super::conditions::Conditions;
 use super::moves::{Cue, Gap, Move};

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use lessons::sim_driver::SimDriver;
+use script::sim_driver::SimDriver;
 
 use super::model::Repeat;
 use super::moves::Cue;

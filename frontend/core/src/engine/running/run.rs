@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use lessons::client::Outcome;
-use lessons::driver::Driver;
-use lessons::runner::Runner;
-use lessons::script::{Command, Script, parse};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::ids::NodeId;
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
+use script::client::Outcome;
+use script::driver::Driver;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use script::{Command, Script, parse};
 
 use super::deposits::CLIENTS;
 use super::model::Effect;

@@ -8,10 +8,10 @@ mod tests;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use lessons::script::Term;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::ids::{Label, ObjectKind};
 use protocol::trace::ObjectRecord;
+use script::Term;
+use script::sim_driver::{SimDriver, block_on};
 
 use super::deposits::{CLIENTS, Deposits};
 use super::findings::Scope;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a suggestion has done what it says in a copy of the run on screen.
 
-use lessons::sim_driver::SimDriver;
+use script::sim_driver::SimDriver;
 
 use super::scene::{Control, Need};
 use super::system::State;

@@ -15,9 +15,9 @@ mod walks;
 
 use std::rc::Rc;
 
-use lessons::driver::Driver as _;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
+use script::driver::Driver as _;
+use script::sim_driver::{SimDriver, block_on};
 
 use super::scene::{Choice, Control, Report, Venue};
 use super::{Design, Player, Press, Record, Run, Settings, Suggestion, Topic};

@@ -1,8 +1,8 @@
 //! The controls with which a user changes a script's lab. Each press is a script command.
 
-use lessons::runner::delivery::{HeldMessage, held_messages};
 use protocol::control::OutboxAction;
 use protocol::ids::NodeId;
+use script::runner::delivery::{HeldMessage, held_messages};
 
 use crate::engine::stage::{Act, Control};
 use crate::playback::{Client, Names, Playback, Snapshot};

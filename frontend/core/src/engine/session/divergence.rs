@@ -7,13 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use lessons::client::Outcome;
-use lessons::driver::Driver;
 use lessons::lesson::Lesson;
-use lessons::runner::{Check, CommandReport, Runner, StepReport};
-use lessons::script::{Command, Declarations, Expectation, ReplyExpected, Step};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
+use script::client::Outcome;
+use script::driver::Driver;
+use script::runner::{Check, CommandReport, Runner, StepReport};
+use script::{Command, Declarations, Expectation, ReplyExpected, Step};
 
 /// The first mismatch between a run and its script.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,9 +143,9 @@ fn describe_response(expected: &ReplyExpected, outcome: Option<&Outcome>, check:
 mod tests {
     use std::rc::Rc;
 
-    use lessons::script::parse;
-    use lessons::sim_driver::{SimDriver, block_on};
     use protocol::rules::Preset;
+    use script::parse;
+    use script::sim_driver::{SimDriver, block_on};
 
     use super::*;
 

@@ -13,7 +13,7 @@
 //! Any other variant has one part, and its takeaways follow its last step.
 
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script::{Script, Step};
+use script::{Script, Step};
 
 /// The kind of page that is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,7 +127,7 @@ mod tests {
     fn step_numbers_continue_through_part_two() {
         let text = "variant a \"A\"\nvariant b \"B\"\n\
                     step one \"1\"\nstep two \"2\"\n[a] step three \"3\"\n[b] step four \"4\"\n";
-        let script = lessons::script::parse(text).expect("a script");
+        let script = script::parse(text).expect("a script");
         let outline =
             Outline::new(&script, &SecondHalf { variant: "b".into(), from: "two".into() });
         let shown =
@@ -143,7 +143,7 @@ mod tests {
     fn parts_are_compared_only_if_they_have_a_step_in_common() {
         for (steps, expected) in [("step two \"2\"", true), ("[b] step two \"2\"", false)] {
             let text = format!("variant a \"A\"\nvariant b \"B\"\n[a] step one \"1\"\n{steps}\n");
-            let script = lessons::script::parse(&text).expect("a script");
+            let script = script::parse(&text).expect("a script");
             let part_two = SecondHalf { variant: "b".into(), from: "two".into() };
             assert_eq!(Outline::new(&script, &part_two).has_compare, expected, "{steps}");
         }

@@ -7,9 +7,9 @@ use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::goal::{self, Goal, Skipped};
 use lessons::lesson::Lesson;
-use lessons::script::{Command, ObjectCommand, Predict, Script, Step};
 use lessons::short::is_short;
 use protocol::control::OutboxAction;
+use script::{Command, ObjectCommand, Predict, Script, Step};
 
 use super::outline::{Outline, Page, Part};
 use super::record::{NO_GUESS, Position};

@@ -1,8 +1,8 @@
 //! Converts between a [`Record`] and its stored form, which every release can have written.
 
 use lessons::former_names;
-use lessons::script::{Command, Script};
 use protocol::trace::{TraceEvent, TraceKind};
+use script::{Command, Script};
 use serde::{Deserialize, Serialize};
 
 use super::outline::Part;

@@ -3,9 +3,9 @@
 //! Invariant: an [`Act`] has one label everywhere, and is on the actor, the gap or the message that it
 //! affects.
 
-use lessons::runner::delivery::HeldMessage;
 use protocol::control::OutboxAction;
 use protocol::ids::NodeId;
+use script::runner::delivery::HeldMessage;
 use strum::Display;
 
 use crate::playback::Names;

@@ -50,7 +50,7 @@ fn a_key_that_is_applied_twice_does_harm_only_if_the_value_changes() {
          A acquire orders ttl=1h\nA write ledger balance=100\nA read ledger balance\n{write}\
          step retry \"Retry\"\n{write}step twice \"Twice\"\nA read ledger balance\n{write}"
     );
-    let log = play(lessons::script::parse(&text).expect("a script"), "");
+    let log = play(script::parse(&text).expect("a script"), "");
     let shown = |step| after(&log, step).into_iter().map(|one| (one.tone, one.label)).next();
     assert_eq!(shown("retry"), Some((Tone::Warning, "same value written twice".to_owned())));
     assert_eq!(shown("twice"), Some((Tone::Harm, "+$20 applied twice".to_owned())));

@@ -1,6 +1,6 @@
 //! Tests for what a write is found to have erased or repeated.
 
-use lessons::script::parse;
+use script::parse;
 
 use crate::analysis::explain::{caption, stake, why};
 use crate::playback::{Playback, Tone};

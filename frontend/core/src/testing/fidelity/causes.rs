@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lessons::client::Outcome;
-use lessons::script::{ClientCommand, Command, Line, ObjectCommand, parse_command};
-use lessons::sim_driver::block_on;
 use protocol::control::{FaultAction, OutboxAction};
 use protocol::trace::TraceEvent;
+use script::client::Outcome;
+use script::sim_driver::block_on;
+use script::{ClientCommand, Command, Line, ObjectCommand, parse_command};
 
 use super::exemptions::{self, assert_exempt};
 use super::plays::{ATTACKS, GOALS, Play, PlayedGoal};

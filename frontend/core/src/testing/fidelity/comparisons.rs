@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lessons::focus::Attempts;
-use lessons::script::parse;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
+use script::parse;
 
 use super::exemptions::{self, assert_exempt};
 use super::run::{Story, attempts, lessons};

@@ -1,10 +1,10 @@
 //! Checks that the faults of a lesson's step keep to its code, its map and its vocabulary.
 
-use lessons::driver::Driver as _;
 use lessons::focus::StepFocus;
 use lessons::picture::Picture;
-use lessons::sim_driver::block_on;
 use protocol::ids::{NodeId, ObjectKind};
+use script::driver::Driver as _;
+use script::sim_driver::block_on;
 use test_support::sweep;
 
 use super::exemptions::{LISTINGS, is_exempt};

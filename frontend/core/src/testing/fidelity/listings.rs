@@ -73,9 +73,9 @@ fn a_planted_deviation_is_found() {
     ] {
         let mut story = attempts().find(|story| story.variant == variant).unwrap();
         let text = story.script.to_string().replace(old, new);
-        story.script = lessons::script::parse(&text).unwrap();
+        story.script = script::parse(&text).unwrap();
         let mut run = story.run(0);
-        lessons::sim_driver::block_on(run.runner.run_to_end()).unwrap();
+        script::sim_driver::block_on(run.runner.run_to_end()).unwrap();
         let found = deviations(&[transcript("", &run, None)]);
         assert!(found.iter().any(|it| it.contains(expected)), "{expected}: {found:#?}");
     }

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use lessons::focus::StepFocus;
 use lessons::goal::Goal;
-use lessons::sim_driver::block_on;
+use script::sim_driver::block_on;
 
 use super::run::{Run, Story, repairs};
 use crate::engine::goal::tests::cases::Case;

@@ -3,14 +3,14 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use lessons::driver::{Answer, Driver, DriverError};
-use lessons::sim_driver::SimDriver;
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::trace::{MessageId, TraceEvent};
+use script::driver::{Answer, Driver, DriverError};
+use script::sim_driver::SimDriver;
 use serde_json::{Value, json};
 
 pub(crate) struct Recorder {

@@ -1,7 +1,7 @@
 //! Takes back each variant's change to the objects' rules, and requires another outcome.
 
-use lessons::script::{Line, VariantFilter};
-use lessons::sim_driver::block_on;
+use script::sim_driver::block_on;
+use script::{Line, VariantFilter};
 
 use super::exemptions::{self, assert_exempt};
 use super::run::{Story, is_rule, lessons};

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use lessons::driver::Driver as _;
 use lessons::focus::{Focus, StepFocus};
-use lessons::runner::Runner;
-use lessons::script::parse;
-use lessons::script::{Command, Line, ObjectCommand, Script};
-use lessons::sim_driver::{SimDriver, block_on};
+use script::driver::Driver as _;
+use script::parse;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use script::{Command, Line, ObjectCommand, Script};
 
 use super::recorder::Recorder;
 use crate::engine::command;

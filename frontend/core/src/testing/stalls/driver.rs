@@ -2,8 +2,6 @@
 
 use std::cell::Cell;
 
-use lessons::driver::{Answer, Driver, DriverError};
-use lessons::sim_driver::SimDriver;
 use protocol::control::{Control, ControlReply, FaultAction};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
@@ -11,6 +9,8 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::Request;
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, Driver, DriverError};
+use script::sim_driver::SimDriver;
 
 use crate::testing::test_logs::{START_MS, random};
 

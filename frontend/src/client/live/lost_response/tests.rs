@@ -3,12 +3,12 @@ use protocol::object::Request;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use lessons::driver::{Driver, DriverError};
-use lessons::runner::Runner;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
+use script::driver::{Driver, DriverError};
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
 
 use super::*;
 

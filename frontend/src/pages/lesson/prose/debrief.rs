@@ -7,8 +7,8 @@ use lessons::case::Case;
 use lessons::citation::by_paper;
 use lessons::focus::Focus;
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::script::{self, Script};
 use lessons::short::is_short;
+use script::Script;
 
 use super::next_lesson::{NextLesson, track_end};
 use super::{is_attendee, selectable_variants};

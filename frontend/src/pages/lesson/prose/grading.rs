@@ -1,7 +1,7 @@
 //! Decides when a step's question can be graded.
 
 use leptos::prelude::*;
-use lessons::answer::answer;
+use script::answer;
 
 use crate::components::prediction::Grading;
 use crate::session::Session;

@@ -4,7 +4,6 @@ use frontend_core::playback::Names;
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use lessons::script;
 use search::challenge::{Attempt, Query, Request, Response, View};
 
 use crate::components::inline_code::with_code;

@@ -1,9 +1,9 @@
 use std::rc::Rc;
 
-use lessons::runner::Runner;
-use lessons::script::parse;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::rules::Preset;
+use script::parse;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
 
 use super::*;
 use crate::testing::test_logs::{COURSE, START_MS, play};

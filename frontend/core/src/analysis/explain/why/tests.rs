@@ -1,5 +1,5 @@
-use lessons::script::parse;
 use protocol::trace::TraceKind;
+use script::parse;
 use test_support::sweep;
 
 use super::*;

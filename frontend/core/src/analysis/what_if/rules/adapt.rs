@@ -2,8 +2,8 @@
 //!
 //! A script has no branches. If a fix prevents a COMMIT, the line that delivers that COMMIT fails.
 
-use lessons::script::{Command, Script};
 use protocol::trace::DeliveryMode;
+use script::{Command, Script};
 
 use super::line;
 use crate::analysis::what_if::START_MS;

@@ -1,7 +1,7 @@
 mod every_rule;
 
-use lessons::script::parse;
-use lessons::sim_driver::block_on;
+use script::parse;
+use script::sim_driver::block_on;
 
 use super::*;
 

@@ -1,10 +1,10 @@
 //! Opens the sandbox links of earlier releases.
 
 use base64ct::{Base64UrlUnpadded, Encoding as _};
-use lessons::script::{Script, parse};
 use miniz_oxide::inflate::decompress_to_vec_zlib;
 use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
+use script::{Script, parse};
 
 use crate::analysis::what_if::{rules, simulate};
 use crate::links::upgrade;

@@ -2,16 +2,16 @@
 
 use std::rc::Rc;
 
-use lessons::driver::{Answer, Driver, DriverError};
-use lessons::runner::Runner;
 use lessons::scenarios::LEASE;
-use lessons::script::parse;
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::control::{Control, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;
 use protocol::trace::TraceEvent;
+use script::driver::{Answer, Driver, DriverError};
+use script::parse;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
 
 use super::run::Run;
 use crate::engine::faults::WAIT_MAX_MS;

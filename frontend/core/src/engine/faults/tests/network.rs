@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use lessons::script::parse;
 use protocol::invariant::Invariant;
 use protocol::trace::TraceKind;
+use script::parse;
 use test_support::sweep;
 
 use super::claims::Claims;

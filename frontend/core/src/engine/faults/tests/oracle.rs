@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use lessons::focus::{Focus, StepFocus};
-use lessons::script::Script;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
 use protocol::sim::World;
 use protocol::trace::{TraceEvent, TraceKind};
+use script::Script;
 use test_support::sweep;
 
 use super::books::{Books, stores_money};

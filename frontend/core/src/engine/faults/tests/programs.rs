@@ -2,8 +2,8 @@
 
 use lessons::focus::Focus;
 use lessons::scenarios::PAUSED_HOLDER;
-use lessons::script::parse;
 use protocol::invariant::Invariant;
+use script::parse;
 
 use super::run::Run;
 use super::verdicts::{lesson, scenario};

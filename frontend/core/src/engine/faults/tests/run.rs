@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use lessons::driver::Driver as _;
 use lessons::focus::Focus;
-use lessons::runner::Runner;
-use lessons::runner::experiment;
-use lessons::script::{Script, parse_command};
-use lessons::sim_driver::{SimDriver, block_on};
 use protocol::invariant::Invariant;
+use script::driver::Driver as _;
+use script::runner::Runner;
+use script::runner::experiment;
+use script::sim_driver::{SimDriver, block_on};
+use script::{Script, parse_command};
 
 use super::promises;
 use crate::analysis::explain::{self, caption};

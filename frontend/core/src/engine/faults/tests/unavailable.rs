@@ -1,6 +1,6 @@
 //! A fault that leaves the list says which other fault keeps it out.
 
-use lessons::driver::Driver as _;
+use script::driver::Driver as _;
 
 use super::Run;
 use crate::engine::faults::{Lab, Unavailable, list, unavailable};

@@ -2,9 +2,9 @@
 
 use lessons::focus::Focus;
 use lessons::scenarios::{LEASE, TRANSFER, TWO_ELECTORS, TWO_TRANSFERS};
-use lessons::script::parse;
-use lessons::sim_driver::block_on;
 use protocol::invariant::Invariant;
+use script::parse;
+use script::sim_driver::block_on;
 
 use super::run::Run;
 use crate::analysis::explain::stake::standings;

@@ -4,8 +4,8 @@ use std::slice;
 
 use lessons::focus::{Focus, StepFocus};
 use lessons::goal::Goal;
-use lessons::script::parse;
 use protocol::ids::ObjectKind;
+use script::parse;
 
 use super::Moves;
 use crate::engine::goal::{Board, Game, Kind, LessonLab, Standing, repairs};

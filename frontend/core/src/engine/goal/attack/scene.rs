@@ -2,7 +2,7 @@
 
 use lessons::focus::{Attempts, Focus};
 use lessons::lesson::{Prediction, PredictionOption};
-use lessons::script::parse;
+use script::parse;
 
 use super::{Attack, Input, Run};
 use crate::engine::goal::race::{ATOMIC, FENCED, OTHER_VICTIM};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lessons::focus::{Attempts, Focus};
-use lessons::sim_driver::block_on;
+use script::sim_driver::block_on;
 use test_support::sweep;
 
 use super::scene::AttackResult;

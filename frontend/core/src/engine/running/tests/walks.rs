@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::driver::Driver as _;
+use script::driver::Driver as _;
 use test_support::sweep;
 
 use super::{Page, oracle};

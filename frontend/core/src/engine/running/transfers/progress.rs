@@ -1,9 +1,9 @@
 //! How far one transfer has come, according to its events.
 
-use lessons::runner::delivery::{HeldMessage, held_messages};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::message::{NoReason, Vote};
+use script::runner::delivery::{HeldMessage, held_messages};
 
 use super::{AMOUNT, PARTICIPANTS, TOTAL};
 use crate::engine::running::conditions::Conditions;

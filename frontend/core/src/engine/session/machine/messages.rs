@@ -1,6 +1,6 @@
 //! The inputs that a session handles, and the effects that it asks for.
 
-use lessons::script::Script;
+use script::Script;
 
 use super::Runtime;
 use crate::engine::goal::{Choice, Standing, attack};

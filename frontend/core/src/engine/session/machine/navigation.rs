@@ -2,7 +2,7 @@
 //!
 //! Invariant: only [`Machine::go_to`] opens a page for the user.
 
-use lessons::script::Script;
+use script::Script;
 
 use super::{
     Action, Autoplay, Demand, Effect, Halt, Intent, Load, Machine, Move, Phase, Role, Runtime,

@@ -5,7 +5,7 @@ mod goals;
 mod walks;
 mod world;
 
-use lessons::script::parse;
+use script::parse;
 
 use super::*;
 use crate::engine::session::record::{NO_GUESS, Run};

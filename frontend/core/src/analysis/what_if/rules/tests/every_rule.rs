@@ -2,7 +2,7 @@
 //! invariant beside a run that the rule exists to stop.
 
 use lessons::scenarios::all_scenarios;
-use lessons::script::parse;
+use script::parse;
 
 use super::super::*;
 use crate::testing::test_logs::COURSE;

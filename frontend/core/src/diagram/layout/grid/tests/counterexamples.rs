@@ -1,10 +1,10 @@
 //! Checks the diagram of the model checker's counterexamples, at the end of each step.
 
-use lessons::script::parse;
 use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
+use script::parse;
 use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 use search::report::{Replayable, Report, advance, explorer};

@@ -1,6 +1,6 @@
 //! What fits in a lesson's drawing on a phone.
 
-use lessons::script::parse;
+use script::parse;
 
 use super::*;
 use crate::testing::test_logs::play;

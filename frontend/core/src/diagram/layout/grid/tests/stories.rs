@@ -1,6 +1,6 @@
 //! What a reader sees in particular steps: what fits, what shrinks, and what the cards say.
 
-use lessons::script::parse;
+use script::parse;
 
 use super::*;
 use crate::analysis::explain::why;

@@ -1,0 +1,178 @@
+//! An example of each kind of script line, for the sandbox's help and the manual.
+
+/// Sections of example lines with descriptions. In this order, the lines parse as one script.
+///
+/// A command's description names no node, because the sandbox uses the open scenario's names.
+pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
+    (
+        "Declarations",
+        &[
+            ("title \"Two at once\"", "Sets the scenario's title."),
+            ("clients A B", "Declares the clients."),
+            (
+                "lease orders",
+                "Declares a lock service named orders. The kinds that this table omits are \
+                 shard, acceptor and apiserver.",
+            ),
+            ("server redis", "Declares a lock server, like Redis with SET NX."),
+            ("resource ledger", "Declares a fenced resource."),
+            ("account alice bob", "Declares two participants for two-phase commit."),
+            ("transaction rent", "Declares the coordinator of one transfer."),
+            (
+                "rules ledger repaired guard=at_least",
+                "Starts from the fixed rules (repaired) or the paper's (published), and then \
+                 changes one. This guard rejects older tokens.",
+            ),
+            ("step one \"A acquires\"", "Starts a step, which runs on one press of Next."),
+        ],
+    ),
+    (
+        "Client requests",
+        &[
+            (
+                "A acquire orders ttl=2s",
+                "Asks the lock service for a 2-second lease. The client can then renew \
+                 or release it, or await its turn in the queue.",
+            ),
+            ("A read ledger balance", "Reads the key balance. The client remembers the value."),
+            ("A write ledger balance=A.balance+20", "Writes the value that it read, plus 20."),
+            (
+                "A claim ledger",
+                "Shows the client's fencing token to the resource, which then rejects older ones.",
+            ),
+            (
+                "A write ledger balance=5 id=w1 if=read",
+                "Writes with an idempotency key, and only if the value is unchanged since \
+                 the client's read.",
+            ),
+            (
+                "A lock redis ttl=30s",
+                "Takes a lock server's lock, which has no token. To release it, use unlock.",
+            ),
+            ("A open alice balance=100", "Opens an account with $100."),
+            (
+                "start A run rent alice-30 bob+30",
+                "Starts a $30 transfer between two accounts, without waiting for its response.",
+            ),
+            ("finish A", "Waits for the response to a request that began with start."),
+        ],
+    ),
+    (
+        "Client faults",
+        &[
+            ("pause A", "Pauses the client, as a long garbage collection would."),
+            ("resume A", "Ends the pause."),
+            ("clock A -1h", "Sets its clock back by an hour. An offset of 0 resets it."),
+            (
+                "drop request from A",
+                "Loses its next request. You can also duplicate it, or delay it by a duration.",
+            ),
+            ("drop reply to A", "Runs its next request, but loses its response."),
+        ],
+    ),
+    (
+        "Object faults",
+        &[
+            (
+                "crash orders at now",
+                "Crashes a Durable Object at once. Other crash points are before_persist, \
+                 after_persist and after_send.",
+            ),
+            (
+                "crash rent at after_decision and stay down",
+                "Crashes a coordinator after it decides, and keeps it down.",
+            ),
+            ("restart rent", "Restarts a crashed object."),
+            (
+                "unreachable ledger times=1",
+                "Fails the next call to the object. To clear its faults, use heal.",
+            ),
+            ("clock orders +10s", "Sets the object's clock ahead by 10 seconds."),
+            (
+                "alarm orders suppress",
+                "Suspends the object's alarm. You can also resume or fire it.",
+            ),
+        ],
+    ),
+    (
+        "Messages between objects",
+        &[
+            ("delivery manual", "Holds every message until you deliver it, or run delivery auto."),
+            (
+                "hold rent prepare to=alice",
+                "Holds the coordinator's PREPARE to one account. You can also drop, duplicate or \
+                 delay it.",
+            ),
+            (
+                "deliver rent prepare to=alice",
+                "Delivers that held message. The alternatives are drop waiting and duplicate \
+                 waiting.",
+            ),
+        ],
+    ),
+    (
+        "Time",
+        &[
+            (
+                "wait 500ms",
+                "Waits for a duration in ms, s, min or h. With time held, the wait is skipped.",
+            ),
+            ("wait until orders expires", "Waits for the lease to expire."),
+            ("wait until rent.phase=done_commit", "Waits until an object has stored this value."),
+        ],
+    ),
+    (
+        "Assertions",
+        &[
+            ("A acquire orders ttl=2s", "Any request can be followed by a check of its response."),
+            ("-> granted token=1", "Checks the response to the line above."),
+            ("expect ledger.balance=120", "Checks a stored value."),
+            (
+                "expect broken no_lost_update",
+                "Checks that an invariant is violated. The opposites are expect holds and \
+                 expect all invariants hold.",
+            ),
+            ("note \"B takes over\"", "Adds a note to the event log."),
+        ],
+    ),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Command, parse};
+
+    #[test]
+    fn examples_parse_and_cover_every_command() {
+        let lines = REFERENCE.iter().flat_map(|(_, lines)| *lines).map(|(line, _)| *line);
+        let text = lines.collect::<Vec<_>>().join("\n");
+        let script = parse(&text).unwrap_or_else(|error| panic!("{error}"));
+        let commands: Vec<_> = script.steps[0].lines.iter().map(|line| &line.command).collect();
+        let assert_has = |matches: fn(&Command) -> bool| {
+            assert!(commands.iter().any(|command| matches(command)), "{text}");
+        };
+        // This match is exhaustive so that a new command fails to compile until it is listed here.
+        // Add an example to `REFERENCE` too.
+        for command in &commands {
+            match command {
+                Command::Act { .. }
+                | Command::Finish(_)
+                | Command::Pause(_)
+                | Command::Resume(_)
+                | Command::SetClock(..)
+                | Command::Message(..)
+                | Command::Object(..)
+                | Command::Wait(_)
+                | Command::WaitExpiry(_)
+                | Command::WaitField { .. }
+                | Command::Delivery(_)
+                | Command::Expect(_)
+                | Command::Note(_) => {}
+            }
+        }
+        assert_has(|command| matches!(command, Command::Finish(_)));
+        assert_has(|command| matches!(command, Command::SetClock(..)));
+        assert_has(|command| matches!(command, Command::WaitField { .. }));
+        assert_has(|command| matches!(command, Command::Note(_)));
+    }
+}

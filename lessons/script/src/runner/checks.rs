@@ -1,0 +1,212 @@
+//! Evaluates a script's assertions against replies and the event log.
+
+use core::fmt;
+use std::rc::Rc;
+
+use protocol::ids::NodeId;
+use protocol::invariant::{Checkers, Invariant, Violation};
+use protocol::object::Reply;
+use protocol::trace::ObjectRecord;
+use serde_json::{Map, Value as Json};
+
+use super::Runner;
+use crate::client::Outcome;
+use crate::driver::Driver;
+use crate::fact::{FieldValue, count, record_field};
+use crate::{Expectation, FieldExpected, ReplyExpected, Value};
+
+/// How long to wait for an assertion about the log to pass. Alarm and crash events reach the log
+/// slightly after the reply.
+pub(super) const LOG_TIMEOUT_MS: u64 = 1_500;
+/// The log polling interval for drivers that have no event stream.
+pub(super) const LOG_POLL_MS: u64 = 100;
+/// New events extend a timeout, up to this multiple of it.
+const MAX_TIMEOUT_FACTOR: u64 = 5;
+
+/// The result of one assertion.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Check {
+    /// The line number in the script, starting at 1.
+    pub line: usize,
+    /// What was expected, as text.
+    pub expected: String,
+    /// The actual value, as text.
+    pub found: String,
+    /// Whether the assertion passed.
+    pub met: bool,
+}
+
+impl Check {
+    /// For `expect object.field=value`, the value that the field had. `found` has the same syntax.
+    pub fn found_value(&self) -> &str {
+        self.found.split_once('=').map_or(&self.found, |(_, value)| value)
+    }
+}
+
+impl fmt::Display for Check {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}: expected `{}`, found `{}`", self.line, self.expected, self.found)
+    }
+}
+
+pub(super) fn check_reply(
+    expected: &ReplyExpected,
+    outcome: Option<&Outcome>,
+    number: impl Fn(&Value) -> Result<i64, String>,
+) -> Check {
+    let fields = match outcome {
+        Some(Outcome::Reply(reply)) => reply_fields(reply),
+        Some(Outcome::Counted { tally, .. }) => vec![
+            ("n_locked".to_owned(), count(tally.n_locked)),
+            ("n_servers".to_owned(), count(tally.n_servers)),
+        ],
+        _ => Vec::new(),
+    };
+    let word = outcome.map_or("no reply", Outcome::word);
+    let mut found = word.to_owned();
+    let mut met = word == expected.outcome;
+    for (name, want) in &expected.fields {
+        let actual = fields.iter().find(|(field, _)| field == name).map(|(_, value)| value);
+        met &= actual.is_some_and(|actual| field_matches(actual, want, &number));
+        found += &actual.map_or(format!(" without {name}"), |actual| format!(" {name}={actual}"));
+    }
+    Check { line: expected.number, expected: expected.to_string(), found, met }
+}
+
+fn field_matches(
+    actual: &FieldValue,
+    want: &FieldExpected,
+    number: impl Fn(&Value) -> Result<i64, String>,
+) -> bool {
+    match (actual, want) {
+        (FieldValue::Number(actual), FieldExpected::Number(want)) => number(want) == Ok(*actual),
+        (FieldValue::Word(actual), FieldExpected::Word(want)) => actual == want,
+        (FieldValue::Nothing, FieldExpected::Word(want)) => want == "nothing",
+        _ => false,
+    }
+}
+
+/// Flattens a reply's JSON into named values. Outer fields come before nested ones.
+fn reply_fields(reply: &Reply) -> Vec<(String, FieldValue)> {
+    fn flatten(object: Map<String, Json>, fields: &mut Vec<(String, FieldValue)>) {
+        let mut nested = Vec::new();
+        for (name, value) in object {
+            match value {
+                Json::Object(object) => nested.push(object),
+                Json::String(word) => fields.push((name, FieldValue::Word(word))),
+                Json::Null => fields.push((name, FieldValue::Nothing)),
+                other => {
+                    fields.extend(other.as_i64().map(|number| (name, FieldValue::Number(number))))
+                }
+            }
+        }
+        nested.into_iter().for_each(|object| flatten(object, fields));
+    }
+    let mut fields = Vec::new();
+    if let Ok(Json::Object(object)) = serde_json::to_value(reply) {
+        flatten(object, &mut fields);
+    }
+    fields
+}
+
+impl<D: Driver + 'static> Runner<D> {
+    /// Evaluates an assertion, allowing a short time for the log to catch up.
+    pub(super) async fn check(&mut self, expectation: &Expectation) -> Result<Check, String> {
+        self.check_within(expectation, LOG_TIMEOUT_MS).await
+    }
+
+    /// Re-evaluates an assertion until it passes or the log has been idle for `within_ms`. New
+    /// events extend the wait, up to [`MAX_TIMEOUT_FACTOR`] times, to tolerate an overloaded host.
+    pub(super) async fn check_within(
+        &mut self,
+        expectation: &Expectation,
+        within_ms: u64,
+    ) -> Result<Check, String> {
+        let max_deadline_ms = self.driver.now_ms() + within_ms * MAX_TIMEOUT_FACTOR;
+        let mut deadline_ms = self.driver.now_ms() + within_ms;
+        let mut n_events = self.log.len();
+        loop {
+            self.read_log().await?;
+            let (met, found) = self.compare(expectation);
+            let now_ms = self.driver.now_ms();
+            if self.log.len() > n_events {
+                n_events = self.log.len();
+                deadline_ms = (now_ms + within_ms).min(max_deadline_ms);
+            }
+            if met || now_ms >= deadline_ms {
+                let expected = format!("expect {expectation}");
+                return Ok(Check { line: 0, expected, found, met });
+            }
+            self.await_events(deadline_ms, LOG_POLL_MS).await;
+        }
+    }
+
+    /// Waits for new events until `deadline_ms`. If the driver has no event stream, sleeps for
+    /// `poll_ms` instead.
+    pub(super) async fn await_events(&mut self, deadline_ms: u64, poll_ms: u64) {
+        let last_seq = self.log.last().map_or(0, |event| event.seq);
+        let within_ms = deadline_ms.saturating_sub(self.driver.now_ms());
+        let driver = Rc::clone(&self.driver);
+        if !self.while_polling(driver.news_after(last_seq, within_ms)).await {
+            self.sleep(poll_ms).await;
+        }
+    }
+
+    pub(super) async fn read_log(&mut self) -> Result<(), String> {
+        let last_seq = self.log.last().map_or(0, |event| event.seq);
+        let driver = Rc::clone(&self.driver);
+        let events = self.while_polling(driver.log_after(last_seq)).await?;
+        // Another caller, such as `curl`, may have advanced a held object.
+        for marker in events.iter().filter(|event| event.kind.is_time_marker()) {
+            self.advance_clients(marker.at_ms);
+        }
+        self.log.extend(events);
+        Ok(())
+    }
+
+    pub(super) fn compare(&self, expectation: &Expectation) -> (bool, String) {
+        let mut checkers = Checkers::new();
+        self.log.iter().for_each(|event| checkers.observe(event));
+        let violations = checkers.violations();
+        let broken =
+            |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
+        let describe =
+            |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
+        match expectation {
+            Expectation::Broken(wanted) | Expectation::Holds(wanted) => {
+                let (name, expects_holds) =
+                    (wanted.keyword(), matches!(expectation, Expectation::Holds(_)));
+                match broken(*wanted) {
+                    Some(violation) => (!expects_holds, describe(violation)),
+                    None if checkers.has_checked(*wanted) => {
+                        (expects_holds, format!("{name} holds"))
+                    }
+                    None => (
+                        false,
+                        format!("{name} is not checked: it needs {}", wanted.checked_from()),
+                    ),
+                }
+            }
+            Expectation::AllHold => match violations.first() {
+                Some(violation) => (false, describe(violation)),
+                None if checkers.relevant().next().is_none() => {
+                    (false, "nothing is checked: no invariant applies to this run".to_owned())
+                }
+                None => (true, "all checked invariants hold".to_owned()),
+            },
+            Expectation::Field { object, field, value } => {
+                let actual = self
+                    .record(object)
+                    .map_or(FieldValue::Nothing, |record| record_field(record, field));
+                let met = field_matches(&actual, value, |value| self.number(value));
+                (met, format!("{}.{field}={actual}", object.name()))
+            }
+        }
+    }
+
+    /// The object's latest durable record in the log.
+    pub(super) fn record(&self, object: &NodeId) -> Option<&ObjectRecord> {
+        let events = self.log.iter().rev().filter(|event| event.node == *object);
+        events.filter_map(|event| event.record.as_ref()).next()
+    }
+}

@@ -1,0 +1,7 @@
+//! Runs small scripts in the simulator, to test the language and its runner.
+
+mod coverage;
+mod faults;
+mod injected;
+mod name_errors;
+mod watchdog;
