@@ -25,8 +25,8 @@ pub const VERSIONS_MAX: usize = 100;
 pub const HISTORY_BYTES_MAX: usize = 500_000;
 /// An edit that changes more bytes than this starts a new version.
 pub const TYPING_BYTES_MAX: usize = 40;
-/// So does one that removes more bytes than this at once, as typing over a selection does.
-pub const REMOVAL_BYTES_MAX: usize = 8;
+/// The most bytes that an input method replaces on one keystroke.
+const COMPOSITION_BYTES_MAX: usize = 8;
 
 /// A key-value store that all tabs share, such as `localStorage`.
 pub trait Storage {

@@ -4,16 +4,18 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{DocumentId, Kind, Library, NotSaved, REMOVAL_BYTES_MAX, TYPING_BYTES_MAX, Version};
+use super::{
+    COMPOSITION_BYTES_MAX, DocumentId, Kind, Library, NotSaved, TYPING_BYTES_MAX, Version,
+};
 
 /// How a text has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
     /// A few characters were added.
     Insertion,
-    /// A few characters were removed or replaced.
+    /// A character was removed, or an input method replaced a few.
     Deletion,
-    /// A paste, a run or a button's change, which is a version of its own.
+    /// A paste, a change to a selection, a run or a button's change, which is a version of its own.
     Whole,
 }
 
@@ -25,12 +27,17 @@ impl Edit {
         let (before, after) = (&before[n_before..], &after[n_before..]);
         let ends = before.iter().rev().zip(after.iter().rev());
         let n_after = ends.take_while(|(a, b)| a == b).count();
-        match (before.len() - n_after, after.len() - n_after) {
-            (removed, added) if removed > REMOVAL_BYTES_MAX || added > TYPING_BYTES_MAX => {
-                Self::Whole
-            }
-            (0, _) => Self::Insertion,
-            _ => Self::Deletion,
+        let (removed, added) = (&before[..before.len() - n_after], &after[..after.len() - n_after]);
+        // An input method replaces a few characters on each keystroke, and Backspace removes one.
+        let is_keystroke = match added.is_ascii() && removed.is_ascii() {
+            true => removed.len() == 1 && added.is_empty(),
+            false => removed.len() <= COMPOSITION_BYTES_MAX,
+        };
+        match removed {
+            _ if added.len() > TYPING_BYTES_MAX => Self::Whole,
+            [] => Self::Insertion,
+            _ if is_keystroke => Self::Deletion,
+            _ => Self::Whole,
         }
     }
 }

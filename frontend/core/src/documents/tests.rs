@@ -189,12 +189,21 @@ fn this_release_writes_the_stored_format() {
 }
 
 #[test]
-fn a_short_line_that_is_typed_over_stays_in_a_version() {
-    let storage = Memory::default();
-    let library = Library::new(&storage, 1);
-    let mut document = saved(&library, INVOICES);
-    type_in(&mut document, &library, "wait 77s # x");
-    document.input(&library, format!("{INVOICES}y")).unwrap();
-    let versions = library.versions(document.id().unwrap());
-    assert_eq!(versions[1].text, format!("{INVOICES}wait 77s # x"));
+fn short_text_that_is_overwritten_stays_in_a_version() {
+    for (typed, replacement) in [("wait 77s # x", "y"), ("MK7", "MK8"), ("NTP", ""), ("No", "Y")] {
+        let storage = Memory::default();
+        let library = Library::new(&storage, 1);
+        let mut document = saved(&library, INVOICES);
+        type_in(&mut document, &library, typed);
+        document.input(&library, format!("{INVOICES}{replacement}")).unwrap();
+        let versions = library.versions(document.id().unwrap());
+        assert_eq!(versions[1].text, format!("{INVOICES}{typed}"));
+    }
+}
+
+#[test]
+fn an_input_method_starts_no_version_on_each_keystroke() {
+    for (before, after) in [("k", "か"), ("하", "한"), ("ni hao", "你好"), ("é", "")] {
+        assert_eq!(Edit::between(before, after), Edit::Deletion, "{before}");
+    }
 }
