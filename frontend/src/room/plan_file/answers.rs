@@ -48,6 +48,11 @@ pub(super) fn choices(lines: &[AnswerLine]) -> Result<Choices, String> {
         };
         answers.push(Answer { line, item });
     }
+    if let Some(key) = keys.iter().find(|key| key.text.is_empty()) {
+        let problem =
+            "This key names no answer. Put one key below each question, as in `correct: B`.";
+        return Err(at_line(key.number, problem));
+    }
     // Before the search for duplicates, which takes quadratic time.
     if let Some(extra) = answers.get(CHOICES_MAX) {
         let problem = format!(
@@ -153,11 +158,16 @@ fn check_labels(answers: &mut [Answer<'_>]) -> Result<(), String> {
         } else {
             (index + 1).to_string()
         };
-        let problem = format!(
-            "{} is not the list's next answer. Write `{label}) {}`, or start a question with `question:`.",
-            quote(&answer.line.text),
-            answer.item.text
-        );
+        let (line, text) = (quote(&answer.line.text), answer.item.text);
+        let problem = if is_letter && answer.item.label.is_some_and(|own| !own.is_letter) {
+            format!(
+                "{line} looks like a question without a list of answers. Write `question: {text}`, with two or more answers below it."
+            )
+        } else {
+            format!(
+                "{line} is not the list's next answer. Write `{label}) {text}`, or start a question with `question:`."
+            )
+        };
         return Err(at_line(answer.line.number, &problem));
     }
     for answer in answers.iter_mut().filter(|answer| answer.item.label.is_some()) {

@@ -179,9 +179,9 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// A blank line, or a comment in this format or in GIFT.
+/// A blank line, a comment in this format or in GIFT, or GIFT's name for a question bank.
 fn is_ignored(line: &str) -> bool {
-    line.is_empty() || line.starts_with('#') || line.starts_with("//")
+    line.is_empty() || ["#", "//", "$CATEGORY:"].iter().any(|start| line.starts_with(start))
 }
 
 /// A Markdown heading, or a sentence such as `# of nodes is 5.`, can start a question.

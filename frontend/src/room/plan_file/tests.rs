@@ -216,6 +216,8 @@ fn ambiguous_and_repeated_answers_are_rejected() {
         ),
         ("- Yes / - No / - Who decides? / - [x] A / - B", 4, "`question: Who decides?`"),
         ("A. Yes / B. No / C. Maybe / Answer: A, B", 5, "names several answers"),
+        ("A. Yes / B. No /  / Answer key: / 1. B / 2. A", 5, "`correct: B`"),
+        ("a) Yes / b) No /  / 2. 2PC can block. / Answer: True", 5, "`question: 2PC can block.`"),
         ("A: A lease / B: A token", 2, "write `a) A longer lease`"),
         ("{=A lease ~%50%A token}", 2, "has a weight"),
         ("{ / =A lease / ~A token", 2, "need a closing `}`"),
@@ -378,4 +380,10 @@ fn answers_are_counted_before_they_are_compared() {
     let answers: String = (0..20_000).map(|n| format!("- {}\n", n % 19_999)).collect();
     let problem = read(&format!("question: Which?\n{answers}"), &[]).unwrap_err();
     assert_eq!(problem, "Line 8: A question needs 2 to 6 answers, and this one has 20000.");
+}
+
+#[test]
+fn a_gift_category_is_not_the_title() {
+    let plan = parse("$CATEGORY: locks\n\n2PC can block. {T}", &[]).unwrap();
+    assert_eq!((plan.title.as_str(), plan.stops.len()), ("", 1));
 }
