@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
+import { cast, joinRoom, questionStop } from "../../worker/tests/room-client.mjs";
 import { WEEKLY, sweep } from "../../xtask/test-support/sweep.mjs";
 import { flaws, smallText, unreadableText } from "./geometry.mjs";
 import { LessonPage, baseURL, browserForTests, chunksLoaded } from "./pages.mjs";
@@ -57,7 +57,7 @@ async function checkLongestQuestions(phone, projector) {
       if (Math.max(...pixels) > 0) problems.push(`${state}, over by ${pixels.join(" and ")} px: ${html}`);
       await chunksLoaded(projector);
       problems.push(...(await projector.evaluate(unreadableText)).map((flaw) => `${state}, ${flaw}: ${html}`));
-      if (state === "open") host.send("close");
+      if (state === "open") host.send({ close_round: host.room.workshop.round });
     }
   };
   let secret;
@@ -74,7 +74,7 @@ async function checkLongestQuestions(phone, projector) {
   const longest = questions.toSorted((a, b) => b.nLines - a.nLines).slice(0, N_LONGEST);
   for (const { slug, html, place } of sweep(longest)) {
     const host = await connect();
-    host.send({ show: { lesson: slug, view, ...place } });
+    await host.show({ lesson: slug, view, ...place });
     await check(host, html);
     // A listing takes the diagram's place.
     if (!(await projector.locator(".text pre").first().isVisible())) {
@@ -99,7 +99,7 @@ test("the notice about a missing diagram is readable in Present mode", (t) =>
     const { code, key } = await json("/api/rooms", { method: "POST" });
     const host = await joinRoom(baseURL, code, { key });
     t.after(host.close);
-    host.send({ show: { lesson: ROOM_HOLDER.slug, variant: ROOM_HOLDER.first.variant, step: 1 } });
+    await host.show({ lesson: ROOM_HOLDER.slug, variant: ROOM_HOLDER.first.variant, step: 1 });
     await page.goto(`/room/${code}`);
     await page.getByRole("button", { name: "Present" }).click();
     await sees(page.locator("[data-presents]"), "only on the presenter's screen");
@@ -193,8 +193,8 @@ test("every screen of the other built-in plans fits a projector, with a vote for
       assert.doesNotMatch(cue, /turns to page/);
       await assertReadable(page);
       if (!cue.includes("closes voting")) continue;
-      const { id, n_answers: nAnswers } = (await json(`/api/rooms/${code}`)).poll.question;
-      voters.forEach((voter, index) => voter.send({ vote: { question: id, answer: index % nAnswers } }));
+      const room = await json(`/api/rooms/${code}`);
+      voters.forEach((voter, index) => voter.send(cast(room, index % room.poll.question.n_answers)));
       await sees(page, "4 of 4 have voted");
     }
   }),

@@ -125,7 +125,7 @@ test("a phone leaves a replaced lab, and says when the new one is unreachable or
     const lab = await Lab.create(server);
     await lab.acquire({ holder }, "job-lock");
     const { view } = await lab.inspect();
-    presenter.send({ show: { lesson: "the-paused-holder", variant: "unguarded", step: 1, view } });
+    await presenter.show({ lesson: "the-paused-holder", variant: "unguarded", step: 1, view });
     return lab;
   }
   const office = await proxyFor(t, baseURL, "reject");

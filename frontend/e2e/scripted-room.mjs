@@ -20,7 +20,7 @@ export async function roomAtQuestion(server) {
   const presenter = await PollingClient.join(server, code, { key });
   const { slug: lesson, variant, position: step } = STALE_WRITE;
   const question = { id: STALE_WRITE.question.id, n_answers: STALE_WRITE.question.answers.length };
-  await presenter.send({ show: { lesson, variant, step, view, question } });
+  await presenter.show({ lesson, variant, step, view, question });
   return {
     code,
     lab,
@@ -28,7 +28,7 @@ export async function roomAtQuestion(server) {
     /** Returns the number of votes for each answer. */
     async closeVoting() {
       const rejoined = await PollingClient.join(server, code, { key, secret: presenter.seated.secret, is_mine: true });
-      await rejoined.send("close");
+      await rejoined.send({ close_round: rejoined.room.workshop.round });
       await rejoined.until((room) => room.poll.split);
       return rejoined.room.poll.split;
     },

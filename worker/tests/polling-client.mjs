@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 
+import { report } from "./room-client.mjs";
 import { call } from "./support.mjs";
 
 export class PollingClient {
@@ -39,6 +40,14 @@ export class PollingClient {
     while (!isMet(this.room)) {
       assert.notDeepEqual((await this.poll()).messages, [], `waiting for ${isMet}`);
     }
+  }
+
+  /** Opens the position's lesson, and reports the position. */
+  async show(position) {
+    const { visit } = this.room.workshop;
+    await this.send({ go: { visit, to: { lesson: position.lesson } } });
+    await this.until((room) => room.workshop.visit > visit);
+    await this.send(report(this.room, position));
   }
 
   leave() {

@@ -8,8 +8,9 @@ import { PollingClient } from "./polling-client.mjs";
 import { Lab, assertNumbered, assertProblem, call, serverForTests } from "./support.mjs";
 
 const holder = serverForTests();
-const ASK = { show: { lesson: "the-fence", variant: "per-key", step: 4, question: { id: "stale", n_answers: 3 } } };
-const vote = (answer) => ({ vote: { question: "stale", answer } });
+const QUESTION = { lesson: "the-fence", variant: "per-key", step: 4, question: { id: "stale", n_answers: 3 } };
+const FIRST_ROUND = 1;
+const vote = (answer) => ({ cast: { round: FIRST_ROUND, answer } });
 
 async function openRoom() {
   const { code, key } = (await call(holder.server, "POST", "/api/rooms")).body;
@@ -21,7 +22,7 @@ async function openRoom() {
 test("a polling attendee's identity and vote survive eviction", async () => {
   const { code, join, rejoin, presenter } = await openRoom();
   const attendee = await join();
-  await Promise.all([attendee.until((room) => room.poll), presenter.send(ASK)]);
+  await Promise.all([attendee.until((room) => room.poll), presenter.show(QUESTION)]);
   await attendee.send(vote(2));
   await evict(holder.server, "Room", code);
 
@@ -29,7 +30,7 @@ test("a polling attendee's identity and vote survive eviction", async () => {
   assert.equal((await attendee.poll()).close_code, 1012);
   const again = await rejoin(attendee);
   assert.deepEqual([again.seated.seat, again.seated.answer], [attendee.seated.seat, 2]);
-  await (await rejoin(presenter)).send("close");
+  await (await rejoin(presenter)).send({ close_round: FIRST_ROUND });
   await again.until((room) => room.poll.split);
   assert.deepEqual(again.room.poll.split, [0, 0, 1]);
 });
@@ -37,7 +38,7 @@ test("a polling attendee's identity and vote survive eviction", async () => {
 test("a repeated poll loses nothing, and a repeated send has no effect", async () => {
   const { key, join, presenter } = await openRoom();
   const remote = await join({ key });
-  await presenter.send(ASK);
+  await presenter.show(QUESTION);
   await remote.send({ press: "next" }, 1);
   await remote.send({ press: "next" }, 1);
   await remote.send({ press: "back" }, 2);
@@ -52,7 +53,7 @@ test("a repeated poll loses nothing, and a repeated send has no effect", async (
 
 test("a replaced polling connection is fenced, and leaving is reported at once", async () => {
   const { join, rejoin, presenter } = await openRoom();
-  await presenter.send(ASK);
+  await presenter.show(QUESTION);
   const stale = await join();
   const current = await rejoin(stale);
   await stale.send(vote(1));

@@ -31,6 +31,13 @@ export async function joinRoom(url, code, greeting = {}) {
       client.send({ go: { visit, to } });
       return client.until(({ room }) => room.workshop.visit > visit);
     },
+    /** Opens the position's lesson, if necessary, and waits until the room is at the position. */
+    async show(position) {
+      if (!isAtLesson(client.room, position)) await client.go({ lesson: position.lesson });
+      client.send(report(client.room, position));
+      // The room handles a connection's messages in order.
+      await client.ask({ sync: 1 }, "synced");
+    },
   };
   socket.on("message", (text) => Object.assign(client, JSON.parse(text)));
   await once(socket, "open");
@@ -42,3 +49,13 @@ export const questionStop = (title, answers = ["Yes", "No"]) => ({
   title,
   content: { question: { answers, correct: 0 } },
 });
+
+export const isAtLesson = (room, { lesson }) => room.workshop.stop?.content.lesson === lesson;
+
+/** The message that reports the presenter's position in the room's current lesson. */
+export const report = (room, shown) => ({
+  report: { visit: room.workshop.visit, bookmark: { shown, lab: null, is_running: false } },
+});
+
+/** The message that votes in the room's current round. */
+export const cast = (room, answer) => ({ cast: { round: room.workshop.round, answer } });

@@ -53,7 +53,7 @@ test("a full room admits its hosts, and gives a disconnected attendee's place to
   voter.close();
   await presenter.until(({ room }) => room.n_voters === 1_023);
   assert.equal((await poll()).closeCode, CLOSE_FULL, "the voter could return and vote twice");
-  presenter.send("close");
+  presenter.send({ close_round: presenter.room.workshop.round });
   await presenter.until(({ room }) => room.poll.split);
   assert.ok((await poll()).seated);
 

@@ -6,6 +6,7 @@ import { test } from "node:test";
 
 import WebSocket from "ws";
 
+import { cast, isAtLesson, report } from "./room-client.mjs";
 import { assertProblem, call, serverForTests, until } from "./support.mjs";
 
 const holder = serverForTests();
@@ -25,7 +26,7 @@ class TestRoom {
   /** Sits down, and waits until the room has said where it is. */
   async sit(how = {}) {
     const ws = new WebSocket(`${holder.server.url.replace("http", "ws")}/api/rooms/${this.code}/socket`);
-    const seat = Object.assign(new TestSeat(), { ws, heard: [], refused: [], pressed: [], closed: null });
+    const seat = Object.assign(new TestSeat(), { ws, heard: [], refused: [], uncounted: [], pressed: [], closed: null });
     ws.on("message", (text) => seat.hear(JSON.parse(text)));
     ws.on("close", (code) => (seat.closed = code));
     await once(ws, "open");
@@ -40,15 +41,32 @@ class TestRoom {
 }
 
 class TestSeat {
-  hear({ seated, room, refused, press }) {
+  hear({ seated, room, refused, not_counted: uncounted, press }) {
     if (seated) Object.assign(this, seated);
     if (room) this.room = room;
     if (refused) this.refused.push(refused);
+    if (uncounted) this.uncounted.push(uncounted);
     if (press) this.pressed.push(press);
   }
 
   say(said) {
     this.ws.send(JSON.stringify(said));
+  }
+
+  /** Opens the position's lesson, if necessary, and reports the position. */
+  async show(position) {
+    if (!isAtLesson(this.room, position)) {
+      this.say({ go: { visit: this.room.workshop.visit, to: { lesson: position.lesson } } });
+      await until(() => isAtLesson(this.room, position), "the lesson");
+    }
+    this.say(report(this.room, position));
+  }
+
+  async isNotCounted(answer) {
+    const vote = cast(this.room, answer);
+    this.say(vote);
+    await until(() => this.uncounted.length, `a rejection of ${JSON.stringify(vote)}`);
+    assert.deepEqual(this.uncounted.pop(), vote.cast);
   }
 
   async isRefused(said, why) {
@@ -60,12 +78,10 @@ class TestSeat {
 }
 
 const shown = (step, question) => ({
-  show: {
-    lesson: "the-fence",
-    variant: "per-key",
-    step,
-    question: question && { id: question, n_answers: 3 },
-  },
+  lesson: "the-fence",
+  variant: "per-key",
+  step,
+  question: question && { id: question, n_answers: 3 },
 });
 
 test("everybody sees where the driver is, also who comes late", async () => {
@@ -75,7 +91,7 @@ test("everybody sees where the driver is, also who comes late", async () => {
   const early = await room.sit();
   assert.deepEqual([leader.leads, early.leads], [true, false]);
   assert.notEqual(leader.name, early.name);
-  leader.say(shown(3));
+  await leader.show(shown(3));
   await until(() => early.room.shown?.step === 3, "the driver's step");
   const late = await room.sit();
   assert.equal(late.room.shown.step, 3);
@@ -90,20 +106,20 @@ test("results are hidden until voting closes, and a disconnected attendee's vote
   const room = await TestRoom.open();
   const leader = await room.lead();
   const [one, two] = [await room.sit(), await room.sit()];
-  leader.say(shown(4, "stale"));
+  await leader.show(shown(4, "stale"));
   await until(() => one.room.poll && two.room.poll, "the question");
-  one.say({ vote: { question: "stale", answer: 0 } });
-  two.say({ vote: { question: "stale", answer: 2 } });
+  one.say(cast(one.room, 0));
+  two.say(cast(two.room, 2));
   await until(() => leader.room.poll?.n_voted === 2, "two votes");
   two.ws.terminate();
   for (const told of [leader.room, one.room, await room.inspect()]) {
     assert.equal(told.poll.split, null);
   }
-  leader.say("close");
+  leader.say({ close_round: leader.room.workshop.round });
   await until(() => one.room.poll.split, "the split");
   assert.deepEqual(one.room.poll.split, [1, 0, 1]);
-  await one.isRefused({ vote: { question: "stale", answer: 1 } }, /closed/);
-  leader.say("vote_again");
+  await one.isNotCounted(1);
+  leader.say({ repeat_round: leader.room.workshop.round });
   await until(() => one.room.poll.is_open, "a second vote");
   assert.deepEqual(one.room.poll.before, [1, 0, 1]);
 });
@@ -111,19 +127,21 @@ test("results are hidden until voting closes, and a disconnected attendee's vote
 test("an attendee's presenter commands have no effect", async () => {
   const room = await TestRoom.open();
   const [leader, seat] = [await room.lead(), await room.sit()];
-  leader.say(shown(4, "stale"));
-  await until(() => seat.room.poll, "the question");
+  await leader.show(shown(4, "stale"));
+  await until(() => seat.room.poll && leader.room.poll, "the question");
   const before = await room.inspect();
-  await seat.isRefused(shown(1), /Ask for the presenter role/);
-  await seat.isRefused("close", /Only the presenter/);
+  // A report from an attendee is ignored. The rejections that follow show that it was handled.
+  seat.say(report(seat.room, shown(1)));
+  await seat.isRefused({ go: { visit: seat.room.workshop.visit, to: "end" } }, /Only the presenter/);
+  await seat.isRefused({ close_round: seat.room.workshop.round }, /Only the presenter/);
   await seat.isRefused({ drive: seat.seat }, /Only the presenter/);
-  await seat.isRefused({ vote: { question: "stale", answer: 7 } }, /3 answers/);
-  await seat.isRefused({ vote: { question: "<b>", answer: 0 } }, /Invalid message/);
+  await seat.isNotCounted(7);
+  await seat.isRefused({ step_out: { lesson: "<b>", step: 0 } }, /Invalid message/);
   await seat.isRefused({ dance: true }, /Invalid message/);
-  await leader.isRefused({ vote: { question: "stale", answer: 0 } }, /can't vote while you are presenting/);
+  await leader.isNotCounted(0);
   await leader.isRefused({ drive: 99 }, /no attendee 99/);
   assert.deepEqual(await room.inspect(), before);
-  seat.say({ vote: { question: "x".repeat(10_000), answer: 0 } });
+  seat.say({ act: "x".repeat(10_000) });
   await until(() => seat.closed, "an end");
   assert.equal(seat.closed, 1008);
   const wrong = await room.sit({ key: "a".repeat(26) });
@@ -153,7 +171,7 @@ test("driving is handed over, and whoever leads presses Next from elsewhere", as
   const [leader, other] = [await room.lead(), await room.sit()];
   leader.say({ drive: other.seat });
   await until(() => other.room.driver === other.seat, "the wheel");
-  other.say(shown(2));
+  await other.show(shown(2));
   await until(() => leader.room.shown?.step === 2, "the new driver's step");
   leader.say({ press: "next" });
   await until(() => other.pressed.length, "a press");
@@ -166,9 +184,9 @@ test("driving is handed over, and whoever leads presses Next from elsewhere", as
 test("nobody loses a seat, a vote or the place when the runtime dies", async () => {
   const room = await TestRoom.open();
   const [leader, seat] = [await room.lead(), await room.sit()];
-  leader.say(shown(4, "stale"));
+  await leader.show(shown(4, "stale"));
   await until(() => seat.room.poll, "the question");
-  seat.say({ vote: { question: "stale", answer: 1 } });
+  seat.say(cast(seat.room, 1));
   await until(() => leader.room.poll?.n_voted === 1, "a vote");
   await holder.server.kill();
   await holder.server.restart();
@@ -177,7 +195,7 @@ test("nobody loses a seat, a vote or the place when the runtime dies", async () 
   // Without the key: the seat had shown it.
   const leads = await room.sit({ secret: leader.secret, is_mine: true });
   assert.equal(leads.room.driver, leads.seat);
-  leads.say("close");
+  leads.say({ close_round: leads.room.workshop.round });
   await until(() => back.room.poll.split, "the split");
   assert.deepEqual(back.room.poll.split, [0, 1, 0]);
 });
@@ -204,7 +222,7 @@ test("whoever leads sees who has stepped out, and for how long they have been at
   one.say({ step_out: null });
   await until(() => leader.room.apart.length === 1, "one is back");
   assert.equal(leader.room.apart[0].seat, two.seat);
-  leader.say(shown(1));
+  await leader.show(shown(1));
   await until(() => one.room.shown, "the driver's step");
   assert.equal(one.room.apart, undefined, "nobody else is told");
   assert.equal((await room.inspect()).apart, undefined);

@@ -1,4 +1,4 @@
-// How late what a driver does is at every seat of a room, beside the floor: a bare object that passes a
+// How late what a presenter does is at every seat of a room, beside the floor: a bare object that passes a
 // kilobyte on to all its sockets. Both in the same run, since only their ratio means anything.
 //
 //   node room.mjs OURS RIVAL SEATS...      prints a line of JSON for each size
@@ -94,15 +94,18 @@ async function room(n) {
     return socket;
   };
   await download(files, 1);
-  const driver = await sit({ key });
+  const presenter = await sit({ key });
+  presenter.send(JSON.stringify({ go: { visit: 0, to: { lesson: "the-fence" } } }));
+  await heardBy([presenter], (text) => text.includes('"visit":1'));
   const { all, joinedMs } = await join(n, async () => {
     return { seat: await sit({}), lab: await socketTo(`${ours}/api/labs/${view}/socket?after=0&changes=1`) };
   });
   const [seats, labs] = [all.map((one) => one.seat), all.map((one) => one.lab)];
   const [room, events] = [[], []];
   const showStep = async (step) => {
+    const bookmark = { shown: { lesson: "the-fence", variant: "per-key", step, view }, lab, is_running: false };
     const sent = performance.now();
-    driver.send(JSON.stringify({ show: { lesson: "the-fence", variant: "per-key", step, view } }));
+    presenter.send(JSON.stringify({ report: { visit: 1, bookmark } }));
     return (await heardBy(seats, (text) => text.includes(`"step":${step},`))).map((at) => at - sent);
   };
   for (let step = 1; step <= ROUNDS; step += 1) {
@@ -117,7 +120,7 @@ async function room(n) {
   const downloads = download(files, 40).finally(() => (isLoading = false));
   for (let step = 1; isLoading && step < ROUNDS; step += 1) loading.push(...(await showStep(step)));
   await downloads;
-  for (const socket of [driver, ...seats, ...labs]) socket.terminate();
+  for (const socket of [presenter, ...seats, ...labs]) socket.terminate();
   return { joined_ms: joinedMs, room: latenesses(room), lab: latenesses(events), loading: latenesses(loading) };
 }
 

@@ -12,7 +12,7 @@ use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::{Reply, Request};
-use protocol::room::RoomState;
+use protocol::room::Snapshot;
 use protocol::rules::Preset;
 use protocol::sim::Answer;
 use protocol::trace::TraceEvent;
@@ -145,7 +145,7 @@ pub(crate) async fn open_room() -> Result<RoomOpened, ApiError> {
 }
 
 /// `GET /api/rooms/{code}`
-pub(crate) async fn room(code: &str) -> Result<RoomState, ApiError> {
+pub(crate) async fn room(code: &str) -> Result<Snapshot, ApiError> {
     json(call("GET", &format!("/api/rooms/{code}"), None, TIMEOUT_MS).await?).await
 }
 

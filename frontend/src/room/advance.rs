@@ -1,7 +1,7 @@
 //! What Next does at a vote, and on a screen that has no script.
 
 use leptos::prelude::*;
-use protocol::room::{Request, Target};
+use protocol::room::{ClientMessage, Target};
 
 use super::connection::{RoomConnection, RoundChange};
 use super::widgets::quoted;
@@ -46,8 +46,8 @@ impl Advance {
 
     pub(crate) fn run(self, connection: RoomConnection) {
         match self {
-            Self::CloseVoting => connection.request_for_round(Request::CloseRound),
-            Self::Reveal => connection.request_for_round(Request::Reveal),
+            Self::CloseVoting => connection.request_for_round(ClientMessage::CloseRound),
+            Self::Reveal => connection.request_for_round(ClientMessage::Reveal),
             Self::Start | Self::NextStop => connection.go(Target::Next),
             Self::Ignore { .. } | Self::Nothing => {}
         }

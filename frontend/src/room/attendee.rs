@@ -56,7 +56,7 @@ impl InRoom {
         session.open(record, Runtime::Live, Intent::Look);
         spawn_local(async move {
             // Fetch the count, because attendees are not notified of every join.
-            let n_present = api::room(&code).await.map_or(0, |state| state.n_present);
+            let n_present = api::room(&code).await.map_or(0, |room| room.state.n_present);
             if n_present > OWN_LABS_MAX {
                 session.set_runtime(Runtime::Simulator);
             }

@@ -1,8 +1,8 @@
 //! This attendee's votes. A vote is pending, and is retried, until the room replies to it.
 
 use leptos::prelude::*;
-use protocol::room::presentation::{Notes, PresentationRequest};
-use protocol::room::{Ballot, Request, Round};
+use protocol::room::presentation::Notes;
+use protocol::room::{Ballot, ClientMessage, Round};
 
 use super::connection::RoomConnection;
 use super::storage::{Identity, Scope};
@@ -25,7 +25,7 @@ impl RoomConnection {
     pub(super) fn cast(self, ballot: Ballot) {
         self.error.set(None);
         self.set_pending(Some(ballot));
-        self.request_if_connected(&Request::Cast(ballot));
+        self.request_if_connected(&ClientMessage::Cast(ballot));
     }
 
     /// Resends the pending vote after a reload or reconnect, and fetches the counted ones.
@@ -34,7 +34,7 @@ impl RoomConnection {
         if let Some(ballot) = pending.or_else(|| Scope::Browser.load(&self.pending_slot())) {
             self.cast(ballot);
         }
-        self.request_if_connected(&PresentationRequest::GetNotes);
+        self.request_if_connected(&ClientMessage::GetNotes);
     }
 
     /// Applies the room's acknowledgment or rejection of a vote.

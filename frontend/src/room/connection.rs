@@ -9,12 +9,11 @@ use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::ids::Label;
 use protocol::room::plan::Plan;
-use protocol::room::presentation::{Notes, Presentation, PresentationRequest, Win};
+use protocol::room::presentation::{Notes, Presentation, Win};
 use protocol::room::{
-    Acknowledgment, AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition,
-    Press, Request, RoomState, Round, RoundId, Target, Workshop,
+    AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition, Press,
+    RoomState, Round, RoundId, Target, Workshop,
 };
-use serde::Serialize;
 
 use super::addresses::Addresses;
 use super::storage::Identity;
@@ -163,7 +162,7 @@ impl RoomConnection {
         Effect::new(move |_| {
             // `is_host` also makes this run again after every reconnect.
             if version.get().is_some() && self.is_host() {
-                self.request_if_connected(&Request::GetPlan);
+                self.request_if_connected(&ClientMessage::GetPlan);
             }
         });
         let revealed = Memo::new(move |_| {
@@ -173,7 +172,7 @@ impl RoomConnection {
         Effect::new(move |_| {
             let (is_revealed, are_open) = (revealed.get().is_some(), are_notes_open.get());
             if (is_revealed || are_open) && self.identity == Identity::Attendee {
-                self.request_if_connected(&PresentationRequest::GetNotes);
+                self.request_if_connected(&ClientMessage::GetNotes);
             }
         });
     }
@@ -188,23 +187,23 @@ impl RoomConnection {
             screen.track();
             command.track();
             if is_presenter.get() {
-                self.transmit(&Acknowledgment::Received);
+                self.transmit(&ClientMessage::Received);
             }
         });
     }
 
     /// Sends a message for a user's action, and shows an error if that fails.
-    pub(crate) fn send(self, message: &impl Serialize) {
+    pub(crate) fn send(self, message: &ClientMessage) {
         let problem = "Your last action did not reach the room. Try again.";
         self.error.set((!self.transmit(message)).then(|| problem.to_owned()));
     }
 
     /// Sends a request that the caller repeats after a reconnect.
-    pub(crate) fn request_if_connected(self, request: &impl Serialize) {
+    pub(crate) fn request_if_connected(self, request: &ClientMessage) {
         self.transmit(request);
     }
 
-    pub(super) fn transmit(self, message: &impl Serialize) -> bool {
+    pub(super) fn transmit(self, message: &ClientMessage) -> bool {
         let Ok(text) = serde_json::to_string(message) else { return false };
         self.sender.with_value(|sender| sender.as_ref().is_some_and(|send| send(&text)))
     }
@@ -212,7 +211,7 @@ impl RoomConnection {
     /// Moves the room to another stop.
     pub(crate) fn go(self, to: Target) {
         let visit = self.workshop.read_untracked().visit;
-        self.send(&Request::Go { visit, to });
+        self.send(&ClientMessage::Go { visit, to });
     }
 
     pub(crate) fn open_lesson(self, slug: &str) {
@@ -221,7 +220,7 @@ impl RoomConnection {
         }
     }
 
-    pub(crate) fn request_for_round<R: Serialize>(self, request: fn(RoundId) -> R) {
+    pub(crate) fn request_for_round(self, request: fn(RoundId) -> ClientMessage) {
         if let Some(round) = self.workshop.with_untracked(|workshop| workshop.round) {
             self.send(&request(round));
         }

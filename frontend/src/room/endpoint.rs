@@ -3,11 +3,8 @@
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use protocol::room::presentation::{Presentation, PresentationReply};
-use protocol::room::{
-    Acknowledgment, JoinRequest, Press, Reply, RoomState, ServerMessage, Workshop,
-};
-use serde::Deserialize;
+use protocol::room::plan::Plan;
+use protocol::room::{ClientMessage, JoinRequest, Press, ServerMessage, Snapshot};
 
 use super::connection::{CloseReason, RoomConnection};
 use super::keep_alive::keep_alive;
@@ -18,19 +15,6 @@ use crate::client::polling::Channel;
 use crate::client::reconnect::{ConnectionState, Endpoint, EndpointStatus, ReconnectingSocket};
 use crate::client::transport::Closed;
 use crate::client::{api, room_polling};
-
-/// The part of the room's state message that [`protocol::room::RoomState`] leaves out.
-#[derive(Deserialize)]
-pub(crate) struct WorkshopField {
-    pub(crate) workshop: Workshop,
-    #[serde(default)]
-    pub(super) presentation: Presentation,
-}
-
-#[derive(Deserialize)]
-struct SnapshotMessage {
-    room: WorkshopField,
-}
 
 impl RoomConnection {
     /// Joins the room, and reconnects automatically.
@@ -54,14 +38,14 @@ impl RoomConnection {
         self.open_socket();
     }
 
-    pub(super) fn apply_snapshot(self, state: RoomState, rest: WorkshopField) {
+    pub(super) fn apply_snapshot(self, snapshot: Snapshot) {
         // A rejection, such as a late vote, is about the stop that the room has left.
-        if rest.workshop.visit != self.workshop.read_untracked().visit {
+        if snapshot.workshop.visit != self.workshop.read_untracked().visit {
             self.error.set(None);
         }
-        self.workshop.set(rest.workshop);
-        self.presentation.set(rest.presentation);
-        self.state.set(Some(state));
+        self.workshop.set(snapshot.workshop);
+        self.presentation.set(snapshot.presentation);
+        self.state.set(Some(snapshot.state));
     }
 
     pub(super) fn apply_press(self, press: Press) {
@@ -69,25 +53,16 @@ impl RoomConnection {
         self.press.set(Some((n + 1, press)));
     }
 
-    fn apply_reply(self, reply: Reply) {
-        match reply {
-            Reply::Counted(ballot) => self.settle(ballot, true),
-            Reply::NotCounted(ballot) => self.settle(ballot, false),
-            // This page asks for its notes instead.
-            Reply::MyVotes(_) => {}
-            Reply::Results(rounds) => self.results.set(Some(rounds)),
-            Reply::Plan { version, plan } => {
-                // Only hosts receive the plan, so the room has accepted the key.
-                if let Some(key) = self.key.get_value() {
-                    let (code, title) = (self.code.get_value(), plan.title.clone());
-                    storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
-                    storage::set_tab_key(&code, &key);
-                }
-                if self.plan_version.get_untracked() != Some(version) {
-                    self.plan_version.set(Some(version));
-                    self.plan.set(plan);
-                }
-            }
+    fn apply_plan(self, version: u32, plan: Plan) {
+        // Only hosts receive the plan, so the room has accepted the key.
+        if let Some(key) = self.key.get_value() {
+            let (code, title) = (self.code.get_value(), plan.title.clone());
+            storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title });
+            storage::set_tab_key(&code, &key);
+        }
+        if self.plan_version.get_untracked() != Some(version) {
+            self.plan_version.set(Some(version));
+            self.plan.set(plan);
         }
     }
 
@@ -106,11 +81,11 @@ impl RoomEndpoint {
         self.connection.identity.slot(&self.connection.code.get_value())
     }
 
-    fn on_server_message(&self, message: ServerMessage, text: &str) {
+    fn on_server_message(&self, message: ServerMessage) {
         let RoomConnection { session: seated, error: refusal, client_command: act, .. } =
             self.connection;
         if matches!(message, ServerMessage::Press(_) | ServerMessage::Act { .. }) {
-            self.connection.transmit(&Acknowledgment::Received);
+            self.connection.transmit(&ClientMessage::Received);
         }
         match message {
             ServerMessage::Seated(session) => {
@@ -122,17 +97,22 @@ impl RoomEndpoint {
                 seated.set(Some(session));
                 self.connection.sync_ballots();
             }
-            ServerMessage::Room(now) => {
-                if let Ok(SnapshotMessage { room }) = protocol::json::from_str(text) {
-                    self.connection.apply_snapshot(*now, room);
-                }
-            }
+            ServerMessage::Room(snapshot) => self.connection.apply_snapshot(*snapshot),
             ServerMessage::Press(press) => self.connection.apply_press(press),
             ServerMessage::Act { client, line } => {
                 let n = act.with_untracked(|act| act.as_ref().map_or(0, |(n, ..)| *n));
                 act.set(Some((n + 1, client, line)));
             }
             ServerMessage::Refused(problem) => refusal.set(Some(problem)),
+            ServerMessage::Counted(ballot) => self.connection.settle(ballot, true),
+            ServerMessage::NotCounted(ballot) => self.connection.settle(ballot, false),
+            // This page asks for its notes instead.
+            ServerMessage::MyVotes(_) => {}
+            ServerMessage::Results(rounds) => self.connection.results.set(Some(rounds)),
+            ServerMessage::Plan { version, plan } => self.connection.apply_plan(version, plan),
+            ServerMessage::Notes(notes) => self.connection.restore_ballots(notes),
+            ServerMessage::Wins(wins) => self.connection.add_wins(wins),
+            ServerMessage::Synced(n_moves) => self.connection.settle_win(n_moves),
         }
     }
 }
@@ -160,16 +140,7 @@ impl Endpoint for RoomEndpoint {
     fn on_message(&self, text: &str) -> bool {
         // Forward compatibility: message types from newer releases are ignored.
         if let Ok(message) = protocol::json::from_str(text) {
-            self.on_server_message(message, text);
-        } else if let Ok(reply) = protocol::json::from_str(text) {
-            self.connection.apply_reply(reply);
-        } else {
-            match protocol::json::from_str(text) {
-                Ok(PresentationReply::Notes(notes)) => self.connection.restore_ballots(notes),
-                Ok(PresentationReply::Wins(wins)) => self.connection.add_wins(wins),
-                Ok(PresentationReply::Synced(n_moves)) => self.connection.settle_win(n_moves),
-                _ => {}
-            }
+            self.on_server_message(message);
         }
         true
     }

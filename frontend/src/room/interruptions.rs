@@ -5,8 +5,8 @@
 
 use leptos::prelude::*;
 use protocol::ids::Name;
-use protocol::room::Press;
-use protocol::room::presentation::{Cue, PresentationRequest};
+use protocol::room::presentation::Cue;
+use protocol::room::{ClientMessage, Press};
 
 use super::connection::RoomConnection;
 use super::context::InRoom;
@@ -21,7 +21,7 @@ impl RoomConnection {
     pub(crate) fn set_replay(self, what_if: Option<Name>) {
         let visit = self.workshop.read_untracked().visit;
         self.presentation.write().replay.clone_from(&what_if);
-        self.send(&PresentationRequest::Replay { visit, what_if });
+        self.send(&ClientMessage::Replay { visit, what_if });
     }
 
     pub(crate) fn is_blank(self) -> bool {
@@ -30,7 +30,7 @@ impl RoomConnection {
 
     pub(crate) fn set_blank(self, is_blank: bool) {
         self.presentation.write().is_blank = is_blank;
-        self.send(&PresentationRequest::Blank(is_blank));
+        self.send(&ClientMessage::Blank(is_blank));
     }
 }
 

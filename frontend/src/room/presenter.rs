@@ -10,8 +10,8 @@ use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use protocol::ids::{Label, Name, NodeId};
-use protocol::room::{Bookmark, PresenterPosition, Press, Question, Request, Target};
 use script::{Command, parse_command};
+use protocol::room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;
@@ -145,7 +145,7 @@ impl InRoom {
             if let Some(bookmark) = bookmark.get() {
                 has_reported.set_value(true);
                 self.connection
-                    .request_if_connected(&Request::Report { visit: self.visit, bookmark });
+                    .request_if_connected(&ClientMessage::Report { visit: self.visit, bookmark });
             }
         });
     }

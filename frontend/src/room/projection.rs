@@ -2,7 +2,8 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::presentation::{Cue, PresentationRequest};
+use protocol::room::ClientMessage;
+use protocol::room::presentation::Cue;
 
 use super::context::InRoom;
 use super::paging::PageNumber;
@@ -42,7 +43,7 @@ impl InRoom {
         Effect::new(move |_| {
             // Resend after every reconnect.
             connection.session.track();
-            let request = PresentationRequest::Project { visit, projection: projection.get() };
+            let request = ClientMessage::Project { visit, projection: projection.get() };
             let send = move || connection.request_if_connected(&request);
             timer.set_value(Some(Timeout::new(DEBOUNCE_MS, send)));
         });

@@ -2,7 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::RoundRequest;
+use protocol::room::ClientMessage;
 
 use super::connection::{RoomConnection, RoundChange};
 
@@ -47,6 +47,6 @@ impl RoomConnection {
 
     /// Reopens voting. After a reveal, the room starts a new round if the current one has votes.
     pub(crate) fn reopen(self) {
-        self.request_for_round(RoundRequest::UndoReveal);
+        self.request_for_round(ClientMessage::UndoReveal);
     }
 }

@@ -12,14 +12,13 @@ use leptos::prelude::*;
 use protocol::room::plan::Plan;
 use protocol::room::presentation::Presentation;
 use protocol::room::{
-    AttendeeId, Incoming, Joined, Recipients, Request, Room, RoomRecord, RoomState, Round,
+    AttendeeId, ClientMessage, Joined, Recipients, Room, RoomRecord, RoomState, Round,
     ServerMessage, Snapshot, Workshop, name_of,
 };
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::spawn_local;
 
 use super::connection::RoomConnection;
-use super::endpoint::WorkshopField;
 use super::storage::{Identity, Scope};
 use crate::client::reconnect::ConnectionState;
 use speaker::Peer;
@@ -56,7 +55,7 @@ fn new_room(plan: Plan) -> Room {
     let mut room = Room::default();
     _ = room.join(None, true);
     // The talk starts without a plan if this one is invalid.
-    _ = room.request(PRESENTER, true, Request::SetPlan { version: 0, plan }, 0);
+    _ = room.handle_message(PRESENTER, true, ClientMessage::SetPlan { version: 0, plan }, 0);
     room
 }
 
@@ -94,7 +93,7 @@ pub(crate) fn open(code: &str, plan: Plan) -> RoomConnection {
         }
     });
     connection.sender.set_value(Some(Box::new(move |text| {
-        let Ok(message) = Incoming::parse(text) else { return false };
+        let Ok(message) = protocol::json::from_str(text) else { return false };
         let talk = Rc::clone(&talk);
         // As over a socket, the response arrives after the sender has finished.
         spawn_local(async move {
@@ -116,10 +115,10 @@ struct Talk {
 
 impl Talk {
     /// A talk asks for nothing but its plan, so an [`Update`] stands for every response.
-    fn deliver(&mut self, message: Incoming) -> Result<(), String> {
+    fn deliver(&mut self, message: ClientMessage) -> Result<(), String> {
         let Self { room, connection, speaker } = self;
-        let outcome = room.receive(PRESENTER, true, message, connection.now_ms());
-        let (_, recipients) = outcome.map_err(|rejection| rejection.to_string())?;
+        let outcome = room.handle_message(PRESENTER, true, message, connection.now_ms());
+        let recipients = outcome.map_err(|rejection| rejection.to_string())?.notify;
         room.take_changes();
         Scope::Tab.save(&slot(&connection.code.read_value()), &Saved::of(room));
         match recipients {
@@ -144,14 +143,14 @@ struct Update {
 impl Update {
     fn of(room: &Room) -> Self {
         let present = [(PRESENTER, true)];
-        let Snapshot { state, mut workshop } = room.snapshot(&present);
+        let Snapshot { state, mut workshop, .. } = room.snapshot(&present);
         workshop.backstage = Some(room.backstage(&present));
         Self { state, workshop, presentation: room.presentation(true), plan: room.plan().clone() }
     }
 
     fn apply(self, connection: RoomConnection) {
         let Self { state, workshop, presentation, plan } = self;
-        connection.apply_snapshot(state, WorkshopField { workshop, presentation });
+        connection.apply_snapshot(Snapshot { state, workshop, presentation });
         connection.plan_version.set(Some(untrack(|| connection.backstage()).plan_version));
         if *connection.plan.read_untracked() != plan {
             connection.plan.set(plan);
@@ -167,7 +166,7 @@ mod tests {
     fn a_saved_talk_continues_at_its_question() {
         let saved: Saved = serde_json::from_str(include_str!("talk/stored.json")).unwrap();
         let room = saved.into_room();
-        let Snapshot { state, workshop } = room.snapshot(&[(PRESENTER, true)]);
+        let Snapshot { state, workshop, .. } = room.snapshot(&[(PRESENTER, true)]);
         assert_eq!((workshop.position, workshop.n_stops), (Some(2), 3));
         assert_eq!((state.driver, state.shown.map(|shown| shown.step)), (Some(PRESENTER), Some(2)));
         assert!(state.poll.is_some_and(|poll| poll.is_open) && room.archive()[0].is_revealed);

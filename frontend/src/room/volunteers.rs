@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::presentation::PresentationRequest;
 use protocol::room::{AttendeeId, ClientMessage, name_of};
 
 use super::connection::RoomConnection;
@@ -29,7 +28,7 @@ pub(crate) fn Volunteers(
             command(connection, &label, ClientMessage::GivePart { client, seat: Some(hand) })
         };
         let lower = button(&format!("Lower {name}'s hand"), move || {
-            connection.send(&PresentationRequest::LowerHand(hand))
+            connection.send(&ClientMessage::LowerHand(hand))
         });
         let warning = format!(
             "Make {name} the presenter? Their device will control the room until you take the role back."

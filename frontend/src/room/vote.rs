@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
-use protocol::room::{Advice, Ballot, Poll, Request, advice, name_of};
+use protocol::room::{Advice, Ballot, ClientMessage, Poll, advice, name_of};
 
 use super::arrival::{announce_question, announce_result};
 use super::connection::RoomConnection;
@@ -275,7 +275,7 @@ pub(crate) fn turnout(connection: RoomConnection) -> String {
 }
 
 pub(crate) fn vote_again(connection: RoomConnection) -> AnyView {
-    button("Vote again", move || connection.request_for_round(Request::RepeatRound))
+    button("Vote again", move || connection.request_for_round(ClientMessage::RepeatRound))
 }
 
 /// Suggests what to do after a round, following the peer instruction method.

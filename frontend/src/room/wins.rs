@@ -3,7 +3,8 @@
 
 use leptos::prelude::*;
 use protocol::ids::Name;
-use protocol::room::presentation::{PresentationRequest, Win};
+use protocol::room::ClientMessage;
+use protocol::room::presentation::Win;
 
 use super::connection::RoomConnection;
 use super::storage::Scope;
@@ -39,8 +40,8 @@ impl RoomConnection {
 
     fn send_win(self, (challenge, moves): PendingWin) {
         let run = self.workshop.read_untracked().run;
-        self.transmit(&PresentationRequest::SubmitWin { run, challenge, moves: moves.join(".") });
-        self.transmit(&PresentationRequest::Sync(moves.len() as u32));
+        self.transmit(&ClientMessage::SubmitWin { run, challenge, moves: moves.join(".") });
+        self.transmit(&ClientMessage::Sync(moves.len() as u32));
     }
 
     fn pending_win(self) -> Option<PendingWin> {
@@ -66,7 +67,7 @@ impl RoomConnection {
             // Retry after every reconnect.
             self.session.track();
             if let Some(known) = missing_after.get() {
-                self.request_if_connected(&PresentationRequest::GetWins(known));
+                self.request_if_connected(&ClientMessage::GetWins(known));
             }
         });
     }

@@ -10,33 +10,27 @@
 //!
 //! The room knows nothing about lesson content. The presenter's page describes each question.
 
-mod acknowledgment;
-mod incoming;
 mod machine;
 mod message;
 mod nickname;
 mod peer_instruction;
 pub mod plan;
 pub mod presentation;
-mod refusal;
-mod request;
+mod rejection;
 mod round;
 mod state;
 mod workshop;
 #[cfg(test)]
 mod tests;
 
-pub use acknowledgment::Acknowledgment;
-pub use incoming::Incoming;
-pub use machine::{Admission, Changes, Outcome, Recipients, Response, Room, RoomRecord};
+pub use machine::{Admission, Changes, Outcome, Recipients, Room, RoomRecord};
 pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
-pub use refusal::Refusal;
-pub use request::{Ballot, Bookmark, Reply, Request, RequestError, RoundRequest, Target};
-pub use round::{ROUNDS_MAX, Round, RoundId, Topic};
+pub use rejection::Refusal;
+pub use round::{Ballot, ROUNDS_MAX, Round, RoundId, Topic};
 pub use state::{Poll, PresenterPosition, Question, RoomState, SoloAttendee, SoloPosition};
-pub use workshop::{Backstage, Snapshot, Workshop};
+pub use workshop::{Backstage, Bookmark, Snapshot, Target, Workshop};
 
 /// The maximum number of attendees, not counting hosts.
 pub const ATTENDEES_MAX: usize = 1_024;

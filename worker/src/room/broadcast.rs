@@ -1,21 +1,11 @@
 //! Sends the room's state to its attendees.
 
-use protocol::room::presentation::Presentation;
 use protocol::room::{AttendeeId, Recipients, ServerMessage, Snapshot, SoloAttendee};
-use serde::Serialize;
 
 use crate::problem::Problem;
 use crate::room::connection::Connection;
 use crate::room::stored_room::{Attendee, StoredRoom};
 use crate::runtime::clock::now_ms;
-
-#[derive(Serialize)]
-struct SnapshotMessage {
-    #[serde(flatten)]
-    snapshot: Snapshot,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    presentation: Option<Presentation>,
-}
 
 impl StoredRoom {
     fn attendance(&self) -> Vec<(AttendeeId, bool)> {
@@ -35,19 +25,15 @@ impl StoredRoom {
             Some(SoloAttendee { seat: present.attachment.seat, place, for_ms })
         });
         let attendance = self.attendance();
-        let Snapshot { state, mut workshop } = self.room.snapshot(&attendance);
+        let Snapshot { state, mut workshop, presentation } = self.room.snapshot(&attendance);
         workshop.backstage = Some(self.room.backstage(&attendance));
-        Snapshot { state: state.with_solo_attendees(apart.collect()), workshop }
+        Snapshot { state: state.with_solo_attendees(apart.collect()), workshop, presentation }
     }
 
-    /// Encodes a snapshot so that it also parses as [`ServerMessage::Room`].
     fn encode_snapshot(&self, is_moderator: bool) -> Result<String, Problem> {
-        let presentation = self.room.presentation(is_moderator);
-        let message = SnapshotMessage {
-            snapshot: if is_moderator { self.moderator_snapshot() } else { self.snapshot() },
-            presentation: (presentation != Presentation::default()).then_some(presentation),
-        };
-        Ok(format!(r#"{{"room":{}}}"#, serde_json::to_string(&message)?))
+        let mut snapshot = if is_moderator { self.moderator_snapshot() } else { self.snapshot() };
+        snapshot.presentation = self.room.presentation(is_moderator);
+        Ok(serde_json::to_string(&ServerMessage::Room(Box::new(snapshot)))?)
     }
 
     /// Whether the attendee is a host or the presenter.

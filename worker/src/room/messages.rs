@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use protocol::room::plan::PLAN_BYTES_MAX;
-use protocol::room::{AttendeeId, ClientMessage, Incoming, Recipients, Refusal, ServerMessage};
-use serde_json::to_string;
+use protocol::room::{AttendeeId, ClientMessage, Outcome, Recipients, ServerMessage};
 use worker::console_warn;
 
 use crate::problem::Problem;
@@ -75,60 +74,35 @@ impl RoomObject {
             socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
             return Ok(());
         }
-        let is_remote = leads && stored.room.record().presenter() != Some(seat);
-        let screen_before = is_remote.then(|| stored.screen());
-        let result = match Incoming::parse(text) {
-            Ok(Incoming::Action(message)) => {
-                return self.handle_action(stored, socket, (seat, leads), message);
-            }
-            Ok(Incoming::Acknowledgment(message)) => return stored.acknowledge(seat, message),
-            Ok(request) => stored.room.receive(seat, leads, request, now_ms()),
+        let message = match serde_json::from_str(text) {
+            Ok(ClientMessage::Received) => return stored.acknowledge(seat),
+            Ok(message) => message,
             Err(error) => {
                 let problem = format!("Invalid message ({error}). Reload the page.");
                 return send_message(socket, &ServerMessage::Refused(problem));
             }
         };
-        let (reply, notify) = match result {
-            Ok(outcome) => outcome,
-            Err(error) => return send_message(socket, &ServerMessage::Refused(error.to_string())),
-        };
+        if let ClientMessage::StepOut(position) = &message {
+            stored.set_own_place(seat, position.clone())?;
+        }
+        let is_remote = leads && stored.room.record().presenter() != Some(seat);
+        let screen_before = is_remote.then(|| stored.screen());
+        let Outcome { reply, notify } =
+            match stored.room.handle_message(seat, leads, message, now_ms()) {
+                Ok(outcome) => outcome,
+                Err(error) => {
+                    return send_message(socket, &ServerMessage::Refused(error.to_string()));
+                }
+            };
         stored.save(&self.state, Writes::default())?;
-        if screen_before.is_some_and(|before| before != stored.screen()) {
+        let is_forwarded = matches!(notify, Some(Recipients::Driver(_)));
+        if is_forwarded || screen_before.is_some_and(|before| before != stored.screen()) {
             self.expect_acknowledgment(stored);
         }
         if let Some(reply) = reply {
-            socket.send(&to_string(&reply)?);
+            send_message(socket, &reply)?;
         }
         notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
-    }
-
-    fn handle_action(
-        self: &Rc<Self>,
-        stored: &mut StoredRoom,
-        socket: &Connection,
-        (seat, leads): (AttendeeId, bool),
-        message: ClientMessage,
-    ) -> Result<(), Problem> {
-        let audience = match stored.room.handle_message(seat, leads, message.clone()) {
-            Ok(audience) => audience,
-            Err(rejection) => {
-                send_message(socket, &ServerMessage::Refused(rejection.to_string()))?;
-                // These rejections mean that the client's state is stale, so send it again.
-                if matches!(rejection, Refusal::Closed | Refusal::NotAsked | Refusal::NotDriving(_))
-                {
-                    stored.send_snapshot(socket, seat)?;
-                }
-                return Ok(());
-            }
-        };
-        if let ClientMessage::StepOut(place) = message {
-            stored.set_own_place(seat, place)?;
-        }
-        if matches!(audience, Recipients::Driver(_)) {
-            self.expect_acknowledgment(stored);
-        }
-        stored.save(&self.state, Writes::default())?;
-        stored.notify(&audience, seat)
     }
 
     /// Handles a closed connection: the attendee left, or has a newer one.

@@ -10,18 +10,15 @@ use std::time::Duration;
 
 use futures_channel::oneshot::channel;
 use futures_util::future::{Either, select};
-use protocol::room::{Acknowledgment, AttendeeId, RoundId, ServerMessage, Workshop};
+use protocol::room::{AttendeeId, RoundId, Workshop};
 use worker::{Delay, console_warn};
 
 use crate::problem::Problem;
-use crate::room::broadcast::send_message;
 use crate::room::connection::{CLOSE_SERVICE_RESTART, Connection};
 use crate::room::instance::RoomObject;
 use crate::room::stored_room::{Attendee, Deadline, StoredRoom};
 
 const ACKNOWLEDGE_WITHIN_MS: u64 = 6_000;
-
-const RUN_STOPPED: &str = "The run has stopped. Follow the notice on the projector to continue.";
 
 impl RoomObject {
     /// Starts the timer for a command, unless it is running for an earlier one.
@@ -59,23 +56,12 @@ impl StoredRoom {
         (visit, round, self.room.presentation(true).what_if_command.map(|(_, n)| n))
     }
 
-    /// Cancels the sender's timer, and tells the other hosts if the run has stopped.
-    pub(super) fn acknowledge(
-        &mut self,
-        seat: AttendeeId,
-        acknowledgment: Acknowledgment,
-    ) -> Result<(), Problem> {
+    /// Cancels the sender's timer.
+    pub(super) fn acknowledge(&mut self, seat: AttendeeId) -> Result<(), Problem> {
         self.deadline.take_if(|due| due.connection.0 == seat);
         if let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) {
             attachment.acknowledges = true;
             socket.set_attachment(attachment)?;
-        }
-        let is_presenter = self.room.record().presenter() == Some(seat);
-        if is_presenter && acknowledgment == Acknowledgment::RunStopped {
-            let others = self.hosts.iter().filter(|host| **host != seat);
-            for host in others.filter_map(|host| self.present.get(host)) {
-                send_message(&host.socket, &ServerMessage::Refused(RUN_STOPPED.to_owned()))?;
-            }
         }
         Ok(())
     }

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { start } from "../../server.mjs";
-import { joinRoom, questionStop } from "../room-client.mjs";
+import { cast, joinRoom, questionStop } from "../room-client.mjs";
 import { copyObjects } from "./copy.mjs";
 
 const [, , folder] = process.argv;
@@ -26,9 +26,9 @@ const { code, key } = await (await fetch(`${server.url}/api/rooms`, { method: "P
 const host = await joinRoom(server.url, code, { key });
 const attendee = await joinRoom(server.url, code);
 
-async function vote(question, answer) {
+async function vote(answer) {
   await host.until(({ room }) => room.poll?.n_voted === 0);
-  attendee.send({ vote: { question, answer } });
+  attendee.send(cast(host.room, answer));
   await host.until(({ room }) => room.poll.n_voted === 1);
 }
 
@@ -39,21 +39,21 @@ if (host.room.workshop) {
   ];
   await host.ask({ set_plan: { version: 0, plan: { title: "Stored", stops } } }, "plan");
   await host.go("next");
-  await vote("custom", 1);
+  await vote(1);
 }
-// An earlier build rejects these messages, and has no wins to store.
-host.send({ show: { lesson: "lose-an-update", variant: "fix", step: 0 } });
+await host.show({ lesson: "lose-an-update", variant: "fix", step: 0 });
 await attendee.until(({ room }) => room.shown);
+// An earlier build rejects these messages, and has no wins to store.
 attendee.send({ submit_win: { challenge: "lose-an-update", moves: "a.expire.b.b.b.a" } });
 attendee.send("get_notes");
 await attendee.until(({ notes, refused }) => notes ?? refused);
 if (attendee.notes) await host.ask({ get_wins: 0 }, "wins");
 
 const question = { id: "wakes", n_answers: 4 };
-host.send({ show: { lesson: "the-paused-holder", variant: "unguarded", step: 4, question } });
-await vote("wakes", 0);
-host.send("vote_again");
-await vote("wakes", 2);
+await host.show({ lesson: "the-paused-holder", variant: "unguarded", step: 4, question });
+await vote(0);
+host.send({ repeat_round: host.room.workshop.round });
+await vote(2);
 if (host.wins) {
   const projection = { block: 3, cue: { label: "Next", effect: "Stored.", back_reopens: false } };
   await host.ask({ project: { visit: host.room.workshop.visit, projection } }, "room");

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use crate::browser::history::replace_url;
 use crate::client::api;
-use crate::room::endpoint::WorkshopField;
 use crate::room::storage;
 
 /// The URL fragment that asks to present with the key saved in this browser.
@@ -24,7 +23,7 @@ pub(super) async fn for_screen(code: String) -> Credentials {
     let claims_role = presenter_fragment().is_some();
     let mut key = tab_key(&code);
     if let (None, Some(saved)) = (&key, storage::saved_key(&code)) {
-        let room = api::json_file::<WorkshopField>(&format!("/api/rooms/{code}")).await;
+        let room = api::room(&code).await;
         if room.is_ok_and(|room| room.workshop.is_presenter_away) {
             storage::set_tab_key(&code, &saved);
             key = Some(saved);

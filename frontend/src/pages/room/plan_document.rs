@@ -6,7 +6,7 @@ use frontend_core::documents::plan_sync::{Decision, PlanSync};
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::Request;
+use protocol::room::ClientMessage;
 use protocol::room::plan::Plan;
 
 use crate::browser::documents::{OpenDocument, confirm_unload, library, tracked_library};
@@ -101,9 +101,8 @@ impl PlanDocument {
             let mut next = sync.get();
             match next.decide(&on_screen, &in_room, version) {
                 Decision::Settled | Decision::Wait => {}
-                Decision::Send => {
-                    connection.send(&Request::SetPlan { version, plan: from_text(&on_screen) })
-                }
+                Decision::Send => connection
+                    .send(&ClientMessage::SetPlan { version, plan: from_text(&on_screen) }),
                 Decision::Adopt { is_conflict } => {
                     self.earlier.write().push(on_screen);
                     document

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use protocol::room::presentation::Win;
-use protocol::room::{Request, Round};
+use protocol::room::{ClientMessage, Round};
 use wasm_bindgen_futures::spawn_local;
 
 use super::challenge::standings;
@@ -20,7 +20,7 @@ const HARDEST_MAX: usize = 3;
 
 pub(super) fn export_button(connection: RoomConnection) -> AnyView {
     let export = button("Export results as CSV", move || {
-        connection.send(&Request::GetResults);
+        connection.send(&ClientMessage::GetResults);
         connection.is_exporting.set_value(untrack(|| connection.is_connected()));
     });
     let warning =
@@ -64,7 +64,7 @@ pub(super) fn summary(connection: RoomConnection) -> AnyView {
     Effect::new(move |_| {
         // Retry after every reconnect.
         connection.session.track();
-        connection.request_if_connected(&Request::GetResults);
+        connection.request_if_connected(&ClientMessage::GetResults);
     });
     let rounds = Memo::new(move |_| connection.results.get());
     let list = move || {

@@ -2,9 +2,8 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::Target;
 use protocol::room::plan::{Plan, Stop};
-use protocol::room::presentation::PresentationRequest;
+use protocol::room::{ClientMessage, Target};
 
 use crate::room::catalog;
 use crate::room::connection::RoomConnection;
@@ -37,7 +36,7 @@ pub(super) fn current_stop(connection: RoomConnection) -> Option<usize> {
 }
 
 pub(super) fn set_skipped(connection: RoomConnection, index: usize, is_skipped: bool) {
-    connection.send(&PresentationRequest::SkipStop { index, is_skipped });
+    connection.send(&ClientMessage::SkipStop { index, is_skipped });
 }
 
 pub(super) fn stop_list(connection: RoomConnection) -> AnyView {

@@ -5,7 +5,7 @@
 
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
-use protocol::room::{AttendeeId, Incoming};
+use protocol::room::{AttendeeId, ClientMessage};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsCast as _;
 use web_sys::Window;
@@ -64,10 +64,10 @@ fn listen(handle: impl Fn(Peer, Message) + 'static) {
 }
 
 /// In the talk's window, calls `handle` with each request, and with `None` for a heartbeat.
-pub(super) fn serve(handle: impl Fn(Peer, Option<Incoming>) + 'static) {
+pub(super) fn serve(handle: impl Fn(Peer, Option<ClientMessage>) + 'static) {
     listen(move |peer, message| match message {
         Message::Heartbeat => handle(peer, None),
-        Message::Request(json) => match Incoming::parse(&json) {
+        Message::Request(json) => match protocol::json::from_str(&json) {
             Ok(request) => handle(peer, Some(request)),
             Err(error) => peer.reject(format!("Invalid message ({error}). Reload both windows.")),
         },

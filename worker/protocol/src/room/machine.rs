@@ -1,9 +1,11 @@
 //! The room's state machine: joining, presenting and voting.
 
+mod dispatch;
 mod navigation;
 mod places;
 mod presentation;
-mod requests;
+mod roles;
+mod snapshot;
 mod voting;
 
 use std::collections::BTreeMap;
@@ -13,14 +15,13 @@ use serde::{Deserialize, Serialize};
 use super::plan::Plan;
 use super::presentation::{Presentation, Win};
 use super::{
-    AttendeeId, Ballot, Bookmark, ClientMessage, Poll, PresenterPosition, Refusal, RoomState,
-    Round, RoundId, ServerMessage, Topic,
+    AttendeeId, Ballot, Bookmark, Poll, PresenterPosition, Round, RoundId, ServerMessage, Topic,
 };
 use crate::ids::Label;
 
+pub use dispatch::Outcome;
 use navigation::Navigation;
 pub use places::Admission;
-pub use requests::{Outcome, Response};
 
 /// The maximum number of answers to a question.
 const ANSWERS_MAX: u8 = 9;
@@ -190,107 +191,5 @@ impl Room {
             self.record.n_fenced += 1;
         }
         is_newest
-    }
-
-    /// Handles an attendee's message and returns who to notify.
-    pub fn handle_message(
-        &mut self,
-        attendee: AttendeeId,
-        is_host: bool,
-        message: ClientMessage,
-    ) -> Result<Recipients, Refusal> {
-        let is_presenter = self.record.driver == Some(attendee);
-        match message {
-            ClientMessage::Show(_) if !is_presenter => {
-                return Err(Refusal::NotDriving(self.record.driver));
-            }
-            ClientMessage::Show(shown) => self.show(shown)?,
-            ClientMessage::Vote { .. } if is_presenter => return Err(Refusal::DriverVotes),
-            ClientMessage::Vote { question, answer } => {
-                self.vote(attendee, &question, answer)?;
-                return Ok(Recipients::Leaders);
-            }
-            ClientMessage::RaiseHand(is_up) => {
-                self.record.hands.retain(|other| *other != attendee);
-                if is_up && !is_presenter {
-                    self.record.hands.push(attendee);
-                }
-                self.record.seq += 1;
-                return Ok(Recipients::Leaders);
-            }
-            // The position is stored with the connection, and resent after a reconnect.
-            ClientMessage::StepOut(_) => return Ok(Recipients::Leaders),
-            ClientMessage::Act(line) => {
-                let mut parts = self.record.parts.iter();
-                let (client, _) =
-                    parts.find(|(_, holder)| **holder == attendee).ok_or(Refusal::NoPart)?;
-                return Ok(Recipients::Driver(ServerMessage::Act { client: client.clone(), line }));
-            }
-            _ if !(is_presenter || is_host) => return Err(Refusal::NotLeading),
-            ClientMessage::Close => self.close(),
-            ClientMessage::VoteAgain => self.vote_again()?,
-            ClientMessage::Drive(next) if !self.connections.contains_key(&next) => {
-                return Err(Refusal::NoSuchSeat(next));
-            }
-            ClientMessage::Drive(next) => {
-                self.record.driver = Some(next);
-                if is_host && next == attendee {
-                    self.record.host = Some(attendee);
-                }
-                self.record.hands.retain(|other| *other != next);
-            }
-            ClientMessage::CallAll => self.record.n_calls += 1,
-            ClientMessage::GivePart { client, seat: None } => {
-                self.record.parts.remove(&client);
-            }
-            ClientMessage::GivePart { seat: Some(next), .. }
-                if !self.connections.contains_key(&next) =>
-            {
-                return Err(Refusal::NoSuchSeat(next));
-            }
-            ClientMessage::GivePart { client, seat: Some(next) } => {
-                self.record.parts.retain(|_, holder| *holder != next);
-                self.record.hands.retain(|other| *other != next);
-                self.record.parts.insert(client, next);
-            }
-            ClientMessage::Press(press) => {
-                return Ok(Recipients::Driver(ServerMessage::Press(press)));
-            }
-        }
-        self.record.seq += 1;
-        Ok(Recipients::All)
-    }
-
-    /// Builds the public snapshot. `present` yields each connected attendee and whether they are a
-    /// host.
-    pub fn state(&self, present: impl Iterator<Item = (AttendeeId, bool)>) -> RoomState {
-        let (mut n_present, mut n_voters) = (0, 0);
-        for (attendee, is_host) in present {
-            n_present += 1;
-            n_voters += u32::from(!is_host && self.record.driver != Some(attendee));
-        }
-        let RoomRecord { seq, driver, shown, poll, hands, parts, n_calls, n_fenced, .. } =
-            self.record.clone();
-        let count = |mut poll: Poll| {
-            if poll.is_open {
-                poll.n_voted = self.votes.len() as u32;
-            }
-            poll
-        };
-        let poll = poll.map(count);
-        let apart = Vec::new();
-        RoomState {
-            seq,
-            n_present,
-            n_voters,
-            driver,
-            shown,
-            poll,
-            hands,
-            parts,
-            n_calls,
-            n_fenced,
-            apart,
-        }
     }
 }

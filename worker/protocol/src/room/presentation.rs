@@ -1,4 +1,4 @@
-//! Messages about what the projector shows, the remote's commands, attendees' wins and their notes.
+//! What the projector shows, the remote's commands, attendees' wins and their notes.
 //!
 //! The room stores and forwards these without interpreting them. In particular, it cannot tell
 //! whether a list of moves wins a challenge: the presenter's page replays it.
@@ -19,62 +19,6 @@ pub const WINS_MAX: usize = 4_096;
 /// The maximum size of all the text in a [`Projection`], in bytes.
 pub const PROJECTION_BYTES_MAX: usize = 6_000;
 
-/// A request from a client to the room.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
-#[serde(rename_all = "snake_case")]
-#[strum(serialize_all = "snake_case")]
-pub enum PresentationRequest {
-    /// Describes the presenter's screen. Ignored from an earlier stop or an earlier presenter.
-    Project {
-        /// The current [`Workshop::visit`](super::Workshop::visit).
-        visit: u32,
-        /// The screen.
-        projection: Projection,
-    },
-    /// Submits a win in the current stop's challenge. The room keeps each attendee's shortest.
-    /// Ignored from an earlier run.
-    SubmitWin {
-        /// The [`Workshop::run`](super::Workshop::run) in which the attendee won.
-        #[serde(default)]
-        run: u32,
-        /// The challenge's slug.
-        challenge: Name,
-        /// The IDs of the moves, separated by periods.
-        moves: String,
-    },
-    /// Asks for the wins after this [`Win::seq`]. Hosts and the presenter only.
-    GetWins(u32),
-    /// Asks for [`PresentationReply::Notes`].
-    GetNotes,
-    /// Asks for [`PresentationReply::Synced`] with this number.
-    Sync(u32),
-    /// Makes Next and Back pass over a stop, or visit it again. Hosts only.
-    SkipStop {
-        /// The stop's index in the plan.
-        index: usize,
-        /// Whether to pass over it.
-        is_skipped: bool,
-    },
-    /// Passes a command to the presenter's page. Hosts only. Ignored from an earlier stop.
-    WhatIf {
-        /// The current [`Workshop::visit`](super::Workshop::visit).
-        visit: u32,
-        /// The command.
-        command: WhatIfCommand,
-    },
-    /// Sets [`Presentation::replay`]. Hosts and the presenter only. Ignored from an earlier stop.
-    Replay {
-        /// The current [`Workshop::visit`](super::Workshop::visit).
-        visit: u32,
-        /// The what-if's ID. `None` returns to the lesson.
-        what_if: Option<Name>,
-    },
-    /// Sets [`Presentation::is_blank`]. Hosts and the presenter only.
-    Blank(bool),
-    /// Lowers an attendee's hand. Hosts and the presenter only.
-    LowerHand(AttendeeId),
-}
-
 /// What a remote asks of the presenter's lab, when someone in the room asks "What if…?".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -85,18 +29,6 @@ pub enum WhatIfCommand {
     Inject(String),
     /// Undoes the faults, and closes the list.
     Return,
-}
-
-/// The response to a [`PresentationRequest`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum PresentationReply {
-    /// The next batch of wins, oldest first.
-    Wins(Vec<Win>),
-    /// The sender's notes.
-    Notes(Notes),
-    /// The room has handled every message that the sender sent before [`PresentationRequest::Sync`].
-    Synced(u32),
 }
 
 /// The `presentation` field of a snapshot on a connection. Absent while it has its default value.

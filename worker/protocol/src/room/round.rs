@@ -59,6 +59,15 @@ pub struct Round {
     pub votes: BTreeMap<AttendeeId, u8>,
 }
 
+/// One vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ballot {
+    /// The round, so that a retried vote never counts in a later one.
+    pub round: RoundId,
+    /// The answer's zero-based index.
+    pub answer: u8,
+}
+
 /// Writes the totals of `votes` into `poll`.
 pub(super) fn tally(poll: &mut Poll, votes: &BTreeMap<AttendeeId, u8>) {
     let count = |answer| votes.values().filter(|vote| **vote == answer).count() as u32;

@@ -12,21 +12,56 @@ fn name(text: &str) -> Name {
     text.try_into().expect("a name")
 }
 
-fn shown(step: u32, question: Option<&str>) -> ClientMessage {
+fn position(step: u32, question: Option<&str>) -> PresenterPosition {
     let question = question.map(|id| Question { id: name(id), n_answers: 3 });
     let (lesson, variant) = (name("the-fence"), name("per-key"));
-    ClientMessage::Show(PresenterPosition {
-        lesson,
-        variant,
-        step,
-        until: None,
-        view: None,
-        question,
-    })
+    PresenterPosition { lesson, variant, step, until: None, view: None, question }
 }
 
-fn vote(question: &str, answer: u8) -> ClientMessage {
-    ClientMessage::Vote { question: name(question), answer }
+fn workshop(room: &Room) -> Workshop {
+    room.snapshot(&[]).workshop
+}
+
+/// Sends a message from an attendee. Attendee 1 is the host.
+fn handle(
+    room: &mut Room,
+    attendee: AttendeeId,
+    message: ClientMessage,
+) -> Result<Outcome, Refusal> {
+    room.handle_message(attendee, attendee == 1, message, 0)
+}
+
+fn notified(room: &mut Room, attendee: AttendeeId, message: ClientMessage) -> Option<Recipients> {
+    handle(room, attendee, message).unwrap().notify
+}
+
+/// Reports a position as `attendee`. The host first opens the lesson, if necessary.
+fn show(
+    room: &mut Room,
+    attendee: AttendeeId,
+    step: u32,
+    question: Option<&str>,
+) -> Option<Recipients> {
+    let shown = position(step, question);
+    if workshop(room).stop.and_then(|stop| stop.content.script_name()) != Some(name("the-fence")) {
+        plans::go(room, Target::Lesson(name("the-fence")));
+    }
+    let bookmark = Bookmark { shown, lab: None, is_running: false };
+    notified(room, attendee, ClientMessage::Report { visit: workshop(room).visit, bookmark })
+}
+
+/// Casts a vote in the current round, which must count.
+fn vote(room: &mut Room, attendee: AttendeeId, answer: u8) {
+    let ballot = Ballot { round: workshop(room).round.expect("a round"), answer };
+    let (reply, notify) = (Some(ServerMessage::Counted(ballot)), Some(Recipients::Leaders));
+    assert_eq!(handle(room, attendee, ClientMessage::Cast(ballot)), Ok(Outcome { reply, notify }));
+}
+
+fn assert_not_counted(room: &mut Room, attendee: AttendeeId, ballot: Ballot) {
+    let (before, reply) = (room.clone(), Some(ServerMessage::NotCounted(ballot)));
+    let outcome = handle(room, attendee, ClientMessage::Cast(ballot));
+    assert_eq!(outcome, Ok(Outcome { reply, notify: None }));
+    assert_eq!(*room, before);
 }
 
 /// A room with a presenting host and two attendees.
@@ -45,48 +80,81 @@ fn state_of(room: &Room) -> RoomState {
 #[test]
 fn results_are_hidden_until_the_poll_closes() {
     let mut room = room();
-    room.handle_message(1, true, shown(4, Some("stale"))).unwrap();
-    assert_eq!(room.handle_message(2, false, vote("stale", 0)), Ok(Recipients::Leaders));
-    room.handle_message(2, false, vote("stale", 2)).unwrap();
-    room.handle_message(3, false, vote("stale", 1)).unwrap();
+    show(&mut room, 1, 4, Some("stale"));
+    vote(&mut room, 2, 0);
+    vote(&mut room, 2, 2);
+    vote(&mut room, 3, 1);
     let poll = state_of(&room).poll.unwrap();
     assert_eq!((poll.n_voted, poll.split), (2, None));
     assert_eq!((state_of(&room).n_present, state_of(&room).n_voters), (3, 2));
 
-    room.handle_message(1, true, ClientMessage::Close).unwrap();
+    handle(&mut room, 1, ClientMessage::CloseRound(1)).unwrap();
     assert_eq!(state_of(&room).poll.unwrap().split, Some(vec![0, 1, 1]));
-    assert_eq!(room.handle_message(3, false, vote("stale", 0)), Err(Refusal::Closed));
+    assert_not_counted(&mut room, 3, Ballot { round: 1, answer: 0 });
 
-    room.handle_message(1, true, ClientMessage::VoteAgain).unwrap();
+    handle(&mut room, 1, ClientMessage::RepeatRound(1)).unwrap();
     assert_eq!(room.vote_of(2), None);
-    room.handle_message(2, false, vote("stale", 1)).unwrap();
+    vote(&mut room, 2, 1);
     // The step runs, which closes the vote.
-    room.handle_message(1, true, shown(4, None)).unwrap();
+    show(&mut room, 1, 4, None);
     let poll = state_of(&room).poll.unwrap();
     assert_eq!((poll.split, poll.before), (Some(vec![0, 1, 0]), Some(vec![0, 1, 1])));
-    room.handle_message(1, true, shown(5, None)).unwrap();
+    show(&mut room, 1, 5, None);
     assert_eq!(state_of(&room).poll, None);
 }
 
 #[test]
 fn rejected_messages_change_nothing() {
     let mut room = room();
-    room.handle_message(1, true, shown(4, Some("stale"))).unwrap();
+    show(&mut room, 1, 4, Some("stale"));
     let before = room.clone();
     for (attendee, message, rejection) in [
-        (2, shown(1, None), Refusal::NotDriving(Some(1))),
-        (2, ClientMessage::Close, Refusal::NotLeading),
+        (2, ClientMessage::CloseRound(1), Refusal::NotLeading),
         (2, ClientMessage::Drive(2), Refusal::NotLeading),
         (2, ClientMessage::Press(Press::Next), Refusal::NotLeading),
-        (2, vote("other", 0), Refusal::NotAsked),
-        (2, vote("stale", 3), Refusal::NoSuchAnswer(3)),
-        (1, vote("stale", 0), Refusal::DriverVotes),
         (1, ClientMessage::Drive(9), Refusal::NoSuchSeat(9)),
     ] {
-        let is_host = attendee == 1;
-        assert_eq!(room.handle_message(attendee, is_host, message), Err(rejection));
+        assert_eq!(handle(&mut room, attendee, message), Err(rejection));
         assert_eq!(room, before);
     }
+    assert_eq!(show(&mut room, 2, 1, None), None, "not the presenter");
+    assert_eq!(room, before);
+    for (attendee, round, answer) in [(2, 7, 0), (2, 1, 3), (1, 1, 0)] {
+        assert_not_counted(&mut room, attendee, Ballot { round, answer });
+    }
+}
+
+#[test]
+fn messages_keep_their_names_on_the_wire() {
+    let client: Label = "A".try_into().unwrap();
+    for (text, message) in [
+        (r#""received""#, ClientMessage::Received),
+        (r#""call_all""#, ClientMessage::CallAll),
+        (r#"{"drive":2}"#, ClientMessage::Drive(2)),
+        (r#"{"step_out":null}"#, ClientMessage::StepOut(None)),
+        (
+            r#"{"give_part":{"client":"A","seat":2}}"#,
+            ClientMessage::GivePart { client, seat: Some(2) },
+        ),
+    ] {
+        assert_eq!(serde_json::to_string(&message).unwrap(), text);
+        assert_eq!(crate::json::from_str::<ClientMessage>(text).unwrap(), message);
+    }
+    for text in ["", "7", "{}", "[]", r#""dance""#, r#"{"call_all":null,"my_votes":null}"#] {
+        assert!(serde_json::from_str::<ClientMessage>(text).is_err(), "{text}");
+    }
+}
+
+#[test]
+fn a_snapshot_survives_a_round_trip() {
+    let mut room = room();
+    show(&mut room, 1, 4, Some("stale"));
+    notified(&mut room, 1, ClientMessage::Blank(true));
+    let snapshot = Snapshot { presentation: room.presentation(true), ..room.snapshot(&[]) };
+    let message = ServerMessage::Room(Box::new(snapshot));
+    let json = serde_json::to_value(&message).unwrap();
+    assert_eq!((&json["room"]["driver"], &json["room"]["shown"]["step"]), (&1.into(), &4.into()));
+    assert_eq!(crate::json::from_value::<ServerMessage>(&json).unwrap(), message);
 }
 
 #[test]
@@ -103,20 +171,17 @@ fn stale_connections_are_fenced() {
 #[test]
 fn the_presenter_role_can_be_transferred() {
     let mut room = room();
-    assert_eq!(
-        room.handle_message(2, false, ClientMessage::RaiseHand(true)),
-        Ok(Recipients::Leaders)
-    );
-    room.handle_message(3, false, ClientMessage::RaiseHand(true)).unwrap();
-    room.handle_message(1, true, ClientMessage::Drive(3)).unwrap();
+    assert_eq!(notified(&mut room, 2, ClientMessage::RaiseHand(true)), Some(Recipients::Leaders));
+    handle(&mut room, 3, ClientMessage::RaiseHand(true)).unwrap();
+    handle(&mut room, 1, ClientMessage::Drive(3)).unwrap();
     assert_eq!(state_of(&room).hands, [2]);
-    assert_eq!(room.handle_message(3, false, shown(1, None)), Ok(Recipients::All));
-    assert_eq!(room.handle_message(1, true, shown(2, None)), Err(Refusal::NotDriving(Some(3))));
+    assert_eq!(show(&mut room, 3, 1, None), Some(Recipients::All));
+    assert_eq!(show(&mut room, 1, 2, None), None);
     assert_eq!(
-        room.handle_message(1, true, ClientMessage::Press(Press::Next)),
-        Ok(Recipients::Driver(ServerMessage::Press(Press::Next)))
+        notified(&mut room, 1, ClientMessage::Press(Press::Next)),
+        Some(Recipients::Driver(ServerMessage::Press(Press::Next)))
     );
-    room.handle_message(1, true, ClientMessage::Drive(1)).unwrap();
+    handle(&mut room, 1, ClientMessage::Drive(1)).unwrap();
     assert_eq!(state_of(&room).driver, Some(1));
 }
 
@@ -125,14 +190,14 @@ fn client_commands_are_forwarded_to_the_presenter() {
     let mut room = room();
     let client: Label = "A".try_into().unwrap();
     let act = || ClientMessage::Act("pause A".to_owned());
-    assert_eq!(room.handle_message(2, false, act()), Err(Refusal::NoPart));
-    room.handle_message(1, true, ClientMessage::GivePart { client: client.clone(), seat: Some(2) })
+    assert_eq!(handle(&mut room, 2, act()), Err(Refusal::NoPart));
+    handle(&mut room, 1, ClientMessage::GivePart { client: client.clone(), seat: Some(2) })
         .unwrap();
     let forwarded = ServerMessage::Act { client: client.clone(), line: "pause A".to_owned() };
-    assert_eq!(room.handle_message(2, false, act()), Ok(Recipients::Driver(forwarded)));
-    assert_eq!(room.handle_message(3, false, act()), Err(Refusal::NoPart));
-    room.handle_message(1, true, ClientMessage::GivePart { client, seat: None }).unwrap();
-    assert_eq!(room.handle_message(2, false, act()), Err(Refusal::NoPart));
+    assert_eq!(notified(&mut room, 2, act()), Some(Recipients::Driver(forwarded)));
+    assert_eq!(handle(&mut room, 3, act()), Err(Refusal::NoPart));
+    handle(&mut room, 1, ClientMessage::GivePart { client, seat: None }).unwrap();
+    assert_eq!(handle(&mut room, 2, act()), Err(Refusal::NoPart));
 }
 
 #[test]
@@ -162,8 +227,8 @@ fn every_raised_hand_and_client_role_counts() {
         let (attendee, _) = room.join(None, false).unwrap();
         let client = format!("C{attendee}").try_into().unwrap();
         let role = ClientMessage::GivePart { client, seat: Some(attendee) };
-        room.handle_message(1, true, role).unwrap();
-        room.handle_message(attendee, false, ClientMessage::RaiseHand(true)).unwrap();
+        handle(&mut room, 1, role).unwrap();
+        handle(&mut room, attendee, ClientMessage::RaiseHand(true)).unwrap();
     }
     assert_eq!((state_of(&room).hands.len(), state_of(&room).parts.len()), (30, 30));
 }

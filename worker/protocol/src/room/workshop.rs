@@ -1,9 +1,13 @@
-//! The part of a snapshot that describes the plan and the current round.
+//! A room's snapshot, and the part of it that describes the plan and the current round.
 
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::plan::Stop;
-use super::{AttendeeId, Bookmark, RoomState, RoundId};
+use super::presentation::Presentation;
+use super::{AttendeeId, PresenterPosition, RoomState, RoundId};
+use crate::ids::Name;
+use crate::json;
 
 /// A snapshot of a workshop room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -14,6 +18,27 @@ pub struct Snapshot {
     pub state: RoomState,
     /// The current stop, the position in the plan and the round of voting.
     pub workshop: Workshop,
+    /// What the projector shows. Sent only on a connection.
+    #[serde(skip_serializing_if = "is_default")]
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    pub presentation: Presentation,
+}
+
+// Deriving `flatten` would compile `RoomState` for a second deserializer, which enlarges the wasm.
+impl<'de> Deserialize<'de> for Snapshot {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        struct Nested {
+            workshop: Workshop,
+            #[serde(default)]
+            presentation: Presentation,
+        }
+        let fields = serde_json::Value::deserialize(input)?;
+        let state = json::from_value(&fields).map_err(D::Error::custom)?;
+        let Nested { workshop, presentation } =
+            json::from_value(&fields).map_err(D::Error::custom)?;
+        Ok(Self { state, workshop, presentation })
+    }
 }
 
 /// Where a room is in its workshop. Fields with default values are omitted.
@@ -73,6 +98,39 @@ pub struct Backstage {
     pub n_waiting: u32,
     /// The first few of those attendees.
     pub waiting: Vec<AttendeeId>,
+}
+
+/// Everything that a presenter's page needs to resume a lesson or scenario.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bookmark {
+    /// The position that attendees see.
+    pub shown: PresenterPosition,
+    /// The lab's ID, which grants write access; `None` if the lab is simulated.
+    pub lab: Option<Name>,
+    /// Whether a step is running.
+    pub is_running: bool,
+}
+
+/// Where [`ClientMessage::Go`](super::ClientMessage::Go) moves the room.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Target {
+    /// The next stop, or the stop that an aside interrupted.
+    Next,
+    /// The previous stop, or the stop that an aside interrupted.
+    Back,
+    /// The plan's stop with this index.
+    Stop(usize),
+    /// A lesson, which need not be in the plan.
+    Lesson(Name),
+    /// An unplanned stop that interrupts the current one.
+    Aside(Stop),
+    /// The join screen.
+    Lobby,
+    /// The closing screen.
+    End,
+    /// The join screen, after deleting all votes and bookmarks. Hosts only.
+    Reset,
 }
 
 pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {

@@ -2,7 +2,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::{self, Bookmark, PresenterPosition, Press, Request, Target};
+use protocol::room::{self, Bookmark, ClientMessage, PresenterPosition, Press, Target};
 
 use super::scoreboard::time_left;
 use super::standings::Standings;
@@ -38,7 +38,7 @@ pub(super) fn start(
         // Resend after every reconnect.
         connection.session.track();
         let bookmark = Bookmark { shown: shown.get()?, lab: None, is_running: false };
-        connection.request_if_connected(&Request::Report { visit: room.visit, bookmark });
+        connection.request_if_connected(&ClientMessage::Report { visit: room.visit, bookmark });
         Some(())
     });
     let is_confirmed = move || game.screen.read().fix().and_then(|fix| game.holds(fix));
@@ -48,7 +48,7 @@ pub(super) fn start(
             && !workshop.is_revealed
             && is_confirmed() == Some(true)
         {
-            connection.request_if_connected(&Request::Reveal(round));
+            connection.request_if_connected(&ClientMessage::Reveal(round));
         }
     });
     status(connection, game, standings)
@@ -265,7 +265,7 @@ fn back(connection: RoomConnection, game: Game) {
         _ if back_reopens(connection, game) => {
             // A verdict gives part of the answer away, so later votes get a round of their own.
             match screen.fix().is_some() && connection.can_revote() {
-                true => connection.request_for_round(Request::RepeatRound),
+                true => connection.request_for_round(ClientMessage::RepeatRound),
                 false => connection.reopen(),
             }
             game.show(Screen::Fixes);

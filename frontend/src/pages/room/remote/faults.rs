@@ -1,7 +1,8 @@
 //! At a stop without what-ifs, injects a fault on the projector, and says what happened.
 
 use leptos::prelude::*;
-use protocol::room::presentation::{Fault, PresentationRequest, WhatIf, WhatIfCommand};
+use protocol::room::ClientMessage;
+use protocol::room::presentation::{Fault, WhatIf, WhatIfCommand};
 
 use crate::components::fault_button::fault_button;
 use crate::components::inline_code::with_code;
@@ -10,7 +11,7 @@ use crate::room::widgets::button;
 
 fn send(connection: RoomConnection, command: WhatIfCommand) {
     let visit = connection.workshop.read_untracked().visit;
-    connection.send(&PresentationRequest::WhatIf { visit, command });
+    connection.send(&ClientMessage::WhatIf { visit, command });
 }
 
 pub(super) fn open_button(connection: RoomConnection) -> AnyView {

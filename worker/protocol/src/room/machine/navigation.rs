@@ -6,7 +6,7 @@ use super::{ANSWERS_MAX, Room};
 use crate::ids::Name;
 use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
 use crate::room::presentation::Presentation;
-use crate::room::{Bookmark, PresenterPosition, Question, Refusal, RequestError, Target, Topic};
+use crate::room::{Bookmark, PresenterPosition, Question, Refusal, Target, Topic};
 
 /// The question ID of every question that a presenter wrote.
 const CUSTOM_QUESTION: &str = "custom";
@@ -90,7 +90,7 @@ impl Room {
         self.plan.stops.iter().enumerate().take(n_passed).filter_map(past).collect()
     }
 
-    pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), RequestError> {
+    pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), Refusal> {
         let n_stops = self.plan.stops.len();
         let (at, presentation) = (&mut self.record.navigation, &self.record.presentation);
         let position_before = at.position;
@@ -120,7 +120,7 @@ impl Room {
             Target::Stop(index) => at.select_stop(check_index(&self.plan, index)?),
             Target::Lesson(slug) => self.select_lesson(slug),
             Target::Aside(stop) => {
-                stop.validate().map_err(RequestError::Invalid)?;
+                stop.validate().map_err(Refusal::Invalid)?;
                 at.aside = Some(stop);
             }
             Target::Lobby => at.select(Screen::Lobby),
@@ -149,7 +149,7 @@ impl Room {
         Ok(())
     }
 
-    pub(super) fn skip_stop(&mut self, index: usize, is_skipped: bool) -> Result<(), RequestError> {
+    pub(super) fn skip_stop(&mut self, index: usize, is_skipped: bool) -> Result<(), Refusal> {
         let (index, skipped) =
             (check_index(&self.plan, index)?, &mut self.record.presentation.skipped);
         _ = if is_skipped { skipped.insert(index) } else { skipped.remove(&index) };
@@ -201,19 +201,6 @@ impl Room {
         let n_answers = choices.answers.len() as u8;
         let question = Question { id: CUSTOM_QUESTION.try_into().ok()?, n_answers };
         Some((Topic::Custom { text: stop.title, choices, occurrence }, question))
-    }
-
-    /// Handles [`Show`](crate::room::ClientMessage::Show), which can also change the lesson.
-    pub(super) fn show(&mut self, shown: PresenterPosition) -> Result<(), Refusal> {
-        check_question(&shown)?;
-        if self.script_name().as_ref() != Some(&shown.lesson) {
-            self.select_lesson(shown.lesson.clone());
-            self.begin_visit();
-        }
-        // To rerun a step in place, these clients send `VoteAgain` themselves.
-        let has_moved = self.record.topic != Some(Topic::from(&shown));
-        self.move_to(Bookmark { shown, lab: None, is_running: false }, has_moved);
-        Ok(())
     }
 
     /// Moves within the current stop. With `reopens`, a revealed question starts a new round.
@@ -275,10 +262,10 @@ impl Navigation {
     }
 }
 
-fn check_index(plan: &Plan, index: usize) -> Result<usize, RequestError> {
+fn check_index(plan: &Plan, index: usize) -> Result<usize, Refusal> {
     let n_stops = plan.stops.len();
     let problem = || format!("The plan has {n_stops} stops. Choose one of them.");
-    if index < n_stops { Ok(index) } else { Err(RequestError::Invalid(problem())) }
+    if index < n_stops { Ok(index) } else { Err(Refusal::Invalid(problem())) }
 }
 
 /// Finds a stop of the `old` plan in the `new` one: the nearest equal stop, or its edited version.

@@ -1,93 +1,25 @@
-//! Handles a [`PresentationRequest`].
+//! Stores what the projector shows and the attendees' wins, and builds their notes.
 
 use super::{Recipients, Room};
 use crate::ids::Name;
 use crate::room::presentation::{
-    MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, PresentationReply,
-    PresentationRequest, Projection, WINS_MAX, WhatIfCommand, Win,
+    MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, Projection, WINS_MAX,
+    WhatIfCommand, Win,
 };
-use crate::room::{AttendeeId, Refusal, RequestError};
+use crate::room::{AttendeeId, Refusal, ServerMessage};
 
 /// Keeps a reply well below the size of a polling client's queue.
 const WINS_PER_REPLY: usize = 64;
 
 impl Room {
-    /// Handles a request. Returns the response to the sender, and who needs a new snapshot.
-    pub fn presentation_request(
-        &mut self,
-        attendee: AttendeeId,
-        is_host: bool,
-        request: PresentationRequest,
-    ) -> Result<(Option<PresentationReply>, Option<Recipients>), RequestError> {
-        let is_presenter = self.record.driver == Some(attendee);
-        Ok(match request {
-            PresentationRequest::Project { visit, projection } => {
-                let is_current = is_presenter && visit == self.record.navigation.visit;
-                (None, if is_current { self.project(projection)? } else { None })
-            }
-            PresentationRequest::SubmitWin { run, .. } if run != self.record.navigation.run => {
-                (None, None)
-            }
-            PresentationRequest::SubmitWin { challenge, moves, .. } => {
-                (None, self.submit_win(attendee, challenge, moves)?)
-            }
-            PresentationRequest::GetWins(_)
-            | PresentationRequest::Replay { .. }
-            | PresentationRequest::Blank(_)
-            | PresentationRequest::LowerHand(_)
-                if !(is_host || is_presenter) =>
-            {
-                return Err(Refusal::NotLeading.into());
-            }
-            PresentationRequest::GetWins(after) => {
-                let wins = self.wins_after(after).iter().take(WINS_PER_REPLY);
-                (Some(PresentationReply::Wins(wins.cloned().collect())), None)
-            }
-            PresentationRequest::Replay { visit, .. } if visit != self.record.navigation.visit => {
-                (None, None)
-            }
-            PresentationRequest::Replay { what_if, .. } => {
-                self.record.presentation.replay = what_if;
-                (None, Some(self.announce()))
-            }
-            PresentationRequest::Blank(is_blank) => {
-                self.record.presentation.is_blank = is_blank;
-                (None, Some(self.announce()))
-            }
-            PresentationRequest::LowerHand(raised_by) => {
-                self.record.hands.retain(|other| *other != raised_by);
-                (None, Some(self.announce()))
-            }
-            PresentationRequest::GetNotes => {
-                let notes = Notes {
-                    title: self.plan.title.clone(),
-                    started_at_ms: self.record.navigation.started_at_ms,
-                    rounds: self.rounds_for(attendee, true),
-                    stops: self.past_stops(),
-                    wins: self
-                        .wins
-                        .iter()
-                        .filter(|win| win.attendee == attendee)
-                        .cloned()
-                        .collect(),
-                };
-                (Some(PresentationReply::Notes(notes)), None)
-            }
-            PresentationRequest::Sync(number) => (Some(PresentationReply::Synced(number)), None),
-            PresentationRequest::SkipStop { .. } | PresentationRequest::WhatIf { .. }
-                if !is_host =>
-            {
-                return Err(RequestError::NotHost);
-            }
-            PresentationRequest::SkipStop { index, is_skipped } => {
-                self.skip_stop(index, is_skipped)?;
-                (None, Some(self.announce()))
-            }
-            PresentationRequest::WhatIf { visit, command } => {
-                let is_current = visit == self.record.navigation.visit;
-                (None, if is_current { Some(self.pass_on(command)?) } else { None })
-            }
-        })
+    pub(super) fn notes(&self, attendee: AttendeeId) -> Notes {
+        Notes {
+            title: self.plan.title.clone(),
+            started_at_ms: self.record.navigation.started_at_ms,
+            rounds: self.rounds_for(attendee, true),
+            stops: self.past_stops(),
+            wins: self.wins.iter().filter(|win| win.attendee == attendee).cloned().collect(),
+        }
     }
 
     /// The snapshot's `presentation` field, for a host or the presenter, or else for an attendee.
@@ -111,13 +43,14 @@ impl Room {
         &self.wins[self.wins.partition_point(|win| win.seq <= seq)..]
     }
 
-    /// The sender needs the new snapshot too, which [`Recipients::Leaders`] leaves out.
-    fn announce(&mut self) -> Recipients {
-        self.record.seq += 1;
-        Recipients::All
+    pub(super) fn wins_reply(&self, after: u32) -> ServerMessage {
+        ServerMessage::Wins(self.wins_after(after).iter().take(WINS_PER_REPLY).cloned().collect())
     }
 
-    fn project(&mut self, projection: Projection) -> Result<Option<Recipients>, RequestError> {
+    pub(super) fn project(
+        &mut self,
+        projection: Projection,
+    ) -> Result<Option<Recipients>, Refusal> {
         check_size("projection", projection.n_bytes(), PROJECTION_BYTES_MAX)?;
         if projection == self.record.presentation.projection {
             return Ok(None);
@@ -129,25 +62,24 @@ impl Room {
         Ok(Some(if is_private { Recipients::Leaders } else { Recipients::All }))
     }
 
-    fn pass_on(&mut self, command: WhatIfCommand) -> Result<Recipients, RequestError> {
+    pub(super) fn pass_on(&mut self, command: WhatIfCommand) -> Result<(), Refusal> {
         if let WhatIfCommand::Inject(title) = &command {
             check_size("fault's title", title.len(), PROJECTION_BYTES_MAX)?;
         }
         let latest = &mut self.record.presentation.what_if_command;
         *latest = Some((command, latest.as_ref().map_or(0, |(_, n)| *n) + 1));
-        self.record.seq += 1;
-        Ok(Recipients::Leaders)
+        Ok(())
     }
 
-    fn submit_win(
+    pub(super) fn submit_win(
         &mut self,
         attendee: AttendeeId,
         challenge: Name,
         moves: String,
-    ) -> Result<Option<Recipients>, RequestError> {
+    ) -> Result<Option<Recipients>, Refusal> {
         check_size("list of moves", moves.len(), MOVES_BYTES_MAX)?;
         let reject =
-            |cause: &str| Err(RequestError::Invalid(format!("Your win was not counted: {cause}.")));
+            |cause: &str| Err(Refusal::Invalid(format!("Your win was not counted: {cause}.")));
         let win = Win { seq: self.record.presentation.last_win + 1, attendee, challenge, moves };
         match self.wins.iter().find(|earlier| earlier.competes_with(&win)) {
             Some(earlier) if earlier.move_ids().count() <= win.move_ids().count() => {
@@ -168,11 +100,11 @@ impl Room {
     }
 }
 
-fn check_size(subject: &str, n_bytes: usize, limit: usize) -> Result<(), RequestError> {
+fn check_size(subject: &str, n_bytes: usize, limit: usize) -> Result<(), Refusal> {
     if n_bytes > limit {
         let problem =
             format!("The {subject} has {n_bytes} bytes, and the limit is {limit}. Shorten it.");
-        return Err(RequestError::Invalid(problem));
+        return Err(Refusal::Invalid(problem));
     }
     Ok(())
 }

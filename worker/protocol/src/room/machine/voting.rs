@@ -6,9 +6,8 @@
 use core::mem::take;
 
 use super::Room;
-use crate::ids::Name;
 use crate::room::round::tally;
-use crate::room::{AttendeeId, Ballot, Poll, Question, ROUNDS_MAX, Refusal, Round, RoundId, Topic};
+use crate::room::{AttendeeId, Ballot, Poll, Question, ROUNDS_MAX, Round, RoundId, Topic};
 
 impl Room {
     pub(super) fn round_id(&self) -> Option<RoundId> {
@@ -71,14 +70,13 @@ impl Room {
     }
 
     /// Hides the answer, and accepts votes again. They never replace votes from before a reveal.
-    pub(super) fn reopen(&mut self) -> Result<(), Refusal> {
+    pub(super) fn reopen(&mut self) {
         if take(&mut self.record.is_revealed) && !self.votes.is_empty() {
             return self.vote_again();
         }
         if let Some(poll) = &mut self.record.poll {
             (poll.is_open, poll.n_voted, poll.split) = (true, 0, None);
         }
-        Ok(())
     }
 
     pub(super) fn reveal(&mut self) {
@@ -86,55 +84,37 @@ impl Room {
         self.record.is_revealed = self.record.poll.is_some();
     }
 
-    pub(super) fn vote_again(&mut self) -> Result<(), Refusal> {
+    pub(super) fn vote_again(&mut self) {
         self.close();
-        let Round { topic, poll, .. } = self.current_round().ok_or(Refusal::NotAsked)?;
+        let Some(Round { topic, poll, .. }) = self.current_round() else { return };
         // Every revote is compared with the first round.
         self.open(topic, poll.question, poll.before.or(poll.split));
-        Ok(())
     }
 
-    /// Votes in the current round.
-    pub(super) fn vote(
-        &mut self,
-        attendee: AttendeeId,
-        question: &Name,
-        answer: u8,
-    ) -> Result<(), Refusal> {
-        let poll = self.record.poll.as_ref().filter(|poll| poll.question.id == *question);
-        if !poll.ok_or(Refusal::NotAsked)?.is_open {
-            return Err(Refusal::Closed);
-        }
-        self.cast(attendee, Ballot { round: self.record.n_polls, answer })
-    }
-
-    /// Votes in any open round. A duplicate of a counted vote succeeds even after the round closes.
-    pub(super) fn cast(&mut self, attendee: AttendeeId, ballot: Ballot) -> Result<(), Refusal> {
+    /// Votes in any open round, and returns whether the vote counts. A duplicate of a counted vote
+    /// succeeds even after the round closes.
+    pub(super) fn cast(&mut self, attendee: AttendeeId, ballot: Ballot) -> bool {
         let archived = self.archive.iter_mut().find(|round| round.id == ballot.round);
         let is_archived = archived.is_some();
         let (poll, votes) = match (archived, &self.record.poll) {
             (Some(round), _) => (&round.poll, &mut round.votes),
             (None, Some(poll)) if ballot.round == self.record.n_polls => (poll, &mut self.votes),
-            _ => return Err(Refusal::NotAsked),
+            _ => return false,
         };
         if votes.get(&attendee) == Some(&ballot.answer) {
-            return Ok(());
+            return true;
         }
-        if self.record.driver == Some(attendee) {
-            return Err(Refusal::DriverVotes);
-        }
-        if !poll.is_open {
-            return Err(Refusal::Closed);
-        }
-        if ballot.answer >= poll.question.n_answers {
-            return Err(Refusal::NoSuchAnswer(poll.question.n_answers));
+        // The presenter cannot vote, because everyone can see their screen.
+        let is_presenter = self.record.driver == Some(attendee);
+        if is_presenter || !poll.is_open || ballot.answer >= poll.question.n_answers {
+            return false;
         }
         votes.insert(attendee, ballot.answer);
         self.unsaved.vote = Some((attendee, ballot));
         if is_archived {
             self.unsaved.rounds.push(ballot.round);
         }
-        Ok(())
+        true
     }
 
     fn all_rounds(&self) -> Vec<Round> {

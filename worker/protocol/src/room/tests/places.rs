@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 
-use super::{shown, vote};
+use super::{handle, show, vote};
 use crate::room::{
-    ATTENDEES_MAX, AttendeeId, ClientMessage, HOST_PLACES, Refusal, Reply, Request, Room, name_of,
+    ATTENDEES_MAX, AttendeeId, ClientMessage, HOST_PLACES, Refusal, Room, ServerMessage, name_of,
 };
 
 const PRESENTER: AttendeeId = 1;
@@ -36,11 +36,11 @@ fn a_freed_place_keeps_its_votes_and_an_open_round_keeps_its_voters() {
     let (mut room, hosts) = full_room();
     let (past_voter, voter, silent) = (2, 3, 4);
     for (step, attendee) in [(1, past_voter), (2, voter)] {
-        room.handle_message(PRESENTER, true, ClientMessage::Close).unwrap();
-        room.handle_message(PRESENTER, true, shown(step, Some("stale"))).unwrap();
-        room.handle_message(attendee, false, vote("stale", 1)).unwrap();
+        handle(&mut room, PRESENTER, ClientMessage::CloseRound(step - 1)).unwrap();
+        show(&mut room, PRESENTER, step, Some("stale"));
+        vote(&mut room, attendee, 1);
     }
-    room.handle_message(silent, false, ClientMessage::RaiseHand(true)).unwrap();
+    handle(&mut room, silent, ClientMessage::RaiseHand(true)).unwrap();
 
     let mut admit = || room.admit(None, false, &hosts, |id| id > silent).map(|new| new.freed);
     assert_eq!(
@@ -49,8 +49,8 @@ fn a_freed_place_keeps_its_votes_and_an_open_round_keeps_its_voters() {
     );
     assert!(!room.admits(past_voter, 1));
     assert!(room.snapshot(&[]).state.hands.is_empty());
-    let reply = room.request(PRESENTER, true, Request::GetResults, 0).unwrap().reply;
-    let Some(Reply::Results(rounds)) = reply else { panic!("{reply:?}") };
+    let reply = room.handle_message(PRESENTER, true, ClientMessage::GetResults, 0).unwrap().reply;
+    let Some(ServerMessage::Results(rounds)) = reply else { panic!("{reply:?}") };
     assert_eq!(rounds.iter().map(|round| round.poll.n_voted).collect::<Vec<_>>(), [1, 1]);
 }
 

@@ -16,25 +16,21 @@ pub(super) fn plan() -> Plan {
 }
 
 pub(super) fn bookmark(step: u32, question: Option<&str>) -> Bookmark {
-    let ClientMessage::Show(shown) = shown(step, question) else { unreachable!() };
+    let shown = position(step, question);
     Bookmark { shown, lab: Some(name("secret-lab")), is_running: false }
 }
 
-fn workshop(room: &Room) -> Workshop {
-    room.snapshot(&[]).workshop
-}
-
-pub(super) fn host(room: &mut Room, request: Request) {
-    room.request(1, true, request, 0).unwrap();
+pub(super) fn host(room: &mut Room, request: ClientMessage) {
+    handle(room, 1, request).unwrap();
 }
 
 pub(super) fn go(room: &mut Room, to: Target) {
-    host(room, Request::Go { visit: workshop(room).visit, to });
+    host(room, ClientMessage::Go { visit: workshop(room).visit, to });
 }
 
 pub(super) fn started() -> Room {
     let mut room = room();
-    host(&mut room, Request::SetPlan { version: 0, plan: plan() });
+    host(&mut room, ClientMessage::SetPlan { version: 0, plan: plan() });
     go(&mut room, Target::Next);
     room
 }
@@ -42,11 +38,11 @@ pub(super) fn started() -> Room {
 #[test]
 fn each_stop_resumes_where_the_room_left_it() {
     let mut room = started();
-    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    vote(&mut room, 2, 2);
     go(&mut room, Target::Next);
-    let report = Request::Report { visit: 2, bookmark: bookmark(4, Some("stale")) };
+    let report = ClientMessage::Report { visit: 2, bookmark: bookmark(4, Some("stale")) };
     host(&mut room, report);
-    room.handle_message(2, false, vote("stale", 0)).unwrap();
+    vote(&mut room, 2, 0);
     go(&mut room, Target::Aside(question("Coffee?")));
     assert_eq!((state_of(&room).shown, room.vote_of(2)), (None, None));
     go(&mut room, Target::Next);
@@ -66,21 +62,21 @@ fn each_stop_resumes_where_the_room_left_it() {
 #[test]
 fn attendees_see_no_notes_lab_id_or_unrevealed_answer() {
     let mut room = started();
-    room.handle_message(2, false, vote("custom", 2)).unwrap();
-    room.handle_message(3, false, vote("custom", 0)).unwrap();
+    vote(&mut room, 2, 2);
+    vote(&mut room, 3, 0);
     let visible = |room: &mut Room| {
-        let reply = room.request(2, false, Request::MyVotes, 0).unwrap().reply;
+        let reply = room.handle_message(2, false, ClientMessage::MyVotes, 0).unwrap().reply;
         serde_json::to_string(&(room.snapshot(&[]), reply)).unwrap()
     };
-    host(&mut room, Request::CloseRound(1));
+    host(&mut room, ClientMessage::CloseRound(1));
     let text = visible(&mut room);
     assert!(!text.contains("private") && !text.contains(r#""correct":1"#), "{text}");
     assert!(text.contains(r#""votes":{"2":2}"#), "{text}");
-    host(&mut room, Request::Reveal(1));
-    host(&mut room, Request::RepeatRound(1));
+    host(&mut room, ClientMessage::Reveal(1));
+    host(&mut room, ClientMessage::RepeatRound(1));
     assert_eq!(visible(&mut room).matches(r#""correct":1"#).count(), 2);
     go(&mut room, Target::Next);
-    host(&mut room, Request::Report { visit: 2, bookmark: bookmark(1, None) });
+    host(&mut room, ClientMessage::Report { visit: 2, bookmark: bookmark(1, None) });
     assert!(!visible(&mut room).contains("secret-lab"));
 }
 
@@ -90,20 +86,21 @@ fn rejected_and_stale_requests_change_nothing() {
     let before = room.clone();
     let too_long = Plan { stops: vec![question("?"); STOPS_MAX + 1], ..Plan::default() };
     for (attendee, request, problem) in [
-        (2, Request::GetPlan, "room's key"),
-        (2, Request::GetResults, "room's key"),
-        (2, Request::Reveal(1), "Only the presenter"),
-        (2, Request::Go { visit: 1, to: Target::Next }, "Only the presenter"),
-        (1, Request::Go { visit: 1, to: Target::Stop(3) }, "has 3 stops"),
-        (1, Request::Go { visit: 1, to: Target::Aside(question(" ")) }, "is empty"),
-        (1, Request::SetPlan { version: 0, plan: Plan::default() }, "plan changed"),
-        (1, Request::SetPlan { version: 1, plan: too_long }, "61 stops"),
+        (2, ClientMessage::GetPlan, "room's key"),
+        (2, ClientMessage::GetResults, "room's key"),
+        (2, ClientMessage::Reveal(1), "Only the presenter"),
+        (2, ClientMessage::Go { visit: 1, to: Target::Next }, "Only the presenter"),
+        (1, ClientMessage::Go { visit: 1, to: Target::Stop(3) }, "has 3 stops"),
+        (1, ClientMessage::Go { visit: 1, to: Target::Aside(question(" ")) }, "is empty"),
+        (1, ClientMessage::SetPlan { version: 0, plan: Plan::default() }, "plan changed"),
+        (1, ClientMessage::SetPlan { version: 1, plan: too_long }, "61 stops"),
     ] {
-        let error = room.request(attendee, attendee == 1, request, 0).unwrap_err().to_string();
+        let error =
+            room.handle_message(attendee, attendee == 1, request, 0).unwrap_err().to_string();
         assert!(error.contains(problem), "{error}");
     }
-    host(&mut room, Request::Go { visit: 0, to: Target::Next });
-    host(&mut room, Request::Report { visit: 1, bookmark: bookmark(1, None) });
+    host(&mut room, ClientMessage::Go { visit: 0, to: Target::Next });
+    host(&mut room, ClientMessage::Report { visit: 1, bookmark: bookmark(1, None) });
     assert_eq!(room, before);
 }
 
@@ -111,20 +108,20 @@ fn rejected_and_stale_requests_change_nothing() {
 fn reopening_a_round_keeps_its_votes_and_hides_the_totals() {
     let mut room = started();
     let reopen = |room: &mut Room, attendee, round| {
-        room.round_request(attendee, attendee == 1, RoundRequest::ReopenRound(round))
+        handle(room, attendee, ClientMessage::ReopenRound(round))
     };
-    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    vote(&mut room, 2, 2);
     let open = state_of(&room).poll;
-    host(&mut room, Request::CloseRound(1));
+    host(&mut room, ClientMessage::CloseRound(1));
     let closed = room.clone();
-    assert_eq!(reopen(&mut room, 2, 1), Err(Refusal::NotLeading.into()));
+    assert_eq!(reopen(&mut room, 2, 1), Err(Refusal::NotLeading));
     assert_eq!(reopen(&mut room, 1, 7), Ok(Outcome::default()), "another round");
     assert_eq!(room, closed);
 
     assert_eq!(reopen(&mut room, 1, 1).unwrap().notify, Some(Recipients::All));
     assert_eq!((state_of(&room).poll, workshop(&room).round), (open, Some(1)));
-    room.handle_message(3, false, vote("custom", 0)).unwrap();
-    host(&mut room, Request::Reveal(1));
+    vote(&mut room, 3, 0);
+    host(&mut room, ClientMessage::Reveal(1));
     assert_eq!(reopen(&mut room, 1, 1), Ok(Outcome::default()), "the answer is known");
     assert_eq!(state_of(&room).poll.unwrap().split, Some(vec![1, 0, 1]));
 }
@@ -135,10 +132,10 @@ fn editing_the_plan_keeps_the_position() {
     go(&mut room, Target::Next);
     let mut edited = plan();
     edited.stops.insert(0, question("New?"));
-    host(&mut room, Request::SetPlan { version: 1, plan: edited.clone() });
+    host(&mut room, ClientMessage::SetPlan { version: 1, plan: edited.clone() });
     assert_eq!((workshop(&room).position, workshop(&room).visit), (Some(2), 2));
     edited.stops.remove(2);
-    host(&mut room, Request::SetPlan { version: 2, plan: edited });
+    host(&mut room, ClientMessage::SetPlan { version: 2, plan: edited });
     go(&mut room, Target::Next);
     assert_eq!(workshop(&room).position, Some(2), "the stop after the removed one");
 }
@@ -146,6 +143,6 @@ fn editing_the_plan_keeps_the_position() {
 #[test]
 fn a_voter_who_left_does_not_hide_one_who_has_not_voted() {
     let mut room = started();
-    room.handle_message(2, false, vote("custom", 0)).unwrap();
+    vote(&mut room, 2, 0);
     assert_eq!(room.backstage(&[(1, true), (3, false)]).waiting, [3]);
 }

@@ -7,14 +7,14 @@ use crate::room::presentation::*;
 fn send(
     room: &mut Room,
     attendee: AttendeeId,
-    request: PresentationRequest,
+    request: ClientMessage,
 ) -> Result<Option<Recipients>, String> {
-    let outcome = room.presentation_request(attendee, attendee == 1, request);
-    outcome.map(|(_, notify)| notify).map_err(|error| error.to_string())
+    let outcome = handle(room, attendee, request);
+    outcome.map(|outcome| outcome.notify).map_err(|error| error.to_string())
 }
 
-fn win(moves: &str) -> PresentationRequest {
-    PresentationRequest::SubmitWin { run: 0, challenge: name("the-fence"), moves: moves.to_owned() }
+fn win(moves: &str) -> ClientMessage {
+    ClientMessage::SubmitWin { run: 0, challenge: name("the-fence"), moves: moves.to_owned() }
 }
 
 fn notes(room: &mut Room, attendee: AttendeeId) -> Vec<Round> {
@@ -22,8 +22,8 @@ fn notes(room: &mut Room, attendee: AttendeeId) -> Vec<Round> {
 }
 
 fn all_notes(room: &mut Room, attendee: AttendeeId) -> Notes {
-    match room.presentation_request(attendee, false, PresentationRequest::GetNotes) {
-        Ok((Some(PresentationReply::Notes(notes)), None)) => notes,
+    match handle(room, attendee, ClientMessage::GetNotes) {
+        Ok(Outcome { reply: Some(ServerMessage::Notes(notes)), notify: None }) => notes,
         other => panic!("{other:?}"),
     }
 }
@@ -34,7 +34,7 @@ fn only_the_presenter_projects_and_attendees_never_get_the_cue() {
     let project = |visit, block, effect: &str| {
         let cue = Some(Cue { effect: effect.to_owned(), ..Cue::default() });
         let projection = Projection { block, cue, ..Projection::default() };
-        PresentationRequest::Project { visit, projection }
+        ClientMessage::Project { visit, projection }
     };
     assert_eq!(send(&mut room, 2, project(1, 5, "")), Ok(None));
     assert_eq!(send(&mut room, 1, project(0, 5, "")), Ok(None), "an earlier stop");
@@ -59,13 +59,13 @@ fn the_room_keeps_the_shortest_win_of_each_attendee_until_it_is_reset() {
     }
     let kept = room.wins_after(0).iter().map(|win| (win.seq, win.attendee, win.moves.as_str()));
     assert_eq!(kept.collect::<Vec<_>>(), [(2, 3, "a.b"), (3, 2, "long.name")]);
-    assert!(send(&mut room, 2, PresentationRequest::GetWins(0)).is_err());
+    assert!(send(&mut room, 2, ClientMessage::GetWins(0)).is_err());
     go(&mut room, Target::Reset);
     assert_eq!((room.wins_after(0).len(), room.presentation(true).last_deleted_win), (0, 3));
     (0..2).for_each(|_| go(&mut room, Target::Next));
     assert_eq!(send(&mut room, 2, win("a")), Ok(None), "a win from before the reset");
     let (challenge, moves) = (name("the-fence"), "a.b".to_owned());
-    send(&mut room, 2, PresentationRequest::SubmitWin { run: 1, challenge, moves }).unwrap();
+    send(&mut room, 2, ClientMessage::SubmitWin { run: 1, challenge, moves }).unwrap();
     assert_eq!(room.wins_after(0).len(), 1);
 }
 
@@ -85,14 +85,14 @@ fn wins_are_limited_in_size_and_number() {
 #[test]
 fn notes_have_a_question_without_a_vote_only_while_it_is_revealed() {
     let mut room = started();
-    room.handle_message(2, false, vote("custom", 2)).unwrap();
+    vote(&mut room, 2, 2);
     let before = (notes(&mut room, 2), notes(&mut room, 3));
     assert_eq!((before.0.len(), before.1.len()), (1, 0));
-    host(&mut room, Request::Reveal(1));
+    host(&mut room, ClientMessage::Reveal(1));
     assert!(matches!(&notes(&mut room, 3)[..], [round] if round.votes.is_empty()));
 
-    assert!(room.round_request(2, false, RoundRequest::UndoReveal(1)).is_err());
-    room.round_request(1, true, RoundRequest::UndoReveal(1)).unwrap();
+    assert!(handle(&mut room, 2, ClientMessage::UndoReveal(1)).is_err());
+    handle(&mut room, 1, ClientMessage::UndoReveal(1)).unwrap();
     assert!(matches!(&notes(&mut room, 2)[..], [round] if round.topic == before.0[0].topic));
     assert_eq!(notes(&mut room, 3), []);
 }
@@ -100,12 +100,12 @@ fn notes_have_a_question_without_a_vote_only_while_it_is_revealed() {
 #[test]
 fn votes_after_a_reveal_never_replace_the_first_round() {
     let mut room = started();
-    room.handle_message(2, false, vote("custom", 2)).unwrap();
-    host(&mut room, Request::Reveal(1));
-    room.round_request(1, true, RoundRequest::UndoReveal(1)).unwrap();
-    room.handle_message(2, false, vote("custom", 1)).unwrap();
-    let reply = room.request(1, true, Request::GetResults, 0).unwrap().reply;
-    let Some(Reply::Results(rounds)) = reply else { panic!("{reply:?}") };
+    vote(&mut room, 2, 2);
+    host(&mut room, ClientMessage::Reveal(1));
+    handle(&mut room, 1, ClientMessage::UndoReveal(1)).unwrap();
+    vote(&mut room, 2, 1);
+    let reply = room.handle_message(1, true, ClientMessage::GetResults, 0).unwrap().reply;
+    let Some(ServerMessage::Results(rounds)) = reply else { panic!("{reply:?}") };
     let totals: Vec<_> = rounds.into_iter().filter_map(|round| round.poll.split).collect();
     assert_eq!(totals, [[0, 0, 1], [0, 1, 0]]);
 }
@@ -113,13 +113,13 @@ fn votes_after_a_reveal_never_replace_the_first_round() {
 #[test]
 fn next_and_back_pass_over_a_skipped_stop_even_after_it_has_moved() {
     let mut room = started();
-    let skip = |index| PresentationRequest::SkipStop { index, is_skipped: true };
+    let skip = |index| ClientMessage::SkipStop { index, is_skipped: true };
     assert!(send(&mut room, 2, skip(1)).unwrap_err().contains("the room's key"));
     assert!(send(&mut room, 1, skip(3)).unwrap_err().contains("has 3 stops"));
     send(&mut room, 1, skip(1)).unwrap();
     let mut longer = plan();
     longer.stops.insert(1, question("New?"));
-    host(&mut room, Request::SetPlan { version: 1, plan: longer });
+    host(&mut room, ClientMessage::SetPlan { version: 1, plan: longer });
     let moves = [Target::Next, Target::Next, Target::Back, Target::Stop(2), Target::Next];
     let visited = moves.into_iter().chain([Target::Back]).filter_map(|to| {
         go(&mut room, to);
@@ -133,7 +133,7 @@ fn an_aside_does_not_restart_the_clock_of_a_stop() {
     let mut room = started();
     let moves = [(Target::Next, 5), (Target::Aside(question("Coffee?")), 6), (Target::Next, 7)];
     for (visit, (to, now_ms)) in (1..).zip(moves) {
-        room.request(1, true, Request::Go { visit, to }, now_ms).unwrap();
+        room.handle_message(1, true, ClientMessage::Go { visit, to }, now_ms).unwrap();
         assert_eq!(room.presentation(true).stop_started_at_ms, Some(5));
     }
 }
@@ -141,7 +141,7 @@ fn an_aside_does_not_restart_the_clock_of_a_stop() {
 #[test]
 fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
     let mut room = started();
-    let offer = |visit| PresentationRequest::WhatIf { visit, command: WhatIfCommand::Offer };
+    let offer = |visit| ClientMessage::WhatIf { visit, command: WhatIfCommand::Offer };
     assert!(send(&mut room, 2, offer(1)).is_err());
     assert_eq!(send(&mut room, 1, offer(0)), Ok(None), "an earlier stop");
     for n in 1..=2 {
@@ -151,7 +151,7 @@ fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
     let project = |n_faults| {
         let what_if = WhatIf { faults: vec![Fault::default(); n_faults], ..WhatIf::default() };
         let projection = Projection { what_if: Some(what_if), ..Projection::default() };
-        PresentationRequest::Project { visit: 1, projection }
+        ClientMessage::Project { visit: 1, projection }
     };
     assert_eq!(send(&mut room, 1, project(1)), Ok(Some(Recipients::Leaders)));
     assert!(send(&mut room, 1, project(PROJECTION_BYTES_MAX + 1)).is_err());
@@ -164,7 +164,7 @@ fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
 fn rounds_that_leave_the_results_are_counted() {
     let mut room = started();
     for round in 1..=ROUNDS_MAX as u32 + 2 {
-        host(&mut room, Request::RepeatRound(round));
+        host(&mut room, ClientMessage::RepeatRound(round));
     }
     assert_eq!(room.presentation(true).n_dropped_rounds, 2);
     go(&mut room, Target::Reset);
@@ -174,7 +174,7 @@ fn rounds_that_leave_the_results_are_counted() {
 #[test]
 fn everyone_sees_a_what_if_until_the_presenter_moves_on() {
     let mut room = started();
-    let replay = |visit| PresentationRequest::Replay { visit, what_if: Some(name("longer")) };
+    let replay = |visit| ClientMessage::Replay { visit, what_if: Some(name("longer")) };
     assert!(send(&mut room, 2, replay(1)).is_err());
     assert_eq!(send(&mut room, 1, replay(0)), Ok(None), "an earlier stop");
     assert_eq!(send(&mut room, 1, replay(1)), Ok(Some(Recipients::All)));
@@ -187,9 +187,9 @@ fn everyone_sees_a_what_if_until_the_presenter_moves_on() {
 fn only_moderators_blank_the_screen_and_lower_a_hand() {
     let mut room = started();
     for attendee in [2, 3] {
-        room.handle_message(attendee, false, ClientMessage::RaiseHand(true)).unwrap();
+        handle(&mut room, attendee, ClientMessage::RaiseHand(true)).unwrap();
     }
-    for request in [PresentationRequest::Blank(true), PresentationRequest::LowerHand(3)] {
+    for request in [ClientMessage::Blank(true), ClientMessage::LowerHand(3)] {
         assert!(send(&mut room, 2, request.clone()).is_err());
         assert_eq!(send(&mut room, 1, request), Ok(Some(Recipients::All)));
     }
@@ -212,16 +212,14 @@ fn notes_list_only_the_stops_that_were_shown_and_no_presenter_notes() {
         slide("Later"),
     ];
     let mut room = room();
-    host(&mut room, Request::SetPlan { version: 0, plan: Plan { title: String::new(), stops } });
+    host(
+        &mut room,
+        ClientMessage::SetPlan { version: 0, plan: Plan { title: String::new(), stops } },
+    );
     go(&mut room, Target::Next);
-    room.presentation_request(
-        1,
-        true,
-        PresentationRequest::SkipStop { index: 1, is_skipped: true },
-    )
-    .unwrap();
+    handle(&mut room, 1, ClientMessage::SkipStop { index: 1, is_skipped: true }).unwrap();
     go(&mut room, Target::Stop(4));
-    room.handle_message(1, true, shown(1, None)).unwrap();
+    show(&mut room, 1, 1, None);
     assert_eq!(all_notes(&mut room, 2).stops, [slide("Shown")]);
     go(&mut room, Target::End);
     assert_eq!(all_notes(&mut room, 2).stops, [slide("Shown"), lesson("the-fence")]);

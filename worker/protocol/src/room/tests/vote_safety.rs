@@ -49,7 +49,7 @@ struct World {
     room: Room,
     disk: Disk,
     /// Requests in flight, with their sender and the connection's fencing token.
-    network: Vec<(AttendeeId, u32, Request)>,
+    network: Vec<(AttendeeId, u32, ClientMessage)>,
     /// The last acknowledged answer of each attendee in each round.
     acknowledged: BTreeMap<(RoundId, AttendeeId), u8>,
 }
@@ -66,22 +66,22 @@ impl World {
         self.disk.connections.insert(attendee, token);
     }
 
-    fn send(&mut self, attendee: AttendeeId, request: Request) {
+    fn send(&mut self, attendee: AttendeeId, request: ClientMessage) {
         self.network.push((attendee, self.disk.connections[&attendee], request));
     }
 
-    fn presenter_request(&mut self, visit: u32, round: RoundId) -> Request {
+    fn presenter_request(&mut self, visit: u32, round: RoundId) -> ClientMessage {
         match self.below(12) {
-            0 | 1 => Request::Go { visit, to: Target::Next },
-            2 => Request::Go { visit, to: Target::Back },
-            3 => Request::Go { visit, to: Target::Stop(self.below(3) as usize) },
-            4 => Request::Go { visit, to: Target::Aside(question("Aside?")) },
-            5 => Request::CloseRound(round),
-            6 => Request::RepeatRound(round),
-            7 => Request::Reveal(round),
+            0 | 1 => ClientMessage::Go { visit, to: Target::Next },
+            2 => ClientMessage::Go { visit, to: Target::Back },
+            3 => ClientMessage::Go { visit, to: Target::Stop(self.below(3) as usize) },
+            4 => ClientMessage::Go { visit, to: Target::Aside(question("Aside?")) },
+            5 => ClientMessage::CloseRound(round),
+            6 => ClientMessage::RepeatRound(round),
+            7 => ClientMessage::Reveal(round),
             n => {
                 let bookmark = bookmark(self.below(3), (n > 8).then_some("stale"));
-                Request::Report { visit, bookmark }
+                ClientMessage::Report { visit, bookmark }
             }
         }
     }
@@ -93,8 +93,8 @@ impl World {
             _ => self.network.remove(index),
         };
         if self.room.admits(attendee, token)
-            && let Ok(outcome) = self.room.request(attendee, attendee == 1, request, 0)
-            && let Some(Reply::Counted(ballot)) = outcome.reply
+            && let Ok(outcome) = self.room.handle_message(attendee, attendee == 1, request, 0)
+            && let Some(ServerMessage::Counted(ballot)) = outcome.reply
         {
             self.acknowledged.insert((ballot.round, attendee), ballot.answer);
         }
@@ -105,7 +105,7 @@ impl World {
         let (attendee, round) = (1 + self.below(N_ATTENDEES), round.unwrap_or(0));
         match self.below(24) {
             0 => self.connect(attendee),
-            1 => _ = self.room.handle_message(1, true, ClientMessage::Drive(attendee)).unwrap(),
+            1 => _ = handle(&mut self.room, 1, ClientMessage::Drive(attendee)).unwrap(),
             2 | 3 => {
                 let restarted = self.disk.load();
                 assert_eq!(restarted, self.room, "a restart changed the room");
@@ -115,12 +115,12 @@ impl World {
                 let request = self.presenter_request(visit, round);
                 self.send(self.room.record().presenter().unwrap(), request);
             }
-            7 => _ = self.room.round_request(1, true, RoundRequest::ReopenRound(round)).unwrap(),
-            8 => _ = self.room.round_request(1, true, RoundRequest::UndoReveal(round)).unwrap(),
+            7 => _ = handle(&mut self.room, 1, ClientMessage::ReopenRound(round)).unwrap(),
+            8 => _ = handle(&mut self.room, 1, ClientMessage::UndoReveal(round)).unwrap(),
             12.. if !self.network.is_empty() => self.deliver(),
             _ => {
                 let answer = self.below(4) as u8;
-                self.send(attendee, Request::Cast(Ballot { round, answer }));
+                self.send(attendee, ClientMessage::Cast(Ballot { round, answer }));
             }
         }
         self.disk.save(&mut self.room);
@@ -131,8 +131,10 @@ impl World {
         for ((round, _), answer) in &self.acknowledged {
             expected.entry(*round).or_insert_with(|| vec![0; 3])[usize::from(*answer)] += 1;
         }
-        let reply = self.room.request(1, true, Request::GetResults, 0).unwrap().reply;
-        let Some(Reply::Results(rounds)) = reply else { panic!("unexpected reply: {reply:?}") };
+        let reply = self.room.handle_message(1, true, ClientMessage::GetResults, 0).unwrap().reply;
+        let Some(ServerMessage::Results(rounds)) = reply else {
+            panic!("unexpected reply: {reply:?}")
+        };
         let counted = rounds.into_iter().filter(|round| round.poll.n_voted > 0);
         let counted: Vec<_> = counted.map(|round| (round.id, round.poll.split.unwrap())).collect();
         assert_eq!(counted, Vec::from_iter(expected), "seed {seed}");
@@ -145,7 +147,10 @@ fn acknowledged_votes_are_counted_exactly_once() {
     for seed in 0..60 {
         let mut world = World { random: seed, ..World::default() };
         (1..=N_ATTENDEES).for_each(|attendee| world.connect(attendee));
-        world.room.request(1, true, Request::SetPlan { version: 0, plan: plan() }, 0).unwrap();
+        world
+            .room
+            .handle_message(1, true, ClientMessage::SetPlan { version: 0, plan: plan() }, 0)
+            .unwrap();
         world.disk.save(&mut world.room);
         for _ in 0..500 {
             world.step();

@@ -1,0 +1,47 @@
+//! Assigns the presenter role and the client roles. Receiving a role lowers an attendee's hand.
+
+use super::Room;
+use crate::ids::Label;
+use crate::room::{AttendeeId, Refusal};
+
+impl Room {
+    pub(super) fn set_presenter(&mut self, next: AttendeeId) -> Result<(), Refusal> {
+        self.call_on(next)?;
+        self.record.driver = Some(next);
+        Ok(())
+    }
+
+    /// Gives the role of `client` to an attendee, who loses any other, or to nobody.
+    pub(super) fn assign_role(
+        &mut self,
+        client: Label,
+        attendee: Option<AttendeeId>,
+    ) -> Result<(), Refusal> {
+        let Some(attendee) = attendee else {
+            self.record.parts.remove(&client);
+            return Ok(());
+        };
+        self.call_on(attendee)?;
+        self.record.parts.retain(|_, holder| *holder != attendee);
+        self.record.parts.insert(client, attendee);
+        Ok(())
+    }
+
+    /// The client that an attendee controls.
+    pub(super) fn role_of(&self, attendee: AttendeeId) -> Result<Label, Refusal> {
+        let role = self.record.parts.iter().find(|(_, holder)| **holder == attendee);
+        role.map(|(client, _)| client.clone()).ok_or(Refusal::NoPart)
+    }
+
+    pub(super) fn lower_hand(&mut self, attendee: AttendeeId) {
+        self.record.hands.retain(|other| *other != attendee);
+    }
+
+    fn call_on(&mut self, attendee: AttendeeId) -> Result<(), Refusal> {
+        if !self.connections.contains_key(&attendee) {
+            return Err(Refusal::NoSuchSeat(attendee));
+        }
+        self.lower_hand(attendee);
+        Ok(())
+    }
+}
