@@ -109,14 +109,14 @@ fn Joined(connection: RoomConnection) -> impl IntoView {
     let recall = Memo::new(move |_| {
         (
             connection.is_presenter(),
-            connection.state.with(|state| state.as_ref().map(|state| state.n_calls)),
+            connection.state.with(|state| state.as_ref().map(|state| state.n_recalls)),
         )
     });
     Effect::watch(move || recall.get(), move |_, _, _| solo.set(None), false);
     Effect::new(move |was_solo: Option<bool>| {
         let is_solo = solo.with(Option::is_some);
         if was_solo == Some(true) && !is_solo {
-            connection.send(&ClientMessage::StepOut(None));
+            connection.send(&ClientMessage::SetSoloPosition(None));
         }
         is_solo
     });

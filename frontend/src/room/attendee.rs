@@ -74,7 +74,7 @@ impl InRoom {
             // Resend after every reconnect.
             connection.session.track();
             if let Some(place) = place.get() {
-                connection.send(&ClientMessage::StepOut(Some(place)));
+                connection.send(&ClientMessage::SetSoloPosition(Some(place)));
             }
         });
     }

@@ -17,11 +17,11 @@ pub(super) fn ClientControls(
     client: Label,
 ) -> impl IntoView {
     let newest = Memo::new(move |_| session.playback.with(|log| log.snapshot_at(log.len())));
-    let act = Callback::new(move |line: String| connection.send(&ClientMessage::Act(line)));
+    let act = Callback::new(move |line: String| connection.send(&ClientMessage::RunCommand(line)));
     let name = client.clone();
     let handle = window_event_listener_untyped("visibilitychange", move |_| {
         let verb = if document().hidden() { "pause" } else { "resume" };
-        connection.send(&ClientMessage::Act(format!("{verb} {name}")));
+        connection.send(&ClientMessage::RunCommand(format!("{verb} {name}")));
     });
     on_cleanup(move || handle.remove());
     let node = NodeId::Client(client.clone());

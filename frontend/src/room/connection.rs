@@ -229,7 +229,7 @@ impl RoomConnection {
     /// Makes this page the presenter's.
     pub(crate) fn take_over(self) {
         if let Some(me) = untrack(|| self.number()) {
-            self.send(&ClientMessage::Drive(me));
+            self.send(&ClientMessage::SetPresenter(me));
         }
     }
 
@@ -246,7 +246,7 @@ impl RoomConnection {
 
     /// This attendee's number, once assigned.
     pub(crate) fn number(self) -> Option<AttendeeId> {
-        self.session.with(|seated| seated.as_ref().map(|seated| seated.seat))
+        self.session.with(|joined| joined.as_ref().map(|joined| joined.attendee))
     }
 
     pub(crate) fn is_connected(self) -> bool {
@@ -268,7 +268,7 @@ impl RoomConnection {
 
     /// The presenter's position in the current lesson or scenario.
     pub(crate) fn presenter_position(self) -> Option<PresenterPosition> {
-        self.state.with(|state| state.as_ref()?.shown.clone())
+        self.state.with(|state| state.as_ref()?.position.clone())
     }
 
     /// The state that only moderators receive. Empty for regular attendees.
@@ -277,7 +277,7 @@ impl RoomConnection {
     }
 
     pub(crate) fn presenter(self) -> Option<AttendeeId> {
-        self.state.with(|state| state.as_ref()?.driver)
+        self.state.with(|state| state.as_ref()?.presenter)
     }
 
     /// Whether no screen is presenting. A remote that joined first has the role, but no screen.
@@ -292,7 +292,7 @@ impl RoomConnection {
 
     /// Whether the room has accepted this page's key.
     pub(crate) fn is_host(self) -> bool {
-        self.session.with(|seated| seated.as_ref().is_some_and(|seated| seated.leads))
+        self.session.with(|joined| joined.as_ref().is_some_and(|joined| joined.is_host))
     }
 
     /// The vote on the question that is shown.
@@ -302,8 +302,8 @@ impl RoomConnection {
 
     /// Whether this attendee has the presenter role.
     pub(crate) fn is_presenter(self) -> bool {
-        let seat = self.number();
-        seat.is_some() && self.presenter() == seat
+        let attendee = self.number();
+        attendee.is_some() && self.presenter() == attendee
     }
 
     /// Whether the audience watches this page: it is the presenter's, or the host's screen after a
@@ -338,8 +338,8 @@ impl RoomConnection {
     /// The lesson client that this attendee controls.
     pub(crate) fn assigned_client(self) -> Option<Label> {
         let me = self.number()?;
-        let parts = self.state.with(|state| state.as_ref().map(|state| state.parts.clone()))?;
-        parts.into_iter().find(|(_, seat)| *seat == me).map(|(client, _)| client)
+        let roles = self.state.with(|state| state.as_ref().map(|state| state.roles.clone()))?;
+        roles.into_iter().find(|(_, attendee)| *attendee == me).map(|(client, _)| client)
     }
 
     /// Whether this attendee is the presenter or holds the host's key.

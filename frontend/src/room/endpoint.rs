@@ -82,28 +82,28 @@ impl RoomEndpoint {
     }
 
     fn on_server_message(&self, message: ServerMessage) {
-        let RoomConnection { session: seated, error: refusal, client_command: act, .. } =
+        let RoomConnection { session: joined, error: refusal, client_command: act, .. } =
             self.connection;
-        if matches!(message, ServerMessage::Press(_) | ServerMessage::Act { .. }) {
+        if matches!(message, ServerMessage::Press(_) | ServerMessage::RunCommand { .. }) {
             self.connection.transmit(&ClientMessage::Received);
         }
         match message {
-            ServerMessage::Seated(session) => {
+            ServerMessage::Joined(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
                 set_last_room(&self.connection.code.get_value());
                 // An older room, during a rolling deploy, sends no time.
                 let now_ms = Some(session.now_ms).filter(|now_ms| *now_ms > 0);
                 self.connection.clock.set_value(now_ms.map(Clock::from_server_time));
-                seated.set(Some(session));
+                joined.set(Some(session));
                 self.connection.sync_ballots();
             }
             ServerMessage::Room(snapshot) => self.connection.apply_snapshot(*snapshot),
             ServerMessage::Press(press) => self.connection.apply_press(press),
-            ServerMessage::Act { client, line } => {
+            ServerMessage::RunCommand { client, line } => {
                 let n = act.with_untracked(|act| act.as_ref().map_or(0, |(n, ..)| *n));
                 act.set(Some((n + 1, client, line)));
             }
-            ServerMessage::Refused(problem) => refusal.set(Some(problem)),
+            ServerMessage::Rejected(problem) => refusal.set(Some(problem)),
             ServerMessage::Counted(ballot) => self.connection.settle(ballot, true),
             ServerMessage::NotCounted(ballot) => self.connection.settle(ballot, false),
             // This page asks for its notes instead.

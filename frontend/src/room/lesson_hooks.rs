@@ -24,7 +24,7 @@ pub(crate) static LESSON_HOOKS: LessonHooks = LessonHooks {
     notices: |room| view! { <RoomNotices connection=room.connection /> }.into_any(),
     missing_diagram,
     attendee_bar: |room, session| view! { <AttendeeBar room session /> }.into_any(),
-    act: |room, command| room.connection.send(&ClientMessage::Act(command)),
+    act: |room, command| room.connection.send(&ClientMessage::RunCommand(command)),
     vote: lesson_vote,
     next_stop,
     replay_bar,

@@ -25,7 +25,7 @@ pub(super) fn record_of(script: &Script, variant: &Name, step: u32) -> Record {
 
 /// The record that a presenter continues with. A lab that was left mid-step is not reused.
 pub(super) fn record_at(script: &Script, bookmark: &Bookmark) -> Record {
-    let Bookmark { shown, lab, is_running } = bookmark;
+    let Bookmark { position: shown, lab, is_running } = bookmark;
     let (variant, stored) = (variant_id(script, &shown.variant), shown.step as usize);
     // An earlier release may have asked the open question at another step.
     let asking = shown.question.as_ref().and_then(|open| {

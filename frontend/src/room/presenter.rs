@@ -75,7 +75,8 @@ impl InRoom {
         session: Session,
         resumed: Option<&Bookmark>,
     ) -> RwSignal<Option<(Name, Name)>> {
-        let ids = RwSignal::new(resumed.and_then(|at| at.lab.clone().zip(at.shown.view.clone())));
+        let ids =
+            RwSignal::new(resumed.and_then(|at| at.lab.clone().zip(at.position.view.clone())));
         Effect::new(move |_| {
             // If the request fails, retry at the next step or reconnect.
             session.step.track();
@@ -137,7 +138,11 @@ impl InRoom {
                 view,
                 question: question.cloned(),
             };
-            Some(Bookmark { shown, lab, is_running: session.stepping.get() || is_waiting.get() })
+            Some(Bookmark {
+                position: shown,
+                lab,
+                is_running: session.stepping.get() || is_waiting.get(),
+            })
         });
         Effect::new(move |_| {
             // Resend after every reconnect.

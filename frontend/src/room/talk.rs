@@ -60,15 +60,15 @@ fn new_room(plan: Plan) -> Room {
 }
 
 /// A host's connection without a socket.
-fn local_connection(code: &str, identity: Identity, seat: AttendeeId) -> RoomConnection {
+fn local_connection(code: &str, identity: Identity, attendee: AttendeeId) -> RoomConnection {
     let connection =
         RoomConnection { has_devices: false, ..RoomConnection::new(code, identity, None) };
-    let (secret, name) = (String::new(), name_of(seat));
+    let (secret, name) = (String::new(), name_of(attendee));
     connection.session.set(Some(Joined {
-        seat,
+        attendee,
         secret,
         name,
-        leads: true,
+        is_host: true,
         answer: None,
         now_ms: 0,
     }));
@@ -122,7 +122,9 @@ impl Talk {
         room.take_changes();
         Scope::Tab.save(&slot(&connection.code.read_value()), &Saved::of(room));
         match recipients {
-            Some(Recipients::Driver(ServerMessage::Press(press))) => connection.apply_press(press),
+            Some(Recipients::Presenter(ServerMessage::Press(press))) => {
+                connection.apply_press(press)
+            }
             Some(_) => Update::of(room).apply(*connection),
             None => {}
         }
@@ -168,7 +170,10 @@ mod tests {
         let room = saved.into_room();
         let Snapshot { state, workshop, .. } = room.snapshot(&[(PRESENTER, true)]);
         assert_eq!((workshop.position, workshop.n_stops), (Some(2), 3));
-        assert_eq!((state.driver, state.shown.map(|shown| shown.step)), (Some(PRESENTER), Some(2)));
+        assert_eq!(
+            (state.presenter, state.position.map(|shown| shown.step)),
+            (Some(PRESENTER), Some(2))
+        );
         assert!(state.poll.is_some_and(|poll| poll.is_open) && room.archive()[0].is_revealed);
     }
 }

@@ -20,12 +20,12 @@ pub(crate) fn Volunteers(
 ) -> impl IntoView {
     let hands = Memo::new(move |_| connection.hands());
     let parts =
-        Memo::new(move |_| connection.state.with(|state| Some(state.as_ref()?.parts.clone())));
+        Memo::new(move |_| connection.state.with(|state| Some(state.as_ref()?.roles.clone())));
     let offers = move |hand: AttendeeId| {
         let name = name_of(hand);
         let assign = |client: Label| {
             let label = format!("Let {name} control client {client}");
-            command(connection, &label, ClientMessage::GivePart { client, seat: Some(hand) })
+            command(connection, &label, ClientMessage::AssignRole { client, attendee: Some(hand) })
         };
         let lower = button(&format!("Lower {name}'s hand"), move || {
             connection.send(&ClientMessage::LowerHand(hand))
@@ -35,7 +35,7 @@ pub(crate) fn Volunteers(
         );
         let hand_over = button(&format!("Hand over to {name}"), move || {
             if window().confirm_with_message(&warning) == Ok(true) {
-                send(connection, &ClientMessage::Drive(hand));
+                send(connection, &ClientMessage::SetPresenter(hand));
             }
         });
         let assignments = clients.get().into_iter().map(assign).collect_view();
@@ -43,7 +43,7 @@ pub(crate) fn Volunteers(
     };
     let revoke = move |(client, holder): (Label, AttendeeId)| {
         let label = format!("Take client {client} back from {}", name_of(holder));
-        command(connection, &label, ClientMessage::GivePart { client, seat: None })
+        command(connection, &label, ClientMessage::AssignRole { client, attendee: None })
     };
     let heading = move || match hands.read().len() {
         n if n > HANDS_LISTED_MAX => {
@@ -57,7 +57,7 @@ pub(crate) fn Volunteers(
         <div class="room-actions">
             {move || parts.get().into_iter().flatten().map(revoke).collect_view()}
             {take_back(connection)}
-            {command(connection, "Bring everyone back", ClientMessage::CallAll)}
+            {command(connection, "Bring everyone back", ClientMessage::RecallAll)}
         </div>
     }
 }
@@ -72,7 +72,11 @@ pub(super) fn take_back(connection: RoomConnection) -> AnyView {
         host.filter(|_| connection.is_host() && host != connection.presenter())
     });
     (move || {
-        Some(command(connection, "Take back the presenter role", ClientMessage::Drive(host.get()?)))
+        Some(command(
+            connection,
+            "Take back the presenter role",
+            ClientMessage::SetPresenter(host.get()?),
+        ))
     })
     .into_any()
 }

@@ -1,8 +1,8 @@
 //! A workshop room, in which attendees follow a presenter through a plan or a lesson.
 //!
 //! Each update is a complete, numbered snapshot, so joining late or reconnecting needs no history.
-//! The presenter (`driver` on the wire) controls the lesson. An attendee with the room's key is a
-//! host (`leads`), and can manage the room without presenting.
+//! The presenter controls the lesson. An attendee with the room's key is a host, and can manage the
+//! room without presenting. The presenter and the hosts are the room's moderators.
 //!
 //! Invariants: poll results stay hidden until the poll closes. Each connection has a fencing token,
 //! so a stale connection cannot affect an attendee who has reconnected. An acknowledged vote is
@@ -27,7 +27,7 @@ pub use machine::{Admission, Changes, Outcome, Recipients, Room, RoomRecord};
 pub use message::{ClientMessage, JoinRequest, Joined, Press, ServerMessage};
 pub use nickname::name_of;
 pub use peer_instruction::{Advice, advice};
-pub use rejection::Refusal;
+pub use rejection::Rejection;
 pub use round::{Ballot, ROUNDS_MAX, Round, RoundId, Topic};
 pub use state::{Poll, PresenterPosition, Question, RoomState, SoloAttendee, SoloPosition};
 pub use workshop::{Backstage, Bookmark, Snapshot, Target, Workshop};
@@ -42,5 +42,5 @@ pub const POLLING_ATTENDEES_MAX: usize = 200;
 /// The number of further places that only hosts can take.
 pub const HOST_PLACES: usize = 64;
 
-/// An attendee's ID (`seat` on the wire), starting at 1.
+/// An attendee's ID, starting at 1.
 pub type AttendeeId = u32;

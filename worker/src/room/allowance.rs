@@ -31,8 +31,10 @@ impl RoomObject {
             let earlier = stored.metadata.allowance.as_ref().filter(|earlier| earlier.day == day);
             let n_labs = earlier.map_or(0, |earlier| earlier.n_labs) + 1;
             let presenter = stored.room.record().presenter();
-            let is_presenter =
-                stored.seats.get(secret).is_some_and(|seat| presenter == Some(*seat));
+            let is_presenter = stored
+                .secrets
+                .get(secret)
+                .is_some_and(|attendee_id| presenter == Some(*attendee_id));
             let reply = if n_labs <= LABS_PER_DAY && is_presenter && self.is_open(stored) {
                 stored.metadata.allowance = Some(Allowance { day, n_labs });
                 stored.write_metadata(&self.state, Writes::default())?;

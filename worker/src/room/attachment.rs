@@ -5,15 +5,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::storage::usage::Usage;
 
-/// A socket's attachment, which survives hibernation. Field names must not change.
+/// A socket's attachment, which survives hibernation. Serialized names must not change.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Attachment {
-    pub(super) seat: AttendeeId,
+    #[serde(rename = "seat")]
+    pub(super) attendee_id: AttendeeId,
     pub(super) connection: u32,
     /// Whether the attendee is a host.
-    pub(super) leads: bool,
+    #[serde(rename = "leads")]
+    pub(super) is_host: bool,
     /// Where the attendee is working independently of the presenter, and since when.
-    pub(super) apart: Option<(SoloPosition, u64)>,
+    #[serde(rename = "apart")]
+    pub(super) solo_position: Option<(SoloPosition, u64)>,
     /// The rate limit's current window: its start time, and the messages counted in it.
     #[serde(default)]
     pub(super) rate_window: (u64, u32),

@@ -9,7 +9,10 @@ use crate::runtime::clock::now_ms;
 
 impl StoredRoom {
     fn attendance(&self) -> Vec<(AttendeeId, bool)> {
-        self.present.values().map(|user| (user.attachment.seat, user.attachment.leads)).collect()
+        self.present
+            .values()
+            .map(|user| (user.attachment.attendee_id, user.attachment.is_host))
+            .collect()
     }
 
     pub(super) fn snapshot(&self) -> Snapshot {
@@ -19,15 +22,19 @@ impl StoredRoom {
     /// The snapshot for hosts and the presenter.
     fn moderator_snapshot(&self) -> Snapshot {
         let now_ms = now_ms();
-        let apart = self.present.values().filter_map(|present| {
-            let (place, since_ms) = present.attachment.apart.clone()?;
+        let solo_attendees = self.present.values().filter_map(|present| {
+            let (position, since_ms) = present.attachment.solo_position.clone()?;
             let for_ms = now_ms.saturating_sub(since_ms);
-            Some(SoloAttendee { seat: present.attachment.seat, place, for_ms })
+            Some(SoloAttendee { attendee: present.attachment.attendee_id, position, for_ms })
         });
         let attendance = self.attendance();
         let Snapshot { state, mut workshop, presentation } = self.room.snapshot(&attendance);
         workshop.backstage = Some(self.room.backstage(&attendance));
-        Snapshot { state: state.with_solo_attendees(apart.collect()), workshop, presentation }
+        Snapshot {
+            state: state.with_solo_attendees(solo_attendees.collect()),
+            workshop,
+            presentation,
+        }
     }
 
     fn encode_snapshot(&self, is_moderator: bool) -> Result<String, Problem> {
@@ -37,17 +44,17 @@ impl StoredRoom {
     }
 
     /// Whether the attendee is a host or the presenter.
-    pub(super) fn is_moderator(&self, seat: AttendeeId) -> bool {
-        self.room.record().presenter() == Some(seat) || self.hosts.contains(&seat)
+    pub(super) fn is_moderator(&self, attendee_id: AttendeeId) -> bool {
+        self.room.record().presenter() == Some(attendee_id) || self.hosts.contains(&attendee_id)
     }
 
     /// Sends one attendee the snapshot for their role.
     pub(super) fn send_snapshot(
         &self,
         socket: &Connection,
-        seat: AttendeeId,
+        attendee_id: AttendeeId,
     ) -> Result<(), Problem> {
-        socket.send(&self.encode_snapshot(self.is_moderator(seat))?);
+        socket.send(&self.encode_snapshot(self.is_moderator(attendee_id))?);
         Ok(())
     }
 
@@ -55,30 +62,35 @@ impl StoredRoom {
     pub(super) fn notify(&self, audience: &Recipients, sender: AttendeeId) -> Result<(), Problem> {
         match audience {
             Recipients::All => {
-                self.send(&self.encode_snapshot(false)?, |seat| !self.is_moderator(seat));
-                self.send(&self.encode_snapshot(true)?, |seat| self.is_moderator(seat));
+                self.send(&self.encode_snapshot(false)?, |attendee_id| {
+                    !self.is_moderator(attendee_id)
+                });
+                self.send(&self.encode_snapshot(true)?, |attendee_id| {
+                    self.is_moderator(attendee_id)
+                });
             }
-            Recipients::Leaders => self.send(&self.encode_snapshot(true)?, |seat| {
-                seat != sender && self.is_moderator(seat)
+            Recipients::Moderators => self.send(&self.encode_snapshot(true)?, |attendee_id| {
+                attendee_id != sender && self.is_moderator(attendee_id)
             }),
-            Recipients::Driver(message) => self.send(&serde_json::to_string(message)?, |seat| {
-                self.room.record().presenter() == Some(seat)
-            }),
+            Recipients::Presenter(message) => self
+                .send(&serde_json::to_string(message)?, |attendee_id| {
+                    self.room.record().presenter() == Some(attendee_id)
+                }),
         }
         Ok(())
     }
 
-    /// Announces that `seat` connected or disconnected. Attendees hear only about the presenter.
-    pub(super) fn notify_presence(&self, seat: AttendeeId) -> Result<(), Problem> {
-        if self.room.record().presenter() == Some(seat) {
-            self.send(&self.encode_snapshot(false)?, |seat| !self.is_moderator(seat));
+    /// Announces that `attendee_id` connected or disconnected. Attendees hear only about the presenter.
+    pub(super) fn notify_presence(&self, attendee_id: AttendeeId) -> Result<(), Problem> {
+        if self.room.record().presenter() == Some(attendee_id) {
+            self.send(&self.encode_snapshot(false)?, |attendee_id| !self.is_moderator(attendee_id));
         }
-        self.notify(&Recipients::Leaders, seat)
+        self.notify(&Recipients::Moderators, attendee_id)
     }
 
     fn send(&self, text: &str, is_recipient: impl Fn(AttendeeId) -> bool) {
-        for (seat, Attendee { socket, .. }) in &self.present {
-            if is_recipient(*seat) {
+        for (attendee_id, Attendee { socket, .. }) in &self.present {
+            if is_recipient(*attendee_id) {
                 socket.send(text);
             }
         }

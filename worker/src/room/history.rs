@@ -67,10 +67,10 @@ pub(super) fn stage(
         writes.add(DELETE_WINS, Vec::new());
     }
     for win in room.wins_after(last_saved_win) {
-        let (seat, seq) = (integer(win.attendee.into()), integer(win.seq.into()));
+        let (attendee_id, seq) = (integer(win.attendee.into()), integer(win.seq.into()));
         let json = serde_json::to_string(win)?;
         writes.add(CREATE_WINS, Vec::new());
-        writes.add(PUT_WIN, vec![win.challenge.as_str().into(), seat, seq, json.into()]);
+        writes.add(PUT_WIN, vec![win.challenge.as_str().into(), attendee_id, seq, json.into()]);
     }
     if has_new_plan {
         writes.add(PUT_PLAN, vec![serde_json::to_string(room.plan())?.into()]);
@@ -78,8 +78,8 @@ pub(super) fn stage(
     for round in room.archive().iter().filter(|round| rounds.contains(&round.id)) {
         writes.add(PUT_ROUND, vec![integer(round.id.into()), serde_json::to_string(round)?.into()]);
     }
-    if let Some((seat, ballot)) = vote {
-        let values = [ballot.round, seat, ballot.answer.into()];
+    if let Some((attendee_id, ballot)) = vote {
+        let values = [ballot.round, attendee_id, ballot.answer.into()];
         writes.add(PUT_VOTE, values.map(|value| integer(value.into())).into());
     }
     Ok(())

@@ -31,9 +31,11 @@ impl RoomObject {
             // A polling client's messages are already counted as requests.
             stored.n_messages += u32::from(!socket.is_polling());
             let attachment = socket.attachment().ok().flatten();
-            let seat = attachment.as_ref().map(|attachment| attachment.seat);
-            let limit = match seat {
-                Some(seat) if stored.is_moderator(seat) => MODERATOR_MESSAGE_BYTES_MAX,
+            let attendee_id = attachment.as_ref().map(|attachment| attachment.attendee_id);
+            let limit = match attendee_id {
+                Some(attendee_id) if stored.is_moderator(attendee_id) => {
+                    MODERATOR_MESSAGE_BYTES_MAX
+                }
                 _ => MESSAGE_BYTES_MAX,
             };
             let Some(text) = text.filter(|text| text.len() <= limit) else {
@@ -45,7 +47,7 @@ impl RoomObject {
                 None => self.join(stored, socket, text)?,
                 Some(attachment) => self.handle_message(stored, socket, attachment, text)?,
             }
-            self.record_usage(stored, seat)
+            self.record_usage(stored, attendee_id)
         });
         match result {
             Ok(()) => {}
@@ -62,47 +64,47 @@ impl RoomObject {
         self: &Rc<Self>,
         stored: &mut StoredRoom,
         socket: &Connection,
-        Attachment { seat, connection, leads, .. }: Attachment,
+        Attachment { attendee_id, connection, is_host, .. }: Attachment,
         text: &str,
     ) -> Result<(), Problem> {
-        if !stored.room.admits(seat, connection) {
+        if !stored.room.admits(attendee_id, connection) {
             socket.close(CLOSE_REPLACED, "replaced by a newer connection");
             stored.save(&self.state, Writes::default())?;
-            return stored.notify(&Recipients::Leaders, seat);
+            return stored.notify(&Recipients::Moderators, attendee_id);
         }
-        if stored.exceeds_rate_limit(seat) {
+        if stored.exceeds_rate_limit(attendee_id) {
             socket.close(CLOSE_POLICY, "rate limit exceeded: send at most 150 messages in 10 s");
             return Ok(());
         }
         let message = match serde_json::from_str(text) {
-            Ok(ClientMessage::Received) => return stored.acknowledge(seat),
+            Ok(ClientMessage::Received) => return stored.acknowledge(attendee_id),
             Ok(message) => message,
             Err(error) => {
                 let problem = format!("Invalid message ({error}). Reload the page.");
-                return send_message(socket, &ServerMessage::Refused(problem));
+                return send_message(socket, &ServerMessage::Rejected(problem));
             }
         };
-        if let ClientMessage::StepOut(position) = &message {
-            stored.set_own_place(seat, position.clone())?;
+        if let ClientMessage::SetSoloPosition(position) = &message {
+            stored.set_solo_position(attendee_id, position.clone())?;
         }
-        let is_remote = leads && stored.room.record().presenter() != Some(seat);
+        let is_remote = is_host && stored.room.record().presenter() != Some(attendee_id);
         let screen_before = is_remote.then(|| stored.screen());
         let Outcome { reply, notify } =
-            match stored.room.handle_message(seat, leads, message, now_ms()) {
+            match stored.room.handle_message(attendee_id, is_host, message, now_ms()) {
                 Ok(outcome) => outcome,
                 Err(error) => {
-                    return send_message(socket, &ServerMessage::Refused(error.to_string()));
+                    return send_message(socket, &ServerMessage::Rejected(error.to_string()));
                 }
             };
         stored.save(&self.state, Writes::default())?;
-        let is_forwarded = matches!(notify, Some(Recipients::Driver(_)));
+        let is_forwarded = matches!(notify, Some(Recipients::Presenter(_)));
         if is_forwarded || screen_before.is_some_and(|before| before != stored.screen()) {
             self.expect_acknowledgment(stored);
         }
         if let Some(reply) = reply {
             send_message(socket, &reply)?;
         }
-        notify.map_or(Ok(()), |audience| stored.notify(&audience, seat))
+        notify.map_or(Ok(()), |audience| stored.notify(&audience, attendee_id))
     }
 
     /// Handles a closed connection: the attendee left, or has a newer one.
@@ -113,16 +115,16 @@ impl RoomObject {
             };
             let is_newest =
                 |present: &Attendee| present.attachment.connection == attachment.connection;
-            if !stored.present.get(&attachment.seat).is_some_and(is_newest) {
+            if !stored.present.get(&attachment.attendee_id).is_some_and(is_newest) {
                 return Ok(());
             }
-            stored.present.remove(&attachment.seat);
+            stored.present.remove(&attachment.attendee_id);
             if stored.present.is_empty() {
                 stored.metadata.active_at_ms = now_ms();
                 stored.write_metadata(&self.state, Writes::default())?;
             }
             self.record_usage(stored, None)?;
-            stored.notify_presence(attachment.seat)
+            stored.notify_presence(attachment.attendee_id)
         });
         if let Err(problem) = result {
             console_warn!("could not record a closed room socket: {problem:?}");
@@ -132,9 +134,9 @@ impl RoomObject {
 
 impl StoredRoom {
     /// Counts a message, and returns whether the attendee has exceeded the rate limit.
-    fn exceeds_rate_limit(&mut self, seat: AttendeeId) -> bool {
+    fn exceeds_rate_limit(&mut self, attendee_id: AttendeeId) -> bool {
         let now_ms = now_ms();
-        let Some(attendee) = self.present.get_mut(&seat) else { return false };
+        let Some(attendee) = self.present.get_mut(&attendee_id) else { return false };
         let (since_ms, n) = &mut attendee.attachment.rate_window;
         if now_ms > *since_ms + RATE_LIMIT_WINDOW_MS {
             (*since_ms, *n) = (now_ms, 0);

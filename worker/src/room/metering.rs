@@ -15,19 +15,19 @@ const MESSAGES_PER_REQUEST: u32 = 20;
 const BATCH_SIZE: u64 = 100;
 
 impl RoomObject {
-    /// Saves the counters in an attachment, preferably that of `seat`. Flushes them instead if the
+    /// Saves the counters in an attachment, preferably that of `attendee_id`. Flushes them instead if the
     /// batch is full or the room is empty.
     pub(super) fn record_usage(
         &self,
         stored: &mut StoredRoom,
-        seat: Option<AttendeeId>,
+        attendee_id: Option<AttendeeId>,
     ) -> Result<(), Problem> {
         // A flush rewrites the attachments, so a larger room uses larger batches.
         let batch_size = BATCH_SIZE.max(stored.present.len() as u64);
         if !stored.present.is_empty()
             && stored.used.against_budget().max(stored.used.rows_written) < batch_size
         {
-            return stored.save_counters(seat);
+            return stored.save_counters(attendee_id);
         }
         stored.used.requests += u64::from(take(&mut stored.n_messages) / MESSAGES_PER_REQUEST);
         self.state.wait_until(usage::add(

@@ -26,11 +26,11 @@ const CREATE: &str = "CREATE TABLE room (id INTEGER PRIMARY KEY, about TEXT NOT 
      STRICT, WITHOUT ROWID";
 const PUT_METADATA: &str = "INSERT INTO room (id, about) VALUES (0, ?) \
      ON CONFLICT (id) DO UPDATE SET about = excluded.about";
-const PUT_SEAT: &str = "INSERT INTO seats (seat, secret, connection, leads) VALUES (?, ?, ?, ?) \
+const PUT_ATTENDEE: &str = "INSERT INTO seats (seat, secret, connection, leads) VALUES (?, ?, ?, ?) \
      ON CONFLICT (seat) DO UPDATE SET connection = excluded.connection, leads = excluded.leads";
-const DELETE_SEAT: &str = "DELETE FROM seats WHERE seat = ?";
+const DELETE_ATTENDEE: &str = "DELETE FROM seats WHERE seat = ?";
 const SELECT_METADATA: &str = "SELECT about FROM room";
-const SELECT_SEATS: &str = "SELECT seat, secret, connection, leads FROM seats";
+const SELECT_ATTENDEES: &str = "SELECT seat, secret, connection, leads FROM seats";
 const SELECT_VOTES: &str = "SELECT seat, answer FROM votes WHERE poll = ?";
 
 /// The current version of the room's stored data. Raise it when you add a column or a field.
@@ -75,7 +75,7 @@ pub(super) struct StoredRoom {
     pub(super) metadata: Metadata,
     pub(super) room: Room,
     /// Attendees by their reconnection secret.
-    pub(super) seats: BTreeMap<String, AttendeeId>,
+    pub(super) secrets: BTreeMap<String, AttendeeId>,
     /// Attendees who have ever presented the room's key.
     pub(super) hosts: BTreeSet<AttendeeId>,
     pub(super) present: BTreeMap<AttendeeId, Attendee>,
@@ -105,7 +105,7 @@ impl StoredRoom {
         Ok(Self {
             metadata,
             room: Room::default(),
-            seats: BTreeMap::new(),
+            secrets: BTreeMap::new(),
             hosts: BTreeSet::new(),
             present: BTreeMap::new(),
             deadline: None,
@@ -121,15 +121,18 @@ impl StoredRoom {
             about: String,
         }
         #[derive(Deserialize)]
-        struct SeatRow {
-            seat: AttendeeId,
+        struct AttendeeRow {
+            #[serde(rename = "seat")]
+            attendee_id: AttendeeId,
             secret: String,
             connection: u32,
-            leads: u8,
+            #[serde(rename = "leads")]
+            is_host: u8,
         }
         #[derive(Deserialize)]
         struct VoteRow {
-            seat: AttendeeId,
+            #[serde(rename = "seat")]
+            attendee_id: AttendeeId,
             answer: u8,
         }
         if !has_table(state, "room")? {
@@ -138,21 +141,23 @@ impl StoredRoom {
         let rows: Vec<MetadataRow> = select(state, SELECT_METADATA, Vec::new())?;
         let Some(row) = rows.first() else { return Ok(None) };
         let metadata = Metadata { schema: SCHEMA, ..parse_metadata(&row.about, SCHEMA)? };
-        let seats: Vec<SeatRow> = select(state, SELECT_SEATS, Vec::new())?;
+        let secrets: Vec<AttendeeRow> = select(state, SELECT_ATTENDEES, Vec::new())?;
         let poll = integer(metadata.record.n_polls().into());
         let votes: Vec<VoteRow> = select(state, SELECT_VOTES, vec![poll])?;
-        let connections = seats.iter().map(|row| (row.seat, row.connection)).collect();
-        let votes = votes.into_iter().map(|row| (row.seat, row.answer)).collect();
+        let connections = secrets.iter().map(|row| (row.attendee_id, row.connection)).collect();
+        let votes = votes.into_iter().map(|row| (row.attendee_id, row.answer)).collect();
         let room = Room::restore(metadata.record.clone(), connections, votes);
         let room = history::load(state, room)?;
-        let hosts = seats.iter().filter(|row| row.leads == 1).map(|row| row.seat).collect();
-        let seats: BTreeMap<_, _> = seats.into_iter().map(|row| (row.secret, row.seat)).collect();
+        let hosts =
+            secrets.iter().filter(|row| row.is_host == 1).map(|row| row.attendee_id).collect();
+        let secrets: BTreeMap<_, _> =
+            secrets.into_iter().map(|row| (row.secret, row.attendee_id)).collect();
         let mut present = BTreeMap::<AttendeeId, Attendee>::new();
         for socket in state.get_websockets().into_iter().map(Connection::from) {
             let Some(attachment) = socket.attachment()? else { continue };
             let is_newer = |other: &Attendee| other.attachment.connection < attachment.connection;
-            if present.get(&attachment.seat).is_none_or(is_newer) {
-                present.insert(attachment.seat, Attendee { attachment, socket });
+            if present.get(&attachment.attendee_id).is_none_or(is_newer) {
+                present.insert(attachment.attendee_id, Attendee { attachment, socket });
             }
         }
         // The counters only grow between flushes, so the largest snapshot is the latest.
@@ -161,31 +166,32 @@ impl StoredRoom {
             used += attachment.used.since(used);
             n_messages = attachment.n_messages.max(n_messages);
         }
-        Ok(Some(Self { metadata, room, seats, hosts, present, deadline: None, used, n_messages }))
+        Ok(Some(Self { metadata, room, secrets, hosts, present, deadline: None, used, n_messages }))
     }
 
-    /// Saves the counters in the attachment of `seat`, or else of any attendee, so that they survive
+    /// Saves the counters in the attachment of `attendee_id`, or else of any attendee, so that they survive
     /// hibernation without a row write.
-    pub(super) fn save_counters(&mut self, seat: Option<AttendeeId>) -> Result<(), Problem> {
-        let attendee = match seat.filter(|seat| self.present.contains_key(seat)) {
-            Some(seat) => self.present.get_mut(&seat),
-            None => self.present.values_mut().next(),
-        };
+    pub(super) fn save_counters(&mut self, attendee_id: Option<AttendeeId>) -> Result<(), Problem> {
+        let attendee =
+            match attendee_id.filter(|attendee_id| self.present.contains_key(attendee_id)) {
+                Some(attendee_id) => self.present.get_mut(&attendee_id),
+                None => self.present.values_mut().next(),
+            };
         let Some(Attendee { attachment, socket }) = attendee else { return Ok(()) };
         (attachment.used, attachment.n_messages) = (self.used, self.n_messages);
         socket.set_attachment(attachment)
     }
 
     /// Records where an attendee is working independently. An attachment costs no row write.
-    pub(super) fn set_own_place(
+    pub(super) fn set_solo_position(
         &mut self,
-        seat: AttendeeId,
+        attendee_id: AttendeeId,
         place: Option<SoloPosition>,
     ) -> Result<(), Problem> {
-        let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) else {
+        let Some(Attendee { attachment, socket }) = self.present.get_mut(&attendee_id) else {
             return Ok(());
         };
-        attachment.apart = place.map(|place| (place, now_ms()));
+        attachment.solo_position = place.map(|place| (place, now_ms()));
         socket.set_attachment(attachment)
     }
 
@@ -199,16 +205,19 @@ impl StoredRoom {
     ) -> Result<(), Problem> {
         let mut writes = Writes::default();
         if let Some(freed) = freed {
-            self.seats.retain(|_, seat| *seat != freed);
+            self.secrets.retain(|_, attendee_id| *attendee_id != freed);
             self.hosts.remove(&freed);
-            writes.add(DELETE_SEAT, vec![integer(freed.into())]);
+            writes.add(DELETE_ATTENDEE, vec![integer(freed.into())]);
         }
-        self.seats.insert(secret.to_owned(), attendee);
+        self.secrets.insert(secret.to_owned(), attendee);
         if is_host {
             self.hosts.insert(attendee);
         }
-        let (seat, connection) = (integer(attendee.into()), integer(connection.into()));
-        writes.add(PUT_SEAT, vec![seat, secret.into(), connection, integer(is_host.into())]);
+        let (attendee_id, connection) = (integer(attendee.into()), integer(connection.into()));
+        writes.add(
+            PUT_ATTENDEE,
+            vec![attendee_id, secret.into(), connection, integer(is_host.into())],
+        );
         self.save(state, writes)
     }
 

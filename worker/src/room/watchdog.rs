@@ -23,9 +23,13 @@ const ACKNOWLEDGE_WITHIN_MS: u64 = 6_000;
 impl RoomObject {
     /// Starts the timer for a command, unless it is running for an earlier one.
     pub(super) fn expect_acknowledgment(self: &Rc<Self>, stored: &mut StoredRoom) {
-        let presenter = stored.room.record().presenter().and_then(|seat| stored.present.get(&seat));
+        let presenter = stored
+            .room
+            .record()
+            .presenter()
+            .and_then(|attendee_id| stored.present.get(&attendee_id));
         let Some(Attendee { attachment, socket }) = presenter else { return };
-        let connection = (attachment.seat, attachment.connection);
+        let connection = (attachment.attendee_id, attachment.connection);
         let is_running = stored.deadline.as_ref().is_some_and(|due| due.connection == connection);
         if is_running || !attachment.acknowledges {
             return;
@@ -57,9 +61,9 @@ impl StoredRoom {
     }
 
     /// Cancels the sender's timer.
-    pub(super) fn acknowledge(&mut self, seat: AttendeeId) -> Result<(), Problem> {
-        self.deadline.take_if(|due| due.connection.0 == seat);
-        if let Some(Attendee { attachment, socket }) = self.present.get_mut(&seat) {
+    pub(super) fn acknowledge(&mut self, attendee_id: AttendeeId) -> Result<(), Problem> {
+        self.deadline.take_if(|due| due.connection.0 == attendee_id);
+        if let Some(Attendee { attachment, socket }) = self.present.get_mut(&attendee_id) {
             attachment.acknowledges = true;
             socket.set_attachment(attachment)?;
         }

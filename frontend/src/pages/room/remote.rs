@@ -204,15 +204,15 @@ fn vote_status(
 }
 
 fn solo_attendees(connection: RoomConnection, stop: CurrentStop) -> Option<AnyView> {
-    let state = connection.state.get().filter(|state| !state.apart.is_empty())?;
-    let rows = state.apart.iter().map(|SoloAttendee { seat, place, for_ms }| {
-        let step = match state.shown.as_ref().is_some_and(|shown| shown.lesson == place.lesson) {
+    let state = connection.state.get().filter(|state| !state.solo_attendees.is_empty())?;
+    let rows = state.solo_attendees.iter().map(|SoloAttendee { attendee, position: place, for_ms }| {
+        let step = match state.position.as_ref().is_some_and(|shown| shown.lesson == place.lesson) {
             true => {
                 stop.step(place.step as usize).map_or("between steps".to_owned(), |it| it.title)
             }
             false => "another stop".to_owned(),
         };
-        view! { <li><b>{name_of(*seat)}</b> {format!(" · {step} · {} min", for_ms / 60_000)}</li> }
+        view! { <li><b>{name_of(*attendee)}</b> {format!(" · {step} · {} min", for_ms / 60_000)}</li> }
     });
     let list = view! {
         <h2 class="eyebrow room-heading">"Attendees in their own labs, and time on the current step"</h2>

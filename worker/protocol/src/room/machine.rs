@@ -32,9 +32,9 @@ pub enum Recipients {
     /// All attendees.
     All,
     /// The presenter and the hosts.
-    Leaders,
+    Moderators,
     /// The presenter, who receives this message.
-    Driver(ServerMessage),
+    Presenter(ServerMessage),
 }
 
 /// The room's persisted state. Attendees, votes and the plan are stored separately.
@@ -42,9 +42,11 @@ pub enum Recipients {
 pub struct RoomRecord {
     seq: u64,
     /// The presenter.
-    driver: Option<AttendeeId>,
+    #[serde(rename = "driver")]
+    presenter: Option<AttendeeId>,
     /// The presenter's position.
-    shown: Option<PresenterPosition>,
+    #[serde(rename = "shown")]
+    position: Option<PresenterPosition>,
     /// The current poll.
     poll: Option<Poll>,
     /// The attendees with a raised hand, earliest first.
@@ -52,9 +54,11 @@ pub struct RoomRecord {
     hands: Vec<AttendeeId>,
     /// The attendee assigned to each client role.
     #[serde(default)]
-    parts: BTreeMap<Label, AttendeeId>,
+    #[serde(rename = "parts")]
+    roles: BTreeMap<Label, AttendeeId>,
     /// How many times all attendees were brought to the presenter's position.
-    n_calls: u32,
+    #[serde(rename = "n_calls")]
+    n_recalls: u32,
     /// The number of messages rejected from stale connections.
     n_fenced: u32,
     /// The ID of the round in `poll`.
@@ -102,7 +106,7 @@ impl RoomRecord {
 
     /// The presenter.
     pub fn presenter(&self) -> Option<AttendeeId> {
-        self.driver
+        self.presenter
     }
 }
 
@@ -134,12 +138,12 @@ impl Room {
         if room.record.poll.is_none() {
             room.votes.clear();
         }
-        // Up to storage format 8, `shown` was the room's only position.
-        if let (0, Some(shown)) = (room.record.navigation.visit, room.record.shown.clone()) {
+        // Up to storage format 8, `position` was the room's only position.
+        if let (0, Some(position)) = (room.record.navigation.visit, room.record.position.clone()) {
             room.record.navigation.visit = 1;
-            room.record.topic = room.record.poll.as_ref().map(|_| Topic::from(&shown));
-            room.select_lesson(shown.lesson.clone());
-            room.move_to(Bookmark { shown, lab: None, is_running: false }, false);
+            room.record.topic = room.record.poll.as_ref().map(|_| Topic::from(&position));
+            room.select_lesson(position.lesson.clone());
+            room.move_to(Bookmark { position, lab: None, is_running: false }, false);
         }
         room
     }

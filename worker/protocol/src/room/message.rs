@@ -132,22 +132,28 @@ pub enum ClientMessage {
     /// Raises or lowers the attendee's hand.
     RaiseHand(bool),
     /// Reports the attendee's position in their own lab; `None` follows the presenter again.
-    StepOut(Option<SoloPosition>),
+    #[serde(rename = "step_out")]
+    SetSoloPosition(Option<SoloPosition>),
     /// Makes this attendee the presenter.
-    Drive(AttendeeId),
+    #[serde(rename = "drive")]
+    SetPresenter(AttendeeId),
     /// Assigns a client role to an attendee.
-    GivePart {
+    #[serde(rename = "give_part")]
+    AssignRole {
         /// The client in the lesson.
         client: Label,
         /// The attendee; `None` unassigns the role.
         #[serde(default)]
-        seat: Option<AttendeeId>,
+        #[serde(rename = "seat")]
+        attendee: Option<AttendeeId>,
     },
     /// A script command from an attendee with a client role. The presenter's page runs it, so the
     /// lab ID stays secret.
-    Act(String),
+    #[serde(rename = "act")]
+    RunCommand(String),
     /// Brings all attendees to the presenter's position.
-    CallAll,
+    #[serde(rename = "call_all")]
+    RecallAll,
     /// Forwards a remote control command to the presenter's page.
     Press(Press),
     /// Acknowledges every command so far. A presenter's connection opts in with its first
@@ -161,20 +167,23 @@ pub enum ClientMessage {
 #[serde(rename_all = "snake_case")]
 pub enum ServerMessage {
     /// The response to a join request.
-    Seated(Joined),
+    #[serde(rename = "seated")]
+    Joined(Joined),
     /// A snapshot of the room.
     Room(Box<Snapshot>),
     /// A remote control command from a host.
     Press(Press),
     /// A command from an attendee with a client role. Sent only to the presenter.
-    Act {
+    #[serde(rename = "act")]
+    RunCommand {
         /// The client in the lesson.
         client: Label,
         /// The script command.
         line: String,
     },
     /// The attendee's message was rejected. Contains the cause and the next step.
-    Refused(String),
+    #[serde(rename = "refused")]
+    Rejected(String),
     /// The vote is stored.
     Counted(Ballot),
     /// The round did not accept the vote. Any earlier vote stands.
@@ -202,13 +211,15 @@ pub enum ServerMessage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Joined {
     /// The attendee's ID.
-    pub seat: AttendeeId,
+    #[serde(rename = "seat")]
+    pub attendee: AttendeeId,
     /// The secret for resuming the session.
     pub secret: String,
     /// The attendee's nickname.
     pub name: String,
     /// Whether the attendee has the room's key.
-    pub leads: bool,
+    #[serde(rename = "leads")]
+    pub is_host: bool,
     /// The attendee's vote in the current poll.
     pub answer: Option<u8>,
     /// The room's clock, in Unix milliseconds. Timers use it, because a device's clock can be wrong.

@@ -48,9 +48,11 @@ pub struct SoloPosition {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SoloAttendee {
     /// The attendee's ID.
-    pub seat: AttendeeId,
+    #[serde(rename = "seat")]
+    pub attendee: AttendeeId,
     /// The attendee's position.
-    pub place: SoloPosition,
+    #[serde(rename = "place")]
+    pub position: SoloPosition,
     /// The time spent on this step, in ms.
     pub for_ms: u64,
 }
@@ -93,22 +95,27 @@ pub struct RoomState {
     /// The number of connected attendees who neither present nor have the room's key.
     pub n_voters: u32,
     /// The presenter's attendee ID.
-    pub driver: Option<AttendeeId>,
+    #[serde(rename = "driver")]
+    pub presenter: Option<AttendeeId>,
     /// The presenter's position.
-    pub shown: Option<PresenterPosition>,
+    #[serde(rename = "shown")]
+    pub position: Option<PresenterPosition>,
     /// The poll for the current step.
     pub poll: Option<Poll>,
     /// The attendees with a raised hand, earliest first.
     pub hands: Vec<AttendeeId>,
     /// The attendee assigned to each client role.
-    pub parts: BTreeMap<Label, AttendeeId>,
+    #[serde(rename = "parts")]
+    pub roles: BTreeMap<Label, AttendeeId>,
     /// How many times all attendees were brought to the presenter's position.
-    pub n_calls: u32,
+    #[serde(rename = "n_calls")]
+    pub n_recalls: u32,
     /// The number of messages rejected from stale connections.
     pub n_fenced: u32,
     /// The attendees in their own labs, longest on one step first. Hidden from regular attendees.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub apart: Vec<SoloAttendee>,
+    #[serde(rename = "apart")]
+    pub solo_attendees: Vec<SoloAttendee>,
 }
 
 impl RoomState {
@@ -116,7 +123,7 @@ impl RoomState {
     pub fn with_solo_attendees(mut self, mut attendees: Vec<SoloAttendee>) -> Self {
         attendees.sort_by_key(|attendee| core::cmp::Reverse(attendee.for_ms));
         attendees.truncate(SOLO_ATTENDEES_MAX);
-        self.apart = attendees;
+        self.solo_attendees = attendees;
         self
     }
 }

@@ -27,7 +27,7 @@ fn handle(
     room: &mut Room,
     attendee: AttendeeId,
     message: ClientMessage,
-) -> Result<Outcome, Refusal> {
+) -> Result<Outcome, Rejection> {
     room.handle_message(attendee, attendee == 1, message, 0)
 }
 
@@ -42,18 +42,18 @@ fn show(
     step: u32,
     question: Option<&str>,
 ) -> Option<Recipients> {
-    let shown = position(step, question);
+    let position = position(step, question);
     if workshop(room).stop.and_then(|stop| stop.content.script_name()) != Some(name("the-fence")) {
         plans::go(room, Target::Lesson(name("the-fence")));
     }
-    let bookmark = Bookmark { shown, lab: None, is_running: false };
+    let bookmark = Bookmark { position, lab: None, is_running: false };
     notified(room, attendee, ClientMessage::Report { visit: workshop(room).visit, bookmark })
 }
 
 /// Casts a vote in the current round, which must count.
 fn vote(room: &mut Room, attendee: AttendeeId, answer: u8) {
     let ballot = Ballot { round: workshop(room).round.expect("a round"), answer };
-    let (reply, notify) = (Some(ServerMessage::Counted(ballot)), Some(Recipients::Leaders));
+    let (reply, notify) = (Some(ServerMessage::Counted(ballot)), Some(Recipients::Moderators));
     assert_eq!(handle(room, attendee, ClientMessage::Cast(ballot)), Ok(Outcome { reply, notify }));
 }
 
@@ -109,10 +109,10 @@ fn rejected_messages_change_nothing() {
     show(&mut room, 1, 4, Some("stale"));
     let before = room.clone();
     for (attendee, message, rejection) in [
-        (2, ClientMessage::CloseRound(1), Refusal::NotLeading),
-        (2, ClientMessage::Drive(2), Refusal::NotLeading),
-        (2, ClientMessage::Press(Press::Next), Refusal::NotLeading),
-        (1, ClientMessage::Drive(9), Refusal::NoSuchSeat(9)),
+        (2, ClientMessage::CloseRound(1), Rejection::NotModerator),
+        (2, ClientMessage::SetPresenter(2), Rejection::NotModerator),
+        (2, ClientMessage::Press(Press::Next), Rejection::NotModerator),
+        (1, ClientMessage::SetPresenter(9), Rejection::NoSuchAttendee(9)),
     ] {
         assert_eq!(handle(&mut room, attendee, message), Err(rejection));
         assert_eq!(room, before);
@@ -129,12 +129,12 @@ fn messages_keep_their_names_on_the_wire() {
     let client: Label = "A".try_into().unwrap();
     for (text, message) in [
         (r#""received""#, ClientMessage::Received),
-        (r#""call_all""#, ClientMessage::CallAll),
-        (r#"{"drive":2}"#, ClientMessage::Drive(2)),
-        (r#"{"step_out":null}"#, ClientMessage::StepOut(None)),
+        (r#""call_all""#, ClientMessage::RecallAll),
+        (r#"{"drive":2}"#, ClientMessage::SetPresenter(2)),
+        (r#"{"step_out":null}"#, ClientMessage::SetSoloPosition(None)),
         (
             r#"{"give_part":{"client":"A","seat":2}}"#,
-            ClientMessage::GivePart { client, seat: Some(2) },
+            ClientMessage::AssignRole { client, attendee: Some(2) },
         ),
     ] {
         assert_eq!(serde_json::to_string(&message).unwrap(), text);
@@ -171,33 +171,37 @@ fn stale_connections_are_fenced() {
 #[test]
 fn the_presenter_role_can_be_transferred() {
     let mut room = room();
-    assert_eq!(notified(&mut room, 2, ClientMessage::RaiseHand(true)), Some(Recipients::Leaders));
+    assert_eq!(
+        notified(&mut room, 2, ClientMessage::RaiseHand(true)),
+        Some(Recipients::Moderators)
+    );
     handle(&mut room, 3, ClientMessage::RaiseHand(true)).unwrap();
-    handle(&mut room, 1, ClientMessage::Drive(3)).unwrap();
+    handle(&mut room, 1, ClientMessage::SetPresenter(3)).unwrap();
     assert_eq!(state_of(&room).hands, [2]);
     assert_eq!(show(&mut room, 3, 1, None), Some(Recipients::All));
     assert_eq!(show(&mut room, 1, 2, None), None);
     assert_eq!(
         notified(&mut room, 1, ClientMessage::Press(Press::Next)),
-        Some(Recipients::Driver(ServerMessage::Press(Press::Next)))
+        Some(Recipients::Presenter(ServerMessage::Press(Press::Next)))
     );
-    handle(&mut room, 1, ClientMessage::Drive(1)).unwrap();
-    assert_eq!(state_of(&room).driver, Some(1));
+    handle(&mut room, 1, ClientMessage::SetPresenter(1)).unwrap();
+    assert_eq!(state_of(&room).presenter, Some(1));
 }
 
 #[test]
 fn client_commands_are_forwarded_to_the_presenter() {
     let mut room = room();
     let client: Label = "A".try_into().unwrap();
-    let act = || ClientMessage::Act("pause A".to_owned());
-    assert_eq!(handle(&mut room, 2, act()), Err(Refusal::NoPart));
-    handle(&mut room, 1, ClientMessage::GivePart { client: client.clone(), seat: Some(2) })
+    let act = || ClientMessage::RunCommand("pause A".to_owned());
+    assert_eq!(handle(&mut room, 2, act()), Err(Rejection::NoRole));
+    handle(&mut room, 1, ClientMessage::AssignRole { client: client.clone(), attendee: Some(2) })
         .unwrap();
-    let forwarded = ServerMessage::Act { client: client.clone(), line: "pause A".to_owned() };
-    assert_eq!(notified(&mut room, 2, act()), Some(Recipients::Driver(forwarded)));
-    assert_eq!(handle(&mut room, 3, act()), Err(Refusal::NoPart));
-    handle(&mut room, 1, ClientMessage::GivePart { client, seat: None }).unwrap();
-    assert_eq!(handle(&mut room, 2, act()), Err(Refusal::NoPart));
+    let forwarded =
+        ServerMessage::RunCommand { client: client.clone(), line: "pause A".to_owned() };
+    assert_eq!(notified(&mut room, 2, act()), Some(Recipients::Presenter(forwarded)));
+    assert_eq!(handle(&mut room, 3, act()), Err(Rejection::NoRole));
+    handle(&mut room, 1, ClientMessage::AssignRole { client, attendee: None }).unwrap();
+    assert_eq!(handle(&mut room, 2, act()), Err(Rejection::NoRole));
 }
 
 #[test]
@@ -208,7 +212,7 @@ fn a_full_room_has_unique_nicknames_and_rejects_newcomers() {
         names.insert(name_of(room.join(None, false).unwrap().0));
     }
     assert_eq!(names.len(), ATTENDEES_MAX);
-    assert_eq!(room.join(None, false), Err(Refusal::Full));
+    assert_eq!(room.join(None, false), Err(Rejection::Full));
     assert!(room.join(Some(5), false).is_ok(), "an existing attendee can reconnect");
 }
 
@@ -226,9 +230,9 @@ fn every_raised_hand_and_client_role_counts() {
     for _ in 0..30 {
         let (attendee, _) = room.join(None, false).unwrap();
         let client = format!("C{attendee}").try_into().unwrap();
-        let role = ClientMessage::GivePart { client, seat: Some(attendee) };
+        let role = ClientMessage::AssignRole { client, attendee: Some(attendee) };
         handle(&mut room, 1, role).unwrap();
         handle(&mut room, attendee, ClientMessage::RaiseHand(true)).unwrap();
     }
-    assert_eq!((state_of(&room).hands.len(), state_of(&room).parts.len()), (30, 30));
+    assert_eq!((state_of(&room).hands.len(), state_of(&room).roles.len()), (30, 30));
 }

@@ -104,7 +104,8 @@ pub struct Backstage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bookmark {
     /// The position that attendees see.
-    pub shown: PresenterPosition,
+    #[serde(rename = "shown")]
+    pub position: PresenterPosition,
     /// The lab's ID, which grants write access; `None` if the lab is simulated.
     pub lab: Option<Name>,
     /// Whether a step is running.

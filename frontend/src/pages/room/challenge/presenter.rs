@@ -37,7 +37,7 @@ pub(super) fn start(
     Effect::new(move |_| {
         // Resend after every reconnect.
         connection.session.track();
-        let bookmark = Bookmark { shown: shown.get()?, lab: None, is_running: false };
+        let bookmark = Bookmark { position: shown.get()?, lab: None, is_running: false };
         connection.request_if_connected(&ClientMessage::Report { visit: room.visit, bookmark });
         Some(())
     });

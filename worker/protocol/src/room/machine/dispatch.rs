@@ -2,7 +2,7 @@
 
 use super::navigation::check_question;
 use super::{Recipients, Room};
-use crate::room::{AttendeeId, ClientMessage, Refusal, ServerMessage, Target};
+use crate::room::{AttendeeId, ClientMessage, Rejection, ServerMessage, Target};
 
 /// What to send once a message's changes are persisted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,7 +21,7 @@ impl Room {
         is_host: bool,
         message: ClientMessage,
         now_ms: u64,
-    ) -> Result<Outcome, Refusal> {
+    ) -> Result<Outcome, Rejection> {
         self.authorize(attendee, is_host, &message)?;
         if self.is_stale(attendee, &message) {
             return Ok(Outcome::default());
@@ -36,7 +36,7 @@ impl Room {
                     return reply(ServerMessage::NotCounted(ballot));
                 }
                 let reply = Some(ServerMessage::Counted(ballot));
-                return Ok(Outcome { reply, notify: Some(Recipients::Leaders) });
+                return Ok(Outcome { reply, notify: Some(Recipients::Moderators) });
             }
             ClientMessage::MyVotes => {
                 return reply(ServerMessage::MyVotes(self.rounds_for(attendee, false)));
@@ -48,10 +48,10 @@ impl Room {
             ClientMessage::ReopenRound(_) | ClientMessage::UndoReveal(_) => self.reopen(),
 
             ClientMessage::Report { bookmark, .. } => {
-                check_question(&bookmark.shown)?;
-                let has_moved = self.record.shown.as_ref() != Some(&bookmark.shown);
+                check_question(&bookmark.position)?;
+                let has_moved = self.record.position.as_ref() != Some(&bookmark.position);
                 if !has_moved {
-                    outcome.notify = Some(Recipients::Leaders);
+                    outcome.notify = Some(Recipients::Moderators);
                 }
                 self.move_to(bookmark, has_moved);
             }
@@ -62,10 +62,10 @@ impl Room {
                 return reply(self.plan_reply());
             }
             ClientMessage::SetPlan { version, .. } if version != self.record.plan_version => {
-                return Err(Refusal::PlanChanged);
+                return Err(Rejection::PlanChanged);
             }
             ClientMessage::SetPlan { plan, .. } => {
-                plan.validate().map_err(Refusal::Invalid)?;
+                plan.validate().map_err(Rejection::Invalid)?;
                 self.set_plan(plan);
                 outcome.reply = Some(self.plan_reply());
             }
@@ -73,7 +73,7 @@ impl Room {
             ClientMessage::Project { projection, .. } => return notify(self.project(projection)?),
             ClientMessage::WhatIf { command, .. } => {
                 self.pass_on(command)?;
-                outcome.notify = Some(Recipients::Leaders);
+                outcome.notify = Some(Recipients::Moderators);
             }
             ClientMessage::Replay { what_if, .. } => self.record.presentation.replay = what_if,
             ClientMessage::Blank(is_blank) => self.record.presentation.is_blank = is_blank,
@@ -86,30 +86,32 @@ impl Room {
 
             ClientMessage::RaiseHand(is_up) => {
                 self.lower_hand(attendee);
-                if is_up && self.record.driver != Some(attendee) {
+                if is_up && self.record.presenter != Some(attendee) {
                     self.record.hands.push(attendee);
                 }
-                outcome.notify = Some(Recipients::Leaders);
+                outcome.notify = Some(Recipients::Moderators);
             }
             ClientMessage::LowerHand(raised_by) => self.lower_hand(raised_by),
-            ClientMessage::Drive(next) => {
+            ClientMessage::SetPresenter(next) => {
                 self.set_presenter(next)?;
                 if is_host && next == attendee {
                     self.record.host = Some(attendee);
                 }
             }
-            ClientMessage::GivePart { client, seat } => self.assign_role(client, seat)?,
-            ClientMessage::CallAll => self.record.n_calls += 1,
-            ClientMessage::Act(line) => {
-                let command = ServerMessage::Act { client: self.role_of(attendee)?, line };
-                return notify(Some(Recipients::Driver(command)));
+            ClientMessage::AssignRole { client, attendee: holder } => {
+                self.assign_role(client, holder)?
+            }
+            ClientMessage::RecallAll => self.record.n_recalls += 1,
+            ClientMessage::RunCommand(line) => {
+                let command = ServerMessage::RunCommand { client: self.role_of(attendee)?, line };
+                return notify(Some(Recipients::Presenter(command)));
             }
             ClientMessage::Press(press) => {
-                return notify(Some(Recipients::Driver(ServerMessage::Press(press))));
+                return notify(Some(Recipients::Presenter(ServerMessage::Press(press))));
             }
 
             // The transport stores these two with the connection.
-            ClientMessage::StepOut(_) => return notify(Some(Recipients::Leaders)),
+            ClientMessage::SetSoloPosition(_) => return notify(Some(Recipients::Moderators)),
             ClientMessage::Received => return notify(None),
         }
         self.record.seq += 1;
@@ -121,7 +123,7 @@ impl Room {
         attendee: AttendeeId,
         is_host: bool,
         message: &ClientMessage,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Rejection> {
         match message {
             _ if is_host => Ok(()),
             ClientMessage::Cast(_)
@@ -130,8 +132,8 @@ impl Room {
             | ClientMessage::GetNotes
             | ClientMessage::Sync(_)
             | ClientMessage::RaiseHand(_)
-            | ClientMessage::StepOut(_)
-            | ClientMessage::Act(_)
+            | ClientMessage::SetSoloPosition(_)
+            | ClientMessage::RunCommand(_)
             | ClientMessage::Received => Ok(()),
             // From anyone but the presenter, these are stale: the role has moved on.
             ClientMessage::Report { .. } | ClientMessage::Project { .. } => Ok(()),
@@ -140,9 +142,9 @@ impl Room {
             | ClientMessage::GetResults
             | ClientMessage::SkipStop { .. }
             | ClientMessage::WhatIf { .. }
-            | ClientMessage::Go { to: Target::Reset, .. } => Err(Refusal::NotHost),
-            _ if self.record.driver == Some(attendee) => Ok(()),
-            _ => Err(Refusal::NotLeading),
+            | ClientMessage::Go { to: Target::Reset, .. } => Err(Rejection::NotHost),
+            _ if self.record.presenter == Some(attendee) => Ok(()),
+            _ => Err(Rejection::NotModerator),
         }
     }
 
@@ -151,13 +153,13 @@ impl Room {
         let record = &self.record;
         match message {
             ClientMessage::Report { .. } | ClientMessage::Project { .. }
-                if record.driver != Some(attendee) =>
+                if record.presenter != Some(attendee) =>
             {
                 true
             }
             ClientMessage::Report { visit, bookmark } => {
                 *visit != record.navigation.visit
-                    || self.script_name().as_ref() != Some(&bookmark.shown.lesson)
+                    || self.script_name().as_ref() != Some(&bookmark.position.lesson)
             }
             ClientMessage::Go { visit, .. }
             | ClientMessage::Project { visit, .. }

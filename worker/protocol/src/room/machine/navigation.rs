@@ -6,7 +6,7 @@ use super::{ANSWERS_MAX, Room};
 use crate::ids::Name;
 use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
 use crate::room::presentation::Presentation;
-use crate::room::{Bookmark, PresenterPosition, Question, Refusal, Target, Topic};
+use crate::room::{Bookmark, PresenterPosition, Question, Rejection, Target, Topic};
 
 /// The question ID of every question that a presenter wrote.
 const CUSTOM_QUESTION: &str = "custom";
@@ -67,7 +67,7 @@ impl Room {
 
     pub(super) fn bookmark(&self) -> Option<Bookmark> {
         let name = self.script_name()?;
-        self.record.navigation.bookmarks.iter().find(|saved| saved.shown.lesson == name).cloned()
+        self.record.navigation.bookmarks.iter().find(|saved| saved.position.lesson == name).cloned()
     }
 
     /// The planned stops that have been shown, for an attendee's notes.
@@ -76,7 +76,7 @@ impl Room {
         let n_passed = at.position.map_or(0, |index| index + usize::from(at.has_ended));
         let past = |(index, stop): (usize, &Stop)| {
             let was_shown = match stop.content.script_name() {
-                Some(name) => at.bookmarks.iter().any(|it| it.shown.lesson == name),
+                Some(name) => at.bookmarks.iter().any(|it| it.position.lesson == name),
                 None => !self.record.presentation.skipped.contains(&index),
             };
             let content = match &stop.content {
@@ -90,7 +90,7 @@ impl Room {
         self.plan.stops.iter().enumerate().take(n_passed).filter_map(past).collect()
     }
 
-    pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), Refusal> {
+    pub(super) fn go(&mut self, to: Target, now_ms: u64) -> Result<(), Rejection> {
         let n_stops = self.plan.stops.len();
         let (at, presentation) = (&mut self.record.navigation, &self.record.presentation);
         let position_before = at.position;
@@ -120,7 +120,7 @@ impl Room {
             Target::Stop(index) => at.select_stop(check_index(&self.plan, index)?),
             Target::Lesson(slug) => self.select_lesson(slug),
             Target::Aside(stop) => {
-                stop.validate().map_err(Refusal::Invalid)?;
+                stop.validate().map_err(Rejection::Invalid)?;
                 at.aside = Some(stop);
             }
             Target::Lobby => at.select(Screen::Lobby),
@@ -149,7 +149,7 @@ impl Room {
         Ok(())
     }
 
-    pub(super) fn skip_stop(&mut self, index: usize, is_skipped: bool) -> Result<(), Refusal> {
+    pub(super) fn skip_stop(&mut self, index: usize, is_skipped: bool) -> Result<(), Rejection> {
         let (index, skipped) =
             (check_index(&self.plan, index)?, &mut self.record.presentation.skipped);
         _ = if is_skipped { skipped.insert(index) } else { skipped.remove(&index) };
@@ -175,7 +175,7 @@ impl Room {
     /// Opens the selected stop where the room left it.
     fn enter(&mut self) {
         self.begin_visit();
-        self.record.shown = None;
+        self.record.position = None;
         self.archive_round();
         if let Some(bookmark) = self.bookmark() {
             self.move_to(bookmark, false);
@@ -205,13 +205,13 @@ impl Room {
 
     /// Moves within the current stop. With `reopens`, a revealed question starts a new round.
     pub(super) fn move_to(&mut self, bookmark: Bookmark, reopens: bool) {
-        let topic = Topic::from(&bookmark.shown);
-        if self.record.shown.as_ref().is_none_or(|shown| Topic::from(shown) != topic) {
+        let topic = Topic::from(&bookmark.position);
+        if self.record.position.as_ref().is_none_or(|position| Topic::from(position) != topic) {
             self.record.presentation.replay = None;
         }
         self.resume_round(&topic);
         let current = self.record.poll.as_ref().map(|poll| &poll.question);
-        match &bookmark.shown.question {
+        match &bookmark.position.question {
             Some(question) if current != Some(question) || (reopens && self.record.is_revealed) => {
                 self.open(topic, question.clone(), None);
             }
@@ -219,9 +219,9 @@ impl Room {
             // The step has started, which shows the answer.
             None => self.reveal(),
         }
-        self.record.shown = Some(bookmark.shown.clone());
+        self.record.position = Some(bookmark.position.clone());
         let bookmarks = &mut self.record.navigation.bookmarks;
-        bookmarks.retain(|other| other.shown.lesson != bookmark.shown.lesson);
+        bookmarks.retain(|other| other.position.lesson != bookmark.position.lesson);
         bookmarks.push(bookmark);
         if bookmarks.len() > STOPS_MAX {
             bookmarks.remove(0);
@@ -262,10 +262,10 @@ impl Navigation {
     }
 }
 
-fn check_index(plan: &Plan, index: usize) -> Result<usize, Refusal> {
+fn check_index(plan: &Plan, index: usize) -> Result<usize, Rejection> {
     let n_stops = plan.stops.len();
     let problem = || format!("The plan has {n_stops} stops. Choose one of them.");
-    if index < n_stops { Ok(index) } else { Err(Refusal::Invalid(problem())) }
+    if index < n_stops { Ok(index) } else { Err(Rejection::Invalid(problem())) }
 }
 
 /// Finds a stop of the `old` plan in the `new` one: the nearest equal stop, or its edited version.
@@ -277,9 +277,9 @@ fn relocate_stop(old: &Plan, index: usize, new: &Plan) -> Option<usize> {
     if is_only_edit { Some(index) } else { equal.min_by_key(|other| other.abs_diff(index)) }
 }
 
-pub(super) fn check_question(shown: &PresenterPosition) -> Result<(), Refusal> {
-    match shown.question.as_ref().map_or(1, |question| question.n_answers) {
+pub(super) fn check_question(position: &PresenterPosition) -> Result<(), Rejection> {
+    match position.question.as_ref().map_or(1, |question| question.n_answers) {
         1..=ANSWERS_MAX => Ok(()),
-        _ => Err(Refusal::NoSuchAnswer(ANSWERS_MAX)),
+        _ => Err(Rejection::NoSuchAnswer(ANSWERS_MAX)),
     }
 }

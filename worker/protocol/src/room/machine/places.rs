@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::Room;
-use crate::room::{ATTENDEES_MAX, AttendeeId, HOST_PLACES, Refusal};
+use crate::room::{ATTENDEES_MAX, AttendeeId, HOST_PLACES, Rejection};
 
 /// The result of joining a room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +26,7 @@ impl Room {
         &mut self,
         existing: Option<AttendeeId>,
         is_host: bool,
-    ) -> Result<(AttendeeId, u32), Refusal> {
+    ) -> Result<(AttendeeId, u32), Rejection> {
         let admission = self.admit(existing, is_host, &BTreeSet::new(), |_| true)?;
         Ok((admission.attendee, admission.connection))
     }
@@ -39,7 +39,7 @@ impl Room {
         is_host: bool,
         hosts: &BTreeSet<AttendeeId>,
         is_connected: impl Fn(AttendeeId) -> bool,
-    ) -> Result<Admission, Refusal> {
+    ) -> Result<Admission, Rejection> {
         let (attendee, freed) = match existing.filter(|id| self.connections.contains_key(id)) {
             Some(attendee) => (attendee, None),
             None => {
@@ -50,11 +50,11 @@ impl Room {
         let connection = self.connections.entry(attendee).or_default();
         *connection += 1;
         let connection = *connection;
-        if is_host && self.record.driver.is_none() {
-            self.record.driver = Some(attendee);
+        if is_host && self.record.presenter.is_none() {
+            self.record.presenter = Some(attendee);
             self.record.seq += 1;
         }
-        if is_host && self.record.driver == Some(attendee) {
+        if is_host && self.record.presenter == Some(attendee) {
             self.record.host = Some(attendee);
         }
         Ok(Admission { attendee, connection, freed })
@@ -67,7 +67,7 @@ impl Room {
         is_host: bool,
         hosts: &BTreeSet<AttendeeId>,
         is_connected: impl Fn(AttendeeId) -> bool,
-    ) -> Result<Option<AttendeeId>, Refusal> {
+    ) -> Result<Option<AttendeeId>, Rejection> {
         let n_places = self.connections.len();
         let needs_attendee_place = !is_host && n_places >= ATTENDEES_MAX + hosts.len();
         if !needs_attendee_place && n_places < ATTENDEES_MAX + HOST_PLACES {
@@ -76,7 +76,7 @@ impl Room {
         let current = self.record.poll.iter().map(|poll| (poll, &self.votes));
         let rounds = self.archive.iter().map(|round| (&round.poll, &round.votes)).chain(current);
         let mut in_use: BTreeSet<_> =
-            self.record.driver.into_iter().chain(self.record.host).collect();
+            self.record.presenter.into_iter().chain(self.record.host).collect();
         if needs_attendee_place {
             in_use.extend(hosts);
         }
@@ -87,10 +87,10 @@ impl Room {
         }
         let places = self.connections.keys().copied();
         let unused = places.filter(|id| !is_connected(*id) && !in_use.contains(id));
-        let freed = unused.min_by_key(|id| past_voters.contains(id)).ok_or(Refusal::Full)?;
+        let freed = unused.min_by_key(|id| past_voters.contains(id)).ok_or(Rejection::Full)?;
         self.connections.remove(&freed);
         self.record.hands.retain(|other| *other != freed);
-        self.record.parts.retain(|_, holder| *holder != freed);
+        self.record.roles.retain(|_, holder| *holder != freed);
         Ok(Some(freed))
     }
 }

@@ -6,7 +6,7 @@ use crate::room::presentation::{
     MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, Projection, WINS_MAX,
     WhatIfCommand, Win,
 };
-use crate::room::{AttendeeId, Refusal, ServerMessage};
+use crate::room::{AttendeeId, Rejection, ServerMessage};
 
 /// Keeps a reply well below the size of a polling client's queue.
 const WINS_PER_REPLY: usize = 64;
@@ -50,7 +50,7 @@ impl Room {
     pub(super) fn project(
         &mut self,
         projection: Projection,
-    ) -> Result<Option<Recipients>, Refusal> {
+    ) -> Result<Option<Recipients>, Rejection> {
         check_size("projection", projection.n_bytes(), PROJECTION_BYTES_MAX)?;
         if projection == self.record.presentation.projection {
             return Ok(None);
@@ -59,10 +59,10 @@ impl Room {
         self.record.presentation.projection = projection;
         self.record.seq += 1;
         let is_private = public == self.presentation(false);
-        Ok(Some(if is_private { Recipients::Leaders } else { Recipients::All }))
+        Ok(Some(if is_private { Recipients::Moderators } else { Recipients::All }))
     }
 
-    pub(super) fn pass_on(&mut self, command: WhatIfCommand) -> Result<(), Refusal> {
+    pub(super) fn pass_on(&mut self, command: WhatIfCommand) -> Result<(), Rejection> {
         if let WhatIfCommand::Inject(title) = &command {
             check_size("fault's title", title.len(), PROJECTION_BYTES_MAX)?;
         }
@@ -76,10 +76,10 @@ impl Room {
         attendee: AttendeeId,
         challenge: Name,
         moves: String,
-    ) -> Result<Option<Recipients>, Refusal> {
+    ) -> Result<Option<Recipients>, Rejection> {
         check_size("list of moves", moves.len(), MOVES_BYTES_MAX)?;
         let reject =
-            |cause: &str| Err(Refusal::Invalid(format!("Your win was not counted: {cause}.")));
+            |cause: &str| Err(Rejection::Invalid(format!("Your win was not counted: {cause}.")));
         let win = Win { seq: self.record.presentation.last_win + 1, attendee, challenge, moves };
         match self.wins.iter().find(|earlier| earlier.competes_with(&win)) {
             Some(earlier) if earlier.move_ids().count() <= win.move_ids().count() => {
@@ -96,15 +96,15 @@ impl Room {
         self.wins.retain(|earlier| !earlier.competes_with(&win));
         self.record.presentation.last_win = win.seq;
         self.wins.push(win);
-        Ok(Some(Recipients::Leaders))
+        Ok(Some(Recipients::Moderators))
     }
 }
 
-fn check_size(subject: &str, n_bytes: usize, limit: usize) -> Result<(), Refusal> {
+fn check_size(subject: &str, n_bytes: usize, limit: usize) -> Result<(), Rejection> {
     if n_bytes > limit {
         let problem =
             format!("The {subject} has {n_bytes} bytes, and the limit is {limit}. Shorten it.");
-        return Err(Refusal::Invalid(problem));
+        return Err(Rejection::Invalid(problem));
     }
     Ok(())
 }

@@ -2,12 +2,12 @@
 
 use super::Room;
 use crate::ids::Label;
-use crate::room::{AttendeeId, Refusal};
+use crate::room::{AttendeeId, Rejection};
 
 impl Room {
-    pub(super) fn set_presenter(&mut self, next: AttendeeId) -> Result<(), Refusal> {
+    pub(super) fn set_presenter(&mut self, next: AttendeeId) -> Result<(), Rejection> {
         self.call_on(next)?;
-        self.record.driver = Some(next);
+        self.record.presenter = Some(next);
         Ok(())
     }
 
@@ -16,30 +16,30 @@ impl Room {
         &mut self,
         client: Label,
         attendee: Option<AttendeeId>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Rejection> {
         let Some(attendee) = attendee else {
-            self.record.parts.remove(&client);
+            self.record.roles.remove(&client);
             return Ok(());
         };
         self.call_on(attendee)?;
-        self.record.parts.retain(|_, holder| *holder != attendee);
-        self.record.parts.insert(client, attendee);
+        self.record.roles.retain(|_, holder| *holder != attendee);
+        self.record.roles.insert(client, attendee);
         Ok(())
     }
 
     /// The client that an attendee controls.
-    pub(super) fn role_of(&self, attendee: AttendeeId) -> Result<Label, Refusal> {
-        let role = self.record.parts.iter().find(|(_, holder)| **holder == attendee);
-        role.map(|(client, _)| client.clone()).ok_or(Refusal::NoPart)
+    pub(super) fn role_of(&self, attendee: AttendeeId) -> Result<Label, Rejection> {
+        let role = self.record.roles.iter().find(|(_, holder)| **holder == attendee);
+        role.map(|(client, _)| client.clone()).ok_or(Rejection::NoRole)
     }
 
     pub(super) fn lower_hand(&mut self, attendee: AttendeeId) {
         self.record.hands.retain(|other| *other != attendee);
     }
 
-    fn call_on(&mut self, attendee: AttendeeId) -> Result<(), Refusal> {
+    fn call_on(&mut self, attendee: AttendeeId) -> Result<(), Rejection> {
         if !self.connections.contains_key(&attendee) {
-            return Err(Refusal::NoSuchSeat(attendee));
+            return Err(Rejection::NoSuchAttendee(attendee));
         }
         self.lower_hand(attendee);
         Ok(())

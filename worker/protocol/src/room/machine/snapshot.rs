@@ -15,10 +15,11 @@ impl Room {
         let (mut n_present, mut n_voters) = (0, 0);
         for (attendee, is_host) in present {
             n_present += 1;
-            n_voters += u32::from(!is_host && self.record.driver != Some(attendee));
+            n_voters += u32::from(!is_host && self.record.presenter != Some(attendee));
         }
-        let RoomRecord { seq, driver, shown, poll, hands, parts, n_calls, n_fenced, .. } =
-            self.record.clone();
+        let RoomRecord {
+            seq, presenter, position, poll, hands, roles, n_recalls, n_fenced, ..
+        } = self.record.clone();
         let count = |mut poll: Poll| {
             if poll.is_open {
                 poll.n_voted = self.votes.len() as u32;
@@ -26,19 +27,19 @@ impl Room {
             poll
         };
         let poll = poll.map(count);
-        let apart = Vec::new();
+        let solo_attendees = Vec::new();
         RoomState {
             seq,
             n_present,
             n_voters,
-            driver,
-            shown,
+            presenter,
+            position,
             poll,
             hands,
-            parts,
-            n_calls,
+            roles,
+            n_recalls,
             n_fenced,
-            apart,
+            solo_attendees,
         }
     }
 
@@ -60,7 +61,9 @@ impl Room {
             n_stops: self.plan.stops.len(),
             round: self.round_id(),
             is_revealed: record.is_revealed,
-            is_presenter_away: present.iter().all(|(attendee, _)| record.driver != Some(*attendee)),
+            is_presenter_away: present
+                .iter()
+                .all(|(attendee, _)| record.presenter != Some(*attendee)),
             backstage: None,
         };
         Snapshot {
@@ -77,7 +80,7 @@ impl Room {
         let waiting = present.iter().filter(|(attendee, is_host)| {
             is_open
                 && !is_host
-                && record.driver != Some(*attendee)
+                && record.presenter != Some(*attendee)
                 && !self.votes.contains_key(attendee)
         });
         Backstage {

@@ -105,7 +105,7 @@ impl Room {
             return true;
         }
         // The presenter cannot vote, because everyone can see their screen.
-        let is_presenter = self.record.driver == Some(attendee);
+        let is_presenter = self.record.presenter == Some(attendee);
         if is_presenter || !poll.is_open || ballot.answer >= poll.question.n_answers {
             return false;
         }

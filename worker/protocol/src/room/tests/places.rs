@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use super::{handle, show, vote};
 use crate::room::{
-    ATTENDEES_MAX, AttendeeId, ClientMessage, HOST_PLACES, Refusal, Room, ServerMessage, name_of,
+    ATTENDEES_MAX, AttendeeId, ClientMessage, HOST_PLACES, Rejection, Room, ServerMessage, name_of,
 };
 
 const PRESENTER: AttendeeId = 1;
@@ -19,14 +19,14 @@ fn full_room() -> (Room, BTreeSet<AttendeeId>) {
 #[test]
 fn hosts_have_their_own_places_and_reuse_them() {
     let (mut room, mut hosts) = full_room();
-    assert_eq!(room.admit(None, false, &hosts, |_| true), Err(Refusal::Full));
+    assert_eq!(room.admit(None, false, &hosts, |_| true), Err(Rejection::Full));
     while hosts.len() < HOST_PLACES {
         hosts.insert(room.admit(None, true, &hosts, |_| true).unwrap().attendee);
     }
-    assert_eq!(room.admit(None, true, &hosts, |_| true), Err(Refusal::Full));
+    assert_eq!(room.admit(None, true, &hosts, |_| true), Err(Rejection::Full));
 
     let only_hosts_have_left = |id| !hosts.contains(&id);
-    assert_eq!(room.admit(None, false, &hosts, only_hosts_have_left), Err(Refusal::Full));
+    assert_eq!(room.admit(None, false, &hosts, only_hosts_have_left), Err(Rejection::Full));
     let freed = room.admit(None, true, &hosts, only_hosts_have_left).unwrap().freed;
     assert_eq!(freed, hosts.iter().copied().find(|id| *id != PRESENTER));
 }
@@ -45,7 +45,7 @@ fn a_freed_place_keeps_its_votes_and_an_open_round_keeps_its_voters() {
     let mut admit = || room.admit(None, false, &hosts, |id| id > silent).map(|new| new.freed);
     assert_eq!(
         [admit(), admit(), admit()],
-        [Ok(Some(silent)), Ok(Some(past_voter)), Err(Refusal::Full)]
+        [Ok(Some(silent)), Ok(Some(past_voter)), Err(Rejection::Full)]
     );
     assert!(!room.admits(past_voter, 1));
     assert!(room.snapshot(&[]).state.hands.is_empty());

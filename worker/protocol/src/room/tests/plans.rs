@@ -16,8 +16,8 @@ pub(super) fn plan() -> Plan {
 }
 
 pub(super) fn bookmark(step: u32, question: Option<&str>) -> Bookmark {
-    let shown = position(step, question);
-    Bookmark { shown, lab: Some(name("secret-lab")), is_running: false }
+    let position = position(step, question);
+    Bookmark { position, lab: Some(name("secret-lab")), is_running: false }
 }
 
 pub(super) fn host(room: &mut Room, request: ClientMessage) {
@@ -44,7 +44,7 @@ fn each_stop_resumes_where_the_room_left_it() {
     host(&mut room, report);
     vote(&mut room, 2, 0);
     go(&mut room, Target::Aside(question("Coffee?")));
-    assert_eq!((state_of(&room).shown, room.vote_of(2)), (None, None));
+    assert_eq!((state_of(&room).position, room.vote_of(2)), (None, None));
     go(&mut room, Target::Next);
     assert_eq!(room.backstage(&[]).bookmark, Some(bookmark(4, Some("stale"))));
     assert_eq!(room.vote_of(2), Some(0));
@@ -114,7 +114,7 @@ fn reopening_a_round_keeps_its_votes_and_hides_the_totals() {
     let open = state_of(&room).poll;
     host(&mut room, ClientMessage::CloseRound(1));
     let closed = room.clone();
-    assert_eq!(reopen(&mut room, 2, 1), Err(Refusal::NotLeading));
+    assert_eq!(reopen(&mut room, 2, 1), Err(Rejection::NotModerator));
     assert_eq!(reopen(&mut room, 1, 7), Ok(Outcome::default()), "another round");
     assert_eq!(room, closed);
 

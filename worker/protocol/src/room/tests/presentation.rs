@@ -38,7 +38,7 @@ fn only_the_presenter_projects_and_attendees_never_get_the_cue() {
     };
     assert_eq!(send(&mut room, 2, project(1, 5, "")), Ok(None));
     assert_eq!(send(&mut room, 1, project(0, 5, "")), Ok(None), "an earlier stop");
-    assert_eq!(send(&mut room, 1, project(1, 0, "private")), Ok(Some(Recipients::Leaders)));
+    assert_eq!(send(&mut room, 1, project(1, 0, "private")), Ok(Some(Recipients::Moderators)));
     assert_eq!(room.presentation(false), Presentation::default());
     assert_eq!(send(&mut room, 1, project(1, 5, "private")), Ok(Some(Recipients::All)));
     let oversized = project(1, 6, &"x".repeat(PROJECTION_BYTES_MAX + 1));
@@ -79,7 +79,7 @@ fn wins_are_limited_in_size_and_number() {
         send(&mut room, attendee, win("a.b")).unwrap();
     }
     assert!(send(&mut room, 2, win("a.b")).unwrap_err().contains("its limit"));
-    assert_eq!(send(&mut room, 3, win("a")), Ok(Some(Recipients::Leaders)));
+    assert_eq!(send(&mut room, 3, win("a")), Ok(Some(Recipients::Moderators)));
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
     assert!(send(&mut room, 2, offer(1)).is_err());
     assert_eq!(send(&mut room, 1, offer(0)), Ok(None), "an earlier stop");
     for n in 1..=2 {
-        assert_eq!(send(&mut room, 1, offer(1)), Ok(Some(Recipients::Leaders)));
+        assert_eq!(send(&mut room, 1, offer(1)), Ok(Some(Recipients::Moderators)));
         assert_eq!(room.presentation(true).what_if_command, Some((WhatIfCommand::Offer, n)));
     }
     let project = |n_faults| {
@@ -153,7 +153,7 @@ fn what_ifs_pass_only_between_hosts_and_the_presenter_at_one_stop() {
         let projection = Projection { what_if: Some(what_if), ..Projection::default() };
         ClientMessage::Project { visit: 1, projection }
     };
-    assert_eq!(send(&mut room, 1, project(1)), Ok(Some(Recipients::Leaders)));
+    assert_eq!(send(&mut room, 1, project(1)), Ok(Some(Recipients::Moderators)));
     assert!(send(&mut room, 1, project(PROJECTION_BYTES_MAX + 1)).is_err());
     assert_eq!(room.presentation(false), Presentation::default());
     go(&mut room, Target::Next);

@@ -105,7 +105,7 @@ impl World {
         let (attendee, round) = (1 + self.below(N_ATTENDEES), round.unwrap_or(0));
         match self.below(24) {
             0 => self.connect(attendee),
-            1 => _ = handle(&mut self.room, 1, ClientMessage::Drive(attendee)).unwrap(),
+            1 => _ = handle(&mut self.room, 1, ClientMessage::SetPresenter(attendee)).unwrap(),
             2 | 3 => {
                 let restarted = self.disk.load();
                 assert_eq!(restarted, self.room, "a restart changed the room");
