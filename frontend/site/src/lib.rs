@@ -15,6 +15,7 @@ mod inline;
 mod layout;
 mod lesson;
 mod navigation;
+pub mod openapi;
 mod pages;
 mod redirects;
 pub mod releases;
@@ -53,7 +54,7 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     files.extend(manual.files);
     files.extend(deployment::scripts());
     files.extend([
-        ("openapi.json".to_owned(), serde_json::to_string_pretty(&protocol::openapi::document())?),
+        ("openapi.json".to_owned(), serde_json::to_string_pretty(&openapi::document())?),
         ("glossary.json".to_owned(), pages::glossary_json(&course.glossary)),
         ("_headers".to_owned(), include_str!("../headers.txt").to_owned()),
         ("_redirects".to_owned(), redirects::file(manual.redirects)),

@@ -38,5 +38,3 @@ pub mod invariant;
 pub mod mistake;
 pub mod trial;
 pub mod room;
-#[cfg(feature = "schema")]
-pub mod openapi;

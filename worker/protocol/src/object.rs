@@ -91,7 +91,7 @@ macro_rules! objects {
         #[cfg(feature = "schema")]
         impl Operation {
             /// The JSON Schemas of the request and response bodies.
-            pub(crate) fn schemas(
+            pub fn schemas(
                 self,
                 generator: &mut schemars::SchemaGenerator,
             ) -> (schemars::Schema, schemars::Schema) {

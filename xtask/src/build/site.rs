@@ -26,7 +26,7 @@ const SOURCES: &[&str] = &[
 ];
 
 /// Folders of the protocol crate that decide no event, so the Source tab never shows them.
-const UNLINKED_MODULES: &[&str] = &["openapi", "room"];
+const UNLINKED_MODULES: &[&str] = &["room"];
 
 /// A staged site.
 pub(crate) struct Built {

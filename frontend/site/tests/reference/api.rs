@@ -17,7 +17,7 @@ const TABULATED_TAG: &str = "Kubernetes discovery";
 const REPEATED_WORDS_MAX: usize = 30;
 
 pub(crate) fn reference() -> String {
-    let document = protocol::openapi::document();
+    let document = site::openapi::document();
     let mut operations = BTreeMap::new();
     for (path, methods) in entries(&document["paths"]) {
         for (method, operation) in entries(methods) {

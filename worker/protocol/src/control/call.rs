@@ -97,7 +97,7 @@ impl ControlKind {
 
     /// The JSON Schema of the request body.
     #[cfg(feature = "schema")]
-    pub(crate) fn schema(self, generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+    pub fn schema(self, generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         match self {
             Self::Rules => generator.subschema_for::<RulesUpdate>(),
             Self::Crash => generator.subschema_for::<Crash>(),

@@ -96,7 +96,7 @@ checked_name!(
 
 impl Name {
     /// The strings that an unset variable typically turns into.
-    pub(crate) const RESERVED: [&str; 2] = ["null", "undefined"];
+    pub const RESERVED: [&str; 2] = ["null", "undefined"];
 
     /// Returns an error message if the name is reserved. Existing objects keep such names.
     pub fn problem(&self) -> Option<String> {

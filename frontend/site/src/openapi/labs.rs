@@ -7,8 +7,8 @@ use super::responses::{
     About, CreateLab, Created, EventsPage, Forgotten, Health, Opened, Recorded, Report, Today,
 };
 use super::{Api, Endpoint};
-use crate::ids::MAX_SAFE_INTEGER;
-use crate::room::Snapshot;
+use protocol::ids::MAX_SAFE_INTEGER;
+use protocol::room::Snapshot;
 
 pub(super) fn labs(api: &mut Api) {
     let endpoints = vec![

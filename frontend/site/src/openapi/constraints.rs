@@ -8,16 +8,16 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value as Json, json};
 
 use super::reference;
-use crate::apiserver::LEASE_NAME_LENGTH_MAX;
-use crate::event::CrashPoint;
-use crate::ids::{
+use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
+use protocol::event::CrashPoint;
+use protocol::ids::{
     Count, FencingToken, MAX_SAFE_INTEGER, NAME_LENGTH_MAX, Name, ObjectKind, OffsetMs,
     OperationCount, OperationMs, TimestampMs, TtlMs, Value, VoteWithinMs, WaitMs,
 };
-use crate::object::{self, Operation};
-use crate::rules::{Preset, RuleValue};
-use crate::transaction::LEGS_MAX;
-use crate::transaction::message::Message;
+use protocol::object::{self, Operation};
+use protocol::rules::{Preset, RuleValue};
+use protocol::transaction::LEGS_MAX;
+use protocol::transaction::message::Message;
 
 type Schemas = Map<String, Json>;
 

@@ -4,7 +4,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::endpoint::{JSON, KUBERNETES_ROOT};
 use super::{Api, Endpoint, reference};
-use crate::apiserver::LEASE_NAME_LENGTH_MAX;
+use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
 
 const API_VERSION: &str = "coordination.k8s.io/v1";
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";

@@ -1,7 +1,7 @@
 //! Generates the OpenAPI 3.1 document for the HTTP API.
 //!
 //! Schemas are derived from the wire types, then tightened by `constraints`. Paths, descriptions
-//! and examples are handwritten. This module runs only at build time (feature `schema`).
+//! and examples are handwritten.
 
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
@@ -52,8 +52,8 @@ pub fn document() -> Json {
     let mut api = Api { generator: settings.into_generator(), sections: Vec::new() };
     // These schemas are referenced only by name.
     api.schema::<responses::Problem>();
-    api.schema::<crate::fence::Guard>();
-    api.schema::<crate::fence::Store>();
+    api.schema::<protocol::fence::Guard>();
+    api.schema::<protocol::fence::Store>();
     labs::labs(&mut api);
     operations::objects(&mut api);
     controls::controls(&mut api);

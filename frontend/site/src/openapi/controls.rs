@@ -5,8 +5,8 @@ use serde_json::json;
 use super::operations::Call;
 use super::responses::{Tables, Waiting};
 use super::{Api, Endpoint};
-use crate::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
-use crate::held_time::{HoldTime, TimeHeld};
+use protocol::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
+use protocol::held_time::{HoldTime, TimeHeld};
 
 const OBJECT: &str = "/api/labs/{lab}/objects/{kind}/{name}";
 

@@ -4,8 +4,8 @@ use serde_json::{Value as Json, json};
 
 use super::responses::Inspected;
 use super::{Api, Endpoint};
-use crate::ids::ObjectKind;
-use crate::object::Operation;
+use protocol::ids::ObjectKind;
+use protocol::object::Operation;
 
 /// The handwritten documentation of an operation or a control.
 pub(super) struct Call {

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde_json::Value as Json;
 
-use crate::control::Fault;
-use crate::host::Outgoing;
-use crate::ids::{Name, NodeId, ObjectKind};
-use crate::rules::{Preset, RuleValue};
-use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent};
+use protocol::control::Fault;
+use protocol::host::Outgoing;
+use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::rules::{Preset, RuleValue};
+use protocol::trace::{DeliveryMode, ObjectRecord, TraceEvent};
 
 /// Options for a new lab. All fields are optional.
 #[derive(JsonSchema)]

@@ -3,15 +3,15 @@ use std::collections::BTreeSet;
 use serde::de::DeserializeSeed as _;
 
 use super::*;
-use crate::control::{
+use protocol::control::{
     Alarm, AlarmAction, Clock, Control, ControlKind, Crash, Delivery, Fault, FaultAction,
     OutboxAction,
 };
-use crate::event::{CrashPoint, DeliveryMode};
-use crate::ids::{NodeId, ObjectKind, OffsetMs};
-use crate::object::Operation;
-use crate::rules::Preset;
-use crate::transaction::message::Message;
+use protocol::event::{CrashPoint, DeliveryMode};
+use protocol::ids::{NodeId, ObjectKind, OffsetMs};
+use protocol::object::Operation;
+use protocol::rules::Preset;
+use protocol::transaction::message::Message;
 
 #[test]
 fn every_schema_reference_resolves() {

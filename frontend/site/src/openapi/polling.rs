@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde_json::json;
 
 use super::{Api, Endpoint};
-use crate::ids::MAX_SAFE_INTEGER;
+use protocol::ids::MAX_SAFE_INTEGER;
 
 /// The unacknowledged messages of a polling connection.
 #[derive(JsonSchema)]
