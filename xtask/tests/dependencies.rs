@@ -71,6 +71,11 @@ fn search_adds_no_dependencies_to_protocol() {
 }
 
 #[test]
+fn room_adds_no_dependencies_to_protocol() {
+    check("room", &[&["room", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
+}
+
+#[test]
 fn checker_depends_only_on_serde_and_a_seeded_generator() {
     check("checker", &[&["checker"], SERDE, SERDE_JSON, SPLITMIX]);
 }

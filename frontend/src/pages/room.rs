@@ -37,7 +37,7 @@ mod what_if_list;
 mod what_ifs;
 
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
+use room::ClientMessage;
 
 use crate::browser::tab_title::set_title;
 use crate::client::api;

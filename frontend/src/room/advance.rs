@@ -1,7 +1,7 @@
 //! What Next does at a vote, and on a screen that has no script.
 
 use leptos::prelude::*;
-use protocol::room::{ClientMessage, Target};
+use room::{ClientMessage, Target};
 
 use super::connection::{RoomConnection, RoundChange};
 use super::widgets::quoted;

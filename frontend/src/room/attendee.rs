@@ -3,7 +3,7 @@
 use frontend_core::session::machine::{Intent, Runtime};
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
-use protocol::room::{ClientMessage, Question, SoloPosition};
+use room::{ClientMessage, Question, SoloPosition};
 use wasm_bindgen_futures::spawn_local;
 
 use super::context::{InRoom, Role};

@@ -1,7 +1,7 @@
 //! An attendee's controls at the bottom of a lesson.
 
 use leptos::prelude::*;
-use protocol::room::{ClientMessage, name_of};
+use room::{ClientMessage, name_of};
 
 use super::client_controls::ClientControls;
 use super::connection::RoomConnection;

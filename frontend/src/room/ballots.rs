@@ -1,8 +1,8 @@
 //! This attendee's votes. A vote is pending, and is retried, until the room replies to it.
 
 use leptos::prelude::*;
-use protocol::room::presentation::Notes;
-use protocol::room::{Ballot, ClientMessage, Round};
+use room::presentation::Notes;
+use room::{Ballot, ClientMessage, Round};
 
 use super::connection::RoomConnection;
 use super::storage::{Identity, Scope};

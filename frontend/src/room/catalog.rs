@@ -6,7 +6,7 @@ use lessons::estimate::Estimate;
 use lessons::former_names;
 use lessons::plan::PresenterGuide;
 use lessons::short::Version;
-use protocol::room::plan::{Content, Plan, Stop};
+use room::plan::{Content, Plan, Stop};
 
 /// The slug and title of each article.
 pub(crate) const ARTICLES: [(&str, &str); 3] = [

@@ -3,7 +3,7 @@
 use frontend_core::narration;
 use leptos::prelude::*;
 use protocol::ids::{Label, NodeId};
-use protocol::room::ClientMessage;
+use room::ClientMessage;
 
 use super::connection::RoomConnection;
 use crate::components::node_controls;

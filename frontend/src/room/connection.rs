@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::plan::Plan;
-use protocol::room::presentation::{Notes, Presentation, Win};
-use protocol::room::{
+use room::plan::Plan;
+use room::presentation::{Notes, Presentation, Win};
+use room::{
     AttendeeId, Backstage, Ballot, ClientMessage, Joined, Poll, PresenterPosition, Press,
     RoomState, Round, RoundId, Target, Workshop,
 };

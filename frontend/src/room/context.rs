@@ -4,9 +4,9 @@ use frontend_core::session::machine;
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
 use protocol::ids::{Label, Name};
-use protocol::room::PresenterPosition;
-use protocol::room::plan::Stop;
-use protocol::room::presentation::Projection;
+use room::PresenterPosition;
+use room::plan::Stop;
+use room::presentation::Projection;
 
 use super::connection::RoomConnection;
 use crate::components::prediction::Grading;

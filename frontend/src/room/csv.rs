@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use frontend_core::wording::plain;
 use lessons::html::plain_text;
-use protocol::room::{Round, Topic};
+use room::{Round, Topic};
 use search::challenge::MOVES_MAX;
 
 use super::material::Material;

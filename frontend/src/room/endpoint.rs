@@ -3,8 +3,8 @@
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use protocol::room::plan::Plan;
-use protocol::room::{ClientMessage, JoinRequest, Press, ServerMessage, Snapshot};
+use room::plan::Plan;
+use room::{ClientMessage, JoinRequest, Press, ServerMessage, Snapshot};
 
 use super::connection::{CloseReason, RoomConnection};
 use super::keep_alive::keep_alive;

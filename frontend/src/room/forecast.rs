@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use protocol::room::plan::Stop;
+use room::plan::Stop;
 
 pub(crate) const MINUTE_MS: u64 = 60_000;
 /// A presenter can make up a smaller delay without skipping anything.
@@ -70,7 +70,7 @@ pub(crate) fn share_left(seconds: &[u32], screen: usize) -> RangeInclusive<f64> 
 
 #[cfg(test)]
 mod tests {
-    use protocol::room::plan::Content;
+    use room::plan::Content;
 
     use super::*;
 

@@ -5,8 +5,8 @@
 
 use leptos::prelude::*;
 use protocol::ids::Name;
-use protocol::room::presentation::Cue;
-use protocol::room::{ClientMessage, Press};
+use room::presentation::Cue;
+use room::{ClientMessage, Press};
 
 use super::connection::RoomConnection;
 use super::context::InRoom;

@@ -1,7 +1,7 @@
 //! The room's implementation of [`LessonHooks`].
 
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
+use room::ClientMessage;
 
 use super::advance::Advance;
 use super::attendee_bar::AttendeeBar;

@@ -5,8 +5,8 @@ use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::talk::WhatIf;
-use protocol::room::plan::{Content, Stop};
-use protocol::room::{Round, Topic};
+use room::plan::{Content, Stop};
+use room::{Round, Topic};
 
 use super::catalog::{is_challenge, lesson_file};
 use super::question::Question;

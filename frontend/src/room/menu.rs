@@ -2,7 +2,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::Target;
+use room::Target;
 
 use super::addresses::for_typing;
 use super::connection::{Panel, RoomConnection};

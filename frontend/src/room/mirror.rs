@@ -8,7 +8,7 @@ use std::rc::Rc;
 use frontend_core::playback::Playback;
 use frontend_core::session::machine::{Intent, Runtime};
 use leptos::prelude::*;
-use protocol::room::PresenterPosition;
+use room::PresenterPosition;
 use wasm_bindgen_futures::spawn_local;
 
 use super::arrival::announce_step;

@@ -3,7 +3,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::ROUNDS_MAX;
+use room::ROUNDS_MAX;
 
 use super::catalog::is_challenge;
 use super::connection::RoomConnection;

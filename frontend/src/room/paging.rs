@@ -8,7 +8,7 @@ mod breaks;
 mod measure;
 
 use leptos::prelude::*;
-use protocol::room::Press;
+use room::Press;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement};

@@ -12,7 +12,7 @@ mod reader;
 mod tests;
 
 use lessons::catalogue::Entry;
-use protocol::room::plan::{Content, Plan, Stop};
+use room::plan::{Content, Plan, Stop};
 
 use super::catalog;
 pub(crate) use answers::is_same as is_same_answer;

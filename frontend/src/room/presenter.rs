@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use protocol::ids::{Label, Name, NodeId};
 use script::{Command, parse_command};
-use protocol::room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
+use room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;

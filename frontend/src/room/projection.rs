@@ -2,8 +2,8 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
-use protocol::room::presentation::Cue;
+use room::ClientMessage;
+use room::presentation::Cue;
 
 use super::context::InRoom;
 use super::paging::PageNumber;

@@ -4,7 +4,7 @@ use frontend_core::wording::plain;
 use lessons::challenge::Challenge;
 use lessons::html::escape_text;
 use lessons::lesson::{Lesson, Prediction};
-use protocol::room::plan::Choices;
+use room::plan::Choices;
 
 /// A question that is ready to render. A presenter's text is escaped.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
+use room::ClientMessage;
 
 use super::connection::{RoomConnection, RoundChange};
 

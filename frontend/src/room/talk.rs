@@ -9,9 +9,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use leptos::prelude::*;
-use protocol::room::plan::Plan;
-use protocol::room::presentation::Presentation;
-use protocol::room::{
+use room::plan::Plan;
+use room::presentation::Presentation;
+use room::{
     AttendeeId, ClientMessage, Joined, Recipients, Room, RoomRecord, RoomState, Round,
     ServerMessage, Snapshot, Workshop, name_of,
 };

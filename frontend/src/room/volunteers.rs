@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::{AttendeeId, ClientMessage, name_of};
+use room::{AttendeeId, ClientMessage, name_of};
 
 use super::connection::RoomConnection;
 use super::storage::Identity;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::lesson::Prediction;
-use protocol::room::{Advice, Ballot, ClientMessage, Poll, advice, name_of};
+use room::{Advice, Ballot, ClientMessage, Poll, advice, name_of};
 
 use super::arrival::{announce_question, announce_result};
 use super::connection::RoomConnection;

@@ -3,8 +3,8 @@
 
 use leptos::prelude::*;
 use protocol::ids::Name;
-use protocol::room::ClientMessage;
-use protocol::room::presentation::Win;
+use room::ClientMessage;
+use room::presentation::Win;
 
 use super::connection::RoomConnection;
 use super::storage::Scope;

@@ -8,7 +8,7 @@
 //! Reading order: [`ids`] and [`event`] for the shared types, and [`machine`] for the interface.
 //! Then the protocols: [`lease`], [`fence`], [`shard`], [`server`], [`apiserver`] and
 //! [`transaction`]. Then [`host`] (rules, crashes, clock, messages and event log), [`sim`] and
-//! [`invariant`]. [`room`] implements workshop rooms and is not a protocol under test.
+//! [`invariant`].
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
@@ -37,4 +37,3 @@ pub mod sim;
 pub mod invariant;
 pub mod mistake;
 pub mod trial;
-pub mod room;

@@ -1,6 +1,6 @@
 //! The state that is stored with an attendee's connection.
 
-use protocol::room::{AttendeeId, SoloPosition};
+use room::{AttendeeId, SoloPosition};
 use serde::{Deserialize, Serialize};
 
 use crate::storage::usage::Usage;

@@ -1,6 +1,6 @@
 //! Sends the room's state to its attendees.
 
-use protocol::room::{AttendeeId, Recipients, ServerMessage, Snapshot, SoloAttendee};
+use room::{AttendeeId, Recipients, ServerMessage, Snapshot, SoloAttendee};
 
 use crate::problem::Problem;
 use crate::room::connection::Connection;

@@ -3,7 +3,7 @@
 //! The tables are created on first use, so rooms from earlier releases need no migration. A round's
 //! row repeats its votes, so waking from hibernation reads one row per round, not one per vote.
 
-use protocol::room::{Changes, ROUNDS_MAX, Room};
+use room::{Changes, ROUNDS_MAX, Room};
 use serde::Deserialize;
 use worker::State;
 

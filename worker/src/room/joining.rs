@@ -1,6 +1,6 @@
 //! Handles a connection's first message, which joins or rejoins the room.
 
-use protocol::room::{
+use room::{
     Admission, AttendeeId, JoinRequest, Joined, POLLING_ATTENDEES_MAX, ServerMessage, name_of,
 };
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use protocol::room::plan::PLAN_BYTES_MAX;
-use protocol::room::{AttendeeId, ClientMessage, Outcome, Recipients, ServerMessage};
+use room::plan::PLAN_BYTES_MAX;
+use room::{AttendeeId, ClientMessage, Outcome, Recipients, ServerMessage};
 use worker::console_warn;
 
 use crate::problem::Problem;

@@ -2,7 +2,7 @@
 
 use core::mem::take;
 
-use protocol::room::AttendeeId;
+use room::AttendeeId;
 
 use crate::problem::Problem;
 use crate::room::instance::RoomObject;

@@ -4,7 +4,7 @@ use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use protocol::room::{HOST_PLACES, POLLING_ATTENDEES_MAX};
+use room::{HOST_PLACES, POLLING_ATTENDEES_MAX};
 
 use crate::problem::Problem;
 use crate::room::connection::CLOSE_SERVICE_RESTART;

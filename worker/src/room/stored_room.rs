@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_channel::oneshot::Sender;
-use protocol::room::{Admission, AttendeeId, Room, RoomRecord, SoloPosition};
+use room::{Admission, AttendeeId, Room, RoomRecord, SoloPosition};
 use serde::{Deserialize, Serialize};
 use worker::State;
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_channel::oneshot::channel;
 use futures_util::future::{Either, select};
-use protocol::room::{AttendeeId, RoundId, Workshop};
+use room::{AttendeeId, RoundId, Workshop};
 use worker::{Delay, console_warn};
 
 use crate::problem::Problem;

@@ -35,6 +35,7 @@ const SOURCES: &[&str] = &[
     "lessons/script",
     "lessons/src",
     "worker/protocol",
+    "worker/room",
     "model-checker",
     SCRIPTS,
     MINIFY_IMPORTS,

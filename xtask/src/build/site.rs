@@ -21,12 +21,10 @@ const SOURCES: &[&str] = &[
     "frontend/site",
     "lessons/recipes",
     "worker/protocol/src",
+    "worker/room/src",
     "package-lock.json",
     "xtask/src/build",
 ];
-
-/// Folders of the protocol crate that decide no event, so the Source tab never shows them.
-const UNLINKED_MODULES: &[&str] = &["room"];
 
 /// A staged site.
 pub(crate) struct Built {
@@ -79,7 +77,6 @@ pub(crate) fn assemble(
     install::copy_below(published, &next, |_| true)?;
     install::copy_below(&project.path("worker/protocol/src"), &next.join("source"), |below| {
         below.extension().is_some_and(|extension| extension == "rs")
-            && !UNLINKED_MODULES.iter().any(|module| below.starts_with(module))
     })?;
     if profile == Profile::Dev {
         fs::copy(project.path(SCRIPTS).join("reload.js"), next.join("reload.js"))?;

@@ -15,7 +15,7 @@ use crate::project::{Profile, Project};
 use crate::setup::tools;
 use crate::version;
 
-const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol"];
+const SOURCES: &[&str] = &["worker/src", "worker/Cargo.toml", "worker/protocol", "worker/room"];
 
 /// Compiling both packages together unifies their features, so they share dependencies. This saves
 /// one minute on a first development build, and three on a release build.

@@ -8,7 +8,7 @@ use super::responses::{
 };
 use super::{Api, Endpoint};
 use protocol::ids::MAX_SAFE_INTEGER;
-use protocol::room::Snapshot;
+use room::Snapshot;
 
 pub(super) fn labs(api: &mut Api) {
     let endpoints = vec![

@@ -3,7 +3,7 @@
 use protocol::control::{self, Fault};
 use protocol::ids::{self, OffsetMs, TtlMs, VoteWithinMs, WaitMs};
 use protocol::transaction::{self, account};
-use protocol::{apiserver, fence, lease, room, shard};
+use protocol::{apiserver, fence, lease, shard};
 
 use crate::markdown::table;
 use crate::source::{constant, read};

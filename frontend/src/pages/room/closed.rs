@@ -2,7 +2,7 @@
 
 use frontend_core::wording::thousands;
 use leptos::prelude::*;
-use protocol::room::{ATTENDEES_MAX, POLLING_ATTENDEES_MAX};
+use room::{ATTENDEES_MAX, POLLING_ATTENDEES_MAX};
 
 use crate::client::reconnect::ConnectionState;
 use crate::room::connection::{CloseReason, RoomConnection};

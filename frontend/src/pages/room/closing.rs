@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::plan::PresenterGuide;
 use lessons::talk::{Closing, WhatIf};
-use protocol::room::plan::Plan;
+use room::plan::Plan;
 
 use super::advice::{AT_WORK, advice, code, of_lessons};
 use super::course::with_course;

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::challenge::ChallengeSummary;
 use lessons::plan::{self, PresenterGuide};
-use protocol::room::plan::Plan;
+use room::plan::Plan;
 
 use crate::client::api::{self, ApiError};
 use crate::loading::{load_into, start_loading};

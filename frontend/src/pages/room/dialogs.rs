@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::Target;
-use protocol::room::plan::{Choices, Content, Stop};
+use room::Target;
+use room::plan::{Choices, Content, Stop};
 
 use super::course::with_course;
 use super::credentials::PRESENT;

@@ -1,7 +1,7 @@
 //! The toolbar, keys and bottom bar around every room screen that has no diagram.
 
 use leptos::prelude::*;
-use protocol::room::{Press, Target};
+use room::{Press, Target};
 
 use crate::browser::tab_title::set_title;
 use crate::components::keys::{self, KeyAction};

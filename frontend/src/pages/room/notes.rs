@@ -9,9 +9,9 @@ use gloo_timers::callback::Interval;
 use leptos::prelude::*;
 use lessons::plan::PresenterGuide;
 use protocol::ids::Name;
-use protocol::room::plan::{Content, Stop};
-use protocol::room::presentation::Notes;
-use protocol::room::{self, Poll, Round, Topic};
+use room::plan::{Content, Stop};
+use room::presentation::Notes;
+use room::{Poll, Round, Topic};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advice;

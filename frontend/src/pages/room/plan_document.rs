@@ -6,8 +6,8 @@ use frontend_core::documents::plan_sync::{Decision, PlanSync};
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
-use protocol::room::plan::Plan;
+use room::ClientMessage;
+use room::plan::Plan;
 
 use crate::browser::documents::{OpenDocument, confirm_unload, library, tracked_library};
 use crate::room::connection::RoomConnection;

@@ -4,7 +4,7 @@ use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
-use protocol::room::plan::{Choices, Content, Plan, Stop};
+use room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::spawn_local;
 
 use super::course::Course;

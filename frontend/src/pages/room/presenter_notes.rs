@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::plan::PresenterGuide;
-use protocol::room::plan::Content;
+use room::plan::Content;
 
 use super::course::load_guide;
 use super::current_stop::CurrentStop;

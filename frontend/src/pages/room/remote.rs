@@ -7,7 +7,7 @@ mod faults;
 
 use leptos::prelude::*;
 use protocol::ids::Label;
-use protocol::room::{SoloAttendee, name_of};
+use room::{SoloAttendee, name_of};
 
 use super::answer_key::{answer_key, correct_answer};
 use super::closed::{message, unless_closed};

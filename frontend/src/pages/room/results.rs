@@ -1,8 +1,8 @@
 //! The room's results, for a host: the hardest questions, and the export.
 
 use leptos::prelude::*;
-use protocol::room::presentation::Win;
-use protocol::room::{ClientMessage, Round};
+use room::presentation::Win;
+use room::{ClientMessage, Round};
 use wasm_bindgen_futures::spawn_local;
 
 use super::challenge::standings;

@@ -2,7 +2,7 @@
 
 use frontend_core::session::machine::Press;
 use leptos::prelude::*;
-use protocol::room::Target;
+use room::Target;
 
 use super::frame::unavailable;
 use crate::browser::tab_title::set_title;

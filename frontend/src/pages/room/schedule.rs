@@ -2,8 +2,8 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::plan::{Plan, Stop};
-use protocol::room::{ClientMessage, Target};
+use room::plan::{Plan, Stop};
+use room::{ClientMessage, Target};
 
 use crate::room::catalog;
 use crate::room::connection::RoomConnection;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::article::{Article, Section};
 use protocol::ids::Name;
-use protocol::room::plan::{Choices, Content, Stop};
+use room::plan::{Choices, Content, Stop};
 
 use super::frame::{frame, unavailable};
 use super::{challenge, closed, scenario};

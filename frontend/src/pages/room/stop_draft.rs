@@ -2,7 +2,7 @@
 
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use leptos::prelude::*;
-use protocol::room::plan::Stop;
+use room::plan::Stop;
 
 use crate::browser::documents::{OpenDocument, change_library, confirm_unload, library};
 use crate::room::catalog;

@@ -3,7 +3,7 @@
 use frontend_core::documents::Kind;
 use leptos::prelude::*;
 use lessons::scenarios::all_scenarios;
-use protocol::room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
+use room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
 
 use super::course::Course;
 use super::stop_draft::StopDraft;

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::talk::WhatIf;
-use protocol::room::plan::Content;
+use room::plan::Content;
 
 use super::current_stop::{CurrentStop, Source};
 use super::screens::opening_script;

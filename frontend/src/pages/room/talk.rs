@@ -3,7 +3,7 @@
 use futures_util::future::{join_all, join3};
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;
-use protocol::room::plan::{Content, Plan};
+use room::plan::{Content, Plan};
 use wasm_bindgen_futures::spawn_local;
 
 use super::course::{self, with_course};

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use lessons::short::full_slug;
 use lessons::talk::WhatIf;
-use protocol::room::plan::{Content, Stop};
+use room::plan::{Content, Stop};
 
 use super::screens::Screen;
 use crate::room::catalog::without_subtitle;

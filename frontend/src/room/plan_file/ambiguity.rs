@@ -1,6 +1,6 @@
 //! Finds answers that a teacher may have meant differently from how they would load.
 
-use protocol::room::plan::ANSWER_CHARS_MAX;
+use room::plan::ANSWER_CHARS_MAX;
 
 use super::answers::{Answer, Form};
 use super::item::Label;

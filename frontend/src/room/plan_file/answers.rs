@@ -3,7 +3,7 @@
 //! Invariant: a line that could be a key never becomes an answer, and a label or a mark never becomes
 //! part of an answer's text.
 
-use protocol::room::plan::{CHOICES_MAX, Choices};
+use room::plan::{CHOICES_MAX, Choices};
 
 use super::item::{Item, Label, without_mark};
 use super::{ambiguity, at_line, quote};

@@ -1,6 +1,6 @@
 //! A stop that is being read, with the line numbers for its errors.
 
-use protocol::room::plan::{Content, MINUTES_MAX, Stop};
+use room::plan::{Content, MINUTES_MAX, Stop};
 
 use super::answers::{self, AnswerLine, Form};
 use super::line::Line;

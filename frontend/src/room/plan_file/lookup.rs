@@ -3,7 +3,7 @@
 use lessons::catalogue::Entry;
 use lessons::former_names;
 use lessons::short::{Version, full_slug};
-use protocol::room::plan::{Stop, TITLE_CHARS_MAX};
+use room::plan::{Stop, TITLE_CHARS_MAX};
 
 use super::quote;
 use crate::room::catalog;

@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use protocol::room::plan::Choices;
+use room::plan::Choices;
 
 use super::*;
 

@@ -2,7 +2,7 @@
 
 use frontend_core::faults::FaultList;
 use leptos::prelude::*;
-use protocol::room::presentation::{Fault, WhatIf, WhatIfCommand};
+use room::presentation::{Fault, WhatIf, WhatIfCommand};
 use wasm_bindgen_futures::spawn_local;
 
 use crate::chunks::load;

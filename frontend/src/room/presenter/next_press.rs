@@ -3,7 +3,7 @@
 use frontend_core::session::machine::Press;
 use frontend_core::session::outline::{Page, Part, step_heading};
 use leptos::prelude::*;
-use protocol::room::plan::Content;
+use room::plan::Content;
 
 use crate::room::advance::Advance;
 use crate::room::context::InRoom;

@@ -5,7 +5,7 @@
 
 use gloo_timers::callback::Interval;
 use leptos::prelude::*;
-use protocol::room::{AttendeeId, ClientMessage};
+use room::{AttendeeId, ClientMessage};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsCast as _;
 use web_sys::Window;

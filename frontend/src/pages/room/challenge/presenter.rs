@@ -2,7 +2,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::{self, Bookmark, ClientMessage, PresenterPosition, Press, Target};
+use room::{Bookmark, ClientMessage, PresenterPosition, Press, Target};
 
 use super::scoreboard::time_left;
 use super::standings::Standings;

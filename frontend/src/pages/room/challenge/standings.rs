@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use protocol::room::name_of;
-use protocol::room::presentation::Win;
+use room::name_of;
+use room::presentation::Win;
 use search::challenge::Attempt;
 
 use crate::room::connection::RoomConnection;
@@ -72,7 +72,7 @@ impl Standings {
 
 #[cfg(test)]
 mod tests {
-    use protocol::room::presentation::MOVES_BYTES_MAX;
+    use room::presentation::MOVES_BYTES_MAX;
     use search::challenge::{MOVES_MAX, SLUGS};
     use serde_json::json;
 

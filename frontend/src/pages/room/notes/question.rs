@@ -6,7 +6,7 @@ use lessons::focus::{Focus, StepFocus};
 use lessons::html::escape_text;
 use lessons::lesson::Lesson;
 use lessons::short::{full_slug, is_short};
-use protocol::room::{Round, Topic};
+use room::{Round, Topic};
 
 use crate::client::lesson::step_url;
 use crate::room::catalog::without_subtitle;

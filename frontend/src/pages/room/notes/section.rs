@@ -6,8 +6,8 @@ use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::short::full_slug;
-use protocol::room::plan::{Content, Stop};
-use protocol::room::presentation::Notes;
+use room::plan::{Content, Stop};
+use room::presentation::Notes;
 
 use crate::chunks::lazy_view;
 use crate::pages::challenge::place::Place;

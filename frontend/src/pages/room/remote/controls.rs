@@ -1,7 +1,7 @@
 //! The remote's Back and Next, from its buttons or from a clicker.
 
 use leptos::prelude::*;
-use protocol::room::{ClientMessage, Press};
+use room::{ClientMessage, Press};
 
 use crate::components::keys::{self, KeyAction};
 use crate::room::advance::Advance;

@@ -1,8 +1,8 @@
 //! At a stop without what-ifs, injects a fault on the projector, and says what happened.
 
 use leptos::prelude::*;
-use protocol::room::ClientMessage;
-use protocol::room::presentation::{Fault, WhatIf, WhatIfCommand};
+use room::ClientMessage;
+use room::presentation::{Fault, WhatIf, WhatIfCommand};
 
 use crate::components::fault_button::fault_button;
 use crate::components::inline_code::with_code;

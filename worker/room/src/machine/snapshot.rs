@@ -1,9 +1,9 @@
 //! Builds the snapshots that attendees receive.
 
 use super::{Room, RoomRecord};
-use crate::room::plan::{Content, Stop};
-use crate::room::presentation::Presentation;
-use crate::room::{AttendeeId, Backstage, Poll, RoomState, Snapshot, Workshop};
+use crate::plan::{Content, Stop};
+use crate::presentation::Presentation;
+use crate::{AttendeeId, Backstage, Poll, RoomState, Snapshot, Workshop};
 
 /// How many attendees who have not voted are listed by name.
 const WAITING_NAMED_MAX: usize = 5;

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::hash::fnv1a_64;
-use crate::ids::Name;
+use protocol::hash::fnv1a_64;
+use protocol::ids::Name;
 
 /// The maximum number of stops in a plan.
 pub const STOPS_MAX: usize = 60;

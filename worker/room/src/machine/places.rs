@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::Room;
-use crate::room::{ATTENDEES_MAX, AttendeeId, HOST_PLACES, Rejection};
+use crate::{ATTENDEES_MAX, AttendeeId, HOST_PLACES, Rejection};
 
 /// The result of joining a room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ mod vote_safety;
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::ids::{Label, Name};
+use protocol::ids::{Label, Name};
 
 fn name(text: &str) -> Name {
     text.try_into().expect("a name")
@@ -138,7 +138,7 @@ fn messages_keep_their_names_on_the_wire() {
         ),
     ] {
         assert_eq!(serde_json::to_string(&message).unwrap(), text);
-        assert_eq!(crate::json::from_str::<ClientMessage>(text).unwrap(), message);
+        assert_eq!(protocol::json::from_str::<ClientMessage>(text).unwrap(), message);
     }
     for text in ["", "7", "{}", "[]", r#""dance""#, r#"{"call_all":null,"my_votes":null}"#] {
         assert!(serde_json::from_str::<ClientMessage>(text).is_err(), "{text}");
@@ -154,7 +154,7 @@ fn a_snapshot_survives_a_round_trip() {
     let message = ServerMessage::Room(Box::new(snapshot));
     let json = serde_json::to_value(&message).unwrap();
     assert_eq!((&json["room"]["driver"], &json["room"]["shown"]["step"]), (&1.into(), &4.into()));
-    assert_eq!(crate::json::from_value::<ServerMessage>(&json).unwrap(), message);
+    assert_eq!(protocol::json::from_value::<ServerMessage>(&json).unwrap(), message);
 }
 
 #[test]

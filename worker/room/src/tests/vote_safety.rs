@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::plans::{bookmark, plan, question};
 use super::*;
-use crate::room::plan::Plan;
+use crate::plan::Plan;
 
 const N_ATTENDEES: u32 = 5;
 

@@ -1,12 +1,12 @@
 //! Stores what the projector shows and the attendees' wins, and builds their notes.
 
 use super::{Recipients, Room};
-use crate::ids::Name;
-use crate::room::presentation::{
+use crate::presentation::{
     MOVES_BYTES_MAX, Notes, PROJECTION_BYTES_MAX, Presentation, Projection, WINS_MAX,
     WhatIfCommand, Win,
 };
-use crate::room::{AttendeeId, Rejection, ServerMessage};
+use crate::{AttendeeId, Rejection, ServerMessage};
+use protocol::ids::Name;
 
 /// Keeps a reply well below the size of a polling client's queue.
 const WINS_PER_REPLY: usize = 64;

@@ -2,7 +2,7 @@
 
 use super::plans::{go, host, plan, question, started};
 use super::*;
-use crate::room::presentation::*;
+use crate::presentation::*;
 
 fn send(
     room: &mut Room,
@@ -199,7 +199,7 @@ fn only_moderators_blank_the_screen_and_lower_a_hand() {
 
 #[test]
 fn notes_list_only_the_stops_that_were_shown_and_no_presenter_notes() {
-    use crate::room::plan::{Content, Plan, Stop};
+    use crate::plan::{Content, Plan, Stop};
     let slide = |title| Stop::new(title, Content::Slide("Text".to_owned()));
     let lesson = |slug| Stop::new(slug, Content::Lesson(name(slug)));
     let first = Stop { notes: "private".to_owned(), ..slide("Shown") };

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::plan::Stop;
 use super::workshop::is_default;
 use super::{AttendeeId, Round};
-use crate::ids::Name;
+use protocol::ids::Name;
 
 /// The maximum size of a win's moves, in bytes.
 pub const MOVES_BYTES_MAX: usize = 1_800;

@@ -1,8 +1,8 @@
 //! Assigns the presenter role and the client roles. Receiving a role lowers an attendee's hand.
 
 use super::Room;
-use crate::ids::Label;
-use crate::room::{AttendeeId, Rejection};
+use crate::{AttendeeId, Rejection};
+use protocol::ids::Label;
 
 impl Room {
     pub(super) fn set_presenter(&mut self, next: AttendeeId) -> Result<(), Rejection> {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::plan::Plan;
 use super::presentation::{Notes, Projection, WhatIfCommand, Win};
 use super::{AttendeeId, Ballot, Bookmark, Round, RoundId, Snapshot, SoloPosition, Target};
-use crate::ids::{Label, Name};
+use protocol::ids::{Label, Name};
 
 /// A remote control command from a host to the presenter's page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use super::{handle, show, vote};
-use crate::room::{
+use crate::{
     ATTENDEES_MAX, AttendeeId, ClientMessage, HOST_PLACES, Rejection, Room, ServerMessage, name_of,
 };
 

@@ -9,6 +9,13 @@
 //! counted exactly once, whatever the presenter does next.
 //!
 //! The room knows nothing about lesson content. The presenter's page describes each question.
+//!
+//! Reading order: [`ClientMessage`] and [`ServerMessage`] for what travels, [`Snapshot`] for what
+//! attendees see, then [`Room::handle_message`]. [`plan`] has the stops of a workshop, and
+//! [`presentation`] has what the projector shows. Like the protocols, a [`Room`] does no I/O: the
+//! Worker runs it in a Durable Object, and a talk runs it in the browser.
+#![deny(missing_docs)]
+#![forbid(unsafe_code)]
 
 mod machine;
 mod message;

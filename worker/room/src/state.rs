@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::AttendeeId;
-use crate::ids::{Label, Name};
+use protocol::ids::{Label, Name};
 
 /// The maximum number of attendees listed as working on their own.
 const SOLO_ATTENDEES_MAX: usize = 20;

@@ -6,8 +6,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 use super::plan::Stop;
 use super::presentation::Presentation;
 use super::{AttendeeId, PresenterPosition, RoomState, RoundId};
-use crate::ids::Name;
-use crate::json;
+use protocol::ids::Name;
+use protocol::json;
 
 /// A snapshot of a workshop room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

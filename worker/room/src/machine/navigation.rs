@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::{ANSWERS_MAX, Room};
-use crate::ids::Name;
-use crate::room::plan::{Content, Plan, STOPS_MAX, Stop};
-use crate::room::presentation::Presentation;
-use crate::room::{Bookmark, PresenterPosition, Question, Rejection, Target, Topic};
+use crate::plan::{Content, Plan, STOPS_MAX, Stop};
+use crate::presentation::Presentation;
+use crate::{Bookmark, PresenterPosition, Question, Rejection, Target, Topic};
+use protocol::ids::Name;
 
 /// The question ID of every question that a presenter wrote.
 const CUSTOM_QUESTION: &str = "custom";

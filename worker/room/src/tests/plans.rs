@@ -1,7 +1,7 @@
 //! Navigation through a plan, and who may see or change it.
 
 use super::*;
-use crate::room::plan::{Choices, Content, Plan, STOPS_MAX, Stop};
+use crate::plan::{Choices, Content, Plan, STOPS_MAX, Stop};
 
 pub(super) fn question(text: &str) -> Stop {
     let answers = ["a", "b", "c"].map(str::to_owned).to_vec();

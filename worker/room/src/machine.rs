@@ -17,7 +17,7 @@ use super::presentation::{Presentation, Win};
 use super::{
     AttendeeId, Ballot, Bookmark, Poll, PresenterPosition, Round, RoundId, ServerMessage, Topic,
 };
-use crate::ids::Label;
+use protocol::ids::Label;
 
 pub use dispatch::Outcome;
 use navigation::Navigation;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::plan::Choices;
 use super::{AttendeeId, Poll, PresenterPosition};
-use crate::ids::Name;
+use protocol::ids::Name;
 
 /// The number of earlier rounds that a room keeps. Beyond it, the oldest is dropped.
 pub const ROUNDS_MAX: usize = 500;

@@ -6,8 +6,8 @@
 use core::mem::take;
 
 use super::Room;
-use crate::room::round::tally;
-use crate::room::{AttendeeId, Ballot, Poll, Question, ROUNDS_MAX, Round, RoundId, Topic};
+use crate::round::tally;
+use crate::{AttendeeId, Ballot, Poll, Question, ROUNDS_MAX, Round, RoundId, Topic};
 
 impl Room {
     pub(super) fn round_id(&self) -> Option<RoundId> {

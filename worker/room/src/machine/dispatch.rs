@@ -2,7 +2,7 @@
 
 use super::navigation::check_question;
 use super::{Recipients, Room};
-use crate::room::{AttendeeId, ClientMessage, Rejection, ServerMessage, Target};
+use crate::{AttendeeId, ClientMessage, Rejection, ServerMessage, Target};
 
 /// What to send once a message's changes are persisted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
