@@ -7,6 +7,7 @@ mod trusted_hosts;
 
 use std::time::Duration;
 
+use protocol::api::RoomCreated;
 use protocol::control::{ControlKind, ControlReply};
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
@@ -210,10 +211,7 @@ async fn open_room(request: &Request, env: &Env) -> Result<ApiResponse, Problem>
             return Ok(response);
         }
         if matches!(open.decode_reply(response), Ok(RoomReply::Opened)) {
-            return Ok(ApiResponse::with_status(
-                201,
-                json!({ "code": code, "key": key }).to_string(),
-            ));
+            return Ok(ApiResponse::with_status(201, json!(RoomCreated { code, key }).to_string()));
         }
     }
     Err(Problem::Internal(format!("could not open a room in {ROOM_CODE_ATTEMPTS} attempts")))

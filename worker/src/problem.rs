@@ -431,34 +431,29 @@ impl Problem {
     pub(crate) fn to_json(&self) -> String {
         let (status, word, title, detail) = self.parts();
         let detail: String = detail.chars().take(DETAIL_LENGTH_MAX).collect();
-        let mut body = json!({
-            "type": format!("urn:fencepost:problem:{word}"),
-            "title": title,
-            "status": status,
-            "detail": detail,
-        });
-        match self {
-            Self::Unavailable(reason) => body["reason"] = json!(reason.as_str()),
-            Self::MissingAccessCode => body["reason"] = json!("missing"),
-            Self::WrongAccessCode => body["reason"] = json!("incorrect"),
-            Self::DailyBudget { .. } => body["reason"] = json!("budget"),
-            Self::GuestBudget { .. } => body["reason"] = json!("guest-budget"),
-            Self::RateLimited { until_ms: NEVER_MS } => body["reason"] = json!("guest-lab"),
-            Self::Overloaded => body["reason"] = json!("overloaded"),
-            Self::Throttled => body["reason"] = json!("throttled"),
-            Self::SpendingLimit => body["reason"] = json!("spending-limit"),
-            _ => {}
-        }
-        if let Self::DailyQuota { until_ms }
-        | Self::DailyBudget { until_ms, .. }
-        | Self::GuestBudget { until_ms }
-        | Self::TooManyWrongCodes { until_ms }
-        | Self::RateLimited { until_ms } = self
-            && *until_ms != NEVER_MS
-        {
-            body["until_ms"] = json!(until_ms);
-        }
-        body.to_string()
+        let reason = match self {
+            Self::Unavailable(reason) => Some(reason.as_str()),
+            Self::MissingAccessCode => Some("missing"),
+            Self::WrongAccessCode => Some("incorrect"),
+            Self::DailyBudget { .. } => Some("budget"),
+            Self::GuestBudget { .. } => Some("guest-budget"),
+            Self::RateLimited { until_ms: NEVER_MS } => Some("guest-lab"),
+            Self::Overloaded => Some("overloaded"),
+            Self::Throttled => Some("throttled"),
+            Self::SpendingLimit => Some("spending-limit"),
+            _ => None,
+        };
+        let until_ms = match self {
+            Self::DailyQuota { until_ms }
+            | Self::DailyBudget { until_ms, .. }
+            | Self::GuestBudget { until_ms }
+            | Self::TooManyWrongCodes { until_ms }
+            | Self::RateLimited { until_ms } => Some(*until_ms).filter(|at_ms| *at_ms != NEVER_MS),
+            _ => None,
+        };
+        let (kind, title) = (format!("urn:fencepost:problem:{word}"), title.to_owned());
+        let reason = reason.map(str::to_owned);
+        json!(protocol::api::Problem { kind, title, status, detail, reason, until_ms }).to_string()
     }
 
     /// The cause and the next step.

@@ -7,7 +7,6 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value as Json, json};
 
-mod responses;
 mod constraints;
 mod controls;
 mod endpoint;
@@ -51,7 +50,7 @@ pub fn document() -> Json {
         .with(|settings| settings.definitions_path = "/components/schemas".into());
     let mut api = Api { generator: settings.into_generator(), sections: Vec::new() };
     // These schemas are referenced only by name.
-    api.schema::<responses::Problem>();
+    api.schema::<protocol::api::Problem>();
     api.schema::<protocol::fence::Guard>();
     api.schema::<protocol::fence::Store>();
     labs::labs(&mut api);

@@ -8,6 +8,10 @@ use std::cell::RefCell;
 
 use frontend_core::requests::exchange::Received;
 use gloo_timers::callback::Timeout;
+use protocol::api::{
+    CreateLab, EventReport, EventsPage, EventsRecorded, Health, LabCreated, LabInfo, Problem,
+    RoomCreated,
+};
 use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
@@ -26,7 +30,7 @@ use crate::browser::{clock, storage};
 use crate::client::traffic::Traffic;
 
 use error::response_error;
-pub(crate) use error::{ApiError, Problem, malformed};
+pub(crate) use error::{ApiError, malformed};
 
 /// The request timeout. It exceeds the longest injected store delay, which is one minute.
 const TIMEOUT_MS: u32 = 70_000;
@@ -38,55 +42,12 @@ const HEALTH_TIMEOUT_MS: u32 = 4_000;
 /// The most events that the API allows per page of the log.
 const PAGE_LIMIT: u64 = 5_000;
 
-/// A new lab.
-#[derive(Clone, Debug, Deserialize)]
-pub(crate) struct LabCreated {
-    pub(crate) lab: String,
-    pub(crate) now_ms: u64,
-}
-
-/// The status of an existing lab.
-#[derive(Clone, Debug, Deserialize)]
-pub(crate) struct LabStatus {
-    pub(crate) now_ms: u64,
-    /// The lab's read-only id, for viewers.
-    #[serde(default)]
-    pub(crate) view: String,
-    #[serde(default)]
-    pub(crate) last_seq: u64,
-    /// What is left of the lifetime limit, if this is a guest's lab.
-    pub(crate) guest_usage_left: Option<u64>,
-}
-
-#[derive(Serialize)]
-struct NewLab {
-    preset: Preset,
-}
-
-#[derive(Deserialize)]
-struct EventsPage {
-    events: Vec<TraceEvent>,
-    next_after: u64,
-    #[serde(default)]
-    more: bool,
-}
-
-#[derive(Serialize)]
-struct Report<'a> {
-    events: &'a [TraceEvent],
-}
-
-#[derive(Deserialize)]
-struct ReportResponse {
-    last_seq: Option<u64>,
-}
-
 /// A response and the log's latest sequence number, which older releases omit.
 type WithSeq<T> = (T, Option<u64>);
 
 /// `POST /api/labs`. If the saved access code is rejected, forgets it and retries as a guest.
 pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
-    let body = to_json(&NewLab { preset })?;
+    let body = to_json(&CreateLab { preset, ..CreateLab::default() })?;
     loop {
         let code = storage::access_code();
         match call("POST", "/api/labs", Some(body.clone()), LAB_TIMEOUT_MS).await {
@@ -98,17 +59,8 @@ pub(crate) async fn create_lab(preset: Preset) -> Result<LabCreated, ApiError> {
 }
 
 /// `GET /api/labs/{lab}`
-pub(crate) async fn lab_status(lab: &str) -> Result<LabStatus, ApiError> {
+pub(crate) async fn lab_status(lab: &str) -> Result<LabInfo, ApiError> {
     json(call("GET", &format!("/api/labs/{lab}"), None, LAB_TIMEOUT_MS).await?).await
-}
-
-#[derive(Clone, Debug, Deserialize)]
-pub(crate) struct Health {
-    /// A local server's URLs on the LAN.
-    #[serde(default)]
-    pub(crate) addresses: Vec<String>,
-    #[serde(default)]
-    is_local: bool,
 }
 
 /// `GET /api/health`
@@ -132,15 +84,8 @@ pub(crate) async fn hosting() -> Option<Hosting> {
     if health.is_local { Some(Hosting::Local) } else { has_ray_id.then_some(Hosting::Cloudflare) }
 }
 
-/// A new room.
-#[derive(Clone, Debug, Deserialize)]
-pub(crate) struct RoomOpened {
-    pub(crate) code: String,
-    pub(crate) key: String,
-}
-
 /// `POST /api/rooms`
-pub(crate) async fn open_room() -> Result<RoomOpened, ApiError> {
+pub(crate) async fn open_room() -> Result<RoomCreated, ApiError> {
     json(call("POST", "/api/rooms", None, TIMEOUT_MS).await?).await
 }
 
@@ -190,15 +135,16 @@ pub(crate) async fn events_between(
 }
 
 /// `POST /api/labs/{lab}/events`: returns the log's latest sequence number.
-pub(crate) async fn report(lab: &str, events: &[TraceEvent]) -> Result<Option<u64>, ApiError> {
-    let body = to_json(&Report { events })?;
+pub(crate) async fn report(lab: &str, events: &[TraceEvent]) -> Result<u64, ApiError> {
+    let body = to_json(&EventReport { events: events.to_vec() })?;
     let path = format!("/api/labs/{lab}/events");
-    let reported: ReportResponse =
+    let reported: EventsRecorded =
         json(call("POST", &path, Some(body), LAB_TIMEOUT_MS).await?).await?;
     Ok(reported.last_seq)
 }
 
-/// The part of an object's current state that the event log does not record.
+/// The fields of [`ObjectInfo`](protocol::api::ObjectInfo) that the event log does not record. The
+/// simulator reports them too.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub(crate) struct ObjectStatus {
     /// The Durable Object ID. A simulated object has none.

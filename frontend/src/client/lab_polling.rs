@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::document;
+use protocol::api::EventsPage;
 use protocol::trace::TraceEvent;
-use serde::Deserialize;
 
 use crate::browser::clock::uptime_ms;
 use crate::client::idle;
@@ -24,14 +24,6 @@ const PAUSE_MS: u32 = 500;
 /// How many polls may follow each other faster than the interval.
 const BURST: u32 = 30;
 const READ_ONLY_ID_LENGTH: usize = 64;
-
-/// A WebSocket frame, or a page of the log.
-#[derive(Deserialize)]
-pub(super) struct Frame {
-    pub(super) events: Vec<TraceEvent>,
-    #[serde(default)]
-    pub(super) more: bool,
-}
 
 /// Appends the events that either transport received. Returns `false` on a gap.
 pub(super) fn receive(log: &EventLog, events: Vec<TraceEvent>) -> bool {
@@ -55,7 +47,7 @@ pub(super) async fn run(lab: String, log: Rc<EventLog>, channel: Channel) -> Clo
         }
         let wait_ms = if is_viewer && is_current { WAIT_MS } else { 0 };
         let text = read_page(&lab, log.last_seq(), wait_ms).await?;
-        let Ok(Frame { events, more }) = serde_json::from_str(&text) else {
+        let Ok(EventsPage { events, more, .. }) = serde_json::from_str(&text) else {
             // JSON comes from a newer release, which the endpoint reports. Anything else comes
             // from the network, such as a captive portal's login page.
             if text.starts_with('{') {

@@ -11,6 +11,7 @@ mod server;
 use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
+use protocol::api::LabInfo;
 use protocol::control::{Control, ControlReply};
 use protocol::held_time::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
@@ -20,7 +21,7 @@ use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 use script::driver::{Answer, Driver, DriverError};
 
-use crate::client::api::{self, ApiError, LabStatus};
+use crate::client::api::{self, ApiError};
 use crate::client::traffic::Traffic;
 
 pub(crate) use in_browser::{SimulatedLab, Simulator, SimulatorFactory};
@@ -42,7 +43,7 @@ impl LabDriver {
     }
 
     /// Connects to an existing lab and fetches its log.
-    pub(crate) async fn connect(lab: &str) -> Result<(Self, LabStatus), ApiError> {
+    pub(crate) async fn connect(lab: &str) -> Result<(Self, LabInfo), ApiError> {
         let status = api::lab_status(lab).await?;
         let server = ServerLab::new(lab.to_owned(), status.now_ms);
         match server.fetch_all(status.last_seq).await {

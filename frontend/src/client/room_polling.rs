@@ -6,25 +6,17 @@ use std::pin::pin;
 
 use futures_util::future::select;
 use leptos::prelude::{WindowListenerHandle, window, window_event_listener_untyped};
-use serde::Deserialize;
+use protocol::api::RoomMessages;
 use web_sys::RequestInit;
 
 use crate::client::polling::{Channel, WAIT_MS, request};
 use crate::client::transport::{Closed, TransportEvent};
 
-#[derive(Deserialize)]
-struct Batch {
-    connection: String,
-    messages: Vec<String>,
-    next_after: u64,
-    close_code: Option<u16>,
-}
-
 /// Joins the room, then sends and receives until the connection ends.
 pub(crate) async fn run(code: String, channel: Channel) -> Closed {
     let path = format!("/api/rooms/{code}/messages");
     let joined = request(&path, Some(channel.next_outgoing().await), 0).await?;
-    let joined: Batch = serde_json::from_str(&joined).ok()?;
+    let joined: RoomMessages = serde_json::from_str(&joined).ok()?;
     let path = format!("{path}?connection={}", joined.connection);
     let _presence = Presence::new(&path);
     channel.emit(TransportEvent::Open);
@@ -33,7 +25,7 @@ pub(crate) async fn run(code: String, channel: Channel) -> Closed {
     select(receiving, sending).await.factor_first().0
 }
 
-async fn receive(path: &str, mut batch: Batch, channel: &Channel) -> Closed {
+async fn receive(path: &str, mut batch: RoomMessages, channel: &Channel) -> Closed {
     loop {
         for message in &batch.messages {
             channel.emit(TransportEvent::Message(message));

@@ -8,9 +8,10 @@ use std::rc::Rc;
 
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
+use protocol::api::EventsPage;
 
 use crate::client::api::{self, ApiError};
-use crate::client::lab_polling::{self, Frame};
+use crate::client::lab_polling;
 use crate::client::live::log::EventLog;
 use crate::client::polling::Channel;
 use crate::client::reconnect::{Endpoint, EndpointStatus, ReconnectingSocket};
@@ -62,7 +63,7 @@ impl Endpoint for LabEndpoint {
     }
 
     fn on_message(&self, text: &str) -> bool {
-        match serde_json::from_str::<Frame>(text) {
+        match serde_json::from_str::<EventsPage>(text) {
             Ok(frame) => lab_polling::receive(&self.log, frame.events),
             Err(_) => {
                 self.on_state_change(ConnectionState::Outdated);

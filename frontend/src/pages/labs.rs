@@ -14,6 +14,7 @@ use std::rc::Rc;
 use frontend_core::explain::caption;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
+use protocol::api::LabInfo;
 use protocol::ids::NodeId;
 use protocol::mistake::Mistakes;
 use wasm_bindgen_futures::spawn_local;
@@ -21,7 +22,7 @@ use wasm_bindgen_futures::spawn_local;
 use crate::browser::history::{self, go_to};
 use crate::browser::prerendered;
 use crate::browser::tab_title::set_title;
-use crate::client::api::{self, ApiError, LabStatus};
+use crate::client::api::{self, ApiError};
 use crate::client::lab_view::clock::diagram_clock;
 use crate::client::lab_view::{LabError, LabView, Mode, PRESET};
 use crate::client::live::LabDriver;
@@ -118,7 +119,7 @@ pub(crate) fn LabPage(lab: String) -> impl IntoView {
 fn LabViewer(
     lab_view: LabView,
     lab: Option<String>,
-    status: RwSignal<Option<LabStatus>>,
+    status: RwSignal<Option<LabInfo>>,
     /// The recording's title.
     #[prop(optional)]
     title: String,
@@ -247,7 +248,7 @@ fn owner_panels(
     (lab_view, mistakes): (LabView, RwSignal<Mistakes>),
     lab: String,
     tab: RwSignal<&'static str>,
-    status: RwSignal<Option<LabStatus>>,
+    status: RwSignal<Option<LabInfo>>,
 ) -> impl IntoView {
     let hidden = |id: &'static str| move || tab.get() != id;
     let share_link = move || {
@@ -280,7 +281,7 @@ fn owner_panels(
 }
 
 /// A guest's full lab rejects reads of its log, but its WebSocket still delivers it.
-async fn connect(lab: &str) -> Result<(LabDriver, LabStatus), ApiError> {
+async fn connect(lab: &str) -> Result<(LabDriver, LabInfo), ApiError> {
     match LabDriver::connect(lab).await {
         Err(ApiError::GuestLabUsedUp) => {
             let status = api::lab_status(lab).await?;
@@ -291,7 +292,7 @@ async fn connect(lab: &str) -> Result<(LabDriver, LabStatus), ApiError> {
 }
 
 /// Connects to the lab and follows its log, or jumps to the event in the URL fragment.
-async fn open(lab_view: LabView, lab: String, status: RwSignal<Option<LabStatus>>) {
+async fn open(lab_view: LabView, lab: String, status: RwSignal<Option<LabInfo>>) {
     match Retry::patient().run(async || connect(&lab).await).await {
         Ok((driver, current)) => {
             let (driver, last_seq) = (Rc::new(driver), current.last_seq);

@@ -37,3 +37,4 @@ pub mod sim;
 pub mod invariant;
 pub mod mistake;
 pub mod trial;
+pub mod api;

@@ -8,6 +8,7 @@ mod guess_limit;
 
 use core::hint::black_box;
 
+use protocol::api::AccessGranted;
 use sha2::{Digest as _, Sha256};
 use worker::Env;
 use worker::worker_sys::web_sys::Request;
@@ -39,7 +40,7 @@ pub(super) async fn check(request: &Request, env: &Env) -> Result<(), Problem> {
 /// `GET /api/access`. A correct code earns a device cookie.
 pub(super) async fn verify(request: &Request, env: &Env) -> Result<ApiResponse, Problem> {
     check(request, env).await?;
-    let mut response = ApiResponse::ok(r#"{"ok":true}"#);
+    let mut response = ApiResponse::json(&AccessGranted { ok: true });
     if let Access::Code(code) = settings::access(env) {
         response.set_cookie = device_cookie::issue(env, &code).await;
     }

@@ -1,6 +1,6 @@
 //! The deployment's health and usage, as shown at `/status`.
 
-use serde_json::json;
+use protocol::api::{Health, UsageToday};
 use worker::Env;
 
 use super::admission::Budgets;
@@ -16,17 +16,17 @@ pub(super) async fn health(env: &Env) -> ApiResponse {
         Access::Closed(flaw) => Some(Problem::MisconfiguredAccessCode(flaw).detail()),
         Access::Open | Access::Code(_) => None,
     };
-    let health = json!({
-        "ok": true,
-        "version": env!("CARGO_PKG_VERSION"),
-        "commit": settings::commit(),
-        "is_local": settings::hosting(env) != Hosting::Cloudflare,
-        "has_bucket": external::has_bucket(env),
-        "needs_access_code": !matches!(access, Access::Open),
-        "closed_because": closed_because,
-        "addresses": settings::addresses(env).await,
-    });
-    ApiResponse::ok(health.to_string())
+    let health = Health {
+        ok: true,
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        commit: settings::commit(),
+        is_local: settings::hosting(env) != Hosting::Cloudflare,
+        has_bucket: external::has_bucket(env),
+        needs_access_code: !matches!(access, Access::Open),
+        closed_because,
+        addresses: settings::addresses(env).await,
+    };
+    ApiResponse::json(&health)
 }
 
 /// The usage since 00:00 UTC. The figures are `null` if they cannot be read.
@@ -38,17 +38,17 @@ pub(super) async fn usage_today(env: &Env) -> ApiResponse {
         Some((budget, daily)) => Some(guest_reservations::available(env, budget, daily).await),
         None => None,
     };
-    let body = json!({
-        "day": day,
-        "requests": used.map(|used| used.requests),
-        "rows_written": used.map(|used| used.rows_written),
-        "awake_ms": used.map(|used| used.awake_ms),
-        "share_of_free_day": used.map(Usage::share_of_daily_quota),
-        "budget": budgets.daily,
-        "budget_usage": daily.map(|daily| budgets.counted(daily)),
-        "guest_budget": budgets.guests,
-        "guest_usage": daily.map(|daily| daily.guests.against_budget()),
-        "guest_available": guest_available,
-    });
-    ApiResponse::ok(body.to_string())
+    let body = UsageToday {
+        day,
+        requests: used.map(|used| used.requests),
+        rows_written: used.map(|used| used.rows_written),
+        awake_ms: used.map(|used| used.awake_ms),
+        share_of_free_day: used.map(Usage::share_of_daily_quota),
+        budget: budgets.daily,
+        budget_usage: daily.map(|daily| budgets.counted(daily)),
+        guest_budget: budgets.guests,
+        guest_usage: daily.map(|daily| daily.guests.against_budget()),
+        guest_available,
+    };
+    ApiResponse::json(&body)
 }

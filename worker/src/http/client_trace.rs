@@ -4,11 +4,11 @@
 //! client kind, carry no record, and use safe integers. At the lab's node it may only add notes
 //! (`noted`).
 
+use protocol::api::EventReport;
 use protocol::host::Envelope;
 use protocol::ids::{Label, MAX_SAFE_INTEGER, NodeId};
 use protocol::object::Request;
 use protocol::trace::{NOTE_LENGTH_MAX, TraceEvent, TraceKind};
-use serde::Deserialize;
 
 use crate::http::body;
 use crate::problem::Problem;
@@ -16,14 +16,6 @@ use crate::problem::Problem;
 /// The largest Lamport time accepted from a client. It is half the safe integer range, so later
 /// increments stay in range.
 const LAMPORT_MAX: u64 = MAX_SAFE_INTEGER / 2;
-
-/// The body of `POST /api/labs/{lab}/events`.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Report {
-    /// Oldest first.
-    events: Vec<TraceEvent>,
-}
 
 /// Builds a request's envelope. Without a trace header, the sender is taken from `fencepost-from`,
 /// or else from the holder in the request.
@@ -56,7 +48,7 @@ pub(crate) fn parse_envelope(
 
 /// Parses and validates a batch of client events.
 pub(crate) fn parse_events(body: &str) -> Result<Vec<TraceEvent>, Problem> {
-    let mut report: Report = body::parse(body)?;
+    let mut report: EventReport = body::parse(body)?;
     check_events(&mut report.events).map_err(Problem::Malformed)?;
     Ok(report.events)
 }

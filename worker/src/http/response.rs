@@ -1,5 +1,7 @@
 //! [`ApiResponse`], and its conversion to an HTTP response.
 
+use serde::Serialize;
+use serde_json::json;
 use worker::{Headers, Response, ResponseBuilder};
 
 use crate::problem::Problem;
@@ -28,6 +30,11 @@ impl ApiResponse {
     /// A 200 response.
     pub(crate) fn ok(body: impl Into<String>) -> Self {
         Self::with_status(200, body)
+    }
+
+    /// A 200 response with one of the bodies in [`protocol::api`].
+    pub(crate) fn json(body: &impl Serialize) -> Self {
+        Self::ok(json!(body).to_string())
     }
 
     pub(crate) fn with_status(status: u16, body: impl Into<String>) -> Self {
@@ -94,7 +101,7 @@ impl TryFrom<ApiResponse> for Response {
 
 /// Reads the reset time from the body, because headers do not cross the RPC boundary.
 fn retry_after_s(problem: &str) -> u64 {
-    let problem: serde_json::Value = serde_json::from_str(problem).unwrap_or_default();
+    let problem: protocol::api::Problem = serde_json::from_str(problem).unwrap_or_default();
     let seconds_until = |until_ms: u64| until_ms.saturating_sub(now_ms()).div_ceil(1_000).max(1);
-    problem["until_ms"].as_u64().map_or(RETRY_AFTER_DEFAULT_S, seconds_until)
+    problem.until_ms.map_or(RETRY_AFTER_DEFAULT_S, seconds_until)
 }

@@ -1,8 +1,9 @@
 //! The lab's entry points for public requests, internal calls and WebSocket upgrades.
 
+use protocol::api::{Deleted, LabInfo, LabUsage, ObjectName};
 use protocol::control::Delivery;
 use protocol::ids::MAX_SAFE_INTEGER;
-use serde_json::json;
+use protocol::ids::NodeId;
 use worker::{Request, Response};
 
 use crate::http::body;
@@ -105,7 +106,7 @@ impl LabObject {
             LabAction::Delete => {
                 self.with_lab(|_| Ok(()))?;
                 self.delete().await?;
-                Ok(ApiResponse::ok(r#"{"outcome":"forgotten"}"#))
+                Ok(ApiResponse::json(&Deleted::default()))
             }
         }
     }
@@ -138,29 +139,32 @@ impl LabObject {
             let metadata = &stored.metadata;
             let nodes = stored.objects.iter().filter_map(|node| object_node(node));
             let objects: Vec<_> = nodes
-                .map(|node| json!({ "kind": node.object_kind(), "name": node.name() }))
+                .filter_map(|node| match node {
+                    NodeId::Object(kind, name) => Some(ObjectName { kind, name }),
+                    _ => None,
+                })
                 .collect();
-            Ok(json!({
-                "lab": requested_id,
-                "view": self.state.id().to_string(),
-                "now_ms": now_ms(),
-                "created_at_ms": metadata.created_at_ms,
-                "expires_at_ms": metadata.active_at_ms + self.idle_ms,
-                "tracing": metadata.tracing,
-                "preset": metadata.preset,
-                "delivery": metadata.delivery,
-                "objects": objects,
-                "guest_usage_left": guest_usage_left(stored),
-                "usage": {
-                    "events": stored.log.last_seq,
-                    "requests": metadata.used.requests,
-                    "rows_written": metadata.used.rows_written,
-                    "awake_ms": metadata.used.awake_ms,
-                    "share_of_free_day": metadata.used.share_of_daily_quota(),
+            Ok(LabInfo {
+                lab: requested_id.to_owned(),
+                view: self.state.id().to_string(),
+                now_ms: now_ms(),
+                created_at_ms: metadata.created_at_ms,
+                expires_at_ms: metadata.active_at_ms + self.idle_ms,
+                tracing: metadata.tracing,
+                preset: metadata.preset,
+                delivery: metadata.delivery,
+                objects,
+                guest_usage_left: guest_usage_left(stored),
+                usage: LabUsage {
+                    events: stored.log.last_seq,
+                    requests: metadata.used.requests,
+                    rows_written: metadata.used.rows_written,
+                    awake_ms: metadata.used.awake_ms,
+                    share_of_free_day: metadata.used.share_of_daily_quota(),
                 },
-                "last_seq": stored.log.last_seq,
-            }))
+                last_seq: stored.log.last_seq,
+            })
         })?;
-        Ok(ApiResponse::ok(body.to_string()))
+        Ok(ApiResponse::json(&body))
     }
 }

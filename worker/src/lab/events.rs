@@ -1,7 +1,7 @@
 //! Appends events from objects and clients to the log, and reads the log in pages.
 
+use protocol::api::{EventsPage, EventsRecorded};
 use protocol::trace::TraceEvent;
-use serde_json::json;
 use serde_json::value::to_raw_value;
 
 use crate::http::response::ApiResponse;
@@ -81,8 +81,7 @@ impl LabObject {
             }
             let last_seq = stored.log.last_seq;
             let n_new = last_seq - before_seq;
-            let body = json!({ "outcome": outcome, "n_new": n_new, "last_seq": last_seq });
-            Ok(ApiResponse::ok(body.to_string()))
+            Ok(ApiResponse::json(&EventsRecorded { outcome: outcome.to_owned(), n_new, last_seq }))
         })
     }
 
@@ -120,12 +119,10 @@ impl LabObject {
                 (self.with_records(stored, after, events)?, last)
             };
             let more = next_after < stored.log.last_seq;
-            let detail =
-                stored.past_end_hint(after).map(|detail| format!(",\"detail\":{}", json!(detail)));
-            let detail = detail.unwrap_or_default();
-            let body =
-                format!(r#"{{"events":{events},"next_after":{next_after},"more":{more}{detail}}}"#);
-            Ok(ApiResponse::ok(body))
+            let detail = stored.past_end_hint(after);
+            let page = EventsPage { events: Vec::new(), next_after, more, detail };
+            // The events are JSON already, and parsing them would cost CPU time, so splice them in.
+            Ok(ApiResponse::ok(serde_json::to_string(&page)?.replacen("[]", &events, 1)))
         })
     }
 

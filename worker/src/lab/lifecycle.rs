@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use protocol::rules::Preset;
+use protocol::api::{CreateLab, LabCreated};
 use protocol::trace::{DeliveryMode, TraceKind};
-use serde::Deserialize;
 use serde_json::json;
 use worker::{Response, console_log, console_warn};
 
@@ -25,24 +24,6 @@ use crate::storage::usage::{Audience, Usage};
 /// attempt counts against the quota.
 const DELETE_RETRY_FIRST_MS: u64 = 5_000;
 const DELETE_RETRY_MAX_MS: u64 = 3_600_000;
-
-/// The body of `POST /api/labs`.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct CreateLab {
-    #[serde(default = "default_tracing")]
-    tracing: bool,
-    #[serde(default = "default_preset")]
-    preset: Preset,
-}
-
-fn default_tracing() -> bool {
-    true
-}
-
-fn default_preset() -> Preset {
-    Preset::Repaired
-}
 
 impl LabObject {
     pub(super) fn create(
@@ -92,7 +73,8 @@ impl LabObject {
         }
         *memory = Some(stored);
         existence::remember_lab(&self.env, lab);
-        let body = json!({ "lab": lab, "expires_at_ms": now_ms + self.idle_ms, "now_ms": now_ms });
+        let body =
+            json!(LabCreated { lab: lab.to_owned(), expires_at_ms: now_ms + self.idle_ms, now_ms });
         Ok(LabReply::Created(body.to_string()))
     }
 

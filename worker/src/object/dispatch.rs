@@ -3,11 +3,11 @@
 use std::any::Any;
 use std::rc::Rc;
 
+use protocol::api::Outbox;
 use protocol::apiserver::ApiServer;
 use protocol::control::{Control, OutboxAction};
 use protocol::ids::NodeId;
 use protocol::object::Addressed;
-use serde_json::json;
 use worker::Response;
 
 use crate::http::body;
@@ -82,14 +82,14 @@ impl<M: Addressed + 'static> MachineObject<M> {
                 self.prepare_read(lab, &node).await?;
                 let tables = self.with_stored(|stored| {
                     self.abort_on_error(stored.flush(&self.state))?;
-                    stored.tables_json(&self.state)
+                    stored.read_tables(&self.state)
                 })?;
-                Ok(ApiResponse::ok(tables.to_string()))
+                Ok(ApiResponse::json(&tables))
             }
             ObjectAction::Outbox => {
                 self.prepare_read(lab, &node).await?;
-                let outbox = self.with_stored(|stored| Ok(json!(stored.host.record().outbox)))?;
-                Ok(ApiResponse::ok(json!({ "messages": outbox }).to_string()))
+                let outbox = self.with_stored(|stored| Ok(stored.host.record().outbox.clone()))?;
+                Ok(ApiResponse::json(&Outbox { messages: outbox }))
             }
             ObjectAction::Message { id, action } => {
                 self.load_existing(lab, &node).await?;

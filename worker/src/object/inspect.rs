@@ -1,12 +1,12 @@
 //! Read-only requests: an object's record, rules, faults and in-doubt transactions.
 
-use protocol::ids::{Name, NodeId};
+use protocol::api::{InDoubtLeg, ObjectInfo};
+use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::object::Addressed;
 use protocol::rules::Rules;
 use protocol::trace::ObjectRecord;
-use protocol::transaction::account::Hold;
+use protocol::transaction::account::{AccountRecord, Hold};
 use protocol::transaction::coordinator::TxnLeg;
-use serde_json::json;
 
 use crate::http::response::ApiResponse;
 use crate::object::instance::MachineObject;
@@ -31,64 +31,64 @@ impl<M: Addressed + 'static> MachineObject<M> {
             stored.touch(&self.state)?;
             let host = stored.host.record();
             let rules = host.rules.entries().into_iter();
-            let rules: serde_json::Map<_, _> =
-                rules.map(|(name, value)| (name.to_owned(), json!(value))).collect();
+            let rules = rules.map(|(name, value)| (name.to_owned(), value)).collect();
             let record = M::traced(stored.host.machine().record());
             let in_doubt = in_doubt(&record, stored.host.clock_ms(now_ms()));
-            let mut body = json!({
-                "kind": M::KIND,
-                "name": stored.host.node().name(),
-                "id": self.state.id().to_string(),
-                "record": record,
-                "memory": serde_json::to_value(stored.host.machine().memory())?,
-                "in_doubt": in_doubt,
-                "rules": rules,
-                "incarnation": host.incarnation,
-                "down": host.down,
-                "clock_offset_ms": host.clock_offset_ms,
-                "held_at_ms": stored.host.held_at_ms(),
-                "faults": host.faults,
-                "delivery": host.delivery,
-                "n_outbox": host.outbox.len(),
-                "alarm_suppressed": host.alarm_suppressed,
-                "alarm_at_ms": stored.host.alarm_at_ms(),
-            });
-            if let ObjectRecord::Account(account) = &record {
-                body["available"] = json!(account.available());
-                body["reserved"] = json!(account.reserved());
-            }
-            Ok(body)
+            let account =
+                if let ObjectRecord::Account(account) = &record { Some(account) } else { None };
+            let NodeId::Object(kind, name) = stored.host.node().clone() else {
+                return Err(Problem::Internal("an object's node is not an object".to_owned()));
+            };
+            Ok(ObjectInfo {
+                kind,
+                name,
+                id: self.state.id().to_string(),
+                available: account.map(AccountRecord::available),
+                reserved: account.map(AccountRecord::reserved),
+                record,
+                memory: serde_json::to_value(stored.host.machine().memory())?,
+                in_doubt,
+                rules,
+                incarnation: host.incarnation,
+                down: host.down,
+                clock_offset_ms: host.clock_offset_ms,
+                held_at_ms: stored.host.held_at_ms(),
+                faults: host.faults.clone(),
+                delivery: host.delivery,
+                n_outbox: host.outbox.len() as u64,
+                alarm_suppressed: host.alarm_suppressed,
+                alarm_at_ms: stored.host.alarm_at_ms(),
+            })
         })?;
-        Ok(ApiResponse::ok(body.to_string()))
+        Ok(ApiResponse::json(&body))
     }
 }
 
 /// A participant's in-doubt holds, or a coordinator's unresolved legs. `clock_ms` is the time on
 /// the object's own clock.
-fn in_doubt(record: &ObjectRecord, clock_ms: u64) -> Vec<serde_json::Value> {
+fn in_doubt(record: &ObjectRecord, clock_ms: u64) -> Vec<InDoubtLeg> {
     match record {
         ObjectRecord::Account(account) => {
-            let doubt = |(txn, hold): (&Name, &Hold)| {
-                json!({
-                    "coordinator": format!("transaction/{txn}"),
-                    "delta": hold.delta,
-                    "age_ms": clock_ms.saturating_sub(hold.since_ms),
-                    "attempts": hold.n_inquiries,
-                    "last_error": hold.last_error,
-                })
+            let doubt = |(txn, hold): (&Name, &Hold)| InDoubtLeg {
+                coordinator: Some(NodeId::Object(ObjectKind::Transaction, txn.clone())),
+                account: None,
+                delta: hold.delta,
+                age_ms: clock_ms.saturating_sub(hold.since_ms),
+                attempts: hold.n_inquiries,
+                last_error: hold.last_error.clone(),
+                mixed: None,
             };
             account.in_doubt().map(doubt).collect()
         }
         ObjectRecord::Transaction(txn) => {
-            let doubt = |leg: &TxnLeg| {
-                json!({
-                    "account": leg.account,
-                    "delta": leg.delta,
-                    "age_ms": clock_ms.saturating_sub(txn.since_ms),
-                    "attempts": txn.attempts,
-                    "last_error": leg.last_error,
-                    "mixed": leg.mixed,
-                })
+            let doubt = |leg: &TxnLeg| InDoubtLeg {
+                coordinator: None,
+                account: Some(leg.account.clone()),
+                delta: leg.delta,
+                age_ms: clock_ms.saturating_sub(txn.since_ms),
+                attempts: txn.attempts,
+                last_error: leg.last_error.clone(),
+                mixed: Some(leg.mixed),
             };
             txn.in_doubt().map(doubt).collect()
         }

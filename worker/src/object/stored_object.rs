@@ -5,6 +5,7 @@
 //! atomically. If it fails, the caller aborts the object, so no response reveals state that was not
 //! persisted.
 
+use protocol::api::{Table, Tables};
 use protocol::host::{Host, HostRecord, Turn};
 use protocol::ids::NodeId;
 use protocol::machine::Machine;
@@ -13,7 +14,6 @@ use protocol::rules::Rules;
 use protocol::table::Tabled;
 use protocol::trace::{CrashPoint, DeltaEncoder, TraceEvent};
 use serde::Deserialize;
-use serde_json::{Value, json};
 use worker::{SqlStorageValue, State};
 
 use crate::object::unsent_events::{DELETE_OLD, UnsentEvents};
@@ -504,18 +504,17 @@ impl<M: Addressed> StoredObject<M> {
     }
 
     /// The state machine's tables, read back from storage.
-    pub(super) fn tables_json(&self, state: &State) -> Result<Value, Problem> {
+    pub(super) fn read_tables(&self, state: &State) -> Result<Tables, Problem> {
         let stored: Vec<HostRow> = select(state, SELECT_HOST, Vec::new())?;
         let schema = M::Record::SCHEMA;
         let tables = stored.first().and_then(|row| row.tables.as_deref());
         let rows = record_json::restore(state, schema, tables)?;
         let tables = schema.iter().zip(rows).map(|(table, rows)| {
-            let columns: Vec<_> = table.columns.iter().map(|(name, _)| name).collect();
+            let columns = table.columns.iter().map(|(name, _)| (*name).to_owned()).collect();
             let rows = rows.iter().map(|row| row.iter().map(record_json::value).collect());
-            let rows: Vec<Vec<Value>> = rows.collect();
-            json!({ "name": table.name, "columns": columns, "rows": rows })
+            Table { name: table.name.to_owned(), columns, rows: rows.collect() }
         });
-        Ok(json!({ "tables": tables.collect::<Vec<_>>() }))
+        Ok(Tables { tables: tables.collect() })
     }
 
     /// Reads one row, so that the runtime detects a stale instance even if it writes nothing.

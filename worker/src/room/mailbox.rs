@@ -6,7 +6,7 @@
 use core::cell::{Cell, OnceCell, RefCell};
 use std::collections::VecDeque;
 
-use serde_json::{Value, json};
+use protocol::api::RoomMessages;
 
 use crate::room::attachment::Attachment;
 use crate::runtime::wakeup::Wakeup;
@@ -81,15 +81,15 @@ impl Mailbox {
     }
 
     /// The response body, with every unacknowledged message.
-    pub(super) fn read(&self, connection: &str) -> Value {
+    pub(super) fn read(&self, connection: &str) -> RoomMessages {
         let queue = self.queue.borrow();
-        json!({
-            "connection": connection,
-            "messages": *queue,
-            "next_after": self.n_acknowledged.get() + queue.len() as u64,
-            "close_code": self.closed.get().map(|(code, _)| code),
-            "close_reason": self.closed.get().map(|(_, reason)| reason),
-        })
+        RoomMessages {
+            connection: connection.to_owned(),
+            messages: queue.iter().cloned().collect(),
+            next_after: self.n_acknowledged.get() + queue.len() as u64,
+            close_code: self.closed.get().map(|(code, _)| *code),
+            close_reason: self.closed.get().map(|(_, reason)| reason.clone()),
+        }
     }
 }
 
@@ -105,8 +105,8 @@ mod tests {
         mailbox.push("b");
         for (after, unread) in [(0, &["a", "b"][..]), (1, &["b"]), (0, &["b"]), (9, &[])] {
             mailbox.acknowledge(after);
-            assert_eq!(mailbox.read("")["messages"], json!(unread));
-            assert_eq!(mailbox.read("")["next_after"], 2);
+            assert_eq!(mailbox.read("").messages, unread);
+            assert_eq!(mailbox.read("").next_after, 2);
         }
     }
 
@@ -117,8 +117,8 @@ mod tests {
         mailbox.push("overflow");
         mailbox.acknowledge(1);
         mailbox.push("later");
-        assert_eq!(mailbox.read("")["messages"], json!([]));
-        assert_eq!(mailbox.read("")["close_code"], CLOSE_POLICY);
+        assert!(mailbox.read("").messages.is_empty());
+        assert_eq!(mailbox.read("").close_code, Some(CLOSE_POLICY));
         assert!(!mailbox.accept(1));
     }
 

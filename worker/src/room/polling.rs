@@ -76,7 +76,7 @@ impl RoomObject {
         if mailbox.is_closed() && !is_send {
             self.remove_polling_client(&id);
         }
-        Ok(ApiResponse::ok(mailbox.read(&id).to_string()))
+        Ok(ApiResponse::json(&mailbox.read(&id)))
     }
 
     /// Disconnects clients that have stopped polling. It runs on other traffic, because a timer

@@ -3,6 +3,7 @@
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
 use crate::rpc::internal::{self, RpcResult};
+use protocol::api::Deleted;
 
 #[derive(Debug)]
 pub(crate) enum RoomCall {
@@ -64,7 +65,7 @@ impl RoomReply {
             Self::Opened | Self::LabAllowed => ApiResponse::with_status(201, ""),
             Self::CodeTaken => ApiResponse::with_status(409, ""),
             Self::LabDenied => ApiResponse::with_status(403, ""),
-            Self::Deleted => ApiResponse::ok(r#"{"outcome":"forgotten"}"#),
+            Self::Deleted => ApiResponse::json(&Deleted::default()),
         }
     }
 }

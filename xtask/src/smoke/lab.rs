@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
+use protocol::api::{CreateLab, EventReport, EventsPage, Health, LabCreated};
 use protocol::control::{Control, ControlCall, ControlReply};
 use protocol::host::{Envelope, Unavailable};
 use protocol::ids::NodeId;
@@ -10,7 +11,6 @@ use protocol::object::{Reply, Request};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 use script::driver::Answer;
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use ureq::http::Uri;
@@ -62,13 +62,6 @@ fn agent(server: &str) -> Agent {
     config.build().into()
 }
 
-/// What a deployment says about itself.
-#[derive(Deserialize)]
-pub(super) struct Health {
-    pub(super) has_bucket: bool,
-    needs_access_code: bool,
-}
-
 pub(super) fn health(server: &str) -> Result<Health> {
     let url = format!("{server}/api/health");
     let response = agent(server).get(&url).call().with_context(|| format!("GET {url}"))?;
@@ -104,10 +97,11 @@ impl Lab {
     pub(crate) fn create(server: &str, preset: Preset, access: Option<Header<'_>>) -> Result<Self> {
         let mut lab =
             Self { agent: agent(server), url: format!("{server}/api/labs"), created_at_ms: 0 };
-        let created = lab.post("", &json!({ "preset": preset }), access)?.expect(201)?;
-        let name = created["lab"].as_str().context("no `lab` in the response")?;
-        lab.url = format!("{}/{name}", lab.url);
-        lab.created_at_ms = created["now_ms"].as_u64().context("no `now_ms` in the response")?;
+        let options = json!(CreateLab { preset, ..CreateLab::default() });
+        let created: LabCreated =
+            serde_json::from_value(lab.post("", &options, access)?.expect(201)?)?;
+        lab.url = format!("{}/{}", lab.url, created.lab);
+        lab.created_at_ms = created.now_ms;
         Ok(lab)
     }
 
@@ -167,20 +161,22 @@ impl Lab {
     }
 
     pub(super) fn report(&self, events: &[TraceEvent]) -> Result<()> {
-        self.post("/events", &json!({ "events": events }), None)?.expect(200).map(|_| ())
+        self.post("/events", &json!(EventReport { events: events.to_vec() }), None)?
+            .expect(200)
+            .map(|_| ())
     }
 
     pub(crate) fn log_after(&self, seq: u64) -> Result<Vec<TraceEvent>> {
         let (mut after, mut log) = (seq, Vec::new());
         loop {
             let url = format!("{}/events?after={after}&limit={PAGE}", self.url);
-            let mut body = ParsedResponse::read(self.agent.get(&url).call()?)?.expect(200)?;
-            let events: Vec<TraceEvent> = serde_json::from_value(body["events"].take())?;
-            log.extend(events);
-            if body["more"].as_bool() != Some(true) {
+            let body = ParsedResponse::read(self.agent.get(&url).call()?)?.expect(200)?;
+            let page: EventsPage = serde_json::from_value(body)?;
+            log.extend(page.events);
+            if !page.more {
                 return Ok(log);
             }
-            after = body["next_after"].as_u64().context("no `next_after` in the response")?;
+            after = page.next_after;
         }
     }
 
@@ -233,7 +229,11 @@ mod tests {
     #[test]
     fn the_access_code_is_not_sent_unasked_or_over_plain_http() {
         let header = |server, needs_access_code| {
-            access_header(server, &Health { has_bucket: false, needs_access_code }, Some("sesame"))
+            access_header(
+                server,
+                &Health { needs_access_code, ..Health::default() },
+                Some("sesame"),
+            )
         };
         assert_eq!(header("https://lab.invalid", false).unwrap(), None);
         for server in ["http://lab.invalid", "http://localhost.invalid", "http://127.0.0.1.invalid"]

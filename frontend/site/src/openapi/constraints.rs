@@ -5,9 +5,6 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::{Map, Value as Json, json};
-
-use super::reference;
 use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
 use protocol::event::CrashPoint;
 use protocol::ids::{
@@ -18,6 +15,9 @@ use protocol::object::{self, Operation};
 use protocol::rules::{Preset, RuleValue};
 use protocol::transaction::LEGS_MAX;
 use protocol::transaction::message::Message;
+use serde_json::{Map, Value as Json, json};
+
+use super::reference;
 
 type Schemas = Map<String, Json>;
 
@@ -137,11 +137,6 @@ fn requests(schemas: &mut Schemas) {
     schemas["Acceptors"]["not"] = json!({ "minItems": 4, "maxItems": 4 });
     // A single leg cannot be nonzero and sum to zero.
     schemas["Legs"]["minItems"] = json!(2);
-
-    // These fields are optional but not nullable.
-    constrain(schemas, &["CreateLab.tracing"], &json!({ "type": "boolean" }));
-    find(schemas, "CreateLab.preset").remove("anyOf");
-    constrain(schemas, &["CreateLab.preset"], &reference("Preset"));
 }
 
 fn rules(schemas: &mut Schemas) {
@@ -226,5 +221,5 @@ fn client_events(schemas: &mut Schemas) {
     fields["record"] = json!({ "type": "null" });
     fields["text"] = json!({ "maxLength": 2000 });
     schemas.insert("ClientEvent".to_owned(), event);
-    find(schemas, "Report.events")["items"] = reference("ClientEvent");
+    find(schemas, "EventReport.events")["items"] = reference("ClientEvent");
 }

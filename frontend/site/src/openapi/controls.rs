@@ -1,12 +1,12 @@
 //! The endpoints for fault injection and manual message delivery.
 
+use protocol::api::{Outbox, Tables};
+use protocol::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
+use protocol::held_time::{HoldTime, TimeHeld};
 use serde_json::json;
 
 use super::operations::Call;
-use super::responses::{Tables, Waiting};
 use super::{Api, Endpoint};
-use protocol::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
-use protocol::held_time::{HoldTime, TimeHeld};
 
 const OBJECT: &str = "/api/labs/{lab}/objects/{kind}/{name}";
 
@@ -66,7 +66,7 @@ pub(super) fn delivery(api: &mut Api) {
             "Read an outbox",
             "Returns the object's undelivered messages, each with an `id`.",
         )
-        .returns(200, api.schema::<Waiting>()),
+        .returns(200, api.schema::<Outbox>()),
     ];
     for (verb, description, outcome, example_id) in [
         ("Duplicate", "Adds a copy of a waiting message.", "message_duplicated", "3"),

@@ -1,10 +1,10 @@
 //! Builds one OpenAPI operation: its parameters, body, responses and curl example.
 
+use protocol::ids::{MAX_SAFE_INTEGER, ObjectKind};
 use serde_json::{Value as Json, json};
 
 use super::constraints::{lease_name, name_pattern, reserved_names};
 use super::reference;
-use protocol::ids::{MAX_SAFE_INTEGER, ObjectKind};
 
 pub(super) const KUBERNETES_ROOT: &str = "/api/labs/{lab}/kubernetes";
 pub(super) const JSON: &str = "application/json";

@@ -1,10 +1,10 @@
 //! The endpoints and schemas of the Kubernetes-compatible Lease API.
 
+use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
 use serde_json::{Map, Value as Json, json};
 
 use super::endpoint::{JSON, KUBERNETES_ROOT};
 use super::{Api, Endpoint, reference};
-use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
 
 const API_VERSION: &str = "coordination.k8s.io/v1";
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";

@@ -1,14 +1,15 @@
 //! The endpoints for labs, event logs, workshop rooms and the deployment.
 
+use protocol::api::{
+    CreateLab, Deleted, EventReport, EventsPage, EventsRecorded, Health, LabCreated, LabInfo,
+    RoomCreated, UsageToday,
+};
+use protocol::ids::MAX_SAFE_INTEGER;
+use room::Snapshot;
 use serde_json::{Value as Json, json};
 
 use super::polling::long_poll;
-use super::responses::{
-    About, CreateLab, Created, EventsPage, Forgotten, Health, Opened, Recorded, Report, Today,
-};
 use super::{Api, Endpoint};
-use protocol::ids::MAX_SAFE_INTEGER;
-use room::Snapshot;
 
 pub(super) fn labs(api: &mut Api) {
     let endpoints = vec![
@@ -16,7 +17,7 @@ pub(super) fn labs(api: &mut Api) {
             .body(api.schema::<CreateLab>(), json!({ "tracing": true, "preset": "repaired" }))
             .secured_by(&["accessCode", "roomCode"])
             .body_required(false)
-            .returns(201, api.schema::<Created>()),
+            .returns(201, api.schema::<LabCreated>()),
         Endpoint::new(
             "GET /api/labs/{lab}",
             "inspect-lab",
@@ -24,7 +25,7 @@ pub(super) fn labs(api: &mut Api) {
             "Returns the lab's settings, objects and usage.",
         )
         .accepts_read_only_id()
-        .returns(200, api.schema::<About>()),
+        .returns(200, api.schema::<LabInfo>()),
     ];
     api.section(
         "Labs",
@@ -62,8 +63,8 @@ pub(super) fn events(api: &mut Api) {
             "Report client events",
             "Appends a client's own events to the log. Duplicates are skipped.",
         )
-        .body(api.schema::<Report>(), json!({ "events": [event] }))
-        .returns(200, api.schema::<Recorded>()),
+        .body(api.schema::<EventReport>(), json!({ "events": [event] }))
+        .returns(200, api.schema::<EventsRecorded>()),
     ];
     api.section(
         "Event log",
@@ -89,7 +90,7 @@ pub(super) fn rooms(api: &mut Api) {
     let endpoints = vec![
         Endpoint::new("POST /api/rooms", "open-room", "Create a room", "Creates a workshop room.")
             .secured_by(&["accessCode"])
-            .returns(201, api.schema::<Opened>()),
+            .returns(201, api.schema::<RoomCreated>()),
         Endpoint::new(
             "GET /api/rooms/{code}",
             "inspect-room",
@@ -129,7 +130,7 @@ pub(super) fn administration(api: &mut Api) {
              open to everyone. Sets a cookie that exempts the client from the limit on wrong codes.",
         )
         .secured_by(&["accessCode"])
-        .returns(200, api.schema::<super::responses::Admitted>()),
+        .returns(200, api.schema::<protocol::api::AccessGranted>()),
         Endpoint::new(
             "GET /api/usage",
             "usage",
@@ -137,7 +138,7 @@ pub(super) fn administration(api: &mut Api) {
             "Returns the usage of all labs and rooms since 00:00 UTC.",
         )
         .errors(&[429])
-        .returns(200, api.schema::<Today>()),
+        .returns(200, api.schema::<UsageToday>()),
         Endpoint::new(
             "GET /api/openapi.json",
             "openapi",
@@ -151,7 +152,7 @@ pub(super) fn administration(api: &mut Api) {
             "Delete a lab",
             "Deletes the lab, its objects and its event log.",
         )
-        .returns(200, api.schema::<Forgotten>()),
+        .returns(200, api.schema::<Deleted>()),
         Endpoint::new(
             "DELETE /api/rooms/{code}",
             "delete-room",
@@ -159,7 +160,7 @@ pub(super) fn administration(api: &mut Api) {
             "Deletes the room with its plan and results, and disconnects its attendees.",
         )
         .requires_room_key()
-        .returns(200, api.schema::<Forgotten>()),
+        .returns(200, api.schema::<Deleted>()),
     ];
     api.section("Administration", "Monitor the deployment and clean up.", endpoints);
 }

@@ -1,11 +1,11 @@
 //! The endpoints of the state machines: one per operation, and one to inspect each kind of object.
 
-use serde_json::{Value as Json, json};
-
-use super::responses::Inspected;
-use super::{Api, Endpoint};
+use protocol::api::ObjectInfo;
 use protocol::ids::ObjectKind;
 use protocol::object::Operation;
+use serde_json::{Value as Json, json};
+
+use super::{Api, Endpoint};
 
 /// The handwritten documentation of an operation or a control.
 pub(super) struct Call {
@@ -55,7 +55,7 @@ pub(super) fn objects(api: &mut Api) {
             json!({ "type": "integer", "minimum": 0, "maximum": 1, "default": 0 }),
             "With 1, the read does not flush pending writes or keep the lab alive.",
         );
-        endpoints.push(inspect.returns(200, api.schema::<Inspected>()).example("{name}", name));
+        endpoints.push(inspect.returns(200, api.schema::<ObjectInfo>()).example("{name}", name));
         api.section(title, description, endpoints);
     }
 }

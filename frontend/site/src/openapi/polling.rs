@@ -1,26 +1,10 @@
 //! The endpoints that replace a room's WebSocket on networks that block it.
 
-use schemars::JsonSchema;
+use protocol::api::RoomMessages;
+use protocol::ids::MAX_SAFE_INTEGER;
 use serde_json::json;
 
 use super::{Api, Endpoint};
-use protocol::ids::MAX_SAFE_INTEGER;
-
-/// The unacknowledged messages of a polling connection.
-#[derive(JsonSchema)]
-#[expect(dead_code, reason = "only the derived schema reads the fields")]
-struct RoomMessages {
-    /// The connection's secret ID.
-    connection: String,
-    /// The text frames that a WebSocket would have received, oldest first.
-    messages: Vec<String>,
-    /// The value of `after` for the next poll.
-    next_after: u64,
-    /// The WebSocket close code, once the connection has ended. After 1012, join again.
-    close_code: Option<u16>,
-    /// Why the connection ended.
-    close_reason: Option<String>,
-}
 
 pub(super) fn rooms(api: &mut Api) {
     let from = |minimum: u64| json!({ "type": "integer", "minimum": minimum, "maximum": MAX_SAFE_INTEGER });

@@ -1,8 +1,5 @@
 use std::collections::BTreeSet;
 
-use serde::de::DeserializeSeed as _;
-
-use super::*;
 use protocol::control::{
     Alarm, AlarmAction, Clock, Control, ControlKind, Crash, Delivery, Fault, FaultAction,
     OutboxAction,
@@ -12,6 +9,9 @@ use protocol::ids::{NodeId, ObjectKind, OffsetMs};
 use protocol::object::Operation;
 use protocol::rules::Preset;
 use protocol::transaction::message::Message;
+use serde::de::DeserializeSeed as _;
+
+use super::*;
 
 #[test]
 fn every_schema_reference_resolves() {

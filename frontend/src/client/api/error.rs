@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use serde::Deserialize;
+use protocol::api::Problem;
 use web_sys::Response;
 
 use crate::browser::clock;
@@ -39,23 +39,6 @@ pub(crate) enum ApiError {
     RateLimited(u64),
     /// The message could not be encoded or decoded, for example because of version skew.
     Malformed(String),
-}
-
-/// `application/problem+json`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(default)]
-pub(crate) struct Problem {
-    /// `urn:fencepost:problem:…`
-    #[serde(rename = "type")]
-    kind: String,
-    pub(crate) status: u16,
-    pub(crate) title: String,
-    /// The explanation shown to the user.
-    pub(crate) detail: String,
-    /// The injected fault that made the object unavailable, or the limit that was reached.
-    pub(super) reason: Option<String>,
-    /// The Unix time at which the quota or rate limit resets.
-    until_ms: Option<u64>,
 }
 
 impl fmt::Display for ApiError {

@@ -115,7 +115,7 @@ impl ServerLab {
     pub(super) async fn report(&self, events: &[TraceEvent]) -> Result<(), DriverError> {
         if !events.is_empty() {
             let seq = self.send_idempotent(async || api::report(&self.lab, events).await).await?;
-            self.log.set_server_seq(seq);
+            self.log.set_server_seq(Some(seq));
         }
         Ok(())
     }

@@ -4,9 +4,10 @@ use frontend_core::playback::Playback;
 use frontend_core::wording::thousands;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use protocol::api::LabInfo;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::client::api::{self, LabStatus};
+use crate::client::api;
 use crate::client::lab_view::LabView;
 
 /// A full lab logs nothing more, so the page checks once the log has been quiet for this long.
@@ -14,13 +15,13 @@ const QUIET_MS: u32 = 3_000;
 /// A check uses some of the limit too, so it waits until the new events might have used the rest.
 const USAGE_PER_EVENT: u64 = 20;
 
-pub(super) fn notice(lab_view: LabView, status: RwSignal<Option<LabStatus>>) -> AnyView {
+pub(super) fn notice(lab_view: LabView, status: RwSignal<Option<LabInfo>>) -> AnyView {
     let n_events = Memo::new(move |_| lab_view.playback.with(Playback::len) as u64);
     // Replacing the timer cancels it.
     let timer = StoredValue::new_local(None);
     Effect::new(move |_| {
         let n_events = n_events.get();
-        let LabStatus { view, last_seq, guest_usage_left, .. } = status.get_untracked()?;
+        let LabInfo { view, last_seq, guest_usage_left, .. } = status.get_untracked()?;
         let check = move || {
             spawn_local(async move {
                 if let Ok(current) = api::lab_status(&view).await {

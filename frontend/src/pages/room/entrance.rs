@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;
+use protocol::api::RoomCreated;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 
@@ -93,7 +94,7 @@ fn Entrance(start_demo: Callback<()>) -> impl IntoView {
 
 /// Returns the presenter's URL.
 async fn create_room() -> Result<String, ApiError> {
-    let api::RoomOpened { code, key } = api::open_room().await?;
+    let RoomCreated { code, key } = api::open_room().await?;
     storage::remember(HostedRoom { code: code.clone(), key: key.clone(), title: String::new() });
     // The key passes through the URL only if storage is blocked or full.
     let fragment = if storage::saved_key(&code).is_some() { PRESENT } else { &key };
