@@ -39,10 +39,10 @@ pub(crate) fn step<M: Machine>(
         match effect {
             Effect::Persist(record) => output.record = record,
             Effect::Reply(reply) => output.reply = Some(reply),
-            Effect::Record(kind, _) => output.events.push(kind),
+            Effect::Log(kind, _) => output.events.push(kind),
             Effect::Defer(_) | Effect::DeferFor(..) => output.has_deferred_write = true,
             // Lease authorities and resources send no messages and always respond immediately.
-            Effect::Keep { .. }
+            Effect::Archive { .. }
             | Effect::Send { .. }
             | Effect::Withdraw
             | Effect::Await(_)

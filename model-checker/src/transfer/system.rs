@@ -273,7 +273,7 @@ impl TransferState {
                     has_responded = true;
                     self.check_response(txn, &reply, requested_legs.as_ref());
                 }
-                Effect::Keep { .. } => {}
+                Effect::Archive { .. } => {}
                 Effect::Withdraw => self.network.retain(
                     |in_flight| !matches!(in_flight, InFlight::To(index, ..) if *index == txn),
                 ),
@@ -292,7 +292,7 @@ impl TransferState {
                         .iter()
                         .for_each(|(_, legs)| self.check_response(txn, &reply, Some(legs)));
                 }
-                Effect::Record(kind, _) => self.check_event(txn, &kind),
+                Effect::Log(kind, _) => self.check_event(txn, &kind),
                 Effect::Defer(input) | Effect::DeferFor(_, input) => {
                     self.node_mut(txn).deferred.push(input);
                 }

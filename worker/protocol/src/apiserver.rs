@@ -176,7 +176,7 @@ impl ApiServer {
     fn put(&mut self, now_ms: u64, put: PutLease, effects: &mut Effects<Self>) -> ApiserverReply {
         let old = self.record.lease(&put.namespace, &put.name).cloned();
         if let Err((reply, decided_by)) = self.admit(old.as_ref(), &put) {
-            effects.push(Effect::Record(rejection_event(old.as_ref(), &put, &reply), decided_by));
+            effects.push(Effect::Log(rejection_event(old.as_ref(), &put, &reply), decided_by));
             return reply;
         }
         if old.is_none() && self.record.leases.len() >= LEASES_MAX {
@@ -204,7 +204,7 @@ impl ApiServer {
             transitions: u64::from(lease.spec.lease_transitions.unwrap_or(0)),
         };
         effects.push(Effect::Persist(self.record.clone()));
-        effects.push(Effect::Record(stored, decided!("check_version")));
+        effects.push(Effect::Log(stored, decided!("check_version")));
         ApiserverReply::Stored { lease: Box::new(lease), is_new }
     }
 
@@ -243,8 +243,8 @@ impl ApiServer {
         let deleted = TraceKind::ElectionDeleted { lease: old.full_name() };
         effects.push(Effect::Persist(self.record.clone()));
         let entry = serde_json::to_string(&(self.record.version, old)).unwrap_or_default();
-        effects.push(Effect::Keep { key: tombstone_key(self.record.version), entry });
-        effects.push(Effect::Record(deleted, None));
+        effects.push(Effect::Archive { key: tombstone_key(self.record.version), entry });
+        effects.push(Effect::Log(deleted, None));
         ApiserverReply::Deleted
     }
 }

@@ -152,15 +152,15 @@ impl Machine for FencedResource {
         self.rules = rules;
     }
 
-    fn asks_for(&self, input: &FenceInput) -> Option<String> {
+    fn archive_key(&self, input: &FenceInput) -> Option<String> {
         let FenceInput::Write(Write { write_id: Some(write_id), .. }) = input else { return None };
         // A write that an external store rejects frees its slot, so the archive may have entries
         // even if the record is not full.
         self.write_ids.missing(&self.record.writes, write_id.to_string(), 0)
     }
 
-    fn fetch(&mut self, entry: &str) {
-        self.write_ids.fetch(entry);
+    fn load_archived(&mut self, entry: &str) {
+        self.write_ids.load_archived(entry);
     }
 
     fn fingerprints(&self) -> Option<&Fingerprints> {
@@ -188,7 +188,7 @@ impl Machine for FencedResource {
             FenceInput::Write(write) if self.rules.store != Store::Own => {
                 self.write_external(write, &mut store_request, &mut events)
             }
-            FenceInput::Outside(statement, response) => {
+            FenceInput::External(statement, response) => {
                 // The shell queries the store first, unless the input is superseded.
                 let response = response
                     .unwrap_or_else(|| StoreResponse::Failed("store not queried".to_owned()));
@@ -206,11 +206,10 @@ impl Machine for FencedResource {
             effects.push(Effect::Persist(self.record.clone()));
         }
         let evicted = self.write_ids.take_evicted().into_iter();
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(evicted.map(|(key, entry)| Effect::Archive { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects
-            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
-        let store_request = store_request.map(|statement| FenceInput::Outside(statement, None));
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Log(kind, decided_by)));
+        let store_request = store_request.map(|statement| FenceInput::External(statement, None));
         let deferred = deferred.map(FenceInput::StorePayload).or(store_request);
         effects.extend(deferred.map(Effect::Defer));
     }
@@ -220,19 +219,21 @@ impl Machine for FencedResource {
     }
 
     fn is_superseded(&self, input: &FenceInput) -> bool {
-        Self::asks_store(input).is_some_and(|statement| self.completed(statement).is_some())
+        Self::store_query(input).is_some_and(|statement| self.completed(statement).is_some())
     }
 
-    fn asks_store(input: &FenceInput) -> Option<&Statement> {
+    fn store_query(input: &FenceInput) -> Option<&Statement> {
         match input {
-            FenceInput::Outside(statement, None) => Some(statement),
+            FenceInput::External(statement, None) => Some(statement),
             _ => None,
         }
     }
 
-    fn hears_store(input: FenceInput, response: StoreResponse) -> FenceInput {
+    fn with_store_response(input: FenceInput, response: StoreResponse) -> FenceInput {
         match input {
-            FenceInput::Outside(statement, None) => FenceInput::Outside(statement, Some(response)),
+            FenceInput::External(statement, None) => {
+                FenceInput::External(statement, Some(response))
+            }
             other => other,
         }
     }
@@ -383,7 +384,7 @@ impl FencedResource {
             events.push((kind, decided!("remember_write_ids")));
             return Some(FenceReply::Conflict { write_id });
         }
-        if original.over.is_some() {
+        if original.overwrites.is_some() {
             // The first attempt's outcome is unknown, so query the external store.
             return None;
         }
@@ -486,11 +487,11 @@ impl FencedResource {
 
     /// Stores a write under its idempotency key. `over` is the version being overwritten in an
     /// external store, while the outcome is unknown.
-    fn remember(&mut self, write_id: Label, write: &Write, version: u64, over: Option<u64>) {
+    fn remember(&mut self, write_id: Label, write: &Write, version: u64, overwrites: Option<u64>) {
         let ordinal = self.record.writes.last().map_or(0, |last| last.ordinal) + 1;
         let (key, value) = (write.key.clone(), write.value.get());
         let first = FirstWrite { version, token: write.token };
-        let entry = RememberedWrite { ordinal, write_id, key, value, first, over };
+        let entry = RememberedWrite { ordinal, write_id, key, value, first, overwrites };
         self.write_ids.add(&mut self.record.writes, entry, WRITES_MAX);
     }
 

@@ -15,7 +15,7 @@ use crate::control::{Crash, Fault, FaultAction};
 use crate::idempotency::Fingerprints;
 use crate::ids::{Label, MAX_SAFE_INTEGER, NodeId};
 use crate::machine::{Effect, Effects, Machine};
-use crate::object::Addressed;
+use crate::object::ObjectType;
 use crate::trace::{
     CrashPoint, DecidedBy, DeliveryMode, MessageId, Storage, TraceEvent, TraceKind,
 };
@@ -53,13 +53,13 @@ pub struct Host<M: Machine> {
     held_at_ms: Option<u64>,
 }
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// Restores the host from its durable records.
     pub fn restore(node: NodeId, record: HostRecord<M::Rules>, machine: Option<M::Record>) -> Self {
         let mut machine = M::restore(machine, record.rules);
         // Unreadable in-flight state comes from another release. Discard it, as a crash would.
         if let Ok(memory) = M::Memory::deserialize(crate::json::Reader(&record.memory)) {
-            machine.recall(memory);
+            machine.restore_memory(memory);
         }
         Self { node, record, machine, waiting: Vec::new(), n_tickets: 0, held_at_ms: None }
     }
@@ -97,17 +97,17 @@ impl<M: Addressed> Host<M> {
 
     /// The archive key to look up before handling `input`, if any.
     pub fn archive_key(&self, input: &M::Input) -> Option<String> {
-        self.machine.asks_for(input)
+        self.machine.archive_key(input)
     }
 
     /// The archive key to look up before handling an incoming message, if any.
     pub fn message_archive_key(&self, arrival: &Arrival) -> Option<String> {
-        self.machine.asks_for(&M::received(&arrival.from, arrival.body.clone())?)
+        self.machine.archive_key(&M::received(&arrival.from, arrival.body.clone())?)
     }
 
     /// Loads an archived entry; see [`Turn::kept`].
-    pub fn fetch(&mut self, entry: &str) {
-        self.machine.fetch(entry);
+    pub fn load_archived(&mut self, entry: &str) {
+        self.machine.load_archived(entry);
     }
 
     /// The object's ID in the event log.
@@ -204,7 +204,7 @@ impl<M: Addressed> Host<M> {
         if self.waiting.len() == n_before {
             return None;
         }
-        self.machine.gave_up(self.clock_ms(now_ms))
+        self.machine.timeout_reply(self.clock_ms(now_ms))
     }
 
     /// Runs the second half of a step (see [`Turn::deferred`]).
@@ -276,14 +276,14 @@ impl<M: Addressed> Host<M> {
             match effect {
                 Effect::Persist(record) => turn.record = Some(record),
                 Effect::Reply(reply) => turn.reply = Some(reply),
-                Effect::Record(kind, decision) => {
+                Effect::Log(kind, decision) => {
                     self.detect_crash_point(&kind, turn);
                     self.push(now_ms, request, kind, decision, turn);
                 }
                 Effect::Defer(input) => turn.deferred = Some((STORE_DELAY_MS, input)),
                 Effect::DeferFor(ms, input) => turn.deferred = Some((ms, input)),
                 Effect::Send { to, message } => sends.push((to, message)),
-                Effect::Keep { key, entry } => turn.kept.push((key, entry)),
+                Effect::Archive { key, entry } => turn.kept.push((key, entry)),
                 Effect::Withdraw => self.withdraw(now_ms, turn),
                 Effect::Await(key) => {
                     self.n_tickets += 1;
@@ -301,7 +301,7 @@ impl<M: Addressed> Host<M> {
             }
         }
         if let (true, Some(last)) = (turn.record.is_some(), turn.events.last_mut()) {
-            last.record = Some(M::traced(self.machine.record()));
+            last.record = Some(M::to_object_record(self.machine.record()));
         }
         for (to, message) in sends {
             self.send(now_ms, request, to, message, turn);
@@ -348,7 +348,7 @@ impl<M: Addressed> Host<M> {
         let incarnation = self.record.incarnation;
         self.push(now_ms, None, TraceKind::Restarted { incarnation }, None, turn);
         if let Some(last) = turn.events.last_mut() {
-            last.record = Some(M::traced(self.machine.record()));
+            last.record = Some(M::to_object_record(self.machine.record()));
         }
     }
 
@@ -491,7 +491,7 @@ impl<M: Addressed> Host<M> {
         self.machine = M::restore(Some(wiped.clone()), self.record.rules);
         self.record.outbox.clear();
         if let Some(crashed) = turn.events.last_mut() {
-            crashed.record = Some(M::traced(&wiped));
+            crashed.record = Some(M::to_object_record(&wiped));
         }
         turn.record = Some(wiped);
         turn.kept.clear();

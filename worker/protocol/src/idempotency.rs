@@ -2,7 +2,7 @@
 //!
 //! Records are attached to events and responses, so they hold only recent entries. Older entries
 //! move to an archive table, from which the shell loads the one that an input may need: see
-//! [`Machine::asks_for`](crate::machine::Machine::asks_for).
+//! [`Machine::archive_key`](crate::machine::Machine::archive_key).
 
 use std::collections::BTreeMap;
 
@@ -81,7 +81,7 @@ impl<T: StoredResult> ResultArchive<T> {
     }
 
     /// Loads an archived entry. It stays loaded, because a duplicate of the input may follow.
-    pub(crate) fn fetch(&mut self, entry: &str) {
+    pub(crate) fn load_archived(&mut self, entry: &str) {
         // An unreadable entry has another type or comes from another release. Treat it as absent.
         self.fetched = serde_json::from_str(entry).ok();
         let fields: Json = serde_json::from_str(entry).unwrap_or_default();
@@ -126,7 +126,7 @@ impl<T: Clone + PartialEq + Serialize + DeserializeOwned> MapArchive<T> {
     }
 
     /// Loads an archived entry.
-    pub(crate) fn fetch(&mut self, entry: &str) {
+    pub(crate) fn load_archived(&mut self, entry: &str) {
         self.fetched = serde_json::from_str(entry).ok();
     }
 

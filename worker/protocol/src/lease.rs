@@ -134,7 +134,7 @@ impl Machine for LeaseAuthority {
         self.rules = rules;
     }
 
-    fn asks_for(&self, input: &LeaseInput) -> Option<String> {
+    fn archive_key(&self, input: &LeaseInput) -> Option<String> {
         let request_id = match input {
             LeaseInput::Acquire(Acquire { request_id, .. }) => request_id.as_ref()?,
             LeaseInput::Leave(Leave { request_id, .. }) => request_id,
@@ -142,7 +142,7 @@ impl Machine for LeaseAuthority {
             | LeaseInput::ForceRelease(ForceRelease { token, .. })
                 if !self.is_current(*token) =>
             {
-                let latest = self.record.given_back.as_slice();
+                let latest = self.record.last_released.as_slice();
                 return self.releases.missing(latest, release_key(*token), 1);
             }
             _ => return None,
@@ -150,10 +150,10 @@ impl Machine for LeaseAuthority {
         self.requests.missing(&self.record.replies, request_key(request_id), REPLIES_MAX)
     }
 
-    fn fetch(&mut self, entry: &str) {
+    fn load_archived(&mut self, entry: &str) {
         // An entry deserializes as only one of the two types, so try both.
-        self.requests.fetch(entry);
-        self.releases.fetch(entry);
+        self.requests.load_archived(entry);
+        self.releases.load_archived(entry);
     }
 
     fn fingerprints(&self) -> Option<&Fingerprints> {
@@ -191,10 +191,9 @@ impl Machine for LeaseAuthority {
             effects.push(Effect::Persist(self.record.clone()));
         }
         let evicted = self.requests.take_evicted().into_iter().chain(self.releases.take_evicted());
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(evicted.map(|(key, entry)| Effect::Archive { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects
-            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Log(kind, decided_by)));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -477,8 +476,8 @@ impl LeaseAuthority {
         };
         self.record_clock(now_ms);
         if self.rules.remember_requests && self.rules.keep_token {
-            let released = ReleasedGrant { token, by_force: forced.is_some() };
-            self.releases.replace(&mut self.record.given_back, released);
+            let released = ReleasedGrant { token, is_forced: forced.is_some() };
+            self.releases.replace(&mut self.record.last_released, released);
         }
         let kind = TraceKind::LeaseReleased { holder: holder.name, token, forced };
         events.push((kind, decided!("release_proves_grant")));
@@ -493,10 +492,10 @@ impl LeaseAuthority {
 
     /// Whether this grant was already released in the same way (forced or not). Expiry does not
     /// count, because the holder must learn that it lost the lease.
-    fn was_released(&self, token: FencingToken, by_force: bool) -> bool {
-        let latest = self.record.given_back.as_slice();
+    fn was_released(&self, token: FencingToken, is_forced: bool) -> bool {
+        let latest = self.record.last_released.as_slice();
         let grant = self.releases.find(latest, &release_key(token));
-        self.rules.keep_token && grant.is_some_and(|grant| grant.by_force == by_force)
+        self.rules.keep_token && grant.is_some_and(|grant| grant.is_forced == is_forced)
     }
 
     /// Expires the lease if its TTL has elapsed, and removes waiters that have timed out.

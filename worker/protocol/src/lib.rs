@@ -1,7 +1,7 @@
 //! The protocols of Fencepost as pure state machines.
 //!
 //! A state machine is restored from its durable record and handles one input at a time. Given the
-//! input and the current time, it returns an ordered list of effects: `Persist`, `Reply`, `Record`,
+//! input and the current time, it returns an ordered list of effects: `Persist`, `Reply`, `Log`,
 //! `Send`. Nothing here reads a clock, uses randomness, does I/O or iterates over an unordered map,
 //! so the same code runs in a Durable Object, the simulator, the model checker and the browser.
 //!

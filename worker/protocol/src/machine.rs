@@ -32,7 +32,7 @@ pub enum Effect<Record, Reply, Input> {
     /// Respond to the request that caused this step.
     Reply(Reply),
     /// Log an event, with the rule and source line that caused it.
-    Record(TraceKind, Option<DecidedBy>),
+    Log(TraceKind, Option<DecidedBy>),
     /// Feed this input back after awaiting I/O, within the same request. Other inputs can
     /// interleave, and a crash loses it. Used only with an external store or with an `atomic_…`
     /// rule off.
@@ -47,7 +47,7 @@ pub enum Effect<Record, Reply, Input> {
         message: Message,
     },
     /// Archive an entry that was evicted from the record, in the same write as the record.
-    Keep {
+    Archive {
         /// The lookup key.
         key: String,
         /// The serialized entry.
@@ -108,7 +108,7 @@ pub trait Machine: Sized {
     }
 
     /// Restores the in-flight state after eviction.
-    fn recall(&mut self, _memory: Self::Memory) {}
+    fn restore_memory(&mut self, _memory: Self::Memory) {}
 
     /// The active rules.
     fn rules(&self) -> Self::Rules;
@@ -120,13 +120,13 @@ pub trait Machine: Sized {
     fn step(&mut self, now_ms: u64, input: Self::Input, effects: &mut Effects<Self>);
 
     /// The archive key that this input may need. The shell looks it up and passes the entry to
-    /// [`Machine::fetch`] before the step.
-    fn asks_for(&self, _input: &Self::Input) -> Option<String> {
+    /// [`Machine::load_archived`] before the step.
+    fn archive_key(&self, _input: &Self::Input) -> Option<String> {
         None
     }
 
     /// Loads an archived entry for the next input.
-    fn fetch(&mut self, _entry: &str) {}
+    fn load_archived(&mut self, _entry: &str) {}
 
     /// The fingerprints of recent requests. The shell persists them atomically with the record.
     fn fingerprints(&self) -> Option<&Fingerprints> {
@@ -143,12 +143,12 @@ pub trait Machine: Sized {
     }
 
     /// The statement to run on an external store before this deferred input is handled, if any.
-    fn asks_store(_input: &Self::Input) -> Option<&Statement> {
+    fn store_query(_input: &Self::Input) -> Option<&Statement> {
         None
     }
 
     /// Attaches the external store's response to the input.
-    fn hears_store(input: Self::Input, _response: StoreResponse) -> Self::Input {
+    fn with_store_response(input: Self::Input, _response: StoreResponse) -> Self::Input {
         input
     }
 
@@ -191,7 +191,7 @@ pub trait Machine: Sized {
     }
 
     /// The response for a caller that timed out; `None` if callers never wait.
-    fn gave_up(&self, _now_ms: u64) -> Option<Self::Reply> {
+    fn timeout_reply(&self, _now_ms: u64) -> Option<Self::Reply> {
         None
     }
 }

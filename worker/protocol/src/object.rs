@@ -28,15 +28,15 @@ use crate::transaction::{Acceptors, REASON_LENGTH_MAX};
 
 /// Converts a state machine's own types to and from the wire types that all kinds share:
 /// [`Request`], [`Reply`] and [`ObjectRecord`].
-pub trait Addressed: Machine {
+pub trait ObjectType: Machine {
     /// Converts a request to an input; `None` if the request is for another kind of object.
     fn input(request: Request) -> Option<Self::Input>;
     /// Wraps a response in the shared wire type.
     fn reply(reply: Self::Reply) -> Reply;
     /// Wraps a record for the event log.
-    fn traced(record: &Self::Record) -> ObjectRecord;
+    fn to_object_record(record: &Self::Record) -> ObjectRecord;
     /// Unwraps a logged record; `None` if it belongs to another kind of object.
-    fn record_of(traced: &ObjectRecord) -> Option<&Self::Record>;
+    fn record_of(record: &ObjectRecord) -> Option<&Self::Record>;
 }
 
 /// Generates the shared wire types from the list below. An operation is written as
@@ -161,7 +161,7 @@ macro_rules! objects {
             }
         }
 
-        $(impl Addressed for $machine {
+        $(impl ObjectType for $machine {
             fn input(request: Request) -> Option<Self::Input> {
                 match request {
                     $(Request::$operation(body) => {
@@ -176,12 +176,12 @@ macro_rules! objects {
                 Reply::$kind(reply)
             }
 
-            fn traced(record: &Self::Record) -> ObjectRecord {
+            fn to_object_record(record: &Self::Record) -> ObjectRecord {
                 ObjectRecord::$kind(record.clone())
             }
 
-            fn record_of(traced: &ObjectRecord) -> Option<&Self::Record> {
-                if let ObjectRecord::$kind(record) = traced { Some(record) } else { None }
+            fn record_of(record: &ObjectRecord) -> Option<&Self::Record> {
+                if let ObjectRecord::$kind(record) = record { Some(record) } else { None }
             }
         })+
     };
@@ -413,7 +413,7 @@ impl Request {
             to,
             operation: self.operation().as_str().to_owned(),
             summary: self.summary(),
-            asked: Some(self.params()),
+            params: Some(self.params()),
         }
     }
 

@@ -193,7 +193,7 @@ impl LockServer {
             let remaining_ms = held.expires_at_ms - now_ms;
             let rejected = TraceKind::LockRefused { value, remaining_ms };
             effects.push(Effect::Reply(ServerReply::Taken { remaining_ms }));
-            effects.push(Effect::Record(rejected, decided!("first_come")));
+            effects.push(Effect::Log(rejected, decided!("first_come")));
             return;
         }
         let (ttl_ms, expires_at_ms) = (ttl_ms.get(), now_ms + ttl_ms.get());
@@ -201,7 +201,7 @@ impl LockServer {
         let locked = TraceKind::Locked { value, ttl_ms, expires_at_ms };
         effects.push(Effect::Persist(self.record.clone()));
         effects.push(Effect::Reply(ServerReply::Locked { ttl_ms }));
-        effects.push(Effect::Record(locked, decided!("first_come")));
+        effects.push(Effect::Log(locked, decided!("first_come")));
     }
 
     fn unlock(&mut self, now_ms: u64, unlock: Unlock, effects: &mut Effects<Self>) {
@@ -211,13 +211,13 @@ impl LockServer {
         let Some(held) = held.filter(|_| is_owner || !self.rules.unlock_proves_value) else {
             let rejected = TraceKind::UnlockRefused { presented };
             effects.push(Effect::Reply(ServerReply::NotYours));
-            effects.push(Effect::Record(rejected, decided!("unlock_proves_value")));
+            effects.push(Effect::Log(rejected, decided!("unlock_proves_value")));
             return;
         };
         self.record.held = None;
         let unlocked = TraceKind::Unlocked { value: held.value, presented };
         effects.push(Effect::Persist(self.record.clone()));
         effects.push(Effect::Reply(ServerReply::Unlocked));
-        effects.push(Effect::Record(unlocked, decided!("unlock_proves_value")));
+        effects.push(Effect::Log(unlocked, decided!("unlock_proves_value")));
     }
 }

@@ -103,7 +103,7 @@ impl Machine for ShardCoordinator {
         self.rules = rules;
     }
 
-    fn asks_for(&self, input: &ShardInput) -> Option<String> {
+    fn archive_key(&self, input: &ShardInput) -> Option<String> {
         let (ShardInput::Apply(Apply { op_id: Some(op_id), .. })
         | ShardInput::Work(Work { op_id: Some(op_id), .. })) = input
         else {
@@ -112,8 +112,8 @@ impl Machine for ShardCoordinator {
         self.op_ids.missing(&self.record.log, op_id.to_string(), LOG_MAX)
     }
 
-    fn fetch(&mut self, entry: &str) {
-        self.op_ids.fetch(entry);
+    fn load_archived(&mut self, entry: &str) {
+        self.op_ids.load_archived(entry);
     }
 
     fn fingerprints(&self) -> Option<&Fingerprints> {
@@ -153,10 +153,9 @@ impl Machine for ShardCoordinator {
             effects.push(Effect::Persist(self.record.clone()));
         }
         let evicted = self.op_ids.take_evicted().into_iter();
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(evicted.map(|(key, entry)| Effect::Archive { key, entry }));
         effects.extend(reply.map(Effect::Reply));
-        effects
-            .extend(events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)));
+        effects.extend(events.into_iter().map(|(kind, decided_by)| Effect::Log(kind, decided_by)));
         effects.extend(deferred.map(Effect::Defer));
         effects.extend(wakeup.map(|(ms, job)| Effect::DeferFor(ms, ShardInput::GoOn(job))));
     }

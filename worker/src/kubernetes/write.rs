@@ -6,7 +6,7 @@
 use protocol::apiserver::{ApiServer, ApiserverReply, DeleteLease, GetLease, Lease};
 use protocol::ids::Count;
 use protocol::machine::{Effect, Machine as _};
-use protocol::object::{Addressed as _, Request};
+use protocol::object::{ObjectType as _, Request};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 

@@ -56,7 +56,7 @@ impl LabObject {
             schema: SCHEMA,
             nodes_seq: 0,
             delivery: DeliveryMode::Auto,
-            over: BTreeSet::new(),
+            finished: BTreeSet::new(),
             n_deletions_failed: 0,
         };
         let mut stored = StoredLab::create(&self.state, metadata, now_ms + self.idle_ms)?;

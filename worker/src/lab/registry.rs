@@ -31,7 +31,7 @@ impl LabObject {
     pub(super) async fn register(&self, node: &str, origin: Origin) -> Result<LabReply, Problem> {
         let is_full = |stored: &StoredLab| {
             !stored.objects.contains(node)
-                && stored.objects.len() >= OBJECTS_MAX + stored.metadata.over.len()
+                && stored.objects.len() >= OBJECTS_MAX + stored.metadata.finished.len()
         };
         let rejection = |stored: &StoredLab| match origin {
             Origin::Message => None,
@@ -90,7 +90,7 @@ impl LabObject {
             matches!(result, Ok(ObjectReply::Finished(true))).then_some(node)
         });
         self.with_lab(|stored| {
-            stored.metadata.over.extend(finished);
+            stored.metadata.finished.extend(finished);
             stored.write_metadata(&self.state, None)
         })
     }

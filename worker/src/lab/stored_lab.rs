@@ -92,7 +92,8 @@ pub(super) struct Metadata {
     pub(super) delivery: DeliveryMode,
     /// Finished objects, which do not count toward the active object limit.
     #[serde(default)]
-    pub(super) over: BTreeSet<String>,
+    #[serde(rename = "over")]
+    pub(super) finished: BTreeSet<String>,
     /// The number of deletion attempts, for backoff.
     #[serde(default)]
     pub(super) n_deletions_failed: u32,
@@ -382,7 +383,7 @@ impl StoredLab {
 
     /// The objects that are not known to be finished.
     pub(super) fn active_objects(&self) -> BTreeSet<String> {
-        self.objects.difference(&self.metadata.over).cloned().collect()
+        self.objects.difference(&self.metadata.finished).cloned().collect()
     }
 
     /// Reads a page of at most 64 batches. Returns a JSON array and its last sequence number.

@@ -7,7 +7,7 @@ use protocol::apiserver::{self, ApiserverRecord, Lease, PutLease};
 use protocol::host::Envelope;
 use protocol::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
 use protocol::lease::{ForceRelease, LeaseRecord, Release};
-use protocol::object::{Addressed, Request};
+use protocol::object::{ObjectType, Request};
 use protocol::shard::Apply;
 use protocol::trace::ObjectRecord;
 
@@ -22,7 +22,7 @@ const ANONYMOUS: &str = "program";
 /// A request ID starts with the sender's name and must still fit in a [`Label`].
 const SENDER_LENGTH_MAX: usize = 32;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Fills in the sender and a generated request ID for a request without a trace header.
     pub(super) async fn identify_caller(
         &self,
@@ -35,7 +35,8 @@ impl<M: Addressed + 'static> MachineObject<M> {
             return Ok(());
         }
         self.check_grant(lab, request, envelope).await?;
-        let own = || self.with_stored(|stored| Ok(M::traced(stored.host.machine().record())));
+        let own =
+            || self.with_stored(|stored| Ok(M::to_object_record(stored.host.machine().record())));
         let named = match request {
             Request::Release(Release { token })
             | Request::ForceRelease(ForceRelease { token, .. }) => {
@@ -129,7 +130,8 @@ impl<M: Addressed + 'static> MachineObject<M> {
         let mut known = GrantInfo::default();
         if self.restore()? {
             self.count_request();
-            let own = self.with_stored(|stored| Ok(M::traced(stored.host.machine().record())))?;
+            let own =
+                self.with_stored(|stored| Ok(M::to_object_record(stored.host.machine().record())))?;
             let leader =
                 apiserver_record(&own).and_then(|record| record.leader_at(lease, token.get()));
             known = match leader {

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use protocol::control::{Control, ControlReply, Delivery, OutboxAction};
 use protocol::held_time::HoldTime;
 use protocol::host::Turn;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::trace::DeliveryMode;
 
 use crate::http::response::ApiResponse;
@@ -18,7 +18,7 @@ use crate::problem::Problem;
 use crate::rpc::report::ObjectReport;
 use crate::runtime::clock::now_ms;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     pub(super) async fn control(self: &Rc<Self>, control: Control) -> Result<ApiResponse, Problem> {
         let (turn, reply, ordinal) = self.with_running(|stored| {
             let (turn, reply) = self.apply_control(stored, control)?;

@@ -7,7 +7,7 @@ use protocol::api::Outbox;
 use protocol::apiserver::ApiServer;
 use protocol::control::{Control, OutboxAction};
 use protocol::ids::NodeId;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use worker::Response;
 
 use crate::http::body;
@@ -22,7 +22,7 @@ use crate::runtime::clock::now_ms;
 use crate::runtime::fairness::yield_if_busy;
 use crate::storage::sql::reschedule_failed_alarm;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// The entry point for every request, public or internal.
     pub(crate) async fn handle(
         self: Rc<Self>,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use protocol::control::{FollowUp, Takeover};
 use protocol::host::{Envelope, Turn, Unavailable};
 use protocol::ids::{FencingToken, NodeId};
-use protocol::object::{Addressed, Request};
+use protocol::object::{ObjectType, Request};
 use protocol::trace::CrashPoint;
 use serde_json::Value;
 use worker::Delay;
@@ -26,7 +26,7 @@ const HEAL_POLL_MS: u64 = 20;
 /// the next request could reach an object that has responded and is about to crash.
 const TAKEOVER_PAUSE: Duration = Duration::from_millis(5);
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Aborts the object for an injected crash, after the crash is persisted and reported. Returns
     /// only if the reply must be sent before the abort.
     pub(super) async fn crash(&self, point: CrashPoint, turn: &Turn<M>) -> Result<(), Problem> {

@@ -2,7 +2,7 @@
 
 use protocol::api::{InDoubtLeg, ObjectInfo};
 use protocol::ids::{Name, NodeId, ObjectKind};
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::rules::Rules;
 use protocol::trace::ObjectRecord;
 use protocol::transaction::account::{AccountRecord, Hold};
@@ -13,7 +13,7 @@ use crate::object::instance::MachineObject;
 use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Prepares for a read-only request. It restores a lost alarm and periodically reports
     /// activity, so that reads also keep the lab alive.
     pub(super) async fn prepare_read(&self, lab: &str, node: &NodeId) -> Result<(), Problem> {
@@ -32,7 +32,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             let host = stored.host.record();
             let rules = host.rules.entries().into_iter();
             let rules = rules.map(|(name, value)| (name.to_owned(), value)).collect();
-            let record = M::traced(stored.host.machine().record());
+            let record = M::to_object_record(stored.host.machine().record());
             let in_doubt = in_doubt(&record, stored.host.clock_ms(now_ms()));
             let account =
                 if let ObjectRecord::Account(account) = &record { Some(account) } else { None };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use protocol::host::Unavailable;
 use protocol::ids::{FencingToken, Name};
 use protocol::machine::Machine;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use worker::{Env, State};
 
 use crate::object::in_flight::{InFlight, PendingReport};
@@ -40,7 +40,7 @@ pub(crate) struct MachineObject<M: Machine> {
     pub(super) awake: AwakeTimer,
 }
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     pub(crate) fn new(state: State, env: Env) -> Self {
         let touch_every_ms = touch_every_ms(&env);
         let is_metered = is_metered(&env);

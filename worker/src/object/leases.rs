@@ -6,7 +6,7 @@ use protocol::apiserver::{self, ApiServer, ApiserverReply, Lease, ListLeases, to
 use protocol::host::Envelope;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::machine::Machine as _;
-use protocol::object::{Addressed as _, Reply, Request};
+use protocol::object::{ObjectType as _, Reply, Request};
 use serde::Deserialize;
 
 use crate::http::client_trace::parse_envelope;

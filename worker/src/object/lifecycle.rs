@@ -2,7 +2,7 @@
 
 use protocol::host::Unavailable;
 use protocol::ids::NodeId;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 
 use crate::object::instance::MachineObject;
 use crate::object::stored_object::StoredObject;
@@ -13,7 +13,7 @@ use crate::storage::external;
 /// The storage key that marks an object as having data in D1 or R2.
 pub(super) const HAS_EXTERNAL_DATA: &str = "has_stored_outside";
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// On a cold start, restores the object and reads its alarm. Otherwise the next turn would set
     /// the alarm again, which costs a row write.
     pub(super) async fn warm_up(&self) {

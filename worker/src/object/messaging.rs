@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use protocol::host::{Outgoing, Unavailable};
 use protocol::ids::NodeId;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::object::instance::MachineObject;
@@ -26,7 +26,7 @@ use crate::rpc::report::ObjectReport;
 use crate::runtime::call_error::CallError;
 use crate::runtime::clock::now_ms;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Spawns a task for each outbox message that is ready to send.
     pub(super) fn send_ready(self: &Rc<Self>) {
         let ready =

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 
 use crate::http::request::ApiRequest;
 use crate::http::response::ApiResponse;
@@ -14,7 +14,7 @@ use crate::object::instance::MachineObject;
 use crate::problem::Problem;
 use crate::rpc::lab::{LabCall, LabReply};
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     pub(super) async fn handle_metered(
         self: &Rc<Self>,
         request: ApiRequest,

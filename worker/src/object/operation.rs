@@ -10,7 +10,7 @@ use protocol::control::ControlCall;
 use protocol::held_time::HoldTime;
 use protocol::host::{Envelope, Ticket, Unavailable};
 use protocol::ids::NodeId;
-use protocol::object::{Addressed, Operation, Reply, Request};
+use protocol::object::{ObjectType, Operation, Reply, Request};
 use protocol::rules::Rules;
 use serde::Serialize;
 use wasm_bindgen_futures::spawn_local;
@@ -25,7 +25,7 @@ use crate::problem::Problem;
 use crate::rpc::lab::Origin;
 use crate::runtime::clock::now_ms;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Validates the request, creates the object if it is new, and runs the operation.
     pub(super) async fn handle_operation(
         self: &Rc<Self>,

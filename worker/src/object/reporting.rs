@@ -8,7 +8,7 @@
 //! or by the alarm, with exponential backoff.
 
 use futures_util::FutureExt as _;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 
 use crate::object::in_flight::PendingReport;
 use crate::object::instance::MachineObject;
@@ -23,7 +23,7 @@ use crate::runtime::clock::now_ms;
 const RETRY_FIRST_MS: u64 = 2_000;
 const RETRY_MAX_MS: u64 = 300_000;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Waits until the lab has acknowledged all batches up to `ordinal`, or is unreachable. If the
     /// lab is gone, deletes this object and fails with [`Problem::UnknownLab`].
     pub(super) async fn report_to_lab(&self, ordinal: u64) -> Result<(), Problem> {

@@ -9,7 +9,7 @@ use protocol::api::{Table, Tables};
 use protocol::host::{Host, HostRecord, Turn};
 use protocol::ids::NodeId;
 use protocol::machine::Machine;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::rules::Rules;
 use protocol::table::Tabled;
 use protocol::trace::{CrashPoint, DeltaEncoder, TraceEvent};
@@ -144,7 +144,7 @@ pub(super) struct StoredObject<M: Machine> {
     n_idle_alarms: u32,
 }
 
-impl<M: Addressed> StoredObject<M> {
+impl<M: ObjectType> StoredObject<M> {
     /// Loads the object from storage. Returns `None` if it does not exist.
     pub(super) fn restore(state: &State) -> Result<Option<Self>, Problem> {
         if !has_table(state, "host")? {
@@ -409,7 +409,7 @@ impl<M: Addressed> StoredObject<M> {
         key: Option<String>,
     ) -> Result<(), Problem> {
         if let Some(entry) = self.read_known_id(state, key)? {
-            self.host.fetch(&entry);
+            self.host.load_archived(&entry);
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use protocol::host::Turn;
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::trace::MessageId;
 
 use crate::object::instance::MachineObject;
@@ -13,7 +13,7 @@ use crate::problem::Problem;
 use crate::runtime::clock::now_ms;
 use crate::storage::external;
 
-impl<M: Addressed + 'static> MachineObject<M> {
+impl<M: ObjectType + 'static> MachineObject<M> {
     /// Persists a turn, and returns the ordinal of the last event batch.
     pub(super) fn persist(
         &self,
@@ -69,7 +69,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
 
     /// If the input needs D1 or R2, runs its statement and adds the result to the input.
     async fn query_external_store(&self, input: M::Input) -> Result<M::Input, Problem> {
-        let Some(statement) = M::asks_store(&input) else { return Ok(input) };
+        let Some(statement) = M::store_query(&input) else { return Ok(input) };
         if self.with_stored(|stored| Ok(stored.host.machine().is_superseded(&input)))? {
             return Ok(input);
         }
@@ -83,7 +83,7 @@ impl<M: Addressed + 'static> MachineObject<M> {
             external::delete(&self.env, &owner).await.map_err(Problem::Internal)?;
             return Err(Problem::UnknownLab);
         }
-        Ok(M::hears_store(input, result))
+        Ok(M::with_store_response(input, result))
     }
 
     /// Whether the turn sends messages right now that can carry all of its events.

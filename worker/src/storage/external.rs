@@ -65,7 +65,7 @@ pub(crate) async fn delete(env: &Env, owner: &str) -> Result<(), String> {
 async fn in_table(env: &Env, owner: &str, statement: &Statement) -> Result<StoreResponse, String> {
     let tables = env.d1(TABLES).map_err(|_| NO_DATABASE.to_owned())?;
     let select = |key: &str| [JsValue::from(owner), key.into()];
-    let write = match &statement.asked {
+    let write = match &statement.operation {
         StoreOperation::Read(Read { key, .. }) => {
             return Ok(StoreResponse::Row(query(&tables, SELECT, &select(key.as_str())).await?));
         }
@@ -102,7 +102,7 @@ async fn query(tables: &D1Database, sql: &str, values: &[JsValue]) -> Result<Opt
 
 async fn in_bucket(env: &Env, owner: &str, statement: &Statement) -> Result<StoreResponse, String> {
     let files = env.bucket(FILES).map_err(|_| NO_BUCKET.to_owned())?;
-    match &statement.asked {
+    match &statement.operation {
         StoreOperation::Read(Read { key, .. }) => {
             let current = read(&files, &format!("{owner}/{key}")).await?;
             Ok(StoreResponse::Row(current.map(|(row, _)| row)))

@@ -85,14 +85,14 @@ fn columns_of(state: &State, table: &str) -> Result<BTreeSet<String>, Problem> {
 #[cfg(test)]
 mod tests {
     use protocol::ids::ObjectKind;
-    use protocol::object::Addressed;
+    use protocol::object::ObjectType;
     use protocol::table::{TableSchema, Tabled};
     use protocol::transaction::{acceptor, account, coordinator};
     use protocol::{apiserver, fence, lease, server, shard};
 
     /// The match is exhaustive, so a new kind does not compile until it is listed here.
     fn schema(kind: ObjectKind) -> &'static [TableSchema] {
-        fn of<M: Addressed>(kind: ObjectKind) -> &'static [TableSchema] {
+        fn of<M: ObjectType>(kind: ObjectKind) -> &'static [TableSchema] {
             assert_eq!(M::KIND, kind);
             M::Record::SCHEMA
         }

@@ -104,9 +104,14 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
                  {reason}."
             )
         }
-        TraceKind::MixedFound { transaction: Some(transaction), decision, by_hand, .. } => format!(
+        TraceKind::MixedFound {
+            transaction: Some(transaction),
+            decision,
+            heuristic_decision,
+            ..
+        } => format!(
             "{subject} finds a mixed outcome: coordinator `{transaction}` decided to \
-             {decision}, but an operator chose to {by_hand}."
+             {decision}, but an operator chose to {heuristic_decision}."
         ),
         _ => return None,
     };

@@ -2,7 +2,7 @@
 //! prevented.
 
 use protocol::machine::{Effect, Effects};
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::rules::{RuleValue, Rules};
 use protocol::trace::{ObjectRecord, RequestParams, TraceKind};
 
@@ -36,7 +36,7 @@ impl Rerun<'_> {
     }
 
     /// Runs `input` and any inputs that it defers, and returns the recorded events.
-    pub fn events<M: Addressed>(&self, input: M::Input) -> Option<Vec<TraceKind>> {
+    pub fn events<M: ObjectType>(&self, input: M::Input) -> Option<Vec<TraceKind>> {
         let mut rules = M::Rules::repaired();
         for (rule, value) in self.object.host.rules.iter() {
             rules.set(rule, value).ok()?;
@@ -51,10 +51,10 @@ impl Rerun<'_> {
             machine.step(self.clock_ms, input, &mut effects);
             for effect in effects {
                 match effect {
-                    Effect::Record(kind, _) => events.push(kind),
+                    Effect::Log(kind, _) => events.push(kind),
                     Effect::Defer(input) | Effect::DeferFor(_, input) => inputs.push(input),
                     Effect::Persist(_)
-                    | Effect::Keep { .. }
+                    | Effect::Archive { .. }
                     | Effect::Reply(_)
                     | Effect::Send { .. }
                     | Effect::Withdraw

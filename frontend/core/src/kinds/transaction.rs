@@ -99,10 +99,12 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
                  `{account}`: {reason}."
             )
         }
-        TraceKind::MixedFound { account: Some(account), decision, by_hand, .. } => format!(
-            "{subject} decided to {decision}, but participant `{account}` ended with \
-             {by_hand}. An operator must reconcile this mixed outcome."
-        ),
+        TraceKind::MixedFound { account: Some(account), decision, heuristic_decision, .. } => {
+            format!(
+                "{subject} decided to {decision}, but participant `{account}` ended with \
+             {heuristic_decision}. An operator must reconcile this mixed outcome."
+            )
+        }
         TraceKind::WrittenOff { account, decision, reason } => format!(
             "An operator writes off participant `{account}`: {}. {subject} stops waiting \
              for it to {decision}.",

@@ -100,13 +100,13 @@ impl Snapshot {
         client.has_new_grant = matches!(event.kind, TraceKind::ReplyReceived { .. })
             && Code::of(&event.kind) == Code::Granted;
         match &event.kind {
-            TraceKind::RequestSent { to, asked, operation, .. } => {
+            TraceKind::RequestSent { to, params, operation, .. } => {
                 // Under its next lease, the client would seem to have read these values again.
                 if operation == Operation::Release.as_str() {
                     client.reads.clear();
                 }
                 client.activity = Activity::Waiting { on: to.clone() };
-                let token = asked.as_ref().and_then(|params| params.token);
+                let token = params.as_ref().and_then(|params| params.token);
                 client.has_given_up &= operation != Operation::Acquire.as_str();
                 client.sent_token = token.filter(|token| token.get() > 0).or(client.sent_token);
             }

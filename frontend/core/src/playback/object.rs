@@ -4,7 +4,7 @@
 //! [`State`] adds what the record omits or reports too late.
 
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::object::Addressed;
+use protocol::object::ObjectType;
 use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{ObjectRecord, TraceEvent};
 
@@ -107,7 +107,7 @@ impl Object {
     }
 
     /// The durable record, if the object runs state machine `M`.
-    pub fn record_of<M: Addressed>(&self) -> Option<&M::Record> {
+    pub fn record_of<M: ObjectType>(&self) -> Option<&M::Record> {
         self.record().and_then(M::record_of)
     }
 

@@ -314,7 +314,7 @@ impl Transition<'_> {
                     let account = if to.name() == ACCOUNTS[ALICE] { ALICE } else { BOB };
                     self.send(txn, account, message);
                 }
-                Effect::Record(kind, _) => self.events.push(Event::Logged(txn, kind)),
+                Effect::Log(kind, _) => self.events.push(Event::Logged(txn, kind)),
                 Effect::Reply(reply) | Effect::Answer(_, reply) if txn == 0 => match reply {
                     TxnReply::Committed { .. } => self.after.outcome = Some(Decision::Commit),
                     TxnReply::Aborted { .. } => self.after.outcome = Some(Decision::Abort),

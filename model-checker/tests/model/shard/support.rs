@@ -44,9 +44,9 @@ pub fn step<M: Machine>(
                 assert!(is_first, "a step must persist before it replies or logs");
                 result.record = record;
             }
-            Effect::Keep { .. } => {}
+            Effect::Archive { .. } => {}
             Effect::Reply(reply) => result.reply = Some(reply),
-            Effect::Record(kind, _) => result.events.push(kind),
+            Effect::Log(kind, _) => result.events.push(kind),
             Effect::Defer(input) | Effect::DeferFor(_, input) => result.deferred = Some(input),
             Effect::Send { .. } | Effect::Withdraw | Effect::Await(_) | Effect::Answer(..) => {
                 panic!("the state machine must send nothing and reply immediately")

@@ -32,7 +32,8 @@ pub enum TraceKind {
         summary: String,
         /// The request's main parameters. Absent in logs from earlier releases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        asked: Option<RequestParams>,
+        #[serde(rename = "asked")]
+        params: Option<RequestParams>,
     },
     /// The network dropped the request.
     RequestDropped {
@@ -411,7 +412,8 @@ pub enum TraceKind {
         #[serde(skip_serializing_if = "Option::is_none")]
         account: Option<Name>,
         decision: Decision,
-        by_hand: Decision,
+        #[serde(rename = "by_hand")]
+        heuristic_decision: Decision,
     },
 
     // ---- transaction coordinator ---------------------------------------------------

@@ -128,8 +128,8 @@ impl TraceKind {
 
     /// The parameters of a `RequestSent` event; `None` for any other event.
     pub fn request_params(&self) -> Option<RequestParams> {
-        let Self::RequestSent { summary, asked, .. } = self else { return None };
-        Some(asked.clone().unwrap_or_else(|| parse_params(summary)))
+        let Self::RequestSent { summary, params, .. } = self else { return None };
+        Some(params.clone().unwrap_or_else(|| parse_params(summary)))
     }
 
     /// The active faults after a `FaultsSet` event; `None` for any other event.

@@ -80,11 +80,11 @@ pub struct Statement {
     /// The target store.
     pub store: Store,
     /// The operation.
-    pub asked: StoreOperation,
+    pub operation: StoreOperation,
     /// Whether to fence: a table compares tokens, and a bucket includes the token in the content.
     pub has_fence: bool,
     /// Whether this retries a write whose outcome is unknown.
-    pub is_repeated: bool,
+    pub is_retry: bool,
 }
 
 /// An operation on an external store.
@@ -144,7 +144,7 @@ impl FencedResource {
             Store::Table => self.rules.guard != super::Guard::None,
             Store::Own | Store::Bucket => self.rules.token_in_file,
         };
-        Statement { store: self.rules.store, asked: operation, has_fence, is_repeated: false }
+        Statement { store: self.rules.store, operation, has_fence, is_retry: false }
     }
 
     /// Prepares a write to the external store, unless the response can be determined locally.
@@ -175,9 +175,9 @@ impl FencedResource {
                 events,
             ));
         }
-        let is_repeated = self.record_attempt(&mut write, fingerprint);
+        let is_retry = self.record_attempt(&mut write, fingerprint);
         *store_request =
-            Some(Statement { is_repeated, ..self.statement(StoreOperation::Write(write)) });
+            Some(Statement { is_retry, ..self.statement(StoreOperation::Write(write)) });
         None
     }
 
@@ -196,13 +196,14 @@ impl FencedResource {
         let write_id = write.write_id.clone().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return false };
         if let Some(original) = self.write_ids.find(&self.record.writes, write_id.as_str()) {
-            let over = original.over.and_then(|version| version.try_into().ok());
-            write.if_version = write.if_version.or(over);
+            let overwrites = original.overwrites.and_then(|version| version.try_into().ok());
+            write.if_version = write.if_version.or(overwrites);
             return true;
         }
-        let over = self.record.values.get(write.key.as_str()).map_or(0, |stored| stored.version);
+        let overwrites =
+            self.record.values.get(write.key.as_str()).map_or(0, |stored| stored.version);
         self.write_ids.fingerprints.insert(write_id.to_string(), fingerprint);
-        self.remember(write_id, write, 0, Some(over));
+        self.remember(write_id, write, 0, Some(overwrites));
         false
     }
 
@@ -210,7 +211,9 @@ impl FencedResource {
     fn record_result(&mut self, write: &Write, stored: Option<Row>) {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return };
-        self.record.writes.retain(|entry| entry.over.is_none() || entry.write_id != *write_id);
+        self.record
+            .writes
+            .retain(|entry| entry.overwrites.is_none() || entry.write_id != *write_id);
         if let Some(row) = stored {
             if write.operation.is_some() {
                 // A concurrent attempt that the store rejected may have removed the fingerprint.
@@ -228,7 +231,7 @@ impl FencedResource {
     fn applied_event(&mut self, write: Write, row: Row) -> TraceKind {
         self.record_result(&write, Some(row));
         for entry in &mut self.record.writes {
-            if entry.over.is_some() && entry.key == write.key {
+            if entry.overwrites.is_some() && entry.key == write.key {
                 entry.first.version = row.version;
             }
         }
@@ -255,13 +258,13 @@ impl FencedResource {
 
     /// The entry of this statement's write, if another attempt has completed it.
     pub(super) fn completed(&self, statement: &Statement) -> Option<&RememberedWrite> {
-        let StoreOperation::Write(write) = &statement.asked else { return None };
+        let StoreOperation::Write(write) = &statement.operation else { return None };
         self.find_write(write).filter(|original| {
             let is_same = match write.operation {
                 Some(_) => self.is_retry(original, write),
                 None => original.key == write.key && original.value == write.value.get(),
             };
-            original.over.is_none() && is_same
+            original.overwrites.is_none() && is_same
         })
     }
 
@@ -291,7 +294,7 @@ impl FencedResource {
             return FenceReply::Duplicate { first };
         }
         let is_completed = self.completed(&statement).is_some();
-        let Statement { store, asked: operation, has_fence, is_repeated: is_retry } = statement;
+        let Statement { store, operation, has_fence, is_retry } = statement;
         let key = match &operation {
             StoreOperation::Read(read) => read.key.clone(),
             StoreOperation::Write(write) => write.key.clone(),
@@ -397,7 +400,7 @@ pub struct Memory {
 impl Memory {
     /// Executes the statement for the Durable Object named `owner`.
     pub fn perform(&mut self, owner: &str, statement: &Statement) -> StoreResponse {
-        let Statement { store, asked: operation, has_fence, .. } = statement;
+        let Statement { store, operation, has_fence, .. } = statement;
         let key = match operation {
             StoreOperation::Read(read) => &read.key,
             StoreOperation::Write(write) => &write.key,

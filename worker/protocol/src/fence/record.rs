@@ -56,7 +56,8 @@ pub struct RememberedWrite {
     pub first: FirstWrite,
     /// The version being overwritten in an external store. Set while the outcome is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub over: Option<u64>,
+    #[serde(rename = "over")]
+    pub overwrites: Option<u64>,
 }
 
 impl StoredResult for RememberedWrite {
@@ -135,7 +136,7 @@ impl Tabled for FenceRecord {
                 write.value.into(),
                 write.first.version.into(),
                 write.first.token.get().into(),
-                Cell::from(write.over),
+                Cell::from(write.overwrites),
             ]
         });
         let losses = (self.n_losses > 0).then(|| vec![self.n_losses.into()]);
@@ -184,7 +185,7 @@ impl Tabled for FenceRecord {
                             version: row[4].as_u64(),
                             token: FencingToken::try_from(row[5].as_u64()).ok()?,
                         },
-                        over: (row[6] != Cell::Null).then(|| row[6].as_u64()),
+                        overwrites: (row[6] != Cell::Null).then(|| row[6].as_u64()),
                     })
                 })
                 .collect(),

@@ -85,7 +85,7 @@ pub enum FenceInput {
     /// The second half of a write, with `atomic_write` off.
     StorePayload(Write),
     /// A request to an external store, with its response once that has arrived.
-    Outside(Statement, Option<StoreResponse>),
+    External(Statement, Option<StoreResponse>),
     /// The alarm fired. A no-op, because the resource has no deadlines.
     Tick,
 }

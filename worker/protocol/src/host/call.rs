@@ -6,10 +6,10 @@
 use super::{Envelope, Host, Turn};
 use crate::control::{Fault, FaultAction, Takeover};
 use crate::ids::Label;
-use crate::object::Addressed;
+use crate::object::ObjectType;
 use crate::trace::{TraceEvent, TraceKind};
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// Consumes a delay fault that matches this request, and returns the delay in ms.
     pub fn take_call_delay(
         &mut self,

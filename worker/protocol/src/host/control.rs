@@ -7,11 +7,11 @@ use super::{Host, Turn};
 use crate::control::{
     AlarmAction, Control, ControlReply, Crash, FAULTS_MAX, Fault, too_many_faults,
 };
-use crate::object::Addressed;
+use crate::object::ObjectType;
 use crate::rules::{BadRule, Rules};
 use crate::trace::{CrashPoint, TraceKind};
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// Applies a control command. On error, nothing has changed.
     pub fn control(
         &mut self,
@@ -121,7 +121,7 @@ impl<M: Addressed> Host<M> {
         };
         self.push(now_ms, None, kind, None, &mut turn);
         if let (Some(record), Some(last)) = (&turn.record, turn.events.last_mut()) {
-            last.record = Some(M::traced(record));
+            last.record = Some(M::to_object_record(record));
         }
         Ok((turn, reply))
     }

@@ -5,10 +5,10 @@
 
 use super::{ControlRefused, Host, Turn};
 use crate::held_time::{HoldTime, TimeHeld};
-use crate::object::Addressed;
+use crate::object::ObjectType;
 use crate::trace::TraceKind;
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// Completes [`Host::restore`] with the persisted [`Host::held_at_ms`].
     #[must_use]
     pub fn with_held_time(mut self, held_at_ms: Option<u64>) -> Self {

@@ -13,7 +13,7 @@ use super::{Host, HostRecord, Turn, Unavailable};
 use crate::control::{ControlReply, FaultAction, OutboxAction};
 use crate::hash::fnv1a_64;
 use crate::ids::{Label, NAME_LENGTH_MAX, NodeId};
-use crate::object::Addressed;
+use crate::object::ObjectType;
 use crate::trace::{DeliveryMode, MessageId, TraceKind};
 use crate::transaction::account::is_safe;
 use crate::transaction::message::Message;
@@ -74,7 +74,7 @@ impl Outgoing {
     }
 }
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// The messages that are due for delivery, in send order.
     pub fn ready(&self, now_ms: u64) -> Vec<Outgoing> {
         // After a crash, wait until the alarm or a request restarts the object.
@@ -409,7 +409,7 @@ mod tests {
     use crate::transaction::account::{Account, AccountInput, OpenAccount};
     use crate::transaction::coordinator::{Run, TxnCoordinator, TxnInput};
 
-    fn host<M: Addressed>(kind: ObjectKind, name: &str) -> Host<M> {
+    fn host<M: ObjectType>(kind: ObjectKind, name: &str) -> Host<M> {
         let node = NodeId::Object(kind, name.try_into().expect("a name"));
         Host::restore(node, HostRecord::new(M::Rules::repaired(), true), None)
     }
@@ -427,7 +427,7 @@ mod tests {
         (txn, prepare, account)
     }
 
-    fn control<M: Addressed>(host: &mut Host<M>, control: Control) {
+    fn control<M: ObjectType>(host: &mut Host<M>, control: Control) {
         host.control(1, control).expect("a valid control");
     }
 

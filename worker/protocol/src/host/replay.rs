@@ -2,7 +2,7 @@
 
 use super::Host;
 use crate::machine::{Effect, Effects};
-use crate::object::{Addressed, Operation, Reply, Request};
+use crate::object::{ObjectType, Operation, Reply, Request};
 
 /// The outcomes that confirm earlier work, provided that the step changed nothing.
 const CONFIRMATIONS: [&str; 12] = [
@@ -20,10 +20,10 @@ const CONFIRMATIONS: [&str; 12] = [
     "written_off",
 ];
 
-impl<M: Addressed> Host<M> {
+impl<M: ObjectType> Host<M> {
     /// The archive key to look up before [`Host::replay`], if any.
     pub fn replay_archive_key(&self, input: &M::Input) -> Option<String> {
-        self.copy_machine().asks_for(input)
+        self.copy_machine().archive_key(input)
     }
 
     /// A state machine with only the durable state of this one.
@@ -52,7 +52,7 @@ impl<M: Addressed> Host<M> {
         }
         let mut copy = self.copy_machine();
         if let Some(entry) = archived {
-            copy.fetch(entry);
+            copy.load_archived(entry);
         }
         let mut effects = Effects::<M>::new();
         copy.step(self.clock_ms(now_ms), input, &mut effects);
@@ -60,7 +60,7 @@ impl<M: Addressed> Host<M> {
         for effect in effects {
             match effect {
                 Effect::Reply(response) => reply = Some(M::reply(response)),
-                Effect::Record(..) | Effect::Send { .. } | Effect::Withdraw => {}
+                Effect::Log(..) | Effect::Send { .. } | Effect::Withdraw => {}
                 _ => has_changes = true,
             }
         }

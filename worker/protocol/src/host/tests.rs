@@ -15,7 +15,7 @@ struct Shell<M: Machine> {
     log: Vec<TraceEvent>,
 }
 
-impl<M: Addressed> Shell<M> {
+impl<M: ObjectType> Shell<M> {
     fn new(rules: M::Rules, tracing: bool) -> Self {
         let node = NodeId::Object(M::KIND, "x".try_into().expect("a name"));
         let record = HostRecord::new(rules, tracing);

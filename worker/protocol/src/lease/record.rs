@@ -71,7 +71,8 @@ pub struct ReleasedGrant {
     /// The grant's fencing token.
     pub token: FencingToken,
     /// Whether the release was forced.
-    pub by_force: bool,
+    #[serde(rename = "by_force")]
+    pub is_forced: bool,
 }
 
 impl StoredResult for ReleasedGrant {
@@ -116,7 +117,8 @@ pub struct LeaseRecord {
     pub lock_delay: Option<LockDelay>,
     /// The most recently released grant.
     #[serde(default)]
-    pub given_back: Option<ReleasedGrant>,
+    #[serde(rename = "given_back")]
+    pub last_released: Option<ReleasedGrant>,
 }
 
 impl Tabled for LeaseRecord {
@@ -178,8 +180,8 @@ impl Tabled for LeaseRecord {
             self.lock_delay_ms.into(),
             Cell::from(self.lock_delay.as_ref().map(|delay| delay.holder.as_str())),
             Cell::from(self.lock_delay.as_ref().map(|delay| delay.until_ms)),
-            Cell::from(self.given_back.map(|grant| grant.token.get())),
-            Cell::from(self.given_back.map(|grant| u64::from(grant.by_force))),
+            Cell::from(self.last_released.map(|grant| grant.token.get())),
+            Cell::from(self.last_released.map(|grant| u64::from(grant.is_forced))),
         ]];
         let waiters = self.waiters.iter().map(|waiter| {
             vec![
@@ -225,8 +227,8 @@ impl Tabled for LeaseRecord {
             lock_delay_ms: row[7].as_u64(),
             lock_delay: label(&row[8])
                 .map(|holder| LockDelay { holder, until_ms: row[9].as_u64() }),
-            given_back: token(&row[10])
-                .map(|token| ReleasedGrant { token, by_force: row[11].as_u64() == 1 }),
+            last_released: token(&row[10])
+                .map(|token| ReleasedGrant { token, is_forced: row[11].as_u64() == 1 }),
             waiters: waiters
                 .iter()
                 .filter_map(|row| {

@@ -22,7 +22,7 @@ pub(crate) fn restore_and_step<M: Machine>(
                 *record = persisted;
             }
             Effect::Reply(response) => reply = Some(response),
-            Effect::Record(..) | Effect::Keep { .. } => {}
+            Effect::Log(..) | Effect::Archive { .. } => {}
             Effect::Send { .. } | Effect::Withdraw | Effect::Await(_) | Effect::Answer(..) => {
                 panic!("expected no messages and no waiting callers: {input_text}")
             }
@@ -43,7 +43,7 @@ pub(crate) fn events_of<M: Machine>(
     let mut effects: Effects<M> = Vec::new();
     M::restore(Some(record), rules).step(now_ms, input, &mut effects);
     let named = effects.iter().filter_map(|effect| {
-        let Effect::Record(kind, why) = effect else { return None };
+        let Effect::Log(kind, why) = effect else { return None };
         let kind = serde_json::to_value(kind).expect("an event");
         let rule = why.as_ref().map_or("nothing", |why| why.rule.as_str());
         Some(format!("{} by {rule}", kind["kind"].as_str().expect("a kind")))

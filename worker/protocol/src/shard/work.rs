@@ -223,7 +223,7 @@ mod tests {
             for effect in effects {
                 match effect {
                     Effect::Reply(reply) => observed.push(format!("{now_ms} {reply:?}")),
-                    Effect::Record(TraceKind::WorkDone { n, took_ms, .. }, _) => {
+                    Effect::Log(TraceKind::WorkDone { n, took_ms, .. }, _) => {
                         observed.push(format!("{now_ms} {n} done in {took_ms}"));
                     }
                     Effect::DeferFor(ms, input) => inputs.push((now_ms + ms, input)),

@@ -16,7 +16,7 @@ use crate::host::{
 use crate::idempotency::Fingerprints;
 use crate::ids::NodeId;
 use crate::machine::Machine;
-use crate::object::{Addressed, Request};
+use crate::object::{ObjectType, Request};
 use crate::rules::{Preset, Rules};
 use crate::table::{Rows, TableSchema, Tabled};
 use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent};
@@ -107,7 +107,7 @@ pub(super) struct Sim<M: Machine> {
 /// The idle time after which an object is evicted, in ms, as in the Workers runtime.
 const EVICT_AFTER_MS: u64 = 10_000;
 
-impl<M: Addressed> Sim<M> {
+impl<M: ObjectType> Sim<M> {
     pub(super) fn new(node: NodeId, preset: Preset) -> Self {
         let record = HostRecord::new(M::Rules::of(preset), true);
         let host = Host::restore(node, record.clone(), None);
@@ -194,7 +194,7 @@ impl<M: Addressed> Sim<M> {
     }
 }
 
-impl<M: Addressed> SimObject for Sim<M> {
+impl<M: ObjectType> SimObject for Sim<M> {
     fn take_call_delay(
         &mut self,
         now_ms: u64,
@@ -222,7 +222,7 @@ impl<M: Addressed> SimObject for Sim<M> {
         self.wake(now_ms);
         let archived = self.host.archive_key(&input).and_then(|key| self.archive.get(&key));
         if let Some(entry) = archived {
-            self.host.fetch(entry);
+            self.host.load_archived(entry);
         }
         let turn = self.host.request(now_ms, envelope, operation, input);
         let result = self.finish(ticket, envelope.request.clone(), turn);
@@ -257,10 +257,10 @@ impl<M: Addressed> SimObject for Sim<M> {
         };
         let owner = self.host.node().to_string();
         let statement =
-            M::asks_store(&input).filter(|_| !self.host.machine().is_superseded(&input));
+            M::store_query(&input).filter(|_| !self.host.machine().is_superseded(&input));
         let response = statement.map(|statement| stores.perform(&owner, statement));
         if let Some(response) = response {
-            input = M::hears_store(input, response);
+            input = M::with_store_response(input, response);
         }
         let turn = self.host.deferred(now_ms, request.as_ref(), input);
         self.finish(ticket, request, turn)
@@ -278,7 +278,7 @@ impl<M: Addressed> SimObject for Sim<M> {
         let archived =
             self.host.message_archive_key(&arrival).and_then(|key| self.archive.get(&key));
         if let Some(entry) = archived {
-            self.host.fetch(entry);
+            self.host.load_archived(entry);
         }
         let turn = self.host.receive(now_ms, arrival);
         let has_arrived = turn.crash == Some(CrashPoint::AfterSend);
@@ -368,7 +368,7 @@ impl<M: Addressed> SimObject for Sim<M> {
     }
 
     fn record(&self) -> ObjectRecord {
-        M::traced(self.host.machine().record())
+        M::to_object_record(self.host.machine().record())
     }
 
     fn tables(&self) -> Vec<(&'static TableSchema, Rows)> {

@@ -12,7 +12,7 @@ use crate::ids::NodeId;
 use crate::invariant::{self, Invariant};
 use crate::machine::scripted::restore_and_step;
 use crate::machine::{Effect, Machine as _};
-use crate::object::{Addressed as _, Operation};
+use crate::object::{ObjectType as _, Operation};
 use crate::rules::{Preset, Rules as _};
 use crate::shard::{ShardCoordinator, ShardRules};
 use crate::trace::TraceKind;
@@ -185,14 +185,14 @@ fn a_recomputed_operation_applies_once_if_the_first_attempt_has_an_unknown_outco
                 let Some(Effect::Defer(input)) = step(FencedResource::input(body)?).pop() else {
                     panic!("the write never reached the store");
                 };
-                let statement = FencedResource::asks_store(&input).filter(|_| arrives)?;
+                let statement = FencedResource::store_query(&input).filter(|_| arrives)?;
                 let response = Some(memory.perform("r", statement)).filter(|_| responds)?;
-                step(FencedResource::hears_store(input, response)).iter().find_map(|effect| {
-                    match effect {
+                step(FencedResource::with_store_response(input, response)).iter().find_map(
+                    |effect| match effect {
                         Effect::Reply(reply) => Some(json!(reply)),
                         _ => None,
-                    }
-                })
+                    },
+                )
             };
             let version =
                 send(write(json!({ "value": 100 })), true, true).unwrap()["version"].take();
@@ -215,8 +215,8 @@ fn a_retry_under_a_later_grant_finds_a_write_whose_store_response_was_lost() {
             );
             let input =
                 restore_and_step::<FencedResource>(&mut record, rules, 0, input).1.remove(0);
-            let response = memory.perform("r", FencedResource::asks_store(&input).unwrap());
-            FencedResource::hears_store(input, response)
+            let response = memory.perform("r", FencedResource::store_query(&input).unwrap());
+            FencedResource::with_store_response(input, response)
         });
         let reply = json!(restore_and_step::<FencedResource>(&mut record, rules, 0, retry).0);
         assert_eq!(reply["outcome"], "duplicate");

@@ -119,7 +119,7 @@ impl Machine for Acceptor {
         self.rules = rules;
     }
 
-    fn asks_for(&self, input: &AcceptorInput) -> Option<String> {
+    fn archive_key(&self, input: &AcceptorInput) -> Option<String> {
         let transaction = match input {
             AcceptorInput::Read(read) => read.transaction.clone(),
             AcceptorInput::Received(from, message) => message.transaction(from)?,
@@ -128,8 +128,8 @@ impl Machine for Acceptor {
         self.archive.missing(&self.record.transactions, &transaction)
     }
 
-    fn fetch(&mut self, entry: &str) {
-        self.archive.fetch(entry);
+    fn load_archived(&mut self, entry: &str) {
+        self.archive.load_archived(entry);
     }
 
     fn tick() -> AcceptorInput {
@@ -150,7 +150,7 @@ impl Machine for Acceptor {
             AcceptorInput::Received(_, message) if self.record.is_lost => {
                 let operation = message.operation().to_owned();
                 let kind = TraceKind::LossNoticed { n_losses: 1, operation, lease: None };
-                effects.push(Effect::Record(kind, decided!("notice_lost_storage")));
+                effects.push(Effect::Log(kind, decided!("notice_lost_storage")));
             }
             AcceptorInput::Read(read) => {
                 let state = self.record.transactions.get(&read.transaction);
@@ -172,7 +172,7 @@ impl Machine for Acceptor {
             effects.insert(0, Effect::Persist(self.record.clone()));
         }
         let evicted = self.archive.take_evicted().into_iter();
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(evicted.map(|(key, entry)| Effect::Archive { key, entry }));
     }
 
     fn next_deadline(&self) -> Option<u64> {
@@ -201,7 +201,7 @@ impl Acceptor {
         let promised = state.ballot;
         if ballot < promised && keeps_promise {
             let kind = TraceKind::BallotRefused { transaction: txn.clone(), ballot, promised };
-            effects.push(Effect::Record(kind, decided!("keep_promise")));
+            effects.push(Effect::Log(kind, decided!("keep_promise")));
             let message = Message::Outvoted { transaction: txn, ballot: promised };
             effects.push(Effect::Send { to: from, message });
             return;
@@ -209,7 +209,7 @@ impl Acceptor {
         state.ballot = ballot;
         let votes = state.votes.clone();
         let kind = TraceKind::BallotPromised { transaction: txn.clone(), ballot };
-        effects.push(Effect::Record(kind, decided!("keep_promise")));
+        effects.push(Effect::Log(kind, decided!("keep_promise")));
         let message = Message::Promise { transaction: txn, ballot, votes };
         effects.push(Effect::Send { to: from, message });
     }
@@ -228,7 +228,7 @@ impl Acceptor {
         if ballot < promised && keeps_promise {
             // No response is needed: the leader of the higher ballot takes over.
             let kind = TraceKind::BallotRefused { transaction: txn, ballot, promised };
-            effects.push(Effect::Record(kind, decided!("keep_promise")));
+            effects.push(Effect::Log(kind, decided!("keep_promise")));
             return;
         }
         state.ballot = ballot;
@@ -239,7 +239,7 @@ impl Acceptor {
         );
         let kind =
             TraceKind::VotesAccepted { transaction: txn.clone(), ballot, votes: votes.clone() };
-        effects.push(Effect::Record(kind, decided!("keep_promise")));
+        effects.push(Effect::Log(kind, decided!("keep_promise")));
         // Ballot 0 carries a participant's own vote, which the coordinator counts.
         let coordinator = || NodeId::Object(ObjectKind::Transaction, txn.clone());
         let to = if ballot == 0 { coordinator() } else { from };

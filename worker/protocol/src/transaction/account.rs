@@ -123,7 +123,7 @@ impl Machine for Account {
         self.watches.clone()
     }
 
-    fn recall(&mut self, memory: BTreeMap<Name, TerminationState>) {
+    fn restore_memory(&mut self, memory: BTreeMap<Name, TerminationState>) {
         self.watches = memory;
     }
 
@@ -135,7 +135,7 @@ impl Machine for Account {
         self.rules = rules;
     }
 
-    fn asks_for(&self, input: &AccountInput) -> Option<String> {
+    fn archive_key(&self, input: &AccountInput) -> Option<String> {
         let transaction = match input {
             // FORGET does not apply to archived holds, so skip the lookup.
             AccountInput::Received(_, Message::Forget) => return None,
@@ -147,8 +147,8 @@ impl Machine for Account {
         self.archive.missing(&self.record.holds, &transaction)
     }
 
-    fn fetch(&mut self, entry: &str) {
-        self.archive.fetch(entry);
+    fn load_archived(&mut self, entry: &str) {
+        self.archive.load_archived(entry);
     }
 
     fn tick() -> AccountInput {
@@ -205,11 +205,10 @@ impl Machine for Account {
             effects.push(Effect::Persist(self.record.clone()));
         }
         let evicted = self.archive.take_evicted().into_iter();
-        effects.extend(evicted.map(|(key, entry)| Effect::Keep { key, entry }));
+        effects.extend(evicted.map(|(key, entry)| Effect::Archive { key, entry }));
         effects.extend(out.reply.map(Effect::Reply));
-        effects.extend(
-            out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)),
-        );
+        effects
+            .extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Log(kind, decided_by)));
         effects.extend(out.to_coordinators.into_iter().map(|(txn, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Transaction, txn),
             message,

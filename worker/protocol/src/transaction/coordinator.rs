@@ -103,7 +103,7 @@ impl Machine for TxnCoordinator {
         self.flights.clone()
     }
 
-    fn recall(&mut self, memory: BTreeMap<u64, Flight>) {
+    fn restore_memory(&mut self, memory: BTreeMap<u64, Flight>) {
         self.flights = memory;
     }
 
@@ -159,9 +159,8 @@ impl Machine for TxnCoordinator {
         effects.extend(out.waits_for.map(Effect::Await));
         effects
             .extend(out.waiter_replies.into_iter().map(|(key, reply)| Effect::Answer(key, reply)));
-        effects.extend(
-            out.events.into_iter().map(|(kind, decided_by)| Effect::Record(kind, decided_by)),
-        );
+        effects
+            .extend(out.events.into_iter().map(|(kind, decided_by)| Effect::Log(kind, decided_by)));
         effects.extend(out.clears_outbox.then_some(Effect::Withdraw));
         effects.extend(out.to_participants.into_iter().map(|(account, message)| Effect::Send {
             to: NodeId::Object(ObjectKind::Account, account),
@@ -182,7 +181,7 @@ impl Machine for TxnCoordinator {
         self.record.phase.is_over()
     }
 
-    fn gave_up(&self, now_ms: u64) -> Option<TxnReply> {
+    fn timeout_reply(&self, now_ms: u64) -> Option<TxnReply> {
         let age_ms = now_ms.saturating_sub(self.record.since_ms);
         Some(self.outcome().unwrap_or(TxnReply::InDoubt { age_ms }))
     }
@@ -503,8 +502,8 @@ impl TxnCoordinator {
         };
         let kind = TraceKind::DecisionRecorded { decision, reason, fence: self.record.fence };
         out.record(kind, decided!("decision"));
-        for TxnLeg { account, by_hand, .. } in self.record.legs.clone() {
-            self.check_heuristic(&account, by_hand, out);
+        for TxnLeg { account, heuristic_decision, .. } in self.record.legs.clone() {
+            self.check_heuristic(&account, heuristic_decision, out);
         }
         self.apply_or_defer(now_ms, TxnInput::Announce { attempt, decision }, out);
     }

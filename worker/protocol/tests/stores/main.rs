@@ -88,9 +88,9 @@ fn run_request(
 ) -> FenceReply {
     let mut next = Some(input);
     while let Some(mut input) = next.take() {
-        if let Some(statement) = FencedResource::asks_store(&input) {
+        if let Some(statement) = FencedResource::store_query(&input) {
             let response = perform(statement);
-            input = FencedResource::hears_store(input, response);
+            input = FencedResource::with_store_response(input, response);
         }
         let mut effects = Effects::<FencedResource>::new();
         resource.step(0, input, &mut effects);

@@ -92,7 +92,7 @@ impl Postgres {
 
     /// Executes a store operation with the same SQL that the Worker sends to D1.
     pub(crate) fn perform(&mut self, owner: &str, statement: &Statement) -> StoreResponse {
-        match &statement.asked {
+        match &statement.operation {
             StoreOperation::Read(Read { key, .. }) => {
                 StoreResponse::Row(self.row(owner, key.as_str()))
             }

@@ -38,8 +38,8 @@ impl History {
         for event in log.slice(0..cursor).skip_while(|event| event.kind.step().is_none()) {
             match &event.kind {
                 TraceKind::RequestSent { .. } if event.node != *tool => history.has_operator = true,
-                TraceKind::RequestSent { to, operation, asked, .. } => {
-                    let token = asked.as_ref().and_then(|asked| asked.token);
+                TraceKind::RequestSent { to, operation, params, .. } => {
+                    let token = params.as_ref().and_then(|params| params.token);
                     history.skips_lock |=
                         operation == "write" && token.is_none_or(|token| token.get() == 0);
                     history.bypasses_gateway |= to == lock && !has_route;

@@ -66,10 +66,10 @@ impl Conditions {
                 (is_setup, is_early) = (false, true);
             }
             match kind {
-                TraceKind::RequestSent { to, operation, asked, .. } => {
+                TraceKind::RequestSent { to, operation, params, .. } => {
                     is_early = false;
                     found.objects.insert(to.clone());
-                    if let Some(key) = asked.as_ref().and_then(|asked| asked.key.clone())
+                    if let Some(key) = params.as_ref().and_then(|params| params.key.clone())
                         && operation == "write"
                         && !is_setup
                     {

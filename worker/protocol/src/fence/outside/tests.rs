@@ -7,7 +7,7 @@ use crate::fence::{FenceInput, FenceRules, FencedResource};
 use crate::host::{Envelope, Host, HostRecord, Turn};
 use crate::invariant;
 use crate::machine::Machine as _;
-use crate::object::Addressed as _;
+use crate::object::ObjectType as _;
 use crate::rules::Rules as _;
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 
@@ -42,8 +42,8 @@ impl Resource {
     fn reach_store(&mut self, client: &str, input: FenceInput) -> Attempt {
         let (id, turn) = self.request(client, input);
         let input = turn.deferred.unwrap().1;
-        let response = self.store.perform("r", FencedResource::asks_store(&input).unwrap());
-        Attempt(id, FencedResource::hears_store(input, response))
+        let response = self.store.perform("r", FencedResource::store_query(&input).unwrap());
+        Attempt(id, FencedResource::with_store_response(input, response))
     }
 
     fn finish(&mut self, Attempt(id, input): Attempt) -> &'static str {

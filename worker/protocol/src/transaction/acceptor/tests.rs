@@ -80,12 +80,12 @@ fn record_round_trips_and_archived_promises_still_hold() {
     assert_eq!(AcceptorRecord::from_rows(&record.to_rows()), Some(record));
     // The promise for an archived transaction still holds.
     let late = AcceptorInput::Received(account, accept("t", 0, Vote::Yes));
-    assert_eq!(harness.0.asks_for(&late).as_deref(), Some("t"));
-    harness.0.fetch(r#"["t",{"ballot":18,"votes":{}}]"#);
+    assert_eq!(harness.0.archive_key(&late).as_deref(), Some("t"));
+    harness.0.load_archived(r#"["t",{"ballot":18,"votes":{}}]"#);
     let mut effects = Effects::<Acceptor>::new();
     harness.0.step(0, late, &mut effects);
     let is_rejection = |effect: &Effect<_, _, _>| {
-        matches!(effect, Effect::Record(TraceKind::BallotRefused { promised: 18, .. }, _))
+        matches!(effect, Effect::Log(TraceKind::BallotRefused { promised: 18, .. }, _))
     };
     assert!(effects.iter().any(is_rejection), "{effects:?}");
 }

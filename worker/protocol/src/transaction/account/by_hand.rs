@@ -60,8 +60,9 @@ impl Account {
             return;
         }
         heuristic.mixed = true;
-        let (by_hand, transaction) = (heuristic.decision, Some(txn.clone()));
-        let kind = TraceKind::MixedFound { transaction, account: None, decision, by_hand };
+        let (heuristic_decision, transaction) = (heuristic.decision, Some(txn.clone()));
+        let kind =
+            TraceKind::MixedFound { transaction, account: None, decision, heuristic_decision };
         out.events.push((kind, decided!("by_hand")));
     }
 }

@@ -230,14 +230,14 @@ fn archived_holds_still_deduplicate_messages() {
     let mut harness = Harness::new(repaired(), 1_000);
     let mut archive = BTreeMap::<String, String>::new();
     let mut deliver = |harness: &mut Harness, input: AccountInput| {
-        let entry = harness.account.asks_for(&input).and_then(|key| archive.get(&key));
+        let entry = harness.account.archive_key(&input).and_then(|key| archive.get(&key));
         if let Some(entry) = entry {
-            harness.account.fetch(entry);
+            harness.account.load_archived(entry);
         }
         let mut answer = None;
         for effect in harness.step(input) {
             match effect {
-                Effect::Keep { key, entry } => drop(archive.insert(key, entry)),
+                Effect::Archive { key, entry } => drop(archive.insert(key, entry)),
                 Effect::Send { message, .. } => answer = Some(message),
                 _ => {}
             }

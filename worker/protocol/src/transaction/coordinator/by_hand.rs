@@ -85,7 +85,7 @@ impl TxnCoordinator {
             return;
         };
         if answer == Answer::Applied {
-            leg.by_hand = Some(decision);
+            leg.heuristic_decision = Some(decision);
         } else {
             let error = format!("{account} responded to manual {decision}: {}", answer.as_str());
             self.record.set_error(account, error);

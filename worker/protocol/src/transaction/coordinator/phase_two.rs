@@ -254,8 +254,8 @@ impl TxnCoordinator {
         };
         leg.mixed = true;
         let (transaction, account) = (None, Some(account.clone()));
-        let by_hand = decision.opposite();
-        let kind = TraceKind::MixedFound { transaction, account, decision, by_hand };
+        let heuristic_decision = decision.opposite();
+        let kind = TraceKind::MixedFound { transaction, account, decision, heuristic_decision };
         out.record(kind, decided!("typed_acks"));
         if self.record.n_pending() == 0 {
             // Nothing is left to retry. An operator must reconcile the outcome.

@@ -69,7 +69,8 @@ pub struct TxnLeg {
     /// The change to the account's balance.
     pub delta: i64,
     /// An operator's heuristic decision for this participant.
-    pub by_hand: Option<Decision>,
+    #[serde(rename = "by_hand")]
+    pub heuristic_decision: Option<Decision>,
     /// Whether the participant's outcome differs from the coordinator's decision.
     pub mixed: bool,
     /// The last delivery failure or rejection.
@@ -170,7 +171,7 @@ impl TxnRecord {
         let new_leg = |account: &Name, delta| TxnLeg {
             account: account.clone(),
             delta,
-            by_hand: None,
+            heuristic_decision: None,
             mixed: false,
             last_error: None,
             is_missing: false,
@@ -287,7 +288,7 @@ impl Tabled for TxnRecord {
                 leg.account.as_str().into(),
                 leg.delta.into(),
                 u64::from(self.acked.contains(&leg.account)).into(),
-                Cell::from(leg.by_hand.map(Decision::as_str)),
+                Cell::from(leg.heuristic_decision.map(Decision::as_str)),
                 u64::from(leg.mixed).into(),
                 Cell::from(leg.last_error.as_deref()),
                 Cell::from(leg.is_missing.then_some(1_u64)),
@@ -346,13 +347,15 @@ fn parse_grant(lease: &Cell, token: &Cell) -> Option<Grant> {
 }
 
 fn parse_leg(row: &[Cell]) -> Option<(TxnLeg, bool)> {
-    let [_, account, delta, acked, by_hand, mixed, last_error, missing, written_off] = row else {
+    let [_, account, delta, acked, heuristic_decision, mixed, last_error, missing, written_off] =
+        row
+    else {
         return None;
     };
     let leg = TxnLeg {
         account: Name::try_from(account.as_text()?).ok()?,
         delta: delta.as_i64(),
-        by_hand: by_hand.as_text().and_then(|text| text.parse().ok()),
+        heuristic_decision: heuristic_decision.as_text().and_then(|text| text.parse().ok()),
         mixed: mixed.as_u64() == 1,
         last_error: last_error.as_text().map(str::to_owned),
         is_missing: missing.as_u64() == 1,

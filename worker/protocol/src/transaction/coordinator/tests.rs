@@ -53,10 +53,10 @@ impl Harness {
                     }
                     Effect::Reply(reply) | Effect::Answer(_, reply) => self.replies.push(reply),
                     Effect::Defer(input) | Effect::DeferFor(_, input) => inputs.push(input),
-                    Effect::Record(TraceKind::MixedFound { .. }, _) => self.n_mixed_found += 1,
+                    Effect::Log(TraceKind::MixedFound { .. }, _) => self.n_mixed_found += 1,
                     Effect::Persist(_)
-                    | Effect::Record(..)
-                    | Effect::Keep { .. }
+                    | Effect::Log(..)
+                    | Effect::Archive { .. }
                     | Effect::Withdraw
                     | Effect::Await(_) => {}
                 }
@@ -404,10 +404,10 @@ fn retry_may_reorder_the_legs() {
 fn timed_out_caller_gets_the_current_status() {
     let mut harness = Harness::new(repaired());
     harness.run();
-    assert_eq!(harness.coordinator.gave_up(3_500), Some(TxnReply::InDoubt { age_ms: 2_500 }));
+    assert_eq!(harness.coordinator.timeout_reply(3_500), Some(TxnReply::InDoubt { age_ms: 2_500 }));
     let harness = Harness::committed(repaired());
     assert_eq!(
-        harness.coordinator.gave_up(9_000),
+        harness.coordinator.timeout_reply(9_000),
         Some(TxnReply::Committed { n_pending: 2, mixed: vec![], written_off: vec![] })
     );
 }
