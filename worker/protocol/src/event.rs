@@ -8,13 +8,11 @@ use crate::ids::Label;
 mod request_params;
 mod kind;
 pub(crate) mod client_lifecycle;
-mod legacy_text;
-mod summary_text;
+mod text;
 
 pub use kind::TraceKind;
-pub use legacy_text::Annotation;
 pub use request_params::RequestParams;
-pub use summary_text::MessageParams;
+pub use text::{Annotation, MessageParams};
 
 /// The ID of a request and its response, such as `A.1732999.3`.
 pub type MessageId = Label;

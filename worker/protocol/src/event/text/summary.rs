@@ -1,10 +1,9 @@
 //! Decodes the data that stored events carry only as text.
 //!
-//! `TraceKind` is released and cannot get new fields, so a vote or an epoch exists only in its
-//! message's `summary`. This module and `legacy_text` are the only code that parses such text. A
+//! A vote or an epoch exists only in its message's `summary`, so that wording is a stored format. A
 //! round-trip test keeps each decoder in step with the code that writes the text.
 
-use super::TraceKind;
+use crate::event::TraceKind;
 use crate::ids::{FencingToken, Label, Name};
 use crate::transaction::Decision;
 use crate::transaction::message::{Answer, Vote};

@@ -1,8 +1,13 @@
-//! Accessors for event fields, with a fallback to the text that earlier releases logged.
+//! The only code that reads data out of an event's display text.
 //!
-//! Earlier releases logged some data only as display text: a step as `step: first`, and a request's
-//! token inside its summary. Their logs and clients are still in use, so events carry the text as
-//! well as the structured fields. If a field is missing, this module parses the text.
+//! A stored event or a client's event may hold some data only as text: a step as `step: first`, or
+//! a request's token inside its summary. The accessors here prefer the structured field, and parse
+//! the text if it is missing, so callers see one shape. [`summary`] decodes the data that has no
+//! structured field.
+
+mod summary;
+
+pub use summary::MessageParams;
 
 use super::TraceKind;
 use super::request_params::RequestParams;
@@ -71,7 +76,7 @@ impl TraceKind {
         if is_ambiguous { Self::noted_with_outcome(text.to_owned(), VERBATIM) } else { plain }
     }
 
-    pub(super) fn is_verbatim(&self) -> bool {
+    fn is_verbatim(&self) -> bool {
         matches!(self, Self::Noted { outcome: Some(outcome), step: None, .. } if outcome == VERBATIM)
     }
 
@@ -199,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn legacy_annotations_are_parsed_from_text() {
+    fn annotations_are_parsed_from_text() {
         let noted = |text: &str| read(&format!(r#"{{"kind":"noted","text":"{text}"}}"#));
         assert_eq!(noted("step: first").annotation(), Some(Annotation::Step("first")));
         assert_eq!(
@@ -224,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn legacy_request_params_are_parsed_from_the_summary() {
+    fn request_params_are_parsed_from_the_summary() {
         let params = |summary: &str| {
             let sent = format!(
                 r#"{{"kind":"request_sent","to":"lease/a","operation":"x","summary":"{summary}"}}"#
@@ -243,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_legacy_partition_is_parsed_from_the_fault_summary() {
+    fn a_partition_is_parsed_from_the_fault_summary() {
         let set = read(r#"{"kind":"faults_set","faults":["unreachable: * from B, once","x"]}"#);
         let faults = set.faults_in_force().expect("faults");
         let [Fault { from: Some(from), message, .. }] = &faults[..] else { panic!("{faults:?}") };
