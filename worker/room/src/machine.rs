@@ -6,6 +6,7 @@ mod places;
 mod presentation;
 mod roles;
 mod snapshot;
+mod upgrade;
 mod voting;
 
 use std::collections::BTreeMap;
@@ -14,9 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::plan::Plan;
 use super::presentation::{Presentation, Win};
-use super::{
-    AttendeeId, Ballot, Bookmark, Poll, PresenterPosition, Round, RoundId, ServerMessage, Topic,
-};
+use super::{AttendeeId, Ballot, Poll, PresenterPosition, Round, RoundId, ServerMessage, Topic};
 use protocol::ids::Label;
 
 pub use dispatch::Outcome;
@@ -134,17 +133,10 @@ impl Room {
         votes: BTreeMap<AttendeeId, u8>,
     ) -> Self {
         let mut room = Self { record, connections, votes, ..Self::default() };
-        room.record.last_round = room.record.last_round.max(room.record.n_polls);
         if room.record.poll.is_none() {
             room.votes.clear();
         }
-        // Up to storage format 8, `position` was the room's only position.
-        if let (0, Some(position)) = (room.record.navigation.visit, room.record.position.clone()) {
-            room.record.navigation.visit = 1;
-            room.record.topic = room.record.poll.as_ref().map(|_| Topic::from(&position));
-            room.select_lesson(position.lesson.clone());
-            room.move_to(Bookmark { position, lab: None, is_running: false }, false);
-        }
+        room.upgrade();
         room
     }
 

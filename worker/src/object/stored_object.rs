@@ -16,7 +16,7 @@ use protocol::trace::{CrashPoint, DeltaEncoder, TraceEvent};
 use serde::Deserialize;
 use worker::{SqlStorageValue, State};
 
-use crate::object::unsent_events::{DELETE_OLD, UnsentEvents};
+use crate::object::unsent_events::UnsentEvents;
 use crate::problem::Problem;
 use crate::rpc::lab::Registration;
 use crate::rpc::report::{LabStatus, ObjectReport, RawEvent};
@@ -561,8 +561,8 @@ impl<M: ObjectType> StoredObject<M> {
         } else {
             writes.add(UPDATE_HOST, values);
         }
-        if core::mem::take(&mut self.unsent.has_old_rows) {
-            writes.add(DELETE_OLD, Vec::new());
+        if core::mem::take(&mut self.unsent.has_trace_rows) {
+            writes.add(migrate::DELETE_TRACE_ROWS, Vec::new());
         }
         self.host_written = record.clone();
         self.held_written_ms = self.host.held_at_ms();

@@ -16,12 +16,7 @@ use worker::State;
 
 use crate::problem::Problem;
 use crate::rpc::report::{LAB_NODE, RawEvent};
-use crate::storage::sql::{has_table, select};
-
-/// Held the events before schema 5. Its rows are deleted by the write that moves them.
-const OLD_TABLE: &str = "trace";
-const SELECT_OLD: &str = "SELECT events FROM trace ORDER BY ordinal";
-pub(super) const DELETE_OLD: &str = "DELETE FROM trace";
+use crate::storage::migrate::read_trace_table;
 
 /// The approximate maximum size of one report.
 const REPORT_BYTES: usize = 512 * 1024;
@@ -60,24 +55,17 @@ pub(super) struct UnsentEvents {
     /// The highest `local_seq` queued per node. Without this deduplication, two objects that
     /// piggyback events to each other would double their queues with every message.
     high_water_marks: BTreeMap<String, u64>,
-    /// There may be rows in the old table.
-    pub(super) has_old_rows: bool,
+    /// Whether some of the events came from [`read_trace_table`].
+    pub(super) has_trace_rows: bool,
 }
 
 impl UnsentEvents {
-    /// Loads the queue from the object's row, and from the table that older releases used.
+    /// Loads the queue from the object's row.
     pub(super) fn restore(state: &State, events: Option<&str>) -> Result<Self, Problem> {
-        #[derive(Deserialize)]
-        struct Row {
-            events: String,
-        }
         let mut unsent = Self::default();
-        if has_table(state, OLD_TABLE)? {
-            let rows: Vec<Row> = select(state, SELECT_OLD, Vec::new())?;
-            unsent.has_old_rows = !rows.is_empty();
-            for row in &rows {
-                unsent.add(serde_json::from_str(&row.events)?)?;
-            }
+        for batch in read_trace_table(state)? {
+            unsent.has_trace_rows = true;
+            unsent.add(batch)?;
         }
         unsent.add(serde_json::from_str(events.unwrap_or("[]"))?)?;
         Ok(unsent)

@@ -1,4 +1,4 @@
-//! Schema migrations for data stored by earlier releases.
+//! Migrates and reads the older shapes of a lab's and its objects' storage.
 //!
 //! Invariant: tables and columns are only added, never renamed, changed or dropped, and new fields
 //! in stored JSON have defaults. Migrations are forward-only: after a rollback or during a rolling
@@ -8,15 +8,20 @@
 
 use std::collections::BTreeSet;
 
+use protocol::table::{Rows, TableSchema};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use worker::State;
 
 use crate::problem::Problem;
-use crate::storage::sql::{AlarmUpdate, Writes, integer, select};
+use crate::rpc::report::RawEvent;
+use crate::storage::record_json::{Row, cells};
+use crate::storage::sql::{AlarmUpdate, Writes, has_table, integer, select};
 
 /// The current version of the `host` table. Raise it when you add a column, or a field to its JSON.
 pub(crate) const SCHEMA: u64 = 7;
+
+pub(crate) const DELETE_TRACE_ROWS: &str = "DELETE FROM trace";
 
 /// Fails if a newer release stored this data. Call it before the data is parsed or migrated.
 pub(crate) fn reject_newer(stored: u64, supported: u64) -> Result<(), Problem> {
@@ -70,6 +75,35 @@ pub(crate) fn migrate_lab(state: &State) -> Result<(), Problem> {
         }
     }
     Ok(())
+}
+
+/// Reads a record from before schema 5, which stores each of its tables as a SQL table.
+pub(super) fn read_sql_tables(state: &State, schema: &[TableSchema]) -> Result<Vec<Rows>, Problem> {
+    let rows = |table: &TableSchema| {
+        if !has_table(state, table.name)? {
+            return Ok(Rows::new());
+        }
+        let key = table.columns.first().map_or("rowid", |(name, _)| name);
+        let statement = format!("SELECT * FROM \"{}\" ORDER BY \"{key}\"", table.name);
+        let rows: Vec<Row> = select(state, &statement, Vec::new())?;
+        Ok(rows.iter().map(|row| cells(table, row)).collect())
+    };
+    schema.iter().map(rows).collect()
+}
+
+/// Reads the batches of unsent events from before schema 5, which stores them in a `trace` table.
+/// The write that moves them into the object's row must also run [`DELETE_TRACE_ROWS`].
+pub(crate) fn read_trace_table(state: &State) -> Result<Vec<Vec<RawEvent>>, Problem> {
+    #[derive(Deserialize)]
+    struct Batch {
+        events: String,
+    }
+    if !has_table(state, "trace")? {
+        return Ok(Vec::new());
+    }
+    let batches: Vec<Batch> =
+        select(state, "SELECT events FROM trace ORDER BY ordinal", Vec::new())?;
+    batches.iter().map(|batch| Ok(serde_json::from_str(&batch.events)?)).collect()
 }
 
 fn columns_of(state: &State, table: &str) -> Result<BTreeSet<String>, Problem> {

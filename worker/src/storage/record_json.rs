@@ -16,10 +16,9 @@ use serde_json::{Map, Value, json};
 use worker::State;
 
 use crate::problem::Problem;
-use crate::storage::migrate::reject_newer;
-use crate::storage::sql::{has_table, select};
+use crate::storage::migrate::{read_sql_tables, reject_newer};
 
-type Row = Map<String, Value>;
+pub(super) type Row = Map<String, Value>;
 
 /// The format version. Increment it when you add a column. Unversioned data is format 1.
 const FORMAT: u64 = 2;
@@ -61,7 +60,7 @@ pub(crate) fn restore(
     schema: &[TableSchema],
     text: Option<&str>,
 ) -> Result<Vec<Rows>, Problem> {
-    text.map_or_else(|| read_old(state, schema), |text| read(schema, text))
+    text.map_or_else(|| read_sql_tables(state, schema), |text| read(schema, text))
 }
 
 /// Parses tables according to the current schema.
@@ -77,21 +76,7 @@ fn read(schema: &[TableSchema], text: &str) -> Result<Vec<Rows>, Problem> {
     Ok(schema.iter().map(rows).collect())
 }
 
-/// Reads data from before schema 5, when each table was a SQL table.
-fn read_old(state: &State, schema: &[TableSchema]) -> Result<Vec<Rows>, Problem> {
-    let rows = |table: &TableSchema| {
-        if !has_table(state, table.name)? {
-            return Ok(Rows::new());
-        }
-        let key = table.columns.first().map_or("rowid", |(name, _)| name);
-        let statement = format!("SELECT * FROM \"{}\" ORDER BY \"{key}\"", table.name);
-        let rows: Vec<Row> = select(state, &statement, Vec::new())?;
-        Ok(rows.iter().map(|row| cells(table, row)).collect())
-    };
-    schema.iter().map(rows).collect()
-}
-
-fn cells(table: &TableSchema, row: &Row) -> Vec<Cell> {
+pub(super) fn cells(table: &TableSchema, row: &Row) -> Vec<Cell> {
     table.columns.iter().map(|(name, _)| row.get(*name).map_or(Cell::Null, cell)).collect()
 }
 
