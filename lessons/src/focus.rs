@@ -2,7 +2,7 @@
 //!
 //! A [`Focus`] is published in the `focus` field of `/lessons/SLUG.json`.
 
-use protocol::held_time::HeldClocks;
+use protocol::control::HeldClocks;
 use protocol::ids::NodeId;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};

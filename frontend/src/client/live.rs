@@ -12,8 +12,7 @@ use std::rc::Rc;
 
 use gloo_timers::future::TimeoutFuture;
 use protocol::api::LabInfo;
-use protocol::control::{Control, ControlReply};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;

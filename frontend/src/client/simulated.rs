@@ -1,8 +1,7 @@
 //! Adapts the protocol's simulator for use in the browser.
 
 use frontend_core::requests::exchange::Received;
-use protocol::control::{Control, ControlReply};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;

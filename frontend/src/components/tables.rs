@@ -8,7 +8,7 @@ mod columns;
 use frontend_core::playback::{Object, Snapshot};
 use leptos::prelude::*;
 use protocol::ids::NodeId;
-use protocol::table::{Cell, Rows, TableSchema};
+use protocol::machine::{Cell, Rows, TableSchema};
 use protocol::trace::ObjectRecord;
 
 /// A table formatted for display.

@@ -8,8 +8,7 @@
 
 use core::fmt;
 
-use protocol::control::{Control, ControlReply};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;

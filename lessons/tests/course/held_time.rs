@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lessons::focus::count_commands;
-use protocol::held_time::{HeldClocks, HoldTime};
+use protocol::control::{HeldClocks, HoldTime};
 use protocol::ids::NodeId;
 use protocol::rules::Preset;
 use script::driver::Driver as _;

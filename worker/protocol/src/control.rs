@@ -19,6 +19,7 @@ mod takeover;
 #[cfg(test)]
 mod tests;
 
+pub use crate::held_time::{HeldClocks, HoldTime, TimeHeld, can_hold};
 pub use call::{ControlCall, ControlKind};
 pub use takeover::Takeover;
 

@@ -24,14 +24,14 @@ pub type Fingerprints = BTreeMap<String, String>;
 const FINGERPRINT: &str = "fingerprint";
 
 /// A stored result that can be looked up by key.
-pub trait StoredResult: Clone + Serialize + DeserializeOwned {
+pub(crate) trait StoredResult: Clone + Serialize + DeserializeOwned {
     /// The lookup key; `None` if the request had no ID.
     fn key(&self) -> Option<String>;
 }
 
 /// Moves entries between a list in the record and the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct ResultArchive<T> {
+pub(crate) struct ResultArchive<T> {
     fetched: Option<T>,
     fetched_fingerprint: Option<String>,
     evicted: Vec<T>,
@@ -107,7 +107,7 @@ impl<T: StoredResult> ResultArchive<T> {
 /// Moves entries between a map in the record and the archive. An archived entry is restored for the
 /// step that needs it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct MapArchive<T> {
+pub(crate) struct MapArchive<T> {
     fetched: Option<(Name, T)>,
     evicted: Vec<(String, String)>,
 }

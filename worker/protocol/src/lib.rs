@@ -5,36 +5,52 @@
 //! `Send`. Nothing here reads a clock, uses randomness, does I/O or iterates over an unordered map,
 //! so the same code runs in a Durable Object, the simulator, the model checker and the browser.
 //!
-//! Reading order: [`ids`] and [`event`] for the shared types, and [`machine`] for the interface.
-//! Then the protocols: [`lease`], [`fence`], [`shard`], [`server`], [`apiserver`] and
-//! [`transaction`]. Then [`host`] (rules, crashes, clock, messages and event log), [`sim`] and
-//! [`invariant`].
+//! # Reading order
+//!
+//! 1. [`machine`] has the two types to learn first: the [`Machine`](machine::Machine) trait and its
+//!    [`Effect`](machine::Effect). [`ids`] has the validated names and numbers, and [`rules`] the
+//!    switches that turn each safety measure on or off.
+//! 2. The protocols, one per kind of object: [`lease`] and [`fence`] first, then [`shard`],
+//!    [`transaction`], [`server`] and [`apiserver`]. [`object`] lists the kinds, with the
+//!    [`Request`](object::Request) and [`Reply`](object::Reply) that they share.
+//! 3. [`host`] runs one state machine, with its crashes, clock and messages, and [`control`] injects
+//!    faults into it. The Worker and the simulator, [`sim`], are the two shells around a host.
+//! 4. [`trace`] is the event log. [`invariant`] checks a log, and [`mistake`] and [`trial`] judge a
+//!    user's own client from it.
+//! 5. [`api`] has the remaining bodies of the HTTP API.
+//!
+//! [`json`] and [`hash`] are utilities that the other crates share.
 #![deny(missing_docs)]
 #![forbid(unsafe_code)]
 
-pub mod json;
-pub mod hash;
 pub mod ids;
-pub mod event;
 pub mod machine;
 pub mod rules;
-pub mod table;
-pub mod idempotency;
-mod loss;
-pub mod lease;
-pub mod fence;
-pub mod shard;
-pub mod server;
+
 pub mod apiserver;
+pub mod fence;
+pub mod lease;
+pub mod object;
+pub mod server;
+pub mod shard;
 pub mod transaction;
+
 pub mod control;
 pub mod host;
-pub mod object;
-pub mod advice;
-pub mod trace;
-pub mod held_time;
 pub mod sim;
+
 pub mod invariant;
 pub mod mistake;
+pub mod trace;
 pub mod trial;
+
 pub mod api;
+pub mod hash;
+pub mod json;
+
+mod advice;
+mod event;
+mod held_time;
+mod idempotency;
+mod loss;
+mod table;

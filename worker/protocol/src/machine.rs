@@ -18,10 +18,10 @@ use serde::de::DeserializeOwned;
 
 use crate::event::{DecidedBy, TraceKind};
 use crate::fence::outside::{Statement, StoreResponse};
-use crate::idempotency::Fingerprints;
+pub use crate::idempotency::{Fingerprints, IDS_MAX};
 use crate::ids::{NodeId, ObjectKind};
 use crate::rules::Rules;
-use crate::table::Tabled;
+pub use crate::table::{Cell, ColumnType, Rows, TableSchema, Tabled};
 use crate::transaction::message::Message;
 
 /// A side effect that a state machine asks its shell to perform.

@@ -4,6 +4,7 @@
 use serde::de::DeserializeSeed;
 use serde::{Deserialize, Deserializer, Serialize};
 
+pub use crate::advice::{ResponderState, detail};
 use crate::apiserver::name_error;
 use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,

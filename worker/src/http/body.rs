@@ -5,8 +5,7 @@
 
 use std::marker::PhantomData;
 
-use protocol::control::{Control, ControlKind};
-use protocol::held_time::HoldTime;
+use protocol::control::{Control, ControlKind, HoldTime};
 use protocol::ids::ObjectKind;
 use protocol::object::{Operation, Request};
 use serde::de::{DeserializeOwned, DeserializeSeed as _};

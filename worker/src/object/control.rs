@@ -5,8 +5,7 @@
 
 use std::rc::Rc;
 
-use protocol::control::{Control, ControlReply, Delivery, OutboxAction};
-use protocol::held_time::HoldTime;
+use protocol::control::{Control, ControlReply, Delivery, HoldTime, OutboxAction};
 use protocol::host::Turn;
 use protocol::object::ObjectType;
 use protocol::trace::DeliveryMode;

@@ -5,12 +5,10 @@ use std::time::Duration;
 
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
-use protocol::advice::{self, ResponderState};
-use protocol::control::ControlCall;
-use protocol::held_time::HoldTime;
+use protocol::control::{ControlCall, HoldTime};
 use protocol::host::{Envelope, Ticket, Unavailable};
 use protocol::ids::NodeId;
-use protocol::object::{ObjectType, Operation, Reply, Request};
+use protocol::object::{ObjectType, Operation, Reply, Request, ResponderState};
 use protocol::rules::Rules;
 use serde::Serialize;
 use wasm_bindgen_futures::spawn_local;
@@ -182,7 +180,8 @@ impl<M: ObjectType + 'static> MachineObject<M> {
             // A client that traces its requests is part of the run that holds the clock.
             let held_at_ms = host.held_at_ms().filter(|_| envelope.is_silent);
             let notice = held_at_ms.map(|at_ms| held_clock_notice(&stored.lab, host.node(), at_ms));
-            let sentences = advice::detail(request, reply, &answering).into_iter().chain(notice);
+            let sentences =
+                protocol::object::detail(request, reply, &answering).into_iter().chain(notice);
             Ok(sentences.reduce(|advice, notice| format!("{advice} {notice}")))
         })?;
         self.json_reply(&Body { reply, detail })

@@ -8,10 +8,9 @@
 use protocol::api::{Table, Tables};
 use protocol::host::{Host, HostRecord, Turn};
 use protocol::ids::NodeId;
-use protocol::machine::Machine;
+use protocol::machine::{Machine, Tabled};
 use protocol::object::ObjectType;
 use protocol::rules::Rules;
-use protocol::table::Tabled;
 use protocol::trace::{CrashPoint, DeltaEncoder, TraceEvent};
 use serde::Deserialize;
 use worker::{SqlStorageValue, State};

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use protocol::table::{Rows, TableSchema};
+use protocol::machine::{Rows, TableSchema};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use worker::State;
@@ -119,8 +119,8 @@ fn columns_of(state: &State, table: &str) -> Result<BTreeSet<String>, Problem> {
 #[cfg(test)]
 mod tests {
     use protocol::ids::ObjectKind;
+    use protocol::machine::{TableSchema, Tabled};
     use protocol::object::ObjectType;
-    use protocol::table::{TableSchema, Tabled};
     use protocol::transaction::{acceptor, account, coordinator};
     use protocol::{apiserver, fence, lease, server, shard};
 

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::table::{Cell, Rows, TableSchema};
+use protocol::machine::{Cell, Rows, TableSchema};
 use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
@@ -99,7 +99,7 @@ pub(crate) fn value(cell: &Cell) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use protocol::table::ColumnType::{Integer, Text};
+    use protocol::machine::ColumnType::{Integer, Text};
 
     use super::*;
 

@@ -7,8 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow};
-use protocol::control::{Control, ControlReply};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;

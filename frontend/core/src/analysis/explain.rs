@@ -5,7 +5,7 @@
 //! event, the deciding rule is turned off, and the same input is replayed. There is no
 //! counterfactual if the event does not carry enough data to rebuild the input.
 
-use protocol::held_time::can_hold;
+use protocol::control::can_hold;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{DecidedBy, RequestParams, TraceEvent};

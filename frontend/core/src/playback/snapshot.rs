@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use protocol::apiserver::ApiServer;
-use protocol::held_time::HeldClocks;
+use protocol::control::HeldClocks;
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
 use protocol::rules::Preset;
 use protocol::server::LockServer;

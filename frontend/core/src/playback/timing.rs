@@ -1,7 +1,7 @@
 //! When each event happened, by the real clock and by a held one.
 
 use lessons::focus::is_timer;
-use protocol::held_time::can_hold;
+use protocol::control::can_hold;
 use protocol::trace::TraceEvent;
 
 use super::{Playback, Snapshot};

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use protocol::apiserver::LEASE_NAME_LENGTH_MAX;
-use protocol::event::CrashPoint;
 use protocol::ids::{
     Count, FencingToken, MAX_SAFE_INTEGER, NAME_LENGTH_MAX, Name, ObjectKind, OffsetMs,
     OperationCount, OperationMs, TimestampMs, TtlMs, Value, VoteWithinMs, WaitMs,
 };
 use protocol::object::{self, Operation};
 use protocol::rules::{Preset, RuleValue};
+use protocol::trace::CrashPoint;
 use protocol::transaction::LEGS_MAX;
 use protocol::transaction::message::Message;
 use serde_json::{Map, Value as Json, json};

@@ -1,8 +1,7 @@
 //! The endpoints for fault injection and manual message delivery.
 
 use protocol::api::{Outbox, Tables};
-use protocol::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{ControlKind, ControlReply, Delivery, FAULTS_MAX, HoldTime, TimeHeld};
 use serde_json::json;
 
 use super::operations::Call;

@@ -4,10 +4,10 @@ use protocol::control::{
     Alarm, AlarmAction, Clock, Control, ControlKind, Crash, Delivery, Fault, FaultAction,
     OutboxAction,
 };
-use protocol::event::{CrashPoint, DeliveryMode};
 use protocol::ids::{NodeId, ObjectKind, OffsetMs};
 use protocol::object::Operation;
 use protocol::rules::Preset;
+use protocol::trace::{CrashPoint, DeliveryMode};
 use protocol::transaction::message::Message;
 use serde::de::DeserializeSeed as _;
 

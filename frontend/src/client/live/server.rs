@@ -6,8 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use futures_util::future::try_join;
-use protocol::control::{Control, ControlReply};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use protocol::object::Request;

@@ -7,7 +7,7 @@
 mod tests;
 
 use protocol::apiserver::Lease;
-use protocol::held_time::HeldClocks;
+use protocol::control::HeldClocks;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 

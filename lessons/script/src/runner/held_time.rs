@@ -1,4 +1,4 @@
-//! The run's side of [held time](protocol::held_time): holds the clocks, and skips ahead.
+//! The run's side of [held time](protocol::control::HoldTime): holds the clocks, and skips ahead.
 //!
 //! Invariant: latency never decides which side of a skip a request is on. A skip first waits for the
 //! open requests, and it stops wherever a delayed message is due.
@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use protocol::held_time::{HeldClocks, HoldTime, can_hold};
+use protocol::control::{HeldClocks, HoldTime, can_hold};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 

@@ -52,7 +52,7 @@ impl TraceKind {
         Self::Noted { text, step: None, variant: Some(id.to_owned()), outcome: None, program: None }
     }
 
-    /// The annotation that holds its node's clock at the event's `at_ms`. See [`crate::held_time`].
+    /// The annotation that holds its node's clock at the event's `at_ms`. See [`HoldTime`](crate::control::HoldTime).
     pub fn time_marker() -> Self {
         Self::noted_with_outcome("the clock is held at this time".to_owned(), TIME_HELD)
     }

@@ -1,7 +1,7 @@
 //! The rows that a call changed, found by comparing the records in the log.
 
 use protocol::ids::NodeId;
-use protocol::table::{Cell, TableSchema};
+use protocol::machine::{Cell, TableSchema};
 use protocol::trace::ObjectRecord;
 
 use super::calls::Call;

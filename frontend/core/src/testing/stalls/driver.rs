@@ -2,8 +2,7 @@
 
 use std::cell::Cell;
 
-use protocol::control::{Control, ControlReply, FaultAction};
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{Control, ControlReply, FaultAction, HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::object::Request;

@@ -3,7 +3,7 @@ use protocol::object::Request;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use protocol::held_time::{HoldTime, TimeHeld};
+use protocol::control::{HoldTime, TimeHeld};
 use protocol::host::Envelope;
 use protocol::ids::NodeId;
 use script::driver::{Driver, DriverError};

@@ -1,6 +1,6 @@
 //! The sentences that are true of the deposits.
 
-use protocol::held_time::HeldClocks;
+use protocol::control::HeldClocks;
 use protocol::ids::ObjectKind;
 use protocol::sim::World;
 use protocol::trace::{ObjectRecord, Storage, TraceEvent, TraceKind, sender_of};
