@@ -61,7 +61,7 @@ pub use steps::StepSpan;
 use timing::Timing;
 use tracker::Tracker;
 use trip::{Fate, Loss, Trip};
-use verdict::{Findings, Ledgers, Order, Retries, WriteEffect, repeated_by};
+use verdict::{Findings, Ledgers, Retries, WriteEffect, repeated_by};
 
 /// The number of events between checkpoints.
 pub(crate) const CHECKPOINT_EVERY: usize = 64;
@@ -78,7 +78,6 @@ pub struct Playback {
     intervals: Intervals,
     checkers: Checkers,
     retries: Retries,
-    order: Order,
     ledgers: Ledgers,
     /// The checkers' violations, and the duplicates and reorderings that they cannot see.
     violations: Vec<Violation>,
@@ -108,7 +107,6 @@ impl Playback {
             intervals: Intervals::default(),
             checkers: Checkers::new(),
             retries: Retries::default(),
-            order: Order::default(),
             ledgers: Ledgers::default(),
             violations: Vec::new(),
             checks: Checks::default(),
@@ -254,15 +252,6 @@ impl Playback {
         let n_earlier = self.violations.len();
         let write = self.check_invariants(position, event);
         self.findings.observe(position, event, &self.violations[n_earlier..], write, &self.latest);
-        let reordered = entry
-            .trip
-            .as_ref()
-            .and_then(|it| self.order.observe(event, &it.message, &self.entries));
-        // A checker's finding says more about the same write.
-        if let Some(violation) = reordered.filter(|_| self.violations.len() == n_earlier) {
-            self.findings.add_reordering(position, &event.node, &violation);
-            self.violations.push(violation);
-        }
         let violations = &self.violations[n_earlier..];
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         let violated = violations.iter().map(|violation| violation.invariant);
@@ -276,7 +265,7 @@ impl Playback {
 
     /// Records the event's violations, and returns its effect if it is a write to a resource.
     fn check_invariants(&mut self, index: usize, event: &TraceEvent) -> Option<WriteEffect> {
-        let n_earlier = self.checkers.violations().len();
+        let (n_earlier, n_shown) = (self.checkers.violations().len(), self.violations.len());
         self.checkers.observe(event);
         let promise = self.steps.last().and_then(|span| span.promise);
         let retried = self.retries.observe(index, event, promise);
@@ -296,6 +285,10 @@ impl Playback {
                 )
         });
         self.violations.extend(found.cloned());
+        // Any other violation says more about the same write.
+        if self.violations.len() > n_shown + 1 {
+            self.violations.pop_if(|it| it.invariant == Invariant::NoReorderedWrite);
+        }
         write
     }
 

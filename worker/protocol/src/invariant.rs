@@ -16,6 +16,7 @@ use crate::transaction::Grant;
 
 mod coverage;
 mod holders;
+mod order;
 mod register;
 mod transactions;
 mod updates;
@@ -44,6 +45,8 @@ pub enum Invariant {
     OneOperationPerNumber,
     /// Each operation id is applied at most once.
     OneEffectPerOpId,
+    /// A client's older write to a key is never applied after its newer one.
+    NoReorderedWrite,
     /// A key has one shard at a time.
     OneShardPerKey,
     /// AC1: all participants reach the same outcome.
@@ -84,6 +87,7 @@ impl Invariant {
             Self::OneEffectPerWriteId => "no duplicate writes",
             Self::OneOperationPerNumber => "operations in sequence",
             Self::OneEffectPerOpId => "no duplicate operations",
+            Self::NoReorderedWrite => "no reordered writes",
             Self::OneShardPerKey => "one shard per key",
             Self::Agreement => "agreement",
             Self::Validity => "validity",
@@ -120,6 +124,9 @@ impl Invariant {
                  without gaps."
             }
             Self::OneEffectPerOpId => "Operations with the same ID are applied only once.",
+            Self::NoReorderedWrite => {
+                "A client's older write to a key is never applied on top of its newer one."
+            }
             Self::OneShardPerKey => {
                 "No two shards serve the same key at the same time, and a sealed shard never writes."
             }
@@ -145,6 +152,13 @@ impl Invariant {
         }
     }
 
+    /// Whether `expect all invariants hold` and a page's list of invariants leave this one out. No
+    /// rule keeps writes in order unless the client numbers them, so a script must ask for it by
+    /// name. A page still reports a violation.
+    pub fn is_opt_in(self) -> bool {
+        self == Self::NoReorderedWrite
+    }
+
     /// Whether this event makes the invariant relevant.
     fn is_relevant_to(self, kind: &TraceKind) -> bool {
         match self {
@@ -166,6 +180,9 @@ impl Invariant {
             ),
             Self::OneEffectPerWriteId => {
                 matches!(kind, TraceKind::WriteApplied { write_id: Some(_), .. })
+            }
+            Self::NoReorderedWrite => {
+                matches!(kind, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
             }
             Self::OneShardPerKey if matches!(kind, TraceKind::WorkDone { .. }) => true,
             Self::OneOperationPerNumber | Self::OneShardPerKey => {
@@ -218,6 +235,7 @@ pub struct Checkers {
     shard_of_key: BTreeMap<Label, NodeId>,
     sealed: BTreeSet<NodeId>,
     holders: holders::Holders,
+    order: order::Order,
     transactions: transactions::Transactions,
     updates: updates::Updates,
 }
@@ -240,9 +258,10 @@ impl Checkers {
         &self.violations
     }
 
-    /// The invariants relevant to the log so far, in the order of [`Invariant::ALL`].
+    /// The invariants relevant to the log so far, in the order of [`Invariant::ALL`], without the
+    /// [opt-in](Invariant::is_opt_in) ones.
     pub fn relevant(&self) -> impl Iterator<Item = Invariant> + '_ {
-        Invariant::ALL.iter().copied().filter(|invariant| self.relevant.contains(invariant))
+        self.relevant.iter().copied().filter(|invariant| !invariant.is_opt_in())
     }
 
     /// The lineage of the write that the latest event applied, if it applied one.
@@ -305,6 +324,9 @@ impl Checkers {
         }
         if let Some(sentence) = self.updates.observe(event) {
             self.report(Invariant::NoLostUpdate, event, sentence);
+        }
+        if let Some(sentence) = self.order.observe(event) {
+            self.report(Invariant::NoReorderedWrite, event, sentence);
         }
     }
 

@@ -5,7 +5,6 @@ use protocol::invariant::Invariant;
 
 use crate::engine::program::{Line, Program};
 use crate::playback::Playback;
-use crate::playback::verdict::Damage;
 
 /// In order of precedence, for a run with several kinds of damage: a wrong balance comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,8 +26,7 @@ impl Recipe {
         let fence = if has_redis { Self::FencedRedisLock } else { Self::FencedLease };
         let verdict = log.verdict_on(0..log.len());
         let recipes = verdict.findings().map(|finding| match finding.invariant {
-            _ if finding.damage == Damage::Reordered => Self::CompareAndSwap,
-            NoLostUpdate => Self::CompareAndSwap,
+            NoLostUpdate | NoReorderedWrite => Self::CompareAndSwap,
             OneEffectPerWriteId | OneEffectPerOpId => Self::IdempotencyKeys,
             TokensRise | OneHolder | EffectsInTokenOrder | NoOlderEffect => fence,
             OneOperationPerNumber | OneShardPerKey => Self::OneObject,

@@ -13,7 +13,6 @@ use super::Playback;
 mod evidence;
 mod finding;
 mod ledger;
-mod order;
 mod promise;
 mod retries;
 
@@ -23,7 +22,6 @@ pub(crate) use finding::{Damage, Finding, transaction_of};
 pub(super) use ledger::Ledgers;
 use ledger::Update;
 pub use ledger::WriteEffect;
-pub(super) use order::Order;
 pub use promise::Promise;
 pub(crate) use retries::is_unkeyed;
 pub(super) use retries::{Retries, repeated_by};

@@ -187,7 +187,7 @@ impl<D: Driver + 'static> Runner<D> {
                     ),
                 }
             }
-            Expectation::AllHold => match violations.first() {
+            Expectation::AllHold => match violations.iter().find(|it| !it.invariant.is_opt_in()) {
                 Some(violation) => (false, describe(violation)),
                 None if checkers.relevant().next().is_none() => {
                     (false, "nothing is checked: no invariant applies to this run".to_owned())

@@ -59,6 +59,23 @@ fn an_invariant_holds_only_on_the_kinds_that_it_is_checked_on() {
 }
 
 #[test]
+fn a_reordered_write_is_checked_only_by_name() {
+    let claim = "A claim ledger lease=jobs token=1";
+    for (first, second, expected) in [
+        ("write ledger k=1 lease=jobs token=1", "write ledger k=2 lease=jobs token=1", "broken"),
+        ("write ledger k=1 lease=jobs token=1", "write ledger k=1 lease=jobs token=1", "holds"),
+        ("apply stock apples=1", "apply stock apples=2", "broken"),
+        ("apply stock apples+=1", "apply stock apples+=2", "holds"),
+    ] {
+        let checks = checks(&format!(
+            "{claim}\ndelay request from A 1s\nstart A {first}\nA {second}\nfinish A\n\
+             expect {expected} no_reordered_write\nexpect all invariants hold"
+        ));
+        assert!(checks.len() == 2 && checks.iter().all(|check| check.met), "{second}: {checks:?}");
+    }
+}
+
+#[test]
 fn work_on_a_key_that_another_shard_serves_is_a_violation() {
     let lines = "A apply stock apples=1\nA work other key=apples n=1 each_ms=1\n\
                  expect broken one_shard_per_key";

@@ -15,6 +15,7 @@ impl Invariant {
                 &[Resource]
             }
             Self::NoOlderEffect => &[Resource, Account],
+            Self::NoReorderedWrite => &[Resource, Shard],
             Self::OneOperationPerNumber | Self::OneEffectPerOpId | Self::OneShardPerKey => &[Shard],
             Self::Agreement
             | Self::Validity
@@ -36,6 +37,7 @@ impl Invariant {
             Self::OneEffectPerWriteId => "a write with an idempotency key",
             Self::OneOperationPerNumber | Self::OneShardPerKey => "an operation at a shard",
             Self::OneEffectPerOpId => "a shard operation with an ID",
+            Self::NoReorderedWrite => "a write at a resource, or an operation at a shard",
             Self::Agreement
             | Self::Validity
             | Self::Stability

@@ -105,6 +105,7 @@ fn damage_name(invariant: Invariant) -> Option<&'static str> {
         Invariant::NoOlderEffect => Some("stale write"),
         Invariant::OneEffectPerWriteId => Some("duplicate write"),
         Invariant::OneEffectPerOpId => Some("duplicate operation"),
+        Invariant::NoReorderedWrite => Some("reordered write"),
         Invariant::NothingLeftPrepared => Some("orphaned reservation"),
         Invariant::NoOverdraft => Some("overdraft"),
         _ => None,

@@ -92,17 +92,6 @@ impl Findings {
         &self.all
     }
 
-    pub(crate) fn add_reordering(&mut self, index: usize, node: &NodeId, violation: &Violation) {
-        self.all.push(Finding {
-            index,
-            violated_at: index,
-            node: node.clone(),
-            invariant: violation.invariant,
-            damage: Damage::Reordered,
-            sentence: violation.sentence.clone(),
-        });
-    }
-
     /// Observes the event at `index` and its `violations`. `snapshot` already includes the event.
     pub(crate) fn observe(
         &mut self,
@@ -114,8 +103,10 @@ impl Findings {
     ) {
         for Violation { invariant, sentence, .. } in violations {
             let mut damaged = match &write {
-                Some(write) => vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))],
-                None => vec![damage(*invariant, event, snapshot)],
+                Some(write) if *invariant != Invariant::NoReorderedWrite => {
+                    vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))]
+                }
+                _ => vec![damage(*invariant, event, snapshot)],
             };
             damaged.extend(stranded(*invariant, event, snapshot));
             self.all.extend(damaged.into_iter().map(|(node, damage)| Finding {
@@ -166,7 +157,7 @@ pub(crate) fn transaction_of(event: &TraceEvent) -> Option<&Name> {
     }
 }
 
-/// The damage of a violation by any event but a write to a resource.
+/// The damage of a violation that a write's effect on the ledger does not describe.
 fn damage(invariant: Invariant, event: &TraceEvent, snapshot: &Snapshot) -> (NodeId, Damage) {
     use Invariant::*;
     let damage = match (invariant, &event.kind) {
@@ -176,6 +167,7 @@ fn damage(invariant: Invariant, event: &TraceEvent, snapshot: &Snapshot) -> (Nod
         (NoOlderEffect | NoLostUpdate | EffectsInTokenOrder, _) => Damage::StaleTransfer,
         (OneEffectPerWriteId | OneEffectPerOpId, _) => Damage::RepeatedOperation,
         (OneOperationPerNumber, _) => Damage::OutOfOrder,
+        (NoReorderedWrite, _) => Damage::Reordered,
         (OneShardPerKey, _) => Damage::TwoWriters,
         (Agreement, TraceKind::HoldCommitted { .. }) => Damage::DecidedAlone(Decision::Commit),
         (Agreement, TraceKind::HoldAborted { .. } | TraceKind::TombstoneLeft { .. }) => {
