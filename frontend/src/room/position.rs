@@ -2,8 +2,8 @@
 
 use frontend_core::session::record::{NO_GUESS, Record, Run};
 use protocol::ids::Name;
-use script::Script;
 use room::Bookmark;
+use script::Script;
 
 /// A variant's name in the room. A scenario may have no variants, or IDs that are not valid names.
 pub(super) fn variant_name(script: &Script, id: &str) -> Option<Name> {

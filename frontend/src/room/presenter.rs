@@ -10,8 +10,8 @@ use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use protocol::ids::{Label, Name, NodeId};
-use script::{Command, parse_command};
 use room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
+use script::{Command, parse_command};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;

@@ -25,7 +25,16 @@ struct Selection {
 /// Needs neither Leptos nor the optimizer, and reuses the libraries of `cargo xtask` itself.
 const LIGHT: Selection = Selection {
     profile: "--profile=dev",
-    packages: &["checker", "lessons", "protocol", "room", "script", "site", "test-support", "xtask"],
+    packages: &[
+        "checker",
+        "lessons",
+        "protocol",
+        "room",
+        "script",
+        "site",
+        "test-support",
+        "xtask",
+    ],
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.

@@ -22,20 +22,21 @@ pub enum Edit {
 impl Edit {
     /// Classifies a change in a text field.
     pub fn between(before: &str, after: &str) -> Self {
-        let (before, after) = (before.as_bytes(), after.as_bytes());
-        let n_before = before.iter().zip(after).take_while(|(a, b)| a == b).count();
-        let (before, after) = (&before[n_before..], &after[n_before..]);
-        let ends = before.iter().rev().zip(after.iter().rev());
-        let n_after = ends.take_while(|(a, b)| a == b).count();
-        let (removed, added) = (&before[..before.len() - n_after], &after[..after.len() - n_after]);
+        let shared = |pairs: &mut dyn Iterator<Item = (char, char)>| -> usize {
+            pairs.take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum()
+        };
+        let n_start = shared(&mut before.chars().zip(after.chars()));
+        let (before, after) = (&before[n_start..], &after[n_start..]);
+        let n_end = shared(&mut before.chars().rev().zip(after.chars().rev()));
+        let (removed, added) = (&before[..before.len() - n_end], &after[..after.len() - n_end]);
         // An input method replaces a few characters on each keystroke, and Backspace removes one.
-        let is_keystroke = match added.is_ascii() && removed.is_ascii() {
-            true => removed.len() == 1 && added.is_empty(),
-            false => removed.len() <= COMPOSITION_BYTES_MAX,
+        let is_keystroke = match added {
+            "" => removed.chars().count() == 1,
+            _ => !added.contains(|c: char| c.is_ascii()) && removed.len() <= COMPOSITION_BYTES_MAX,
         };
         match removed {
             _ if added.len() > TYPING_BYTES_MAX => Self::Whole,
-            [] => Self::Insertion,
+            "" => Self::Insertion,
             _ if is_keystroke => Self::Deletion,
             _ => Self::Whole,
         }

@@ -190,7 +190,9 @@ fn this_release_writes_the_stored_format() {
 
 #[test]
 fn short_text_that_is_overwritten_stays_in_a_version() {
-    for (typed, replacement) in [("wait 77s # x", "y"), ("MK7", "MK8"), ("NTP", ""), ("No", "Y")] {
+    for (typed, replacement) in
+        [("wait 77s # x", "y"), ("MK7", "MK8"), ("NTP", ""), ("Да", ""), ("No", "Y")]
+    {
         let storage = Memory::default();
         let library = Library::new(&storage, 1);
         let mut document = saved(&library, INVOICES);

@@ -7,8 +7,8 @@ use lessons::challenge::Challenge;
 use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::talk::WhatIf;
-use script::{Script, Step};
 use room::plan::{Content, Stop};
+use script::{Script, Step};
 
 use super::screens::{self, Screen};
 use super::{challenge, closing, what_ifs};

@@ -6,8 +6,8 @@
 use leptos::prelude::*;
 use lessons::focus::Focus;
 use lessons::plan::PresenterGuide;
-use script::Script;
 use room::plan::{Content, Plan, Stop};
+use script::Script;
 use web_sys::UrlSearchParams;
 
 use super::answer_key::answer_key;

@@ -384,6 +384,6 @@ fn answers_are_counted_before_they_are_compared() {
 
 #[test]
 fn a_gift_category_is_not_the_title() {
-    let plan = parse("$CATEGORY: locks\n\n2PC can block. {T}", &[]).unwrap();
+    let plan = parse("$CATEGORY: locks\n\n2PC can block. {T}").unwrap();
     assert_eq!((plan.title.as_str(), plan.stops.len()), ("", 1));
 }

@@ -166,7 +166,7 @@ proptest! {
             let document = &browser.tabs[browser.tab];
             let before = document.is_saved(&library).then(|| document.text().to_owned());
             let is_typing = matches!(action, Action::Type(_) | Action::PasteAtEnd(_));
-            let lost_max = if matches!(action, Action::Backspace(_)) { TYPING_BYTES_MAX } else { 1 };
+            let lost_max = if matches!(action, Action::Backspace(_)) { TYPING_BYTES_MAX } else { 'é'.len_utf8() };
             browser.perform(action);
             let recoverable = browser.recoverable();
             prop_assert_eq!(browser.promised.difference(&recoverable).next(), None);
