@@ -94,14 +94,16 @@ fn lessons_adds_no_dependencies_to_script() {
 }
 
 #[test]
-fn the_front_ends_core_adds_no_dependencies_to_lessons() {
+fn the_front_ends_core_adds_only_a_url_decoder() {
     let own = &[
         "form_urlencoded",
         "frontend-core",
         "lessons",
         "percent-encoding",
         "protocol",
+        "room",
         "script",
+        "search",
         "strsim",
     ];
     check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);

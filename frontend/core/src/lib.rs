@@ -1,8 +1,5 @@
 //! The front end's logic: everything that needs neither Leptos nor a browser.
 //!
-//! **This crate is internal.** Its items are public only for the `frontend` crate, and can change
-//! in any release.
-//!
 //! Start with [`playback`], which derives the state at a cursor from a lab's event log.
 //! `docs/frontend.md` has the module layers. Run the tests with `cargo test -p frontend-core`.
 #![allow(rustdoc::private_intra_doc_links, reason = "it is documented with its private items")]
@@ -12,6 +9,7 @@
 mod testing;
 
 mod analysis;
+mod workshop;
 mod diagram;
 mod engine;
 pub mod kinds;
@@ -26,3 +24,4 @@ pub use diagram::{layout, map, sequence};
 pub use engine::{faults, goal, program, recovery, running, session, simulation, stage};
 #[cfg(any(test, feature = "test-logs"))]
 pub use testing::test_logs;
+pub use workshop::{catalog, plan_file};

@@ -23,6 +23,7 @@ mod availability;
 
 use std::sync::Arc;
 
+use frontend_core::catalog::without_subtitle;
 use frontend_core::playback::Snapshot;
 use frontend_core::session::machine::{self, Intent, Runtime};
 use frontend_core::session::outline::Page;
@@ -50,7 +51,6 @@ use crate::components::toolbar::Toolbar;
 use crate::components::transcript::LiveSentence;
 use crate::figure::{self, Details, Figure, SessionStage, is_outside_steps};
 use crate::loading::start_loading;
-use crate::room::catalog::without_subtitle;
 use crate::room::context::{InRoom, Role};
 use crate::room::notices::attendee_lab_notice;
 use crate::room::present_mode::{PresentButton, present_mode};

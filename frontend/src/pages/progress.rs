@@ -9,6 +9,7 @@ mod results;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use frontend_core::catalog::is_challenge;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use serde::{Deserialize, Serialize};
@@ -20,7 +21,6 @@ use crate::browser::tab_title::set_title;
 use crate::client::api;
 use crate::components::file_button::{JSON, file_button};
 use crate::loading::{load_into, start_loading};
-use crate::room::catalog::is_challenge;
 use crate::sharing::file;
 use groups::{continue_link, groups};
 use results::{has_results, results};

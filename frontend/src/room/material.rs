@@ -1,5 +1,6 @@
 //! The lessons and challenges that a room's plan or votes refer to.
 
+use frontend_core::catalog::{is_challenge, lesson_file};
 use futures_util::future::join_all;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
@@ -8,7 +9,6 @@ use lessons::talk::WhatIf;
 use room::plan::{Content, Stop};
 use room::{Round, Topic};
 
-use super::catalog::{is_challenge, lesson_file};
 use super::question::Question;
 use crate::client::api::{self, ApiError};
 use crate::client::lesson;

@@ -1,11 +1,11 @@
 //! Notices for connection problems, an absent presenter, a diagram that attendees cannot see, and a
 //! vote that a solo attendee may miss.
 
+use frontend_core::catalog::is_challenge;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use room::ROUNDS_MAX;
 
-use super::catalog::is_challenge;
 use super::connection::RoomConnection;
 use super::context::{InRoom, Role};
 use super::storage::Identity;

@@ -98,7 +98,7 @@ pub(crate) fn plans() -> String {
     limits([
         (
             "Plan file, in bytes",
-            count(constant("frontend/src/room/plan_file.rs", "FILE_BYTES_MAX")),
+            count(constant("frontend/core/src/workshop/plan_file.rs", "FILE_BYTES_MAX")),
         ),
         ("Plan as JSON, in bytes", count(plan::PLAN_BYTES_MAX)),
         ("Stops", count(plan::STOPS_MAX)),

@@ -1,5 +1,6 @@
 //! Loads the material that a plan can include.
 
+use frontend_core::catalog::{self, challenge_entry, with_short_versions};
 use futures_util::future::try_join4;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
@@ -9,7 +10,6 @@ use room::plan::Plan;
 
 use crate::client::api::{self, ApiError};
 use crate::loading::{load_into, start_loading};
-use crate::room::catalog::{self, challenge_entry, with_short_versions};
 use crate::room::widgets::failed_load;
 
 const GUIDE: &str = "/presenter-guide.json";

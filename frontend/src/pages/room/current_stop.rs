@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use frontend_core::catalog::is_challenge;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::focus::Focus;
@@ -15,7 +16,6 @@ use super::{challenge, closing, what_ifs};
 use crate::client::lesson;
 use crate::loading::load_latest;
 use crate::pages::challenge::load as load_challenge;
-use crate::room::catalog::is_challenge;
 use crate::room::connection::RoomConnection;
 use crate::room::forecast;
 use crate::room::position::variant_id;

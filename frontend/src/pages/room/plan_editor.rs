@@ -1,6 +1,8 @@
 //! Edits the room's plan. Each change is validated, then saved in a [`PlanDocument`].
 
+use frontend_core::catalog;
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
+use frontend_core::plan_file;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
@@ -20,7 +22,6 @@ use crate::browser::scroll::after_paint;
 use crate::components::document_list::DocumentList;
 use crate::components::file_button::file_button;
 use crate::room::widgets::{alert, button};
-use crate::room::{catalog, plan_file};
 use crate::sharing::file;
 
 /// The length of the built-in plan that a new presenter should start with.

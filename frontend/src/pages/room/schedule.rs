@@ -1,11 +1,11 @@
 //! The presenter's view of the plan: its length, and a list of stops to jump to.
 
+use frontend_core::catalog;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use room::plan::{Plan, Stop};
 use room::{ClientMessage, Target};
 
-use crate::room::catalog;
 use crate::room::connection::RoomConnection;
 
 pub(super) fn summary(plan: &Plan) -> String {

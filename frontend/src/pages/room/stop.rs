@@ -1,5 +1,6 @@
 //! The screen for each kind of stop.
 
+use frontend_core::catalog::{is_challenge, kind};
 use leptos::prelude::*;
 use lessons::article::{Article, Section};
 use protocol::ids::Name;
@@ -12,7 +13,6 @@ use crate::client::api;
 use crate::client::lesson;
 use crate::loading::{load_into, start_loading};
 use crate::pages::lesson::LessonPlayer;
-use crate::room::catalog::{is_challenge, kind};
 use crate::room::context::InRoom;
 use crate::room::question::Question;
 use crate::room::vote::{Solution, custom_vote};

@@ -1,11 +1,11 @@
 //! Keeps what is typed into a stop's form as a document, until the stop is in a plan.
 
+use frontend_core::catalog;
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use leptos::prelude::*;
 use room::plan::Stop;
 
 use crate::browser::documents::{OpenDocument, change_library, confirm_unload, library};
-use crate::room::catalog;
 use crate::room::storage::Scope;
 
 /// Where release 0.2 kept a tab's one draft, with the same text as today's documents.

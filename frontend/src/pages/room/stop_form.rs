@@ -1,6 +1,8 @@
 //! The form for one stop. Each change is saved in its [`StopDraft`].
 
+use frontend_core::catalog;
 use frontend_core::documents::Kind;
+use frontend_core::plan_file::is_same_answer;
 use leptos::prelude::*;
 use lessons::scenarios::all_scenarios;
 use room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
@@ -9,8 +11,6 @@ use super::course::Course;
 use super::stop_draft::StopDraft;
 use crate::browser::documents::tracked_library;
 use crate::browser::focus::focus;
-use crate::room::catalog;
-use crate::room::plan_file::is_same_answer;
 use crate::room::widgets::{alert, button};
 
 /// What the time of a stop in a plan depends on.

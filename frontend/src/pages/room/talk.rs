@@ -1,5 +1,6 @@
 //! `/room/talk` and `/room/demo`: a room without audience devices. See [`talk`].
 
+use frontend_core::catalog::{is_challenge, lesson_file};
 use futures_util::future::{join_all, join3};
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;
@@ -12,7 +13,6 @@ use super::{DEMO, Joined, TALK};
 use crate::chunks::load;
 use crate::client::api;
 use crate::client::searcher::Searcher;
-use crate::room::catalog::{is_challenge, lesson_file};
 use crate::room::connection::RoomConnection;
 use crate::room::present_mode::keep_presenting;
 use crate::room::talk;

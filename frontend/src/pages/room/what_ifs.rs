@@ -1,12 +1,12 @@
 //! The questions that audiences ask: which of them a presenter is offered, and their printed form.
 
+use frontend_core::catalog::without_subtitle;
 use leptos::prelude::*;
 use lessons::short::full_slug;
 use lessons::talk::WhatIf;
 use room::plan::{Content, Stop};
 
 use super::screens::Screen;
-use crate::room::catalog::without_subtitle;
 use crate::room::material::Material;
 use crate::room::widgets::prose;
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use frontend_core::catalog::without_subtitle;
 use leptos::prelude::*;
 use lessons::catalogue::PATH_START;
 use lessons::lesson::Lesson;
@@ -12,7 +13,6 @@ use crate::chunks::lazy_view;
 use crate::client::lesson::step_url;
 use crate::pages::lesson::code::Code;
 use crate::pages::lesson::paper;
-use crate::room::catalog::without_subtitle;
 use crate::room::context::InRoom;
 use crate::session::Session;
 

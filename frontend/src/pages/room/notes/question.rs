@@ -1,5 +1,6 @@
 //! The questions in an attendee's notes, each with its premise, their vote and the answer.
 
+use frontend_core::catalog::without_subtitle;
 use frontend_core::wording::plain;
 use leptos::prelude::*;
 use lessons::focus::{Focus, StepFocus};
@@ -9,7 +10,6 @@ use lessons::short::{full_slug, is_short};
 use room::{Round, Topic};
 
 use crate::client::lesson::step_url;
-use crate::room::catalog::without_subtitle;
 use crate::room::material::Material;
 use crate::room::question::Answer;
 use crate::room::widgets::prose;

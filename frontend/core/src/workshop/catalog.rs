@@ -9,7 +9,7 @@ use lessons::short::Version;
 use room::plan::{Content, Plan, Stop};
 
 /// The slug and title of each article.
-pub(crate) const ARTICLES: [(&str, &str); 3] = [
+pub const ARTICLES: [(&str, &str); 3] = [
     ("in-our-system", "Production recipes"),
     ("trial", "Test your lock client"),
     ("electors", "Kubernetes leader election"),
@@ -19,12 +19,12 @@ pub(crate) const ARTICLES: [(&str, &str); 3] = [
 const CHALLENGE_MINUTES: u32 = 8;
 
 /// Whether a [`Content::Lesson`] stop is a challenge. Lessons and challenges share one namespace.
-pub(crate) fn is_challenge(slug: &str) -> bool {
+pub fn is_challenge(slug: &str) -> bool {
     search::challenge::SLUGS.contains(&slug)
 }
 
 /// Lists a challenge as an unnumbered lesson.
-pub(crate) fn challenge_entry(challenge: ChallengeSummary) -> Entry {
+pub fn challenge_entry(challenge: ChallengeSummary) -> Entry {
     Entry {
         number: 0,
         slug: challenge.slug,
@@ -36,7 +36,7 @@ pub(crate) fn challenge_entry(challenge: ChallengeSummary) -> Entry {
 }
 
 /// Lists each short version after its lesson, as an unnumbered lesson.
-pub(crate) fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -> Vec<Entry> {
+pub fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -> Vec<Entry> {
     let short_version = |full: &Entry, version: Version| {
         let slug = version.slug(&full.slug);
         // Without the subtitle, "The paused holder" in a plan file means only the full lesson.
@@ -51,17 +51,17 @@ pub(crate) fn with_short_versions(lessons: Vec<Entry>, guide: &PresenterGuide) -
     lessons.iter().flat_map(with_versions).collect()
 }
 
-pub(super) fn short_title(title: &str, version: Version) -> String {
+pub fn short_title(title: &str, version: Version) -> String {
     format!("{title} ({} version)", version.name())
 }
 
 /// An author writes a lesson's title as `Title: subtitle`.
-pub(crate) fn without_subtitle(title: &str) -> &str {
+pub fn without_subtitle(title: &str) -> &str {
     title.split_once(':').map_or(title, |(title, _)| title)
 }
 
 /// What takes time at a stop.
-pub(crate) fn estimate(guide: &PresenterGuide, content: &Content) -> Estimate {
+pub fn estimate(guide: &PresenterGuide, content: &Content) -> Estimate {
     match content {
         Content::Lesson(slug) | Content::Article(slug) => {
             guide.estimates.get(slug.as_str()).copied().unwrap_or_default()
@@ -76,29 +76,25 @@ pub(crate) fn estimate(guide: &PresenterGuide, content: &Content) -> Estimate {
 }
 
 /// The stop for a lesson or a challenge.
-pub(crate) fn lesson(course: &[Entry], slug: &str) -> Option<Stop> {
+pub fn lesson(course: &[Entry], slug: &str) -> Option<Stop> {
     let entry = course.iter().find(|entry| entry.slug == former_names::current_slug(slug))?;
     let content = Content::Lesson(entry.slug.as_str().try_into().ok()?);
     Some(Stop { minutes: entry.minutes, ..Stop::new(&entry.title, content) })
 }
 
-pub(crate) fn article(slug: &str) -> Option<Stop> {
+pub fn article(slug: &str) -> Option<Stop> {
     let (_, title) = ARTICLES.iter().find(|(known, _)| *known == slug)?;
     Some(Stop::new(title, Content::Article(slug.try_into().ok()?)))
 }
 
-pub(crate) fn scenario(text: &str) -> Option<Stop> {
+pub fn scenario(text: &str) -> Option<Stop> {
     let title = script::parse(text).ok()?.title;
     let title = if title.is_empty() { "Untitled scenario" } else { &title };
     Some(Stop::new(title, Content::Scenario(text.trim_end().to_owned())))
 }
 
 /// Converts a plan from `plans.toml`. A stop's title selects an article, or else one of the slides.
-pub(crate) fn built_in(
-    course: &[Entry],
-    guide: &PresenterGuide,
-    plan: &lessons::plan::Plan,
-) -> Plan {
+pub fn built_in(course: &[Entry], guide: &PresenterGuide, plan: &lessons::plan::Plan) -> Plan {
     let stops = plan.stops.iter().map(|stop| {
         let title = stop.title.as_deref().unwrap_or_default();
         let found = match &stop.lesson {
@@ -120,12 +116,12 @@ pub(crate) fn built_in(
 }
 
 /// The URL of a lesson's or a challenge's file.
-pub(crate) fn lesson_file(slug: &str) -> String {
+pub fn lesson_file(slug: &str) -> String {
     format!("/{}/{slug}.json", if is_challenge(slug) { "challenges" } else { "lessons" })
 }
 
 /// The name of a stop's kind, which is also its keyword in a plan file.
-pub(crate) fn kind(content: &Content) -> &'static str {
+pub fn kind(content: &Content) -> &'static str {
     match content {
         Content::Lesson(slug) if is_challenge(slug.as_str()) => "challenge",
         Content::Lesson(_) => "lesson",
@@ -143,7 +139,8 @@ mod tests {
     #[test]
     fn article_titles_match_their_sources() {
         for (slug, title) in ARTICLES {
-            let source = std::fs::read_to_string(format!("../lessons/articles/{slug}.md")).unwrap();
+            let source =
+                std::fs::read_to_string(format!("../../lessons/articles/{slug}.md")).unwrap();
             assert!(source.contains(&format!("title: {title}\n")), "{slug}");
         }
     }

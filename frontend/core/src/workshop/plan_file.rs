@@ -15,13 +15,13 @@ use lessons::catalogue::Entry;
 use room::plan::{Content, Plan, Stop};
 
 use super::catalog;
-pub(crate) use answers::is_same as is_same_answer;
+pub use answers::is_same as is_same_answer;
 use reader::Reader;
 
 /// Fits the largest plan in UTF-16, with comments.
 const FILE_BYTES_MAX: usize = 256_000;
 
-pub(crate) fn write(plan: &Plan) -> String {
+pub fn write(plan: &Plan) -> String {
     let mut lines = vec![format!("plan: {}", plan.title)];
     for Stop { title, content, minutes, notes, is_optional } in &plan.stops {
         let subject = match content {
@@ -45,7 +45,7 @@ pub(crate) fn write(plan: &Plan) -> String {
 }
 
 /// Call this before reading a file into memory.
-pub(crate) fn check_size(n_bytes: f64) -> Result<(), String> {
+pub fn check_size(n_bytes: f64) -> Result<(), String> {
     if n_bytes > FILE_BYTES_MAX as f64 {
         return Err(format!(
             "The file has {n_bytes} bytes, and the limit is {FILE_BYTES_MAX}. Choose a plan file."
@@ -55,7 +55,7 @@ pub(crate) fn check_size(n_bytes: f64) -> Result<(), String> {
 }
 
 /// Parses and validates a file's text. The error is a message for the presenter.
-pub(crate) fn read(text: &str, course: &[Entry]) -> Result<Plan, String> {
+pub fn read(text: &str, course: &[Entry]) -> Result<Plan, String> {
     let text = text.replace("\r\n", "\n");
     let mut reader = Reader::new(course);
     let lines: Vec<_> = text.split(['\n', '\r']).collect();

@@ -6,7 +6,7 @@ use lessons::short::{Version, full_slug};
 use room::plan::{Stop, TITLE_CHARS_MAX};
 
 use super::quote;
-use crate::room::catalog;
+use crate::catalog;
 
 /// A page of the course.
 struct Candidate {

@@ -303,7 +303,7 @@ fn an_unknown_page_gets_the_nearest_one_as_a_suggestion() {
 
 #[test]
 fn the_manuals_example_loads_with_any_line_endings() {
-    let manual = include_str!("../../../../docs/workshop-plans.md");
+    let manual = include_str!("../../../../../docs/workshop-plans.md");
     let text = manual.split("```").nth(1).unwrap().trim_start_matches("text");
     let plan = parse(text).unwrap();
     assert_eq!(plan.stops.len(), 6);

@@ -126,7 +126,7 @@ fn unescape(value: &str) -> Item<'_> {
 }
 
 /// Whether two answers look the same on screen, where runs of whitespace collapse.
-pub(crate) fn is_same(a: &str, b: &str) -> bool {
+pub fn is_same(a: &str, b: &str) -> bool {
     a.split_whitespace().eq(b.split_whitespace())
 }
 
