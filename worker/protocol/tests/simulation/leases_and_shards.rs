@@ -99,6 +99,7 @@ fn published_lease_and_fence_rules_violate_invariants() {
         Invariant::NoOlderEffect,
         Invariant::NoLostUpdate,
         Invariant::OneEffectPerWriteId,
+        Invariant::NoReorderedWrite,
     ];
     assert_eq!(violated, BTreeSet::from(expected));
 }

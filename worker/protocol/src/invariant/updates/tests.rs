@@ -1,6 +1,6 @@
 use serde_json::json;
 
-use crate::invariant::check;
+use crate::invariant::{Invariant, check};
 
 /// The positions of the lost updates in a log that opens with a value of 100. Each word is a client,
 /// its request's number and an event: `A2:sent`, or `A2:95` for an applied write.
@@ -26,7 +26,8 @@ fn lost_updates(words: &str) -> Vec<u64> {
         });
         serde_json::from_value(event).expect(word)
     });
-    check(&events.collect::<Vec<_>>()).iter().map(|violation| violation.seq).collect()
+    let violations = check(&events.collect::<Vec<_>>()).into_iter();
+    violations.filter(|it| it.invariant == Invariant::NoLostUpdate).map(|it| it.seq).collect()
 }
 
 #[test]
