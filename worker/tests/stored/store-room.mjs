@@ -32,15 +32,14 @@ async function vote(answer) {
   await host.until(({ room }) => room.poll.n_voted === 1);
 }
 
-if (host.room.workshop) {
-  const stops = [
-    questionStop("Is a lease enough?"),
-    { title: "The paused holder", content: { lesson: "the-paused-holder" } },
-  ];
-  await host.ask({ set_plan: { version: 0, plan: { title: "Stored", stops } } }, "plan");
-  await host.go("next");
-  await vote(1);
-}
+const stops = [
+  questionStop("Is a lease enough?"),
+  { title: "The paused holder", content: { lesson: "the-paused-holder" } },
+];
+await host.ask({ set_plan: { version: 0, plan: { title: "Stored", stops } } }, "plan");
+await host.go("next");
+await vote(1);
+
 await host.show({ lesson: "lose-an-update", variant: "fix", step: 0 });
 await attendee.until(({ room }) => room.shown);
 // An earlier build rejects these messages, and has no wins to store.
@@ -63,7 +62,7 @@ if (host.room.presentation?.stop_started_at_ms) {
   await host.ask({ skip_stop: { index: 0, is_skipped: true } }, "room");
 }
 // An earlier build rejects these too.
-host.send({ replay: { visit: host.room.workshop?.visit, what_if: "stale-write-1" } });
+host.send({ replay: { visit: host.room.workshop.visit, what_if: "stale-write-1" } });
 host.send({ blank: true });
 await host.until(({ room, refused }) => room.presentation?.is_blank ?? refused);
 attendee.send({ raise_hand: true });
