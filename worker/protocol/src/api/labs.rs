@@ -69,7 +69,7 @@ pub struct LabInfo {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ObjectName {
-    /// The kind of object.
+    /// The kind of Durable Object.
     pub kind: ObjectKind,
     /// The object's name.
     pub name: Name,

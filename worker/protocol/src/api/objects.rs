@@ -15,7 +15,7 @@ use crate::trace::{DeliveryMode, ObjectRecord};
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ObjectInfo {
-    /// The kind of object.
+    /// The kind of Durable Object.
     pub kind: ObjectKind,
     /// The object's name.
     pub name: Name,
