@@ -1,9 +1,9 @@
 //! Web Storage for progress and settings. The site also works without it.
 //!
-//! Values are small, and the event log is never stored here. Reads fall back to a lesson's former
-//! slug; writes use the current slug.
+//! Values are small, and the event log is never stored here.
 
 pub(crate) mod sandbox_tab;
+pub(crate) mod upgrade;
 
 use std::collections::BTreeMap;
 
@@ -11,9 +11,11 @@ use frontend_core::goal::Choice;
 use frontend_core::running::Tried;
 use frontend_core::session::record::Answers;
 use frontend_core::session::saved::Place;
-use lessons::former_names;
+use frontend_core::session::saved::upgrade::StoredPlace;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+
+use upgrade::get_for_lesson;
 
 const GOAL_MOVES: &str = "fencepost.moves";
 const TRIED: &str = "fencepost.tried";
@@ -33,8 +35,8 @@ impl Progress {
         self.of > 0 && self.step >= self.of
     }
 
-    /// Whether the lesson is done, including its Part 2 if it has one. Releases up to 0.2 saved
-    /// full progress after Part 1, so the `finished` variants decide.
+    /// Whether the lesson is done, including its Part 2 if it has one. A lesson can gain one after
+    /// the learner has finished it, so the `finished` variants decide.
     pub(crate) fn is_done_with(self, part_two: Option<&str>, finished: &[String]) -> bool {
         let has_finished = |variant| finished.is_empty() || finished.iter().any(|id| id == variant);
         self.is_done() && part_two.is_none_or(has_finished)
@@ -45,8 +47,8 @@ impl Progress {
 pub(crate) type TabPosition = (u32, String, usize);
 
 /// Loads the saved position in a lesson.
-pub(crate) fn place(slug: &str) -> Option<Place> {
-    get_for_lesson::<Option<Place>>("place", slug)?
+pub(crate) fn place(slug: &str) -> Option<StoredPlace> {
+    get_for_lesson::<Option<StoredPlace>>("place", slug)?
 }
 
 /// The page of a lesson that this tab has open.
@@ -64,19 +66,7 @@ pub(crate) fn set_place(slug: &str, place: &Place) {
 
 /// Progress of every lesson, by slug.
 pub(crate) fn all_progress() -> BTreeMap<String, Progress> {
-    migrate_slugs(get("progress").unwrap_or_default())
-}
-
-/// Migrates former slugs. If both slugs have progress, the furthest step wins.
-fn migrate_slugs(stored: BTreeMap<String, Progress>) -> BTreeMap<String, Progress> {
-    let mut all = BTreeMap::<String, Progress>::new();
-    for (name, progress) in stored {
-        let known = all.entry(former_names::current_slug(&name).to_owned()).or_default();
-        if progress.step >= known.step {
-            *known = progress;
-        }
-    }
-    all
+    upgrade::progress(get("progress").unwrap_or_default())
 }
 
 /// Saves progress. The stored step never decreases, and a lesson that is done stays done.
@@ -97,9 +87,9 @@ pub(crate) fn set_current_lesson(slug: &str) {
     set("last-lesson", &slug);
 }
 
-/// The latest answers in any run of a lesson. Releases up to 0.2 kept only those of the last run.
+/// The latest answers in any run of a lesson.
 pub(crate) fn answers(slug: &str) -> Answers {
-    get_for_lesson("answers", slug).or_else(|| Some(place(slug)?.answers)).unwrap_or_default()
+    get_for_lesson("answers", slug).or_else(|| upgrade::answers(slug)).unwrap_or_default()
 }
 
 pub(crate) fn set_answers(slug: &str, answers: &Answers) {
@@ -180,7 +170,7 @@ pub(crate) fn export_progress() -> BTreeMap<String, ExportedProgress> {
 pub(crate) fn import_progress(others: BTreeMap<String, ExportedProgress>) {
     let mut all = all_progress();
     for (slug, mut exported) in others {
-        let slug = former_names::current_slug(&slug).to_owned();
+        let slug = upgrade::slug(&slug);
         exported.finished.iter().for_each(|variant| mark_finished(&slug, variant));
         exported.answers.append(&mut answers(&slug));
         set_answers(&slug, &exported.answers);
@@ -216,21 +206,6 @@ pub(crate) fn set_deployment_url(url: &str) {
 
 pub(crate) fn set_last_room(room: &str) {
     set("last-room", &room);
-}
-
-/// A vote that release 0.1 saved for the workshop notes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Vote {
-    pub(crate) lesson: String,
-    pub(crate) variant: String,
-    pub(crate) step: String,
-    pub(crate) question: String,
-    pub(crate) option: usize,
-}
-
-/// This browser's votes in a room, oldest first.
-pub(crate) fn votes(room: &str) -> Vec<Vote> {
-    get(&format!("votes.{room}")).unwrap_or_default()
 }
 
 /// A private deployment's access code, saved by `site/scripts/deployment/access.js`.
@@ -303,12 +278,6 @@ pub(super) fn storage() -> Option<web_sys::Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-/// Reads a per-lesson value, falling back to the lesson's former slug.
-fn get_for_lesson<T: DeserializeOwned>(kind: &str, slug: &str) -> Option<T> {
-    let read = |name: &str| get(&format!("{kind}.{name}"));
-    read(slug).or_else(|| read(former_names::former_slug(slug)?))
-}
-
 fn get<T: DeserializeOwned>(key: &str) -> Option<T> {
     let text = storage()?.get_item(&format!("{PREFIX}{key}")).ok().flatten()?;
     protocol::json::from_str(&text).ok()
@@ -347,21 +316,5 @@ mod tests {
         assert!(!full.is_done_with(Some("strict"), &["unguarded".into()]));
         assert!(full.is_done_with(Some("strict"), &["unguarded".into(), "strict".into()]));
         assert!(full.is_done_with(None, &["unguarded".into()]));
-    }
-
-    #[test]
-    fn progress_migrates_from_former_slugs() {
-        let at = |step| Progress { step, of: 8 };
-        let stored = [
-            ("03-the-paused-holder", at(5)),
-            ("04-the-fence", at(2)),
-            ("the-fence", at(3)),
-            ("the-lease", at(1)),
-        ];
-        let stored = stored.map(|(name, progress)| (name.to_owned(), progress));
-        let found = migrate_slugs(BTreeMap::from(stored));
-        let found: Vec<_> =
-            found.iter().map(|(slug, progress)| (slug.as_str(), progress.step)).collect();
-        assert_eq!(found, [("the-fence", 3), ("the-lease", 1), ("the-paused-holder", 5)]);
     }
 }

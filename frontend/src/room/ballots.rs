@@ -5,15 +5,11 @@ use room::presentation::Notes;
 use room::{Ballot, ClientMessage, Round};
 
 use super::connection::RoomConnection;
-use super::storage::{Identity, Scope};
+use super::storage::{Identity, Scope, upgrade};
 
 /// The last copy of this attendee's notes, which outlives the room.
 pub(crate) fn saved_notes(code: &str) -> Notes {
-    Scope::Browser.load(&format!("notes.{code}")).unwrap_or_else(|| {
-        // Release 0.2 saved only the rounds.
-        let rounds = Scope::Browser.load(&format!("rounds.{code}")).unwrap_or_default();
-        Notes { rounds, ..Notes::default() }
-    })
+    Scope::Browser.load(&format!("notes.{code}")).unwrap_or_else(|| upgrade::notes(code))
 }
 
 impl RoomConnection {

@@ -2,6 +2,8 @@
 //!
 //! If Web Storage is blocked or full, room pages use the history entry's state, which survives a reload.
 
+pub(crate) mod upgrade;
+
 use js_sys::{Object, Reflect};
 use leptos::prelude::window;
 use serde::de::DeserializeOwned;

@@ -177,7 +177,7 @@ impl Session {
     fn migrate_room(self, log: &[TraceEvent]) -> Option<Record> {
         let machine = self.machine.read_untracked();
         let (plan, variant) = (&machine.plan, machine.variant());
-        let step = saved::migrated_step(log, plan, variant, machine.step());
+        let step = saved::upgrade::migrated_step(log, plan, variant, machine.step());
         let step = step.filter(|_| machine.role == Role::Presenter)?;
         Some(Record::new(variant, step, Run::default()))
     }

@@ -8,7 +8,7 @@ use frontend_core::session::outline::{Page, Part};
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::{NO_GUESS, Position, Record};
 use frontend_core::session::saved;
-use frontend_core::session::saved::Place;
+use frontend_core::session::saved::upgrade::StoredPlace;
 use leptos::prelude::*;
 use protocol::hash::fnv1a_32;
 
@@ -20,16 +20,16 @@ pub(super) struct Store {
     /// A hash of the lesson's script. A saved lab can only be resumed with the script that it ran.
     digest: u32,
     /// What was stored when this tab last read or wrote it.
-    seen: Option<Place>,
+    seen: Option<StoredPlace>,
 }
 
 impl Store {
     /// The stored record, if this tab has not seen it.
     pub(super) fn take_change(&mut self, plan: &Plan) -> Option<Record> {
         let place = storage::place(&self.slug).filter(|place| self.seen.as_ref() != Some(place))?;
-        let record = saved::to_record(&place, plan, self.digest, &storage::answers(&self.slug));
+        let current = place.upgrade(plan, self.digest, &storage::answers(&self.slug));
         self.seen = Some(place);
-        Some(record)
+        Some(saved::to_record(&current, plan))
     }
 
     pub(super) fn save(&mut self, machine: &Machine) {

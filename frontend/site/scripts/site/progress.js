@@ -32,7 +32,7 @@ function loadProgress(sequence) {
   for (const [name, saved] of Object.entries(load("progress") ?? {})) {
     // Former slugs had a numeric prefix (lessons/src/former_names.rs).
     const slug = name.replace(/^\d+-/, "");
-    // Releases up to 0.2 saved full progress after Part 1, so the finished variants decide.
+    // A lesson can gain a Part 2 after the learner has finished it, so the finished variants decide.
     const [partTwo, finished] = [sequence.get(slug), load(`finished.${slug}`) ?? load(`finished.${name}`)];
     const lacksPartTwo = partTwo && Array.isArray(finished) && !finished.includes(partTwo);
     if (saved?.step > (progress.get(slug)?.step ?? 0)) {

@@ -25,23 +25,6 @@ pub(crate) fn set_document(in_url: String, document: Document) {
     set(OPEN_SCENARIO, serde_json::to_string(&OpenScenario { in_url, document }).ok().as_deref());
 }
 
-/// Release 0.2 kept typed text only in the tab. Returns it, oldest first and ending with the text to
-/// show for the script `in_url`, or nothing.
-pub(crate) fn drafts_of_release_0_2(in_url: &str) -> Vec<String> {
-    let mut drafts: Vec<String> = get_for_tab("replaced-drafts").unwrap_or_default();
-    let draft = get("draft");
-    let is_current = draft.is_some() && get("draft-base").is_none_or(|base| base == in_url);
-    drafts.extend(draft);
-    drafts.extend((!is_current && !drafts.is_empty()).then(|| in_url.to_owned()));
-    drafts
-}
-
-pub(crate) fn forget_drafts_of_release_0_2() {
-    set("draft", None);
-    set("draft-base", None);
-    _ = tab_storage().map(|storage| storage.remove_item("replaced-drafts"));
-}
-
 /// The URL fragment at which the user left one of the sandbox's two tabs.
 pub(crate) fn last_fragment(tab: &str) -> Option<String> {
     get(&format!("sandbox{tab}"))
@@ -60,12 +43,12 @@ pub(crate) fn set_oversized(fragment: Option<&str>) {
     set("oversized", fragment);
 }
 
-fn get(name: &str) -> Option<String> {
+pub(super) fn get(name: &str) -> Option<String> {
     tab_storage()?.get_item(&format!("{PREFIX}{name}")).ok()?
 }
 
 /// A failure removes the old value, so that a reload never shows outdated text.
-fn set(name: &str, text: Option<&str>) {
+pub(super) fn set(name: &str, text: Option<&str>) {
     let (Some(storage), key) = (tab_storage(), format!("{PREFIX}{name}")) else { return };
     if text.is_none_or(|text| storage.set_item(&key, text).is_err()) {
         _ = storage.remove_item(&key);

@@ -9,20 +9,20 @@ use gloo_timers::callback::Interval;
 use leptos::prelude::*;
 use lessons::plan::PresenterGuide;
 use protocol::ids::Name;
+use room::Round;
 use room::plan::{Content, Stop};
 use room::presentation::Notes;
-use room::{Poll, Round, Topic};
 use wasm_bindgen_futures::spawn_local;
 
 use super::advice;
 use super::course::load_guide;
 use crate::browser::clock::format_date;
-use crate::browser::storage::{self, Vote};
 use crate::browser::tab_title::set_title;
 use crate::loading::{load_into, start_loading};
 use crate::room::ballots::saved_notes;
 use crate::room::connection::RoomConnection;
 use crate::room::material::{Material, slug_at, slug_of};
+use crate::room::storage::upgrade;
 use crate::room::widgets::{button, failed_load};
 use download::download;
 use section::section;
@@ -33,9 +33,7 @@ const RETRY_MS: u32 = 200;
 #[component]
 pub(crate) fn NotesPage(code: String) -> impl IntoView {
     set_title("Your workshop notes");
-    let earlier = storage::votes(&code).into_iter().filter_map(migrate);
-    let mut notes = saved_notes(&code);
-    notes.rounds = earlier.chain(notes.rounds).collect();
+    let notes = upgrade::with_saved_votes(saved_notes(&code), &code);
     view! {
         <main id="main" class="reading" tabindex="-1">
             <h1 class="serif">"Your workshop notes"</h1>
@@ -43,19 +41,6 @@ pub(crate) fn NotesPage(code: String) -> impl IntoView {
             {notes_view(notes, Progress::default())}
         </main>
     }
-}
-
-/// Converts a vote that release 0.1 saved in the browser.
-fn migrate(vote: Vote) -> Option<Round> {
-    let (lesson, variant) = (vote.lesson.try_into().ok()?, vote.variant.try_into().ok()?);
-    let question = room::Question { id: vote.question.try_into().ok()?, n_answers: 0 };
-    Some(Round {
-        id: 0,
-        topic: Topic::Lesson { lesson, variant, step: 0 },
-        poll: Poll { question, is_open: false, n_voted: 1, split: None, before: None },
-        is_revealed: true,
-        votes: [(0, vote.option.try_into().ok()?)].into(),
-    })
 }
 
 /// The notes of an attendee who is in the room.

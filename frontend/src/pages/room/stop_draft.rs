@@ -6,10 +6,7 @@ use leptos::prelude::*;
 use room::plan::Stop;
 
 use crate::browser::documents::{OpenDocument, change_library, confirm_unload, library};
-use crate::room::storage::Scope;
-
-/// Where release 0.2 kept a tab's one draft, with the same text as today's documents.
-const RELEASE_0_2_SLOT: &str = "stop-draft";
+use crate::room::storage::upgrade;
 
 /// The stop that the form started from, and its edited version.
 pub(super) fn from_text(text: &str) -> Option<(Stop, Stop)> {
@@ -31,12 +28,8 @@ pub(super) struct StopDraft {
 impl StopDraft {
     /// Continues the draft `id`, or else the last one that started from `initial`.
     pub(super) fn open(initial: Stop, id: Option<DocumentId>) -> Self {
+        upgrade::adopt_stop_draft();
         let library = library();
-        if let Some(text) = Scope::Tab.get(RELEASE_0_2_SLOT).filter(|text| !text.is_empty())
-            && Document::with_text(&library, Kind::Stop, text).keep(&library).is_ok()
-        {
-            Scope::Tab.remove(RELEASE_0_2_SLOT);
-        }
         let starts_here = |text: &str| from_text(text).is_some_and(|(from, _)| from == initial);
         let mut drafts = library.list(Kind::Stop).into_iter();
         let last = || Some(drafts.find(|it| !it.is_deleted && starts_here(&it.latest.text))?.id);

@@ -13,7 +13,7 @@ use script::{Script, ScriptError, Step, amend};
 use super::runtime::RuntimeChoice;
 use crate::browser::documents::{OpenDocument, confirm_unload, library};
 use crate::browser::scroll;
-use crate::browser::storage::sandbox_tab;
+use crate::browser::storage::{sandbox_tab, upgrade};
 use crate::session::Session;
 use crate::sharing::initial_scenario::{InitialScenario, parse};
 
@@ -301,12 +301,7 @@ impl SandboxState {
 fn reopen(in_url: &str) -> OpenDocument {
     let new = || Document::with_text(&library(), Kind::Scenario, in_url.to_owned());
     let mut document = sandbox_tab::document(in_url).unwrap_or_else(new);
-    let drafts = sandbox_tab::drafts_of_release_0_2(in_url).into_iter();
-    let saves: Vec<_> = drafts.map(|text| document.write(&library(), text, Edit::Whole)).collect();
-    if !saves.is_empty() && saves.iter().all(Result::is_ok) {
-        sandbox_tab::set_document(in_url.to_owned(), document.clone());
-        sandbox_tab::forget_drafts_of_release_0_2();
-    }
+    upgrade::adopt_drafts(&mut document, in_url);
     OpenDocument::new(document)
 }
 

@@ -43,7 +43,7 @@ pub(super) fn start_second_goal(game: Game, slot: String) -> Signal<Option<Strin
     Signal::stored(Some("Second goal, until the room votes".to_owned()))
 }
 
-/// Release 0.2 also saved the screens of "Fix it", which only the presenter opens now.
+/// Restores only the attack, because the presenter opens the screens of "Fix it".
 fn saved_attack(slot: &str) -> Option<String> {
     let attack = Place::parse(&Scope::Tab.get(slot)?).ok()?.attack;
     Some(Place { attack, ..Place::default() }.to_fragment())

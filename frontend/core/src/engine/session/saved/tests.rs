@@ -1,7 +1,8 @@
 use std::collections::BTreeMap;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::upgrade::{StoredPlace, is_from_earlier_script, migrated_step, renumber_by_log};
 use super::*;
 use crate::engine::session::machine::tests::lesson_plan;
 use crate::engine::session::outline::Page;
@@ -14,9 +15,13 @@ fn stored() -> BTreeMap<String, Value> {
 }
 
 fn read(json: &Value) -> Record {
-    let place = protocol::json::from_str(&json.to_string()).unwrap();
     let results = Answers::from([("wakes".into(), 2), ("wakes-fenced".into(), 1)]);
-    to_record(&place, &lesson_plan("the-paused-holder"), DIGEST, &results)
+    read_in(&lesson_plan("the-paused-holder"), json, &results)
+}
+
+fn read_in(plan: &Plan, json: &Value, results: &Answers) -> Record {
+    let stored: StoredPlace = protocol::json::from_str(&json.to_string()).unwrap();
+    to_record(&stored.upgrade(plan, DIGEST, results), plan)
 }
 
 #[test]
@@ -38,6 +43,9 @@ fn the_current_format_is_written_as_it_is_read() {
     let json = &mut stored()["current"].clone();
     // The lesson has one more step than the fixture.
     json["step_ids"].as_array_mut().unwrap().push("retries".into());
+    // Only the reader knows this field.
+    json.as_object_mut().unwrap().remove("running");
+    json["others"][0].as_object_mut().unwrap().remove("running");
     let place = to_place(&read(json), &lesson_plan("the-paused-holder"), DIGEST);
     assert_eq!(serde_json::to_value(place).unwrap(), *json);
 }
@@ -53,8 +61,8 @@ fn progress_is_renumbered_after_a_step_is_removed() {
 #[test]
 fn a_position_without_step_ids_is_renumbered_from_the_list_of_former_steps() {
     // The three steps before this one have been removed.
-    let place = Place { variant: "published".into(), step: 4, ..Place::default() };
-    let record = to_record(&place, &lesson_plan("lost-replies"), DIGEST, &Answers::new());
+    let json = json!({ "lab": "", "variant": "published", "step": 4 });
+    let record = read_in(&lesson_plan("lost-replies"), &json, &Answers::new());
     assert_eq!(record.position, Position::new("published", 1));
 }
 
@@ -94,10 +102,10 @@ fn a_position_at_or_after_the_former_compare_page_opens_the_takeaways() {
     let longer = [current.clone(), vec!["removed".into()]].concat();
     for (digest, step_ids) in [(DIGEST, current), (DIGEST + 1, longer)] {
         for step in [step_ids.len() + 1, step_ids.len() + 2] {
-            let step_ids = step_ids.clone();
-            let place =
-                Place { variant: variant.into(), step, digest, step_ids, ..Place::default() };
-            let opened = plan.resolve(&to_record(&place, &plan, DIGEST, &Answers::new()).position);
+            let json = json!({
+                "lab": "", "variant": variant, "step": step, "digest": digest, "step_ids": step_ids,
+            });
+            let opened = plan.resolve(&read_in(&plan, &json, &Answers::new()).position);
             assert_eq!(opened, Position::new(variant, n_steps + 1));
             assert_eq!(plan.page(variant, opened.step), Page::Takeaways);
         }

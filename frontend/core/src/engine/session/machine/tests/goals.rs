@@ -86,7 +86,8 @@ fn a_position_saved_inside_a_goals_steps_opens_the_goal() {
     let (watched, played) = (lesson_plan("the-paused-holder"), played_plan());
     let convert = |step| {
         let place = saved::to_place(&Record::after("unguarded", step), &watched, 1);
-        let record = saved::to_record(&place, &played, 2, &BTreeMap::new());
+        let place = saved::upgrade::StoredPlace::from(&place).upgrade(&played, 2, &BTreeMap::new());
+        let record = saved::to_record(&place, &played);
         (record.position.step, record.run().n_reached)
     };
     assert_eq!([1, 2, 3, 4, 5].map(convert), [(1, 1), (2, 1), (2, 1), (2, 2), (3, 3)]);

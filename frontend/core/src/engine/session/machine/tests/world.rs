@@ -7,6 +7,7 @@ use crate::engine::goal::{Choice, Standing};
 use crate::engine::session::record::{Answers, NO_GUESS};
 use crate::engine::session::saved;
 use crate::engine::session::saved::Place;
+use crate::engine::session::saved::upgrade::StoredPlace;
 
 const DIGEST: u32 = 7;
 
@@ -111,7 +112,8 @@ impl World {
         let tab = &mut self.tabs[self.active];
         let place = self.stored.as_ref().filter(|place| tab.seen.as_ref() != Some(place))?;
         tab.seen = Some(place.clone());
-        Some(saved::to_record(place, &self.plan, DIGEST, &Answers::new()))
+        let place = StoredPlace::from(place).upgrade(&self.plan, DIGEST, &Answers::new());
+        Some(saved::to_record(&place, &self.plan))
     }
 
     /// Delivers the other tabs' changes.
