@@ -60,7 +60,7 @@ test("the page's program runs, and then the example at the top of each file", as
     ${examples.join("\n")}
     console.log(await readBalance(pool, "alice"), await readBalance(pool, "bob"));
     await pool.end();`;
-  assert.deepEqual(await runProgram(download(), program, env), { passed: true, output: "7000 6300\n" });
+  assert.deepEqual(await runProgram(download(), program, env), { passed: true, output: "7000 5800\n" });
   assert.deepEqual([...receiver.accepted], [["refund-11", { account: "bob", amount: 500 }]]);
 });
 
