@@ -42,11 +42,8 @@ pub(crate) fn initial_pane() -> RwSignal<&'static str> {
 
 /// The tab that a link such as `#tab-tables` opens.
 pub(crate) fn linked_pane(href: &str) -> Option<&'static str> {
-    match href.strip_prefix("#tab-")? {
-        // Released lessons can link to a timeline. The transcript lists the same events.
-        "lanes" => Some("transcript"),
-        linked => PANES.into_iter().map(|(id, _)| id).find(|id| *id == linked),
-    }
+    let linked = href.strip_prefix("#tab-")?;
+    PANES.into_iter().map(|(id, _)| id).find(|id| *id == linked)
 }
 
 /// Scrolls back to the dock if its slider is in use, and returns whether it is. On a phone, the text
@@ -293,6 +290,6 @@ mod tests {
         for id in ["requests", "tables", "source", "transcript"] {
             assert_eq!(open(id), Some(id));
         }
-        assert_eq!((open("lanes"), open("other")), (Some("transcript"), None));
+        assert_eq!(open("other"), None);
     }
 }

@@ -81,7 +81,7 @@ const STARTERS: &[(&str, &str)] = &[
 ];
 
 /// The ids of the tabs that `pane:` links can open.
-const PANES: [&str; 5] = ["lanes", "requests", "tables", "source", "transcript"];
+const PANES: [&str; 4] = ["requests", "tables", "source", "transcript"];
 
 /// A code block whose info string starts with one of these is replaced by what it names.
 const EMBEDS: [&str; 3] = ["experiment ", "recipe ", "starter "];
