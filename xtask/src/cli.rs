@@ -148,7 +148,7 @@ mod tests {
             "test --only=lint,unit --test --host --dev",
             "test --dev",
             "package --branch release",
-            "smoke http://x --lesson 03 --think 60",
+            "smoke http://x --lesson 2 --think 60",
             "smoke http://x --script=a.txt",
             "bench --rounds 1 --seconds 2 --only transfer-2",
             "bench -- --only room",

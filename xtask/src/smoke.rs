@@ -5,7 +5,7 @@
 //! tests; only the driver differs. A failed assertion fails the command and reports its line.
 //!
 //! `--think SECONDS` pauses between steps. A long pause lets idle Durable Objects hibernate, which
-//! must not affect the outcome. `--lesson NAME` takes a number, a current or former slug, a
+//! must not affect the outcome. `--lesson NAME` takes a number, a slug, a
 //! variant's name as printed, or a challenge's slug. `--script FILE` runs a script saved from the
 //! sandbox.
 
@@ -23,7 +23,6 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use lessons::former_names;
 use lessons::publish::{self, SOURCES, Source};
 use script::runner::Runner;
 use script::sim_driver::block_on;
@@ -99,16 +98,13 @@ impl Job {
         format!("{} [{}]", self.title, self.variant).replace(" []", "")
     }
 
-    /// Whether `--lesson` selects this job. Former slugs began with a number, and still match by
-    /// prefix.
+    /// Whether `--lesson` selects this job.
     fn matches(&self, query: &str) -> bool {
         let Some(source) = self.source else { return self.title == query };
         let (lesson, variant) = query.split_once(' ').unwrap_or((query, ""));
-        let former = former_names::former_slug(source.slug).unwrap_or_default();
         let is_lesson = lesson == source.slug
             || (lesson == source.number().to_string()
-                && (lesson != "0" || source.slug == lessons::catalogue::FIRST_LESSON))
-            || (lesson.len() > 1 && former.starts_with(lesson));
+                && (lesson != "0" || source.slug == lessons::catalogue::FIRST_LESSON));
         is_lesson && (variant.is_empty() || variant == format!("[{}]", self.variant))
     }
 }
@@ -336,20 +332,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lesson_is_selected_by_number_slug_or_former_slug() {
+    fn a_lesson_is_selected_by_number_or_slug() {
         let selected = |query: &str| {
             let jobs = jobs().expect("scripts that parse").into_iter();
             jobs.filter(|job| job.matches(query)).map(|job| job.name()).collect::<Vec<_>>()
         };
         let both = ["the-paused-holder [unguarded]", "the-paused-holder [strict]"];
-        for query in ["the-paused-holder", "03-the-paused-holder", "03", "2"] {
+        for query in ["the-paused-holder", "2"] {
             assert_eq!(selected(query), both, "{query}");
         }
         assert_eq!(selected("the-paused-holder [strict]"), both[1..]);
-        assert_eq!(selected("03-the-paused-holder [strict]"), both[1..]);
         // Three slugs share this prefix.
         assert!(selected("the-fence").iter().all(|name| name.starts_with("the-fence [")));
-        assert!(selected("the").is_empty());
+        assert!(selected("the").is_empty() && selected("03").is_empty());
         assert_eq!(selected("charge-twice"), ["charge-twice"]);
     }
 
