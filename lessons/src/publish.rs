@@ -234,7 +234,6 @@ impl Course {
         for article in &self.articles {
             files.push((format!("articles/{}.json", article.slug), json(article)?));
         }
-        // Kept for programs that read the claims without the cases.
         files.push(("claims.json".to_owned(), json(&self.findings.claims)?));
         files.push(("plans.json".to_owned(), json(&self.plans)?));
         files.push(("presenter-guide.json".to_owned(), json(&self.presenter_guide)?));

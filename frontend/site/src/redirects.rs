@@ -14,8 +14,8 @@ const ALIASES: [(&str, &str); 5] = [
 
 /// The file `_redirects`, as Cloudflare's static assets read it.
 ///
-/// Query strings are preserved. The status is 302 because browsers cache a 301, which would break
-/// after a rollback to a release that only has the old URL.
+/// Query strings are preserved. The status is 302 because browsers cache a 301, and a file's
+/// page can change.
 pub(crate) fn file(sources: Vec<(String, String)>) -> String {
     let aliases = ALIASES.map(|(from, to)| (from.to_owned(), to.to_owned()));
     // Wildcards go last: rules after one count as dynamic, which is slower and limited to 100.

@@ -91,7 +91,7 @@ impl RoomEndpoint {
             ServerMessage::Joined(session) => {
                 Scope::Browser.set(&self.secret_slot(), &session.secret);
                 set_last_room(&self.connection.code.get_value());
-                // An older room, during a rolling deploy, sends no time.
+                // A talk runs in this tab and sends no time, so it uses the device's clock.
                 let now_ms = Some(session.now_ms).filter(|now_ms| *now_ms > 0);
                 self.connection.clock.set_value(now_ms.map(Clock::from_server_time));
                 joined.set(Some(session));

@@ -85,7 +85,7 @@ impl Session {
                 self.open(record, Runtime::Live, Intent::Look);
                 return Ok(());
             }
-            // An older release saved a lab before its setup had named the variant.
+            // A stored lab whose setup never named its variant cannot be continued.
             if driver.log().last_seq() <= 1 {
                 return Err(Failure::Unusable("The lab was never set up.".to_owned()));
             }

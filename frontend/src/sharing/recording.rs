@@ -18,7 +18,7 @@ const FULL_RECORDS_BYTES_MAX: usize = 100_000_000;
 /// A parsed recording.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Recording {
-    /// Empty in trial recordings from earlier releases.
+    /// Empty if the file has none.
     pub(crate) title: String,
     /// Every event, with deltas expanded to full records.
     pub(crate) events: Vec<Arc<TraceEvent>>,

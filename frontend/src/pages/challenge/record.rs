@@ -19,7 +19,7 @@ pub(super) struct Record {
     slug: StoredValue<Option<String>>,
     /// The latest attacks, newest first.
     attacks: RwSignal<Vec<Vec<String>>>,
-    /// The shortest win. Empty if there is none, or if an earlier release saved only `reached`.
+    /// The shortest win. It can be empty even if `reached` counts a win.
     pub(super) best: RwSignal<Vec<String>>,
     reached: RwSignal<usize>,
 }

@@ -88,7 +88,7 @@ impl Client {
         });
         let version = observed.map_or(0, |lease| lease.version).try_into().ok();
         // A renewal must change the Lease, as `renewTime` does, or no candidate would notice it. On real
-        // time, released scripts assert the versions that they get without this.
+        // time, saved scripts assert the versions that they get without this.
         let renewed = self.held_ms.map(|at_ms| ("renewed-at-ms".to_owned(), at_ms.to_string()));
         let (labels, annotations) = (Default::default(), renewed.into_iter().collect());
         let (namespace, name) = (namespace(), name.to_string());

@@ -138,7 +138,7 @@ impl Plan {
     }
 
     /// The page that a position stands for. Part 2 follows the last step of Part 1 directly.
-    /// Earlier releases stored positions beyond the last page.
+    /// A position beyond the last page stands for that page.
     pub fn resolve(&self, position: &Position) -> Position {
         let variant = self.known_variant(&position.variant);
         match (&self.outline, self.part(variant)) {

@@ -156,7 +156,7 @@ impl Machine {
         if lab.is_none() && self.role == Role::Author {
             self.runtime = Runtime::Simulator;
         }
-        // A room's bookmark and an older release's record do not say how far their lab has run.
+        // A room's bookmark does not say how far its lab has run.
         if matches!(load, Load::Connect(_)) && turn.log.n_run > self.record.run().n_reached {
             self.record.run_mut().n_reached = turn.log.n_run;
         }

@@ -72,7 +72,7 @@ impl Machine {
         self.stash.clear();
         self.autoplay = Autoplay::Off;
         self.record = record;
-        // Earlier releases had a page between the parts.
+        // A stored position after the last step of Part 1 stands for the start of Part 2.
         if self.plan.part(self.variant()) == Some(Part::One) {
             self.record.position = self.plan.resolve(&self.record.position);
         }
