@@ -2,7 +2,7 @@
 // reader has chosen, room for what the program adds, and a press on the first page.
 
 // Some mail apps percent-encode a link's `#`, which makes its fragment part of the path.
-if (location.pathname.includes("%23")) location.replace(location.href.replace("%23", "#"));
+if (location.pathname.includes("%23")) location.replace(location.href.replace(/%23.*/, decodeURIComponent));
 
 // The URL of a room or a lab serves the page that creates one, whose text must not show while the wasm loads.
 if (/^\/(room|labs)\/./.test(location.pathname)) document.documentElement.dataset.subpage = "";
