@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn released_invocations_are_accepted() {
+    fn valid_invocations_are_accepted() {
         assert!(matches!(
             parse("dev --port 9000 --watch --watch"),
             Ok(Some(Command::Dev { watch: true, port: 9000, release: false }))

@@ -42,7 +42,7 @@ const HEALTH_TIMEOUT_MS: u32 = 4_000;
 /// The most events that the API allows per page of the log.
 const PAGE_LIMIT: u64 = 5_000;
 
-/// A response and the log's latest sequence number, which older releases omit.
+/// A response and the log's latest sequence number, if the response has that header.
 type WithSeq<T> = (T, Option<u64>);
 
 /// `POST /api/labs`. If the saved access code is rejected, forgets it and retries as a guest.
