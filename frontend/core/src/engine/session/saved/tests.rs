@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use script::Script;
 use serde_json::{Value, json};
 
 use super::upgrade::{StoredPlace, is_from_earlier_script, migrated_step, renumber_by_log};
