@@ -141,17 +141,17 @@ impl StoredRoom {
         let rows: Vec<MetadataRow> = select(state, SELECT_METADATA, Vec::new())?;
         let Some(row) = rows.first() else { return Ok(None) };
         let metadata = Metadata { schema: SCHEMA, ..parse_metadata(&row.about, SCHEMA)? };
-        let secrets: Vec<AttendeeRow> = select(state, SELECT_ATTENDEES, Vec::new())?;
+        let attendees: Vec<AttendeeRow> = select(state, SELECT_ATTENDEES, Vec::new())?;
         let poll = integer(metadata.record.n_polls().into());
         let votes: Vec<VoteRow> = select(state, SELECT_VOTES, vec![poll])?;
-        let connections = secrets.iter().map(|row| (row.attendee_id, row.connection)).collect();
+        let connections = attendees.iter().map(|row| (row.attendee_id, row.connection)).collect();
         let votes = votes.into_iter().map(|row| (row.attendee_id, row.answer)).collect();
         let room = Room::restore(metadata.record.clone(), connections, votes);
         let room = history::load(state, room)?;
         let hosts =
-            secrets.iter().filter(|row| row.is_host == 1).map(|row| row.attendee_id).collect();
+            attendees.iter().filter(|row| row.is_host == 1).map(|row| row.attendee_id).collect();
         let secrets: BTreeMap<_, _> =
-            secrets.into_iter().map(|row| (row.secret, row.attendee_id)).collect();
+            attendees.into_iter().map(|row| (row.secret, row.attendee_id)).collect();
         let mut present = BTreeMap::<AttendeeId, Attendee>::new();
         for socket in state.get_websockets().into_iter().map(Connection::from) {
             let Some(attachment) = socket.attachment()? else { continue };
