@@ -14,6 +14,7 @@ use script::runner::Runner;
 use script::sim_driver::{SimDriver, block_on};
 
 use super::run::Run;
+use super::verdicts::on_real_time;
 use crate::engine::faults::WAIT_MAX_MS;
 use crate::testing::test_logs::START_MS;
 
@@ -64,7 +65,7 @@ impl Driver for Remote {
 fn a_lease_expires_soon_after_its_holder_pauses() {
     for guard in ["at_least", "claimed"] {
         for rtt_ms in [10, 150, 300, 1_000] {
-            let script = parse(&LEASE.replace("at_least", guard)).unwrap();
+            let script = parse(&on_real_time(LEASE).replace("at_least", guard)).unwrap();
             let entry = Run::at(&script, "", 0, 1).entry("Pause A").unwrap();
             let lab = SimDriver::new(START_MS, script.preset("")).with_jitter(move || rtt_ms / 2);
             let remote = Rc::new(Remote { lab, rtt_ms });

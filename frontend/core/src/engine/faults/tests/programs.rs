@@ -6,6 +6,7 @@ use protocol::invariant::Invariant;
 use script::parse;
 
 use super::run::Run;
+use super::verdicts::on_real_time;
 use super::verdicts::{lesson, scenario};
 use crate::testing::test_logs::COURSE;
 
@@ -91,7 +92,7 @@ fn a_resumed_client_continues_its_call() {
         ("crash ledger at now and stay down", "down"),
         ("resume A\nrules ledger guard=none\nA read ledger balance\npause A", "115"),
     ] {
-        let mut run = scenario(&format!("{}{commands}", PAUSED_HOLDER));
+        let mut run = scenario(&(on_real_time(PAUSED_HOLDER) + commands));
         run.choose("Resume A").says(expected);
     }
 }

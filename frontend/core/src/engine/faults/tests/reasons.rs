@@ -3,6 +3,7 @@
 use lessons::focus::Focus;
 use lessons::scenarios::{LEASE, TRANSFER};
 
+use super::verdicts::on_real_time;
 use super::verdicts::{lesson, scenario};
 use crate::analysis::explain::caption;
 use crate::analysis::narration::sentence;
@@ -81,7 +82,7 @@ fn a_participant_that_stays_in_doubt_has_a_reason() {
 
 #[test]
 fn a_restart_says_whether_the_storage_survived() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     for (crash, expected) in
         [("and lose storage", "with empty storage"), ("at now", "from storage")]
     {

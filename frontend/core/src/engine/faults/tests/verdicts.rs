@@ -13,6 +13,11 @@ use crate::testing::test_logs::COURSE;
 
 const STALE: &str = "Write with a stale token";
 
+/// An example as a user runs it after removing `time held`.
+pub(super) fn on_real_time(example: &str) -> String {
+    example.replace("time held\n", "")
+}
+
 pub(super) fn scenario(text: &str) -> Run {
     let script = parse(text).unwrap();
     Run::at(&script, "", script.steps.len(), 1)
@@ -33,7 +38,7 @@ pub(super) fn lesson(slug: &str, variant: &str, step: &str) -> Run {
 
 #[test]
 fn a_working_fence_keeps_every_deposit() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     for balance in [120, 140, 160] {
         run.choose(STALE).says(&format!("[ledger: stale write blocked: ${balance} is safe]"));
     }
@@ -67,7 +72,7 @@ fn each_lost_update_is_named_and_then_marked_as_earlier() {
 
 #[test]
 fn a_fence_that_is_turned_on_after_damage_gets_its_credit() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     run.enter("rules ledger guard=none");
     run.choose(STALE).says("[ledger: B's $20 is lost]");
     run.enter("rules ledger guard=at_least");
@@ -102,7 +107,7 @@ fn a_violation_from_the_lesson_is_not_blamed_on_a_fault() {
 
 #[test]
 fn a_reelected_leader_writes_with_a_new_token() {
-    let mut run = scenario(TWO_ELECTORS);
+    let mut run = scenario(&on_real_time(TWO_ELECTORS));
     run.choose("Pause leader A").says("Client B takes over with token 3, and writes $120.");
     run.choose("Pause leader B").says("Client A takes over with token 5, and writes $140.");
     let mut run = lesson("two-leaders", "kept", "leads");
@@ -206,7 +211,7 @@ fn a_partition_acts_on_the_transfer_on_screen() {
 
 #[test]
 fn a_client_retries_a_setup_request_whose_response_is_lost() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     run.enter("drop reply to A");
     run.enter("drop reply to B");
     run.choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
@@ -214,7 +219,7 @@ fn a_client_retries_a_setup_request_whose_response_is_lost() {
 
 #[test]
 fn a_client_whose_read_fails_starts_over() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     run.choose("Lose a response");
     run.enter("unreachable ledger read times=1");
     run.choose("Lose a response").says("[ledger: retry not applied twice]");
@@ -223,7 +228,7 @@ fn a_client_whose_read_fails_starts_over() {
 
 #[test]
 fn a_client_whose_read_fails_twice_does_not_write() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     run.choose("Lose a response");
     // The entry was planned before this fault.
     let entry = run.entry("Lose a response").unwrap();
@@ -246,7 +251,7 @@ fn a_saved_scenario_replays_with_the_same_verdict() {
 
 #[test]
 fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
-    let mut run = scenario(LEASE);
+    let mut run = scenario(&on_real_time(LEASE));
     run.runner.start_recording();
     run.choose(STALE);
     let edited = scenario(&format!("{}  B read ledger balance", run.runner.script()));
@@ -256,13 +261,14 @@ fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
 
 #[test]
 fn an_experiment_that_names_no_outcome_still_has_a_caption() {
-    let saved = format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", LEASE);
+    let saved =
+        format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", on_real_time(LEASE));
     scenario(&saved).screen(&Focus::default(), None).unwrap().says("The ledger crashes.");
 }
 
 #[test]
 fn names_that_an_expression_cannot_contain_still_work() {
-    let script = LEASE.replace("clients A B", "clients web-1 web-2");
+    let script = on_real_time(LEASE).replace("clients A B", "clients web-1 web-2");
     scenario(&script).choose(STALE).says("[ledger: stale write blocked: $120 is safe]");
 }
 
