@@ -1,7 +1,7 @@
 //! A challenge's text, as the front end loads it from `/challenges/SLUG.json`.
 //!
 //! The moves, the fewest-moves figure and the verdicts on the fixes are not here: the model checker
-//! computes them (`search::challenge`).
+//! computes them (`model_checker::challenge`).
 
 use serde::{Deserialize, Serialize};
 

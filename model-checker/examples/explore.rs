@@ -5,15 +5,21 @@
 
 use std::time::Instant;
 
+use model_checker::{Explorer, ExtraRequest, TransferBounds, TransferModel};
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
-use search::{Bounds, Explorer, ExtraRequest, Transfer};
 
 fn main() {
-    let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
+    let bounds =
+        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
     let rules = TwoPhaseRules::repaired();
-    let model =
-        Transfer { rules, n_accounts: 2, says_no: false, also: ExtraRequest::Nothing, bounds };
+    let model = TransferModel {
+        rules,
+        n_accounts: 2,
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
+        bounds,
+    };
     let started_at = Instant::now();
     let (_, n_states) = Explorer::new(model).exhaust();
     let seconds = started_at.elapsed().as_secs_f64();

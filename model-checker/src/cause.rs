@@ -11,12 +11,12 @@ use protocol::rules::Rules;
 use crate::explorer::fingerprint;
 use crate::lease::client::{Message, Request};
 use crate::lease::model::LeaseModel;
-use crate::model::{Property as _, World};
+use crate::model::{Model, Property as _};
 use crate::nonblocking::NonblockingModel;
-use crate::transfer::{InFlight, Transfer};
+use crate::transfer::{InFlight, TransferModel};
 
 /// A model whose schedules can be rerun under different rules.
-pub(crate) trait Repairable: World + Copy {
+pub(crate) trait Repairable: Model + Copy {
     /// The rules that differ from the fixed preset.
     fn disabled_rules(&self) -> Vec<&'static str>;
 
@@ -34,7 +34,7 @@ pub(crate) trait Repairable: World + Copy {
 /// A minimal set of rules that must stay disabled for `schedule` to violate `invariants`.
 pub(crate) fn relevant_rules<M: Repairable>(
     mut model: M,
-    invariants: &[M::Claim],
+    invariants: &[M::Property],
     schedule: &[M::Action],
 ) -> Vec<&'static str> {
     let violation = invariants.iter().map(|invariant| invariant.bit()).sum();
@@ -61,7 +61,7 @@ fn reproduces<M: Repairable>(model: &M, violation: u32, schedule: &[M::Action]) 
                 successors.push(state);
             }
         }
-        if successors.iter().any(|state| M::told_bits(state) & violation == violation) {
+        if successors.iter().any(|state| M::property_bits(state) & violation == violation) {
             return true;
         }
         let mut seen = HashSet::new();
@@ -84,7 +84,7 @@ fn enable<R: Rules>(mut rules: R, rule: &str) -> R {
     rules
 }
 
-impl Repairable for Transfer {
+impl Repairable for TransferModel {
     fn disabled_rules(&self) -> Vec<&'static str> {
         disabled(self.rules)
     }
@@ -94,14 +94,14 @@ impl Repairable for Transfer {
     }
 
     fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
-        use crate::Action::{Arrive, Duplicate, Fail, Lose};
+        use crate::Action::{Deliver, Duplicate, Fail, Lose};
         let key = |in_flight: &InFlight| {
             let (InFlight::To(txn, account, message) | InFlight::From(txn, account, message)) =
                 in_flight;
             (*txn, *account, discriminant(message))
         };
         match (a, b) {
-            (Arrive(a), Arrive(b)) | (Lose(a), Lose(b)) | (Duplicate(a), Duplicate(b)) => {
+            (Deliver(a), Deliver(b)) | (Lose(a), Lose(b)) | (Duplicate(a), Duplicate(b)) => {
                 key(a) == key(b)
             }
             (Fail(a, a_arrived), Fail(b, b_arrived)) => key(a) == key(b) && a_arrived == b_arrived,
@@ -110,7 +110,7 @@ impl Repairable for Transfer {
     }
 
     fn is_second_write(action: &Self::Action) -> bool {
-        matches!(action, crate::Action::Land(_))
+        matches!(action, crate::Action::Complete(_))
     }
 }
 
@@ -128,7 +128,7 @@ impl Repairable for LeaseModel {
     }
 
     fn is_same_step(a: &Self::Action, b: &Self::Action) -> bool {
-        use crate::lease::system::Action::{Arrive, Land, Resend};
+        use crate::lease::system::Action::{Complete, Deliver, Resend};
         let key = |message: &Message| {
             let nth_write = if let Request::Write { n, .. } = message.ask { n } else { 0 };
             (message.client, message.round, discriminant(&message.ask), nth_write)
@@ -136,12 +136,12 @@ impl Repairable for LeaseModel {
         match (a, b) {
             (Resend(a), Resend(b)) => key(a) == key(b),
             (
-                Arrive { message: a, is_heard: a_received },
-                Arrive { message: b, is_heard: b_received },
+                Deliver { message: a, is_received: a_received },
+                Deliver { message: b, is_received: b_received },
             )
             | (
-                Land { message: a, is_heard: a_received },
-                Land { message: b, is_heard: b_received },
+                Complete { message: a, is_received: a_received },
+                Complete { message: b, is_received: b_received },
             ) => {
                 // `atomic_write` moves a write's response from one step to the other.
                 key(a) == key(b)
@@ -152,7 +152,7 @@ impl Repairable for LeaseModel {
     }
 
     fn is_second_write(action: &Self::Action) -> bool {
-        matches!(action, crate::lease::system::Action::Land { .. })
+        matches!(action, crate::lease::system::Action::Complete { .. })
     }
 }
 

@@ -5,13 +5,13 @@
 //! `lessons/challenges`.
 //!
 //! ```
-//! use search::challenge::Attempt;
+//! use model_checker::challenge::Attempt;
 //!
 //! let win = Attempt::new("lose-an-update", None, &[])?.advice().win.expect("a win exists");
 //! let view = Attempt::new("lose-an-update", None, &win)?.view();
 //! assert!(view.is_won);
 //! assert!(view.replay.script.contains("expect ledger.balance=95"));
-//! # Ok::<(), search::challenge::Error>(())
+//! # Ok::<(), model_checker::challenge::Error>(())
 //! ```
 //!
 //! Links store slugs, fix IDs and move IDs, so these never change.

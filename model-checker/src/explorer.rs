@@ -8,7 +8,7 @@ use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use crate::model::{Property as _, World, always, properties_in};
+use crate::model::{Model, Property as _, always, properties_in};
 
 /// A search's progress so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +27,7 @@ pub enum Verdict<P, A> {
     /// A shortest counterexample.
     Broken {
         /// The invariants that the last step violates.
-        claims: Vec<P>,
+        violated: Vec<P>,
         /// The steps, in order.
         schedule: Vec<A>,
     },
@@ -37,7 +37,7 @@ pub enum Verdict<P, A> {
 
 /// An incremental breadth-first search of a model.
 #[derive(Debug)]
-pub struct Explorer<M: World> {
+pub struct Explorer<M: Model> {
     model: M,
     /// The bits of the invariants to check.
     checked_bits: u32,
@@ -52,7 +52,7 @@ pub struct Explorer<M: World> {
     first_violation: Option<u64>,
 }
 
-impl<M: World> Explorer<M> {
+impl<M: Model> Explorer<M> {
     /// Creates a search that checks every invariant.
     pub fn new(model: M) -> Self {
         let start = model.start();
@@ -60,13 +60,13 @@ impl<M: World> Explorer<M> {
         let fingerprint = fingerprint(&start);
         seen.insert(fingerprint, fingerprint);
         let queue = VecDeque::from([(start, 0)]);
-        let checked_bits = always::<M::Claim>().map(M::Claim::bit).sum();
+        let checked_bits = always::<M::Property>().map(M::Property::bit).sum();
         Self { model, checked_bits, seen, queue, depth: 0, property_bits: 0, first_violation: None }
     }
 
     /// Checks only `invariant`, and ignores violations of the others.
     #[must_use]
-    pub fn for_invariant(self, invariant: M::Claim) -> Self {
+    pub fn for_invariant(self, invariant: M::Property) -> Self {
         Self { checked_bits: invariant.bit(), ..self }
     }
 
@@ -77,7 +77,7 @@ impl<M: World> Explorer<M> {
     }
 
     /// Expands up to `n_states` states. Returns the verdict if the search has finished.
-    pub fn advance(&mut self, n_states: usize) -> Option<Verdict<M::Claim, M::Action>> {
+    pub fn advance(&mut self, n_states: usize) -> Option<Verdict<M::Property, M::Action>> {
         for _ in 0..n_states {
             if let Some(target) = self.first_violation {
                 return Some(self.counterexample(target));
@@ -91,7 +91,7 @@ impl<M: World> Explorer<M> {
 
     /// Explores the whole state space without stopping at violations. Returns every property that
     /// was violated or reached, and the number of states.
-    pub fn exhaust(mut self) -> (Vec<M::Claim>, usize) {
+    pub fn exhaust(mut self) -> (Vec<M::Property>, usize) {
         while self.expand() {}
         (properties_in(self.property_bits).collect(), self.seen.len())
     }
@@ -108,7 +108,7 @@ impl<M: World> Explorer<M> {
                 continue;
             }
             self.seen.insert(fingerprint, parent);
-            let bits = M::told_bits(&next);
+            let bits = M::property_bits(&next);
             self.property_bits |= bits;
             if bits & self.checked_bits != 0 && self.first_violation.is_none() {
                 self.first_violation = Some(fingerprint);
@@ -120,7 +120,7 @@ impl<M: World> Explorer<M> {
 
     /// Reconstructs the schedule that reaches `target`: follows parent fingerprints back to the
     /// initial state, then finds the action for each step forward.
-    fn counterexample(&self, target: u64) -> Verdict<M::Claim, M::Action> {
+    fn counterexample(&self, target: u64) -> Verdict<M::Property, M::Action> {
         let mut path = vec![target];
         while let Some(parent) = path.last().and_then(|last| self.seen.get(last)) {
             if path.last() == Some(parent) {
@@ -139,8 +139,8 @@ impl<M: World> Explorer<M> {
             schedule.push(action);
             state = next;
         }
-        let claims = properties_in(M::told_bits(&state) & self.checked_bits).collect();
-        Verdict::Broken { claims, schedule }
+        let violated = properties_in(M::property_bits(&state) & self.checked_bits).collect();
+        Verdict::Broken { violated, schedule }
     }
 }
 

@@ -31,7 +31,7 @@ pub mod transfer;
 pub mod model;
 
 pub use explorer::{Explorer, Progress, Verdict};
-pub use model::{Property, World};
+pub use model::{Model, Property};
 pub use property::TransferProperty;
 pub use report::{Plan, Report};
-pub use transfer::{Action, Bounds, ClientRequest, ExtraRequest, Transfer};
+pub use transfer::{Action, ClientRequest, ExtraRequest, TransferBounds, TransferModel};

@@ -9,29 +9,29 @@ pub trait Property: Copy + PartialEq + 'static {
     const ALL: &'static [Self];
 
     /// The display label. Matches the page's label if the invariant is also checked on event logs.
-    fn words(self) -> &'static str;
+    fn label(self) -> &'static str;
 
     /// One sentence that describes a violation.
-    fn meaning(self) -> &'static str;
+    fn description(self) -> &'static str;
 
     /// Whether this is an invariant (true in every state) rather than a reachability property.
     fn is_always(self) -> bool;
 
-    /// This property's mask in [`World::told_bits`].
+    /// This property's mask in [`Model::property_bits`].
     fn bit(self) -> u32;
 }
 
 /// A transition system that can be explored.
-pub trait World {
+pub trait Model {
     /// A global state.
     type State: Hash;
     /// A transition between states.
     type Action: Display;
     /// The properties to check.
-    type Claim: Property;
+    type Property: Property;
 
     /// Whether this model checks `property`. Models that share a property type may check only some.
-    fn checks(&self, _property: Self::Claim) -> bool {
+    fn checks(&self, _property: Self::Property) -> bool {
         true
     }
 
@@ -46,7 +46,7 @@ pub trait World {
 
     /// Returns the property bits: the invariants that the last step violated, and the reachability
     /// properties that it satisfied.
-    fn told_bits(state: &Self::State) -> u32;
+    fn property_bits(state: &Self::State) -> u32;
 }
 
 /// Returns the properties whose bits are set in `bits`.

@@ -35,8 +35,8 @@ mod tests {
     #[test]
     fn every_entry_has_the_current_label_of_an_invariant() {
         let lease =
-            always::<crate::lease::property::LeaseProperty>().map(|property| property.words());
-        let labels: Vec<_> = always().map(crate::TransferProperty::words).chain(lease).collect();
+            always::<crate::lease::property::LeaseProperty>().map(|property| property.label());
+        let labels: Vec<_> = always().map(crate::TransferProperty::label).chain(lease).collect();
         for (label, _) in STABLE_NAMES {
             assert!(labels.contains(label), "{label}");
         }

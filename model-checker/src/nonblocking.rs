@@ -32,17 +32,19 @@ pub struct NonblockingBounds {
     /// Coordinator crashes. The coordinator may restart.
     pub crashes: u8,
     /// Coordinator alarms.
-    pub rings: u8,
+    #[serde(rename = "rings")]
+    pub alarms: u8,
     /// Participants that can time out. On its first timeout, a participant asks the coordinator for
     /// the status. On its second, it runs the termination protocol.
-    pub alone: u8,
+    #[serde(rename = "alone")]
+    pub timeouts: u8,
     /// Participant crashes, each followed by an immediate restart.
     pub account_crashes: u8,
     /// Messages dropped without an error.
     pub losses: u8,
     /// Storage losses at participants or acceptors.
-    #[serde(default)]
-    pub disks: u8,
+    #[serde(default, rename = "disks")]
+    pub storage_losses: u8,
 }
 
 /// A model of one transfer under a nonblocking commit protocol.
@@ -60,7 +62,8 @@ pub struct NonblockingModel {
     /// commit depends on this assumption.
     pub is_timely: bool,
     /// The fault bounds.
-    pub times: NonblockingBounds,
+    #[serde(rename = "times")]
+    pub bounds: NonblockingBounds,
 }
 
 const fn yes() -> bool {

@@ -80,7 +80,7 @@ impl TransferProperty {
     }
 
     /// The display label.
-    pub const fn words(self) -> &'static str {
+    pub const fn label(self) -> &'static str {
         match self {
             Self::Agreement => "agreement",
             Self::Validity => "validity",
@@ -101,7 +101,7 @@ impl TransferProperty {
     }
 
     /// One sentence that describes the violation, or the state that was reached.
-    pub const fn meaning(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Agreement => {
                 "One participant committed a transaction that another participant or the \
@@ -146,12 +146,12 @@ impl TransferProperty {
 impl Property for TransferProperty {
     const ALL: &'static [Self] = &Self::ALL;
 
-    fn words(self) -> &'static str {
-        self.words()
+    fn label(self) -> &'static str {
+        self.label()
     }
 
-    fn meaning(self) -> &'static str {
-        self.meaning()
+    fn description(self) -> &'static str {
+        self.description()
     }
 
     fn is_always(self) -> bool {
@@ -165,6 +165,6 @@ impl Property for TransferProperty {
 
 impl fmt::Display for TransferProperty {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.words())
+        f.write_str(self.label())
     }
 }

@@ -43,7 +43,8 @@ pub struct Step {
     /// The step's title in the script.
     pub title: String,
     /// An explanation of one or two sentences.
-    pub meaning: String,
+    #[serde(rename = "meaning")]
+    pub description: String,
 }
 
 /// A schedule that can run on Durable Objects.
@@ -56,9 +57,9 @@ pub struct Replay {
 }
 
 impl Replay {
-    pub(crate) fn begin_step(&mut self, id: String, title: &str, meaning: &str) {
+    pub(crate) fn begin_step(&mut self, id: String, title: &str, description: &str) {
         self.line(format_args!("\nstep {id} \"{title}\""));
-        self.steps.push(Step { id, title: title.to_owned(), meaning: meaning.to_owned() });
+        self.steps.push(Step { id, title: title.to_owned(), description: description.to_owned() });
     }
 
     pub(crate) fn line(&mut self, line: core::fmt::Arguments<'_>) {

@@ -6,11 +6,11 @@ use crate::cause;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
 use crate::lease::model::LeaseModel;
-use crate::model::{Property as _, World, always};
+use crate::model::{Model, Property as _, always};
 use crate::names::stable_name;
 use crate::nonblocking::{self, NonblockingModel};
 use crate::replay::{Replay, Unplayable, capitalized};
-use crate::transfer::{self, Transfer};
+use crate::transfer::{self, TransferModel};
 
 /// The search stops at this many states, which use a few hundred megabytes.
 pub const STATES_MAX: usize = 1_000_000;
@@ -20,11 +20,12 @@ pub const STATES_MAX: usize = 1_000_000;
 #[serde(rename_all = "snake_case")]
 pub enum Plan {
     /// Two-phase commit.
-    Transfer(Transfer),
+    Transfer(TransferModel),
     /// A lease and a fenced resource.
     Lease(LeaseModel),
     /// Nonblocking commit: three-phase commit or Paxos Commit.
-    Silence(NonblockingModel),
+    #[serde(rename = "silence")]
+    Nonblocking(NonblockingModel),
 }
 
 /// A request from the page to the Web Worker.
@@ -33,32 +34,33 @@ pub struct SearchRequest {
     /// The model to check.
     pub plan: Plan,
     /// The label or stable name of the only invariant to check. `None` checks all of them.
-    pub promise: Option<String>,
+    #[serde(rename = "promise")]
+    pub invariant: Option<String>,
 }
 
 impl Plan {
     /// Returns the labels of the invariants that the model checks.
     pub fn invariants(&self) -> Vec<&'static str> {
-        fn labels<M: World>(model: &M) -> Vec<&'static str> {
-            always::<M::Claim>()
+        fn labels<M: Model>(model: &M) -> Vec<&'static str> {
+            always::<M::Property>()
                 .filter(|property| model.checks(*property))
-                .map(M::Claim::words)
+                .map(M::Property::label)
                 .collect()
         }
         match self {
             Self::Transfer(model) => labels(model),
             Self::Lease(model) => labels(model),
-            Self::Silence(model) => labels(model),
+            Self::Nonblocking(model) => labels(model),
         }
     }
 }
 
 /// Creates a search for the named invariant, or for all of them if `invariant` is `None` or
 /// not one that the model checks.
-pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
-    let selected = always::<M::Claim>()
+pub fn explorer<M: Model>(model: M, invariant: Option<&str>) -> Explorer<M> {
+    let selected = always::<M::Property>()
         .filter(|property| model.checks(*property))
-        .find(|property| Some(stable_name(property.words())) == invariant.map(stable_name));
+        .find(|property| Some(stable_name(property.label())) == invariant.map(stable_name));
     let explorer = Explorer::new(model);
     match selected {
         Some(property) => explorer.for_invariant(property),
@@ -67,11 +69,11 @@ pub fn explorer<M: World>(model: M, invariant: Option<&str>) -> Explorer<M> {
 }
 
 /// A model whose schedules can be replayed on Durable Objects.
-pub trait Replayable: World {
+pub trait Replayable: Model {
     /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
     fn relevant_rules(
         &self,
-        _invariants: &[Self::Claim],
+        _invariants: &[Self::Property],
         _schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
         None
@@ -83,15 +85,15 @@ pub trait Replayable: World {
     /// Returns [`Unplayable`] if a script cannot express the schedule.
     fn replay(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable>;
 }
 
-impl Replayable for Transfer {
+impl Replayable for TransferModel {
     fn relevant_rules(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
         Some(cause::relevant_rules(*self, invariants, schedule))
@@ -99,7 +101,7 @@ impl Replayable for Transfer {
 
     fn replay(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
         transfer::schedule::replay(self, invariants, schedule)
@@ -109,7 +111,7 @@ impl Replayable for Transfer {
 impl Replayable for LeaseModel {
     fn relevant_rules(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
         Some(cause::relevant_rules(*self, invariants, schedule))
@@ -117,7 +119,7 @@ impl Replayable for LeaseModel {
 
     fn replay(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
         lease::schedule::replay(self, invariants, schedule)
@@ -127,7 +129,7 @@ impl Replayable for LeaseModel {
 impl Replayable for NonblockingModel {
     fn relevant_rules(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Option<Vec<&'static str>> {
         Some(cause::relevant_rules(*self, invariants, schedule))
@@ -135,7 +137,7 @@ impl Replayable for NonblockingModel {
 
     fn replay(
         &self,
-        invariants: &[Self::Claim],
+        invariants: &[Self::Property],
         schedule: &[Self::Action],
     ) -> Result<Replay, Unplayable> {
         nonblocking::schedule::replay(self, invariants, schedule)
@@ -164,15 +166,18 @@ pub struct Counterexample {
     /// The search's progress when it found the violation.
     pub progress: Progress,
     /// The labels of the invariants that the last step violates.
-    pub claims: Vec<String>,
-    /// A sentence that describes each violation, in the order of `claims`.
-    pub meanings: Vec<String>,
+    #[serde(rename = "claims")]
+    pub violated: Vec<String>,
+    /// A sentence that describes each violation, in the order of `violated`.
+    #[serde(rename = "meanings")]
+    pub descriptions: Vec<String>,
     /// The step titles, in order. Taken from the replay if there is one.
     pub steps: Vec<String>,
     /// The schedule as a script for Durable Objects.
     pub replay: Option<Replay>,
     /// Why there is no replay.
-    pub why_not: Option<String>,
+    #[serde(rename = "why_not")]
+    pub no_replay_reason: Option<String>,
     /// See [`Replayable::relevant_rules`].
     #[serde(default)]
     pub relevant_rules: Option<Vec<String>>,
@@ -186,8 +191,8 @@ pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: u
         Some(Verdict::Clean) => Report::Clean(progress),
         None if progress.n_states >= STATES_MAX => Report::GaveUp(progress),
         None => Report::Searching(progress),
-        Some(Verdict::Broken { claims, schedule }) => {
-            let (replay, why_not) = match model.replay(&claims, &schedule) {
+        Some(Verdict::Broken { violated, schedule }) => {
+            let (replay, no_replay_reason) = match model.replay(&violated, &schedule) {
                 Ok(replay) => (Some(replay), None),
                 Err(reason) => (None, Some(reason.to_string())),
             };
@@ -195,14 +200,17 @@ pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: u
                 Some(replay) => replay.steps.iter().map(|step| step.title.clone()).collect(),
                 None => schedule.iter().map(|step| capitalized(&step.to_string())).collect(),
             };
-            let rules = model.relevant_rules(&claims, &schedule);
+            let rules = model.relevant_rules(&violated, &schedule);
             Report::Broken(Counterexample {
                 progress,
-                claims: claims.iter().map(|property| property.words().to_owned()).collect(),
-                meanings: claims.iter().map(|property| property.meaning().to_owned()).collect(),
+                violated: violated.iter().map(|property| property.label().to_owned()).collect(),
+                descriptions: violated
+                    .iter()
+                    .map(|property| property.description().to_owned())
+                    .collect(),
                 steps,
                 replay,
-                why_not,
+                no_replay_reason,
                 relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
             })
         }

@@ -25,13 +25,14 @@ pub const ACCOUNTS_MAX: u8 = 4;
 /// The maximum number of each event in a schedule. Other events are unbounded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Bounds {
+pub struct TransferBounds {
     /// Clients that run the transaction.
     pub runs: u8,
     /// Coordinator crashes.
     pub crashes: u8,
     /// Coordinator alarms.
-    pub rings: u8,
+    #[serde(rename = "rings")]
+    pub alarms: u8,
     /// Calls that fail, before or after they took effect.
     pub failures: u8,
     /// Messages dropped without an error.
@@ -41,8 +42,8 @@ pub struct Bounds {
     /// Status requests from in-doubt participants.
     pub inquiries: u8,
     /// Storage losses at coordinators or participants.
-    #[serde(default)]
-    pub disks: u8,
+    #[serde(default, rename = "disks")]
+    pub storage_losses: u8,
 }
 
 /// A concurrent or invalid request that is added to the workload.
@@ -63,18 +64,19 @@ pub enum ExtraRequest {
 /// A model of a transfer under two-phase commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Transfer {
+pub struct TransferModel {
     /// The rules of the coordinator and of every account.
     pub rules: TwoPhaseRules,
     /// The number of participants, from 2 to [`ACCOUNTS_MAX`].
     pub n_accounts: u8,
     /// Whether the last participant has insufficient funds and votes no.
-    pub says_no: bool,
+    #[serde(rename = "says_no")]
+    pub votes_no: bool,
     /// The extra request, if any.
-    #[serde(default)]
-    pub also: ExtraRequest,
+    #[serde(default, rename = "also")]
+    pub extra_request: ExtraRequest,
     /// The fault bounds.
-    pub bounds: Bounds,
+    pub bounds: TransferBounds,
 }
 
 /// A message in flight, with the index of its transaction and then the index of its participant.
@@ -103,7 +105,7 @@ pub enum Action {
     /// A client starts a transaction.
     Run(ClientRequest),
     /// A message is delivered.
-    Arrive(InFlight),
+    Deliver(InFlight),
     /// A call fails. The flag is whether it took effect first.
     Fail(InFlight, bool),
     /// A message is dropped without an error.
@@ -111,11 +113,11 @@ pub enum Action {
     /// The network duplicates a message.
     Duplicate(InFlight),
     /// The alarm of this transaction's coordinator fires.
-    Ring(u8),
+    FireAlarm(u8),
     /// An in-doubt participant asks for the outcome.
     Inquire(u8),
     /// The coordinator persists the second write of a non-atomic step.
-    Land(u8),
+    Complete(u8),
     /// This transaction's coordinator crashes and restarts from its log.
     Crash(u8),
     /// This transaction's coordinator restarts with an empty log.
@@ -177,14 +179,14 @@ impl fmt::Display for Action {
             Self::Run(ClientRequest::Second) => {
                 f.write_str("a client starts a second transfer, transaction u")
             }
-            Self::Arrive(in_flight) => write!(f, "delivered: {in_flight}"),
+            Self::Deliver(in_flight) => write!(f, "delivered: {in_flight}"),
             Self::Fail(in_flight, false) => write!(f, "call fails: {in_flight}"),
             Self::Fail(in_flight, true) => write!(f, "call fails after taking effect: {in_flight}"),
             Self::Lose(in_flight) => write!(f, "lost: {in_flight}"),
             Self::Duplicate(in_flight) => write!(f, "duplicated: {in_flight}"),
-            Self::Ring(txn) => write!(f, "the alarm{} fires", txn_suffix(*txn)),
+            Self::FireAlarm(txn) => write!(f, "the alarm{} fires", txn_suffix(*txn)),
             Self::Inquire(account) => write!(f, "{} asks for the outcome", name(*account)),
-            Self::Land(txn) => write!(f, "the second write{} is persisted", txn_suffix(*txn)),
+            Self::Complete(txn) => write!(f, "the second write{} is persisted", txn_suffix(*txn)),
             Self::Crash(txn) => write!(f, "the coordinator{} crashes", txn_suffix(*txn)),
             Self::LoseLog(txn) => write!(f, "the coordinator{} loses its log", txn_suffix(*txn)),
             Self::LoseAccount(account) => write!(f, "{} loses its storage", name(*account)),
@@ -194,7 +196,7 @@ impl fmt::Display for Action {
 
 impl Action {
     /// Explains the step to the user who replays it.
-    pub const fn meaning(&self) -> &'static str {
+    pub const fn description(&self) -> &'static str {
         match self {
             Self::Run(ClientRequest::Usual) => "A client asks the coordinator to run the transfer.",
             Self::Run(ClientRequest::OtherLegs) => {
@@ -204,7 +206,7 @@ impl Action {
                 "A client starts another transfer from the same account. The balance covers only \
                  one of the two."
             }
-            Self::Arrive(_) => "This message is delivered. All other messages stay in flight.",
+            Self::Deliver(_) => "This message is delivered. All other messages stay in flight.",
             Self::Fail(_, false) => {
                 "The call doesn't reach the participant, and the coordinator gets an error \
                  immediately."
@@ -215,9 +217,9 @@ impl Action {
             }
             Self::Lose(_) => "The message is dropped, and its sender gets no error.",
             Self::Duplicate(_) => "The network duplicates the message.",
-            Self::Ring(_) => "The coordinator's alarm, suspended until now, fires.",
+            Self::FireAlarm(_) => "The coordinator's alarm, suspended until now, fires.",
             Self::Inquire(_) => "An in-doubt participant asks the coordinator for the outcome.",
-            Self::Land(_) => "The second of two writes becomes durable.",
+            Self::Complete(_) => "The second of two writes becomes durable.",
             Self::Crash(_) => {
                 "The coordinator loses its in-memory state: the votes it has counted and the \
                  pending client requests. Its log survives."
@@ -231,17 +233,17 @@ impl Action {
     }
 }
 
-impl Transfer {
+impl TransferModel {
     /// Returns the number of transactions.
     pub fn n_transactions(&self) -> u8 {
-        if self.also == ExtraRequest::SecondTransfer { 2 } else { 1 }
+        if self.extra_request == ExtraRequest::SecondTransfer { 2 } else { 1 }
     }
 
     /// Returns an account's opening balance.
     pub fn balance(&self, account: u8) -> i64 {
         let is_payer = account + 1 == self.n_accounts;
-        match self.also {
-            _ if is_payer && self.says_no => 0,
+        match self.extra_request {
+            _ if is_payer && self.votes_no => 0,
             // Covers only one of the two transfers.
             ExtraRequest::SecondTransfer if is_payer => 10 * self.n_payees() + 5,
             _ => 100,
@@ -261,7 +263,7 @@ impl Transfer {
         };
         let payer = self.n_accounts - 1;
         let mut legs: Vec<Leg> = (0..payer).map(|index| leg(index, amount)).collect();
-        if self.also == ExtraRequest::TwiceNamed {
+        if self.extra_request == ExtraRequest::TwiceNamed {
             legs[0] = leg(0, amount / 2);
             legs.insert(0, leg(0, amount / 2));
         }

@@ -24,10 +24,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use lessons::publish::{self, SOURCES, Source};
+use model_checker::challenge::{self, Attempt};
 use script::runner::Runner;
 use script::sim_driver::block_on;
 use script::{Script, parse};
-use search::challenge::{self, Attempt};
 
 use crate::build;
 use crate::progress;

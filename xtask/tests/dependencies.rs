@@ -66,8 +66,8 @@ fn protocol_depends_only_on_serde_and_strum() {
 }
 
 #[test]
-fn search_adds_no_dependencies_to_protocol() {
-    check("search", &[&["search", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
+fn the_model_checker_adds_no_dependencies_to_protocol() {
+    check("model-checker", &[&["model-checker", "protocol"], SERDE, SERDE_JSON, STRUM, MACROS]);
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn the_front_ends_core_adds_only_a_url_decoder() {
         "protocol",
         "room",
         "script",
-        "search",
+        "model-checker",
         "strsim",
     ];
     check("frontend-core", &[own, SERDE, SERDE_JSON, STRUM, MACROS]);

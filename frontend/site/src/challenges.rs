@@ -5,7 +5,7 @@ use askama::Template;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
 use lessons::path;
-use search::challenge::Attempt;
+use model_checker::challenge::Attempt;
 
 use crate::inline;
 use crate::layout::{Kind, Page};

@@ -7,8 +7,8 @@
 use std::time::Duration;
 
 use js_sys::Reflect;
-use search::report::{Replayable, Report, SearchRequest, advance, explorer};
-use search::{Plan, challenge};
+use model_checker::report::{Replayable, Report, SearchRequest, advance, explorer};
+use model_checker::{Plan, challenge};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
@@ -27,15 +27,15 @@ fn main() {
             if let Ok(request) = serde_json::from_str::<challenge::Request>(&text) {
                 return post(&scope, &challenge::respond(&request));
             }
-            let SearchRequest { plan, promise } =
+            let SearchRequest { plan, invariant } =
                 serde_json::from_str(&text).unwrap_or_else(|error| {
                     wasm_bindgen::throw_str(&format!("invalid search request: {error}"))
                 });
-            let invariant = promise.as_deref();
+            let invariant = invariant.as_deref();
             match plan {
                 Plan::Transfer(model) => search(&scope, model, invariant),
                 Plan::Lease(model) => search(&scope, model, invariant),
-                Plan::Silence(model) => search(&scope, model, invariant),
+                Plan::Nonblocking(model) => search(&scope, model, invariant),
             }
         }
     });

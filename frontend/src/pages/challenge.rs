@@ -1,7 +1,7 @@
 //! The challenge page. The learner schedules moves until a goal is reached ("Break it"), and then
 //! picks a fix for the model checker to attack ("Fix it").
 //!
-//! The rules are in `search::challenge`. The page's state is a [`Place`], which the URL holds.
+//! The rules are in `model_checker::challenge`. The page's state is a [`Place`], which the URL holds.
 
 mod attack;
 pub(super) mod checker;
@@ -51,7 +51,7 @@ pub(crate) fn ChallengePage(slug: String) -> impl IntoView {
 
 /// Downloads a challenge's text. The error is a message for the learner.
 pub(super) async fn load(slug: String) -> Result<Challenge, String> {
-    if !search::challenge::SLUGS.contains(&slug.as_str()) {
+    if !model_checker::challenge::SLUGS.contains(&slug.as_str()) {
         return Err("There is no challenge at this URL.".to_owned());
     }
     api::json_file(&format!("/challenges/{slug}.json")).await.map_err(|error| error.to_string())

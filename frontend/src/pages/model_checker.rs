@@ -15,11 +15,11 @@ mod nonblocking_form;
 
 use frontend_core::wording::thousands;
 use leptos::prelude::*;
-use search::explorer::Progress;
-use search::lease::model::LeaseModel;
-use search::nonblocking::NonblockingModel;
-use search::report::{Counterexample, STATES_MAX, SearchRequest};
-use search::{Plan, Report, Transfer};
+use model_checker::explorer::Progress;
+use model_checker::lease::model::LeaseModel;
+use model_checker::nonblocking::NonblockingModel;
+use model_checker::report::{Counterexample, STATES_MAX, SearchRequest};
+use model_checker::{Plan, Report, TransferModel};
 use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
@@ -68,7 +68,7 @@ impl ModelKind {
 #[derive(Clone, Copy)]
 struct Search {
     model_kind: RwSignal<ModelKind>,
-    transfer: RwSignal<Transfer>,
+    transfer: RwSignal<TransferModel>,
     lease: RwSignal<LeaseModel>,
     nonblocking: RwSignal<NonblockingModel>,
     /// The label of the only invariant to check. `None` checks all of them.
@@ -85,14 +85,14 @@ impl Search {
         match self.model_kind.get() {
             ModelKind::Transfer => Plan::Transfer(self.transfer.get()),
             ModelKind::Lease => Plan::Lease(self.lease.get()),
-            ModelKind::Nonblocking => Plan::Silence(self.nonblocking.get()),
+            ModelKind::Nonblocking => Plan::Nonblocking(self.nonblocking.get()),
         }
     }
 
     fn request(self) -> SearchRequest {
         untrack(|| SearchRequest {
             plan: self.plan(),
-            promise: self.invariant.get().map(str::to_owned),
+            invariant: self.invariant.get().map(str::to_owned),
         })
     }
 
@@ -197,7 +197,7 @@ fn url(plan: &Plan, invariant: Option<&str>) -> String {
     match plan {
         Plan::Transfer(model) => transfer_form::write_query(model, &query),
         Plan::Lease(model) => lease_form::write_query(model, &query),
-        Plan::Silence(model) => nonblocking_form::write_query(model, &query),
+        Plan::Nonblocking(model) => nonblocking_form::write_query(model, &query),
     }
     query::url(&query, invariant)
 }
@@ -388,7 +388,7 @@ fn result(search: Search) -> AnyView {
 fn redundant_rules_off(search: Search) -> Option<String> {
     match untrack(|| search.plan()) {
         Plan::Transfer(transfer) => transfer_form::redundant_rules_off(&transfer),
-        Plan::Lease(_) | Plan::Silence(_) => None,
+        Plan::Lease(_) | Plan::Nonblocking(_) => None,
     }
 }
 

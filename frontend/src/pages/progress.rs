@@ -194,7 +194,7 @@ fn from_json(text: &str) -> Result<Saved, String> {
     let is_valid_progress = |entry: &ExportedProgress| {
         entry.progress.step <= entry.progress.of
             && entry.progress.of < 100
-            && entry.best.len() <= search::challenge::MOVES_MAX
+            && entry.best.len() <= model_checker::challenge::MOVES_MAX
     };
     if !lessons.iter().all(|(slug, entry)| is_valid_slug(slug) && is_valid_progress(entry)) {
         return Err(invalid());

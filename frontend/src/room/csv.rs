@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use frontend_core::wording::plain;
 use lessons::html::plain_text;
+use model_checker::challenge::MOVES_MAX;
 use room::{Round, Topic};
-use search::challenge::MOVES_MAX;
 
 use super::material::Material;
 

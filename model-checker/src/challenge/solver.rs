@@ -2,7 +2,7 @@
 
 use super::game::Game;
 use crate::explorer::{Explorer, Verdict};
-use crate::model::{Property, World};
+use crate::model::{Model, Property};
 
 /// The result of a search.
 pub(super) struct Solution<M> {
@@ -31,11 +31,11 @@ struct Continuation<'a, G: Game> {
     state: &'a G::State,
 }
 
-impl<G: Game> World for Continuation<'_, G> {
+impl<G: Game> Model for Continuation<'_, G> {
     /// The game's state, and whether it is a win.
     type State = (G::State, bool);
     type Action = G::Move;
-    type Claim = GoalNotReached;
+    type Property = GoalNotReached;
 
     fn start(&self) -> Self::State {
         (self.state.clone(), false)
@@ -51,7 +51,7 @@ impl<G: Game> World for Continuation<'_, G> {
         Some((state, is_won))
     }
 
-    fn told_bits((_, is_won): &Self::State) -> u32 {
+    fn property_bits((_, is_won): &Self::State) -> u32 {
         u32::from(*is_won)
     }
 }
@@ -62,11 +62,11 @@ struct GoalNotReached;
 impl Property for GoalNotReached {
     const ALL: &'static [Self] = &[Self];
 
-    fn words(self) -> &'static str {
+    fn label(self) -> &'static str {
         "goal not reached"
     }
 
-    fn meaning(self) -> &'static str {
+    fn description(self) -> &'static str {
         "The schedule reached the challenge's goal."
     }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::client::Plan;
 use super::property::LeaseProperty;
 use super::system::{Action, LeaseState, LeaseStateSpace};
-use crate::model::World;
+use crate::model::Model;
 
 /// What the two clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,9 +41,11 @@ pub struct LeaseBounds {
     /// Clock advances of one TTL.
     pub ticks: u8,
     /// Backward jumps of the lease authority's clock, by one TTL each.
-    pub steps_back: u8,
+    #[serde(rename = "steps_back")]
+    pub clock_jumps: u8,
     /// Retries that no response asked for.
-    pub resends: u8,
+    #[serde(rename = "resends")]
+    pub retries: u8,
     /// Resource crashes.
     pub crashes: u8,
     /// Storage losses at the lease authority or the resource.
@@ -60,29 +62,31 @@ pub struct LeaseModel {
     /// The resource's rules.
     pub fence: FenceRules,
     /// The clients' workload.
-    pub story: Workload,
+    #[serde(rename = "story")]
+    pub workload: Workload,
     /// Whether clients claim the resource before they read.
     pub claims: bool,
     /// The bounds on time and faults.
-    pub times: LeaseBounds,
+    #[serde(rename = "times")]
+    pub bounds: LeaseBounds,
 }
 
 impl LeaseModel {
     /// Expands the workload and bounds into a state space.
     pub fn state_space(&self) -> LeaseStateSpace {
-        let LeaseBounds { ticks, steps_back, resends, crashes, losses } = self.times;
+        let LeaseBounds { ticks, clock_jumps, retries, crashes, losses } = self.bounds;
         let plan = Plan {
             claims: self.claims,
             n_ticks: ticks,
-            n_steps_back: steps_back,
-            n_resends: resends,
+            n_steps_back: clock_jumps,
+            n_resends: retries,
             n_crashes: crashes,
             n_losses: losses,
             // A client that learns of a storage loss needs a second round to reacquire the lease.
             n_rounds: if losses > 0 { 2 } else { 1 },
             ..Plan::simple()
         };
-        let plan = match self.story {
+        let plan = match self.workload {
             Workload::Write => plan,
             Workload::Renew => Plan { n_renewals: 1, ..plan },
             Workload::Twins => Plan { names: ["A", "A"], ..plan },
@@ -97,10 +101,10 @@ impl LeaseModel {
     }
 }
 
-impl World for LeaseModel {
+impl Model for LeaseModel {
     type State = LeaseState;
     type Action = Action;
-    type Claim = LeaseProperty;
+    type Property = LeaseProperty;
 
     fn start(&self) -> LeaseState {
         self.state_space().start()
@@ -114,7 +118,7 @@ impl World for LeaseModel {
         self.state_space().next(last, action)
     }
 
-    fn told_bits(state: &LeaseState) -> u32 {
-        LeaseStateSpace::told_bits(state)
+    fn property_bits(state: &LeaseState) -> u32 {
+        LeaseStateSpace::property_bits(state)
     }
 }

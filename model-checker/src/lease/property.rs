@@ -6,7 +6,7 @@
 use crate::model::Property;
 
 macro_rules! properties {
-    ($($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $meaning:literal,)+) => {
+    ($($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $description:literal,)+) => {
         /// An invariant (`always`) or a reachability property (`sometimes`).
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum LeaseProperty { $($(#[$doc])* $name,)+ }
@@ -14,12 +14,12 @@ macro_rules! properties {
         impl Property for LeaseProperty {
             const ALL: &'static [Self] = &[$(Self::$name,)+];
 
-            fn words(self) -> &'static str {
+            fn label(self) -> &'static str {
                 match self { $(Self::$name => $label,)+ }
             }
 
-            fn meaning(self) -> &'static str {
-                match self { $(Self::$name => $meaning,)+ }
+            fn description(self) -> &'static str {
+                match self { $(Self::$name => $description,)+ }
             }
 
             fn is_always(self) -> bool {

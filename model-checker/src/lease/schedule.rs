@@ -11,7 +11,7 @@ use super::client::{Message, Request};
 use super::model::{LeaseModel, Workload};
 use super::property::LeaseProperty;
 use super::system::{Action, LeaseState, START_MS};
-use crate::model::World as _;
+use crate::model::Model as _;
 use crate::replay::{Replay, Unplayable, capitalized, rule_overrides};
 
 /// Builds the script that replays `schedule`.
@@ -23,7 +23,7 @@ pub fn replay(
     invariants: &[LeaseProperty],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
-    if model.story == Workload::Twins {
+    if model.workload == Workload::Twins {
         return Err(Unplayable::OneName);
     }
     let space = model.state_space();
@@ -38,16 +38,16 @@ pub fn replay(
         let Some(next) = space.next(&state, action) else { break };
         let id = (nth + 1).to_string();
         let title = match action {
-            Action::Arrive { message, .. } if arrived.contains(message) => {
+            Action::Deliver { message, .. } if arrived.contains(message) => {
                 format!("Retry: {message}")
             }
-            Action::Arrive { message, .. } => message.to_string(),
+            Action::Deliver { message, .. } => message.to_string(),
             _ => capitalized(&action.to_string()),
         };
         match action {
             // The request has no effect until it is delivered.
             Action::Send(..) | Action::Renew(_) | Action::Resend(_) => {}
-            Action::Arrive { message, is_heard } => {
+            Action::Deliver { message, is_received } => {
                 replay.begin_step(id, &title, explanation(action));
                 arrived.push(*message);
                 let client = client_name(message);
@@ -55,13 +55,13 @@ pub fn replay(
                     let sent_ms = (limit_ms - TICK_MS) as i64 - START_MS as i64;
                     replay.line(format_args!("  clock {client} {}", model.offset(sent_ms)));
                 }
-                if !is_heard {
+                if !is_received {
                     replay.line(format_args!("  drop reply to {client}"));
                 }
                 if next.storing.len() > state.storing.len() {
                     match schedule[nth + 1..].iter().find(has_effect) {
                         // On a Durable Object, the second write follows immediately.
-                        Some(Action::Land { message: landed, .. }) if landed == message => {}
+                        Some(Action::Complete { message: landed, .. }) if landed == message => {}
                         // Arm a crash point between the two writes.
                         Some(Action::Crash) => {
                             replay.line(format_args!("  crash ledger at after_persist"));
@@ -71,7 +71,7 @@ pub fn replay(
                 }
                 replay.line(format_args!("  {client} {}", request(model, message)));
             }
-            Action::Land { .. } => {}
+            Action::Complete { .. } => {}
             Action::Tick | Action::StepBack => {
                 replay.begin_step(id, &title, explanation(action));
                 let offset = model.offset(next.now_ms as i64 - START_MS as i64);
@@ -110,7 +110,8 @@ impl LeaseModel {
     /// The TTL used in the replay, in minutes. Shorter for workloads that wait, because a wait is
     /// limited to ten minutes.
     fn ttl_minutes(&self) -> i64 {
-        let waits = matches!(self.story, Workload::Queue | Workload::Return | Workload::LockDelay);
+        let waits =
+            matches!(self.workload, Workload::Queue | Workload::Return | Workload::LockDelay);
         if waits { 6 } else { 60 }
     }
 
@@ -118,7 +119,7 @@ impl LeaseModel {
     fn offset(&self, model_ms: i64) -> String {
         // Advancing a clock that is behind counts as a correction, so leases keep their remaining
         // time. A clock that may jump back therefore starts ahead.
-        let ahead_ms = i64::from(self.times.steps_back) * TICK_MS as i64;
+        let ahead_ms = i64::from(self.bounds.clock_jumps) * TICK_MS as i64;
         match (model_ms + ahead_ms) / TICK_MS as i64 * self.ttl_minutes() {
             0 => "0".to_owned(),
             minutes => format!("{minutes:+}min"),
@@ -131,7 +132,7 @@ fn setup(replay: &mut Replay, model: &LeaseModel) {
     replay.line(format_args!("rules orders repaired{}", rule_overrides(model.lease)));
     replay.line(format_args!("rules ledger repaired{}", rule_overrides(model.fence)));
     replay.line(format_args!("alarm orders suppress"));
-    if model.times.steps_back > 0 {
+    if model.bounds.clock_jumps > 0 {
         replay.line(format_args!("clock orders {}", model.offset(0)));
     }
 }
@@ -206,13 +207,13 @@ fn expect_changes(replay: &mut Replay, before: &LeaseState, after: &LeaseState) 
 /// Explains a step to the user who replays it.
 fn explanation(action: &Action) -> &'static str {
     match action {
-        Action::Arrive { message, is_heard: false }
+        Action::Deliver { message, is_received: false }
             if !matches!(message.ask, Request::Release { .. }) =>
         {
             "The request arrives. Its response is lost, or arrives after the client has stopped \
              waiting."
         }
-        Action::Arrive { message, .. } => match message.ask {
+        Action::Deliver { message, .. } => match message.ask {
             Request::Acquire { .. } => "The client's acquire request reaches the lock service.",
             Request::Renew { .. } => "The client tries to renew the lease with its fencing token.",
             Request::Claim { .. } => {
@@ -230,7 +231,7 @@ fn explanation(action: &Action) -> &'static str {
         Action::LoseLease => "The lock service loses its grants, its token counter and its queue.",
         Action::LoseResource => "The resource loses its stored values and its high-water mark.",
         // These actions have no step in the script.
-        Action::Land { .. }
+        Action::Complete { .. }
         | Action::Crash
         | Action::Send(..)
         | Action::Renew(_)

@@ -96,9 +96,9 @@ pub enum Action {
     /// A client retries a pending request.
     Resend(Message),
     /// A request is delivered. `is_heard` is whether the client receives the response.
-    Arrive { message: Message, is_heard: bool },
+    Deliver { message: Message, is_received: bool },
     /// The resource stores an admitted write's value: the second half of a non-atomic write.
-    Land { message: Message, is_heard: bool },
+    Complete { message: Message, is_received: bool },
     /// The clock advances by one TTL.
     Tick,
     /// The authority's clock jumps back by one TTL.
@@ -116,7 +116,7 @@ pub enum Action {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = |client: u8| if client == 0 { "A" } else { "B" };
-        let suffix = |is_heard: bool| if is_heard { "" } else { " (response not received)" };
+        let suffix = |is_received: bool| if is_received { "" } else { " (response not received)" };
         match self {
             Self::Send(client, ClientPhase::Idle) => write!(f, "{} sends a request", name(*client)),
             Self::Send(client, ClientPhase::Written) => {
@@ -125,11 +125,11 @@ impl fmt::Display for Action {
             Self::Send(client, _) => write!(f, "{} sends its next request", name(*client)),
             Self::Renew(client) => write!(f, "{} sends a renewal", name(*client)),
             Self::Resend(message) => write!(f, "retry sent: {message}"),
-            Self::Arrive { message, is_heard } => {
-                write!(f, "delivered: {message}{}", suffix(*is_heard))
+            Self::Deliver { message, is_received } => {
+                write!(f, "delivered: {message}{}", suffix(*is_received))
             }
-            Self::Land { message, is_heard } => {
-                write!(f, "persisted: {message}{}", suffix(*is_heard))
+            Self::Complete { message, is_received } => {
+                write!(f, "persisted: {message}{}", suffix(*is_received))
             }
             Self::Tick => f.write_str("one TTL elapses"),
             Self::StepBack => f.write_str("the clock jumps back"),

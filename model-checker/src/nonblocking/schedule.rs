@@ -6,7 +6,7 @@ use protocol::transaction::coordinator::Phase;
 
 use super::system::{Action, Deliveries, Delivery, Envelope, State};
 use super::{ACCOUNTS, NonblockingModel, Protocol, TRANSACTION};
-use crate::model::World as _;
+use crate::model::Model as _;
 use crate::property::TransferProperty;
 use crate::replay::{Replay, Unplayable, capitalized};
 
@@ -39,7 +39,7 @@ pub fn replay(
             }
         }
         write_action(&mut replay, model, action, &held);
-        if let Action::Arrive(envelope) | Action::Lose(envelope) = action {
+        if let Action::Deliver(envelope) | Action::Lose(envelope) = action {
             remove_first(&mut held, envelope);
         }
         for (envelope, delivery) in deliveries {
@@ -119,19 +119,19 @@ fn write_action(replay: &mut Replay, model: &NonblockingModel, action: &Action, 
                 "  start App run {TRANSACTION} {alice}-10 {bob}+10 {protocol_option} within=10min"
             ));
         }
-        Action::Arrive(envelope) => {
+        Action::Deliver(envelope) => {
             replay.line(format_args!("  deliver {}", selector(envelope, held)));
         }
         Action::Lose(envelope) => {
             replay.line(format_args!("  drop waiting {}", selector(envelope, held)));
         }
         Action::Crash => replay.line(format_args!("  crash {TRANSACTION} and stay down")),
-        Action::Return => {
+        Action::Restart => {
             replay.line(format_args!("  restart {TRANSACTION}"));
             replay.line(format_args!("  alarm {TRANSACTION} fire"));
         }
-        Action::Ring => replay.line(format_args!("  alarm {TRANSACTION} fire")),
-        Action::AccountRing(account) => {
+        Action::FireAlarm => replay.line(format_args!("  alarm {TRANSACTION} fire")),
+        Action::FireAccountAlarm(account) => {
             replay.line(format_args!("  alarm {} fire", ACCOUNTS[usize::from(*account)]));
         }
         Action::AccountCrash(account) => {
@@ -172,12 +172,12 @@ fn expect_changes(replay: &mut Replay, before: &State, after: &State) {
 const fn explanation(action: &Action) -> &'static str {
     match action {
         Action::Run => "A client asks the coordinator to run the transfer.",
-        Action::Arrive(_) => "This message is delivered. All other messages stay in flight.",
+        Action::Deliver(_) => "This message is delivered. All other messages stay in flight.",
         Action::Lose(_) => "The message is dropped, and its sender gets no error.",
         Action::Crash => "The coordinator goes down and loses its in-memory state.",
-        Action::Return => "The coordinator recovers from its log.",
-        Action::Ring => "The coordinator's alarm, suspended until now, fires.",
-        Action::AccountRing(_) => {
+        Action::Restart => "The coordinator recovers from its log.",
+        Action::FireAlarm => "The coordinator's alarm, suspended until now, fires.",
+        Action::FireAccountAlarm(_) => {
             "The participant voted yes and hasn't learned the outcome. On its first timeout, it \
              asks for the status. On the next, it proceeds without the coordinator."
         }

@@ -12,7 +12,7 @@ use protocol::transaction::message::Message;
 
 use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, Protocol, TRANSACTION, name};
 use crate::hashed_arc::HashedArc;
-use crate::model::World;
+use crate::model::Model;
 use crate::property::TransferProperty;
 
 /// A participant asks the coordinator on its first timeout, and runs the termination protocol on
@@ -47,17 +47,17 @@ pub enum Action {
     /// A client starts the transfer.
     Run,
     /// A message is delivered.
-    Arrive(Envelope),
+    Deliver(Envelope),
     /// A message is dropped without an error.
     Lose(Envelope),
     /// The coordinator crashes and stays down.
     Crash,
     /// The coordinator restarts from its log, and its alarm fires.
-    Return,
+    Restart,
     /// The coordinator's alarm fires.
-    Ring,
+    FireAlarm,
     /// A participant's alarm fires.
-    AccountRing(u8),
+    FireAccountAlarm(u8),
     /// A participant crashes and restarts immediately with its storage intact.
     AccountCrash(u8),
     /// A participant or an acceptor restarts immediately with empty storage.
@@ -132,12 +132,12 @@ impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Run => f.write_str("a client starts the transfer"),
-            Self::Arrive(envelope) => write!(f, "delivered: {envelope}"),
+            Self::Deliver(envelope) => write!(f, "delivered: {envelope}"),
             Self::Lose(envelope) => write!(f, "lost: {envelope}"),
             Self::Crash => f.write_str("the coordinator crashes"),
-            Self::Return => f.write_str("the coordinator restarts"),
-            Self::Ring => f.write_str("the coordinator's alarm fires"),
-            Self::AccountRing(account) => {
+            Self::Restart => f.write_str("the coordinator restarts"),
+            Self::FireAlarm => f.write_str("the coordinator's alarm fires"),
+            Self::FireAccountAlarm(account) => {
                 write!(f, "{}'s alarm fires", ACCOUNTS[*account as usize])
             }
             Self::AccountCrash(account) => write!(f, "{} crashes", ACCOUNTS[*account as usize]),
@@ -265,10 +265,10 @@ fn step<M: Machine>(machine: &mut M, input: M::Input) -> Vec<(NodeId, Message)> 
     sent.collect()
 }
 
-impl World for NonblockingModel {
+impl Model for NonblockingModel {
     type State = State;
     type Action = Action;
-    type Claim = TransferProperty;
+    type Property = TransferProperty;
 
     fn checks(&self, property: TransferProperty) -> bool {
         use TransferProperty::{Aborts, Agreement, Commits, InDoubt, MoneyConserved, Validity};
@@ -288,9 +288,9 @@ impl World for NonblockingModel {
             accounts: (0..ACCOUNTS.len()).map(account).collect(),
             acceptors: self.acceptors().iter().map(acceptor).collect(),
             network: Vec::new(),
-            remaining: self.times,
+            remaining: self.bounds,
             timeouts_left: [0, 1].map(|account| {
-                if account < self.times.alone { TIMEOUTS_PER_PARTICIPANT } else { 0 }
+                if account < self.bounds.timeouts { TIMEOUTS_PER_PARTICIPANT } else { 0 }
             }),
             has_lost_storage: [false; 2],
             property_bits: 0,
@@ -305,31 +305,31 @@ impl World for NonblockingModel {
         envelopes.dedup();
         let remaining = state.remaining;
         let mut actions: Vec<Action> =
-            envelopes.iter().map(|envelope| Action::Arrive((*envelope).clone())).collect();
+            envelopes.iter().map(|envelope| Action::Deliver((*envelope).clone())).collect();
         if remaining.losses > 0 {
             actions.extend(envelopes.iter().map(|envelope| Action::Lose((*envelope).clone())));
         }
         if state.is_down {
-            actions.push(Action::Return);
+            actions.push(Action::Restart);
         } else if remaining.crashes > 0 {
             actions.push(Action::Crash);
         }
         let can_fire = !self.is_timely || envelopes.is_empty();
-        if can_fire && remaining.rings > 0 && !state.is_down && !state.phase().is_over() {
-            actions.push(Action::Ring);
+        if can_fire && remaining.alarms > 0 && !state.is_down && !state.phase().is_over() {
+            actions.push(Action::FireAlarm);
         }
         for (account, hold) in (0_u8..).zip(state.holds()) {
             if hold != Some(HoldState::Prepared) {
                 continue;
             }
             if can_fire && state.timeouts_left[usize::from(account)] > 0 {
-                actions.push(Action::AccountRing(account));
+                actions.push(Action::FireAccountAlarm(account));
             }
             if remaining.account_crashes > 0 {
                 actions.push(Action::AccountCrash(account));
             }
         }
-        if remaining.disks > 0 {
+        if remaining.storage_losses > 0 {
             let has_record = |(_, hold): &(u8, Option<HoldState>)| hold.is_some();
             let accounts = (0..).zip(state.holds()).filter(has_record);
             let accounts = accounts.map(|(account, _)| Node::Account(account));
@@ -347,7 +347,7 @@ impl World for NonblockingModel {
         self.step(last, action, &mut Deliveries::new())
     }
 
-    fn told_bits(state: &State) -> u32 {
+    fn property_bits(state: &State) -> u32 {
         state.property_bits
     }
 }
@@ -363,7 +363,7 @@ impl NonblockingModel {
         let mut state = last.clone();
         match action {
             Action::Run => state.step_coordinator(TxnInput::Run(self.run()), deliveries),
-            Action::Arrive(envelope) => {
+            Action::Deliver(envelope) => {
                 state.take(envelope)?;
                 state.deliver(envelope, deliveries);
             }
@@ -385,15 +385,15 @@ impl NonblockingModel {
                 let rules = state.coordinator.rules();
                 state.coordinator = HashedArc::new(TxnCoordinator::restore(Some(record), rules));
             }
-            Action::Return => {
+            Action::Restart => {
                 state.is_down = false;
                 state.step_coordinator(TxnInput::Recover, deliveries);
             }
-            Action::Ring => {
-                state.remaining.rings -= 1;
+            Action::FireAlarm => {
+                state.remaining.alarms -= 1;
                 state.step_coordinator(TxnInput::Recover, deliveries);
             }
-            Action::AccountRing(account) => {
+            Action::FireAccountAlarm(account) => {
                 state.timeouts_left[usize::from(*account)] -= 1;
                 state.step_account(*account, AccountInput::InquireNow, deliveries);
             }
@@ -404,7 +404,7 @@ impl NonblockingModel {
                 *account = HashedArc::new(Account::restore(Some(record), rules));
             }
             Action::LoseStorage(node) => {
-                state.remaining.disks -= 1;
+                state.remaining.storage_losses -= 1;
                 // The node's outbox is lost with its storage.
                 let is_from_node = |envelope: &mut Envelope| envelope.from == *node;
                 let lost = state.network.extract_if(.., is_from_node);

@@ -11,7 +11,9 @@ use protocol::transaction::coordinator::Phase;
 use crate::property::TransferProperty;
 use crate::replay::{Replay, Unplayable, capitalized, rule_overrides};
 use crate::transfer::system::{AccountSummary, TransferState};
-use crate::transfer::{ACCOUNTS, Action, ClientRequest, InFlight, TRANSACTIONS, Transfer, name};
+use crate::transfer::{
+    ACCOUNTS, Action, ClientRequest, InFlight, TRANSACTIONS, TransferModel, name,
+};
 
 /// The client names, in the order in which they start transactions.
 const CLIENTS: [&str; 4] = ["App", "Web", "Phone", "Desk"];
@@ -25,7 +27,7 @@ const SETTLE_TIME: &str = "300ms";
 /// # Errors
 /// Returns [`Unplayable`] if a script cannot express the schedule.
 pub fn replay(
-    model: &Transfer,
+    model: &TransferModel,
     invariants: &[TransferProperty],
     schedule: &[Action],
 ) -> Result<Replay, Unplayable> {
@@ -53,9 +55,9 @@ pub fn replay(
                     simulation.apply(model, &Action::Crash(txn));
                 }
                 // On a Durable Object, the second write follows immediately.
-                Some(Action::Land(landed)) if *landed == txn => {
+                Some(Action::Complete(landed)) if *landed == txn => {
                     has_second_write = true;
-                    simulation.apply(model, &Action::Land(txn));
+                    simulation.apply(model, &Action::Complete(txn));
                 }
                 _ => return Err(Unplayable::BetweenTwoWrites),
             }
@@ -67,7 +69,7 @@ pub fn replay(
         if crash_point.is_some() {
             title.push_str(", then the coordinator crashes between two writes");
         }
-        replay.begin_step(id, &title, action.meaning());
+        replay.begin_step(id, &title, action.description());
         for line in crash_point.into_iter().chain(lines) {
             replay.line(format_args!("  {line}"));
         }
@@ -103,7 +105,7 @@ fn describe_decision(before: Phase, after: Phase) -> Option<String> {
     }
 }
 
-fn setup(replay: &mut Replay, model: &Transfer, clients: &[&str]) {
+fn setup(replay: &mut Replay, model: &TransferModel, clients: &[&str]) {
     let accounts = &ACCOUNTS[..usize::from(model.n_accounts)];
     let transactions = &TRANSACTIONS[..usize::from(model.n_transactions())];
     let objects = || accounts.iter().chain(transactions);
@@ -159,7 +161,7 @@ struct Simulation {
 
 impl Simulation {
     /// Returns the script lines for `action`. Call this before applying the action.
-    fn lines(&self, model: &Transfer, clients: &[&str], action: &Action) -> Vec<String> {
+    fn lines(&self, model: &TransferModel, clients: &[&str], action: &Action) -> Vec<String> {
         match action {
             Action::Run(request) => {
                 let client = clients[self.n_runs];
@@ -171,7 +173,7 @@ impl Simulation {
                 let name = TRANSACTIONS[usize::from(*request == ClientRequest::Second)];
                 vec![format!("start {client} run {name} {} within=10min", legs.join(" "))]
             }
-            Action::Arrive(in_flight) => vec![format!("deliver {}", self.selector(in_flight))],
+            Action::Deliver(in_flight) => vec![format!("deliver {}", self.selector(in_flight))],
             Action::Fail(in_flight, false) => {
                 let InFlight::To(_, account, message) = in_flight else { return Vec::new() };
                 let (account, operation) = (name(*account), message.operation());
@@ -199,9 +201,11 @@ impl Simulation {
             Action::Duplicate(in_flight) => {
                 vec![format!("duplicate waiting {}", self.selector(in_flight))]
             }
-            Action::Ring(txn) => vec![format!("alarm {} fire", TRANSACTIONS[usize::from(*txn)])],
+            Action::FireAlarm(txn) => {
+                vec![format!("alarm {} fire", TRANSACTIONS[usize::from(*txn)])]
+            }
             Action::Inquire(account) => vec![format!("alarm {} fire", name(*account))],
-            Action::Land(_) => Vec::new(),
+            Action::Complete(_) => Vec::new(),
             Action::Crash(txn) => vec![format!("crash {}", TRANSACTIONS[usize::from(*txn)])],
             Action::LoseLog(txn) => {
                 vec![format!("crash {} and lose storage", TRANSACTIONS[usize::from(*txn)])]
@@ -229,10 +233,10 @@ impl Simulation {
         }
     }
 
-    fn apply(&mut self, model: &Transfer, action: &Action) {
+    fn apply(&mut self, model: &TransferModel, action: &Action) {
         match action {
             Action::Run(_) => self.n_runs += 1,
-            Action::Arrive(in_flight) | Action::Fail(in_flight, _) | Action::Lose(in_flight) => {
+            Action::Deliver(in_flight) | Action::Fail(in_flight, _) | Action::Lose(in_flight) => {
                 self.take(in_flight)
             }
             // The node's outbox is lost with its storage.

@@ -4,15 +4,15 @@ use protocol::machine::Machine as _;
 use protocol::transaction::account::AccountInput;
 use protocol::transaction::coordinator::{Phase, TxnInput};
 
-use crate::model::World;
+use crate::model::Model;
 use crate::property::TransferProperty;
 use crate::transfer::system::TransferState;
-use crate::transfer::{self, Action, ClientRequest, ExtraRequest, InFlight, Transfer, name};
+use crate::transfer::{self, Action, ClientRequest, ExtraRequest, InFlight, TransferModel, name};
 
-impl World for Transfer {
+impl Model for TransferModel {
     type State = TransferState;
     type Action = Action;
-    type Claim = TransferProperty;
+    type Property = TransferProperty;
 
     fn start(&self) -> TransferState {
         self.start()
@@ -26,12 +26,12 @@ impl World for Transfer {
         self.next(last, action)
     }
 
-    fn told_bits(state: &TransferState) -> u32 {
+    fn property_bits(state: &TransferState) -> u32 {
         state.property_bits()
     }
 }
 
-impl Transfer {
+impl TransferModel {
     /// Returns the initial state.
     pub fn start(&self) -> TransferState {
         TransferState::new(self)
@@ -44,7 +44,7 @@ impl Transfer {
         if remaining.runs > 0 {
             actions.push(Action::Run(ClientRequest::Usual));
         }
-        match self.also {
+        match self.extra_request {
             ExtraRequest::OtherLegs if state.has_extra_request() => {
                 actions.push(Action::Run(ClientRequest::OtherLegs))
             }
@@ -58,7 +58,7 @@ impl Transfer {
             if last.replace(in_flight) == Some(in_flight) {
                 continue;
             }
-            actions.push(Action::Arrive(in_flight.clone()));
+            actions.push(Action::Deliver(in_flight.clone()));
             if let (InFlight::To(..), true) = (in_flight, remaining.failures > 0) {
                 actions.push(Action::Fail(in_flight.clone(), false));
                 actions.push(Action::Fail(in_flight.clone(), true));
@@ -71,20 +71,20 @@ impl Transfer {
             }
         }
         let transactions = || 0..self.n_transactions();
-        if remaining.rings > 0 {
+        if remaining.alarms > 0 {
             let has_alarm = |txn: &u8| state.coordinator(*txn).next_deadline().is_some();
-            actions.extend(transactions().filter(has_alarm).map(Action::Ring));
+            actions.extend(transactions().filter(has_alarm).map(Action::FireAlarm));
         }
         if remaining.inquiries > 0 {
             let has_alarm = |index: &u8| state.account(*index).next_deadline().is_some();
             actions.extend((0..self.n_accounts).filter(has_alarm).map(Action::Inquire));
         }
-        actions.extend(transactions().filter(|txn| state.is_half_done(*txn)).map(Action::Land));
+        actions.extend(transactions().filter(|txn| state.is_half_done(*txn)).map(Action::Complete));
         if remaining.crashes > 0 {
             let has_begun = |txn: &u8| state.coordinator(*txn).record().phase != Phase::None;
             actions.extend(transactions().filter(has_begun).map(Action::Crash));
         }
-        if remaining.disks > 0 {
+        if remaining.storage_losses > 0 {
             let has_log = |txn: &u8| state.coordinator(*txn).record().phase != Phase::None;
             actions.extend(transactions().filter(has_log).map(Action::LoseLog));
             let has_holds = |index: &u8| !state.account(*index).record().holds.is_empty();
@@ -109,7 +109,7 @@ impl Transfer {
                     TxnInput::Run(self.run(*request)),
                 );
             }
-            Action::Arrive(in_flight) => {
+            Action::Deliver(in_flight) => {
                 state.take(in_flight)?;
                 state.deliver(in_flight);
             }
@@ -133,8 +133,8 @@ impl Transfer {
                 state.remaining_mut().duplicates -= 1;
                 state.enqueue(in_flight.clone());
             }
-            Action::Ring(txn) => {
-                state.remaining_mut().rings -= 1;
+            Action::FireAlarm(txn) => {
+                state.remaining_mut().alarms -= 1;
                 state.step_coordinator(*txn, TxnInput::Recover);
             }
             Action::Inquire(account) => {
@@ -142,17 +142,17 @@ impl Transfer {
                 let sent = state.step_account(*account, AccountInput::InquireNow);
                 sent.into_iter().for_each(|in_flight| state.enqueue(in_flight));
             }
-            Action::Land(txn) => state.finish_deferred_step(*txn),
+            Action::Complete(txn) => state.finish_deferred_step(*txn),
             Action::Crash(txn) => {
                 state.remaining_mut().crashes -= 1;
                 state.crash(*txn, self.rules);
             }
             Action::LoseLog(txn) => {
-                state.remaining_mut().disks -= 1;
+                state.remaining_mut().storage_losses -= 1;
                 state.lose_log(*txn, self.rules);
             }
             Action::LoseAccount(account) => {
-                state.remaining_mut().disks -= 1;
+                state.remaining_mut().storage_losses -= 1;
                 state.lose_account(*account, self.rules);
             }
         }

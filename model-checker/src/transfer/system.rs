@@ -11,7 +11,8 @@ use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
 use crate::hashed_arc::HashedArc;
 use crate::property::TransferProperty;
 use crate::transfer::{
-    ACCOUNTS, ACCOUNTS_MAX, Bounds, ExtraRequest, InFlight, TRANSACTIONS, Transfer, name, txn,
+    ACCOUNTS, ACCOUNTS_MAX, ExtraRequest, InFlight, TRANSACTIONS, TransferBounds, TransferModel,
+    name, txn,
 };
 
 /// The global state of the two-phase commit model. Nodes that a step did not change are shared with
@@ -21,7 +22,7 @@ pub struct TransferState {
     nodes: Vec<HashedArc<CoordinatorNode>>,
     accounts: Vec<HashedArc<Account>>,
     network: Vec<InFlight>,
-    remaining: Bounds,
+    remaining: TransferBounds,
     /// Whether the extra request has yet to be sent.
     has_extra_request: bool,
     /// The sum of the opening balances.
@@ -58,7 +59,7 @@ struct CoordinatorNode {
 }
 
 impl TransferState {
-    pub(crate) fn new(model: &Transfer) -> Self {
+    pub(crate) fn new(model: &TransferModel) -> Self {
         let account = |index| {
             let balance = Some(model.balance(index));
             let record = AccountRecord { balance, ..AccountRecord::default() };
@@ -82,7 +83,7 @@ impl TransferState {
             network: Vec::new(),
             remaining: model.bounds,
             has_extra_request: matches!(
-                model.also,
+                model.extra_request,
                 ExtraRequest::OtherLegs | ExtraRequest::SecondTransfer
             ),
             initial_total: (0..model.n_accounts).map(|index| model.balance(index)).sum(),
@@ -120,7 +121,7 @@ impl TransferState {
         !self.node(txn).deferred.is_empty()
     }
 
-    pub(crate) fn remaining(&self) -> Bounds {
+    pub(crate) fn remaining(&self) -> TransferBounds {
         self.remaining
     }
 
@@ -170,7 +171,7 @@ impl TransferState {
         Self { property_bits: 0, ..self.clone() }
     }
 
-    pub(crate) fn remaining_mut(&mut self) -> &mut Bounds {
+    pub(crate) fn remaining_mut(&mut self) -> &mut TransferBounds {
         &mut self.remaining
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
-use search::{Explorer, Property, World};
+use model_checker::{Explorer, Model, Property};
 use stateright::{Checker, Model as _};
 
 /// The largest state space that stateright explores again. Cross-checking the larger models
@@ -11,14 +11,14 @@ use stateright::{Checker, Model as _};
 const CROSS_CHECK_STATES_MAX: usize = 50_000;
 
 /// Adapts a model, and the properties to check, to stateright.
-struct StaterightAdapter<M: World> {
+struct StaterightAdapter<M: Model> {
     model: M,
-    properties: Vec<M::Claim>,
+    properties: Vec<M::Property>,
 }
 
 impl<M> stateright::Model for StaterightAdapter<M>
 where
-    M: World + 'static,
+    M: Model + 'static,
     M::State: Clone + Debug + PartialEq,
     M::Action: Clone + Debug + PartialEq,
 {
@@ -44,9 +44,9 @@ where
 
 /// Converts a property for stateright, which takes function pointers. Those cannot capture the
 /// property's bit, so the macro generates a closure for each bit.
-fn to_stateright<M>(property: M::Claim) -> stateright::Property<StaterightAdapter<M>>
+fn to_stateright<M>(property: M::Property) -> stateright::Property<StaterightAdapter<M>>
 where
-    M: World + 'static,
+    M: Model + 'static,
     M::State: Clone + Debug + PartialEq,
     M::Action: Clone + Debug + PartialEq,
 {
@@ -54,13 +54,13 @@ where
         ($($bit:literal)+) => {
             match property.bit().trailing_zeros() {
                 $($bit if property.is_always() => {
-                    stateright::Property::always(property.words(), |_, state| {
-                        M::told_bits(state) & 1 << $bit == 0
+                    stateright::Property::always(property.label(), |_, state| {
+                        M::property_bits(state) & 1 << $bit == 0
                     })
                 })+
                 $($bit => {
-                    stateright::Property::sometimes(property.words(), |_, state| {
-                        M::told_bits(state) & 1 << $bit != 0
+                    stateright::Property::sometimes(property.label(), |_, state| {
+                        M::property_bits(state) & 1 << $bit != 0
                     })
                 })+
                 _ => unreachable!("32 bits"),
@@ -73,12 +73,12 @@ where
 }
 
 /// Explores every state. Returns the violated or witnessed properties and the number of states.
-pub fn explore<M>(model: M) -> (BTreeSet<M::Claim>, usize)
+pub fn explore<M>(model: M) -> (BTreeSet<M::Property>, usize)
 where
-    M: World + Copy + Send + Sync + 'static,
+    M: Model + Copy + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
-    M::Claim: Debug + Ord + Send + Sync,
+    M::Property: Debug + Ord + Send + Sync,
 {
     let (found, n_states) = Explorer::new(model).exhaust();
     let explored = (found.into_iter().collect(), n_states);
@@ -88,18 +88,18 @@ where
     explored
 }
 
-fn explore_with_stateright<M>(model: M) -> (BTreeSet<M::Claim>, usize)
+fn explore_with_stateright<M>(model: M) -> (BTreeSet<M::Property>, usize)
 where
-    M: World + Send + Sync + 'static,
+    M: Model + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
-    M::Claim: Ord + Send + Sync,
+    M::Property: Ord + Send + Sync,
 {
-    let adapter = StaterightAdapter { model, properties: M::Claim::ALL.to_vec() };
+    let adapter = StaterightAdapter { model, properties: M::Property::ALL.to_vec() };
     let checker = adapter.checker().threads(2).spawn_bfs().join();
     let found = checker.discoveries().into_keys();
     let from_label =
-        |label: &str| M::Claim::ALL.iter().copied().find(|property| property.words() == label);
+        |label: &str| M::Property::ALL.iter().copied().find(|property| property.label() == label);
     (found.filter_map(from_label).collect(), checker.unique_state_count())
 }
 
@@ -107,16 +107,16 @@ where
 ///
 /// Checks one property at a time, because stateright keeps the last discovery of each property, not
 /// the first. Uses one thread, because only then is the first path the shortest.
-pub fn shortest_counterexample<M>(model: M, property: M::Claim) -> Option<Vec<String>>
+pub fn shortest_counterexample<M>(model: M, property: M::Property) -> Option<Vec<String>>
 where
-    M: World + Send + Sync + 'static,
+    M: Model + Send + Sync + 'static,
     M::State: Clone + Debug + PartialEq + Send + Sync,
     M::Action: Clone + Debug + PartialEq,
-    M::Claim: Send + Sync,
+    M::Property: Send + Sync,
 {
     let adapter = StaterightAdapter { model, properties: vec![property] };
     let checker = adapter.checker().threads(1).spawn_bfs().join();
-    let path = checker.discovery(property.words())?;
+    let path = checker.discovery(property.label())?;
     Some(path.into_actions().iter().map(ToString::to_string).collect())
 }
 

@@ -30,10 +30,10 @@ use crate::verdicts::{
     assert_counterexample, assert_safe, assert_violations, published, repaired, repaired_without,
     verdict,
 };
+use model_checker::lease::client::Plan;
+use model_checker::lease::property::LeaseProperty;
+use model_checker::lease::system::LeaseStateSpace;
 use protocol::fence::Guard;
-use search::lease::client::Plan;
-use search::lease::property::LeaseProperty;
-use search::lease::system::LeaseStateSpace;
 
 /// Each client pipelines writes to both keys under one grant. The resource may crash.
 fn two_keys() -> Plan {

@@ -26,9 +26,9 @@ use crate::verdicts::{
     assert_counterexample, assert_safe, assert_violations, published, repaired, repaired_without,
     verdict,
 };
-use search::lease::client::Plan;
-use search::lease::property::LeaseProperty;
-use search::lease::system::LeaseStateSpace;
+use model_checker::lease::client::Plan;
+use model_checker::lease::property::LeaseProperty;
+use model_checker::lease::system::LeaseStateSpace;
 
 /// Each client renews once between reading and writing.
 fn renewing() -> Plan {

@@ -12,6 +12,6 @@ mod fence;
 mod lease;
 mod replay;
 mod shard;
-mod silence;
+mod nonblocking;
 mod two_phase;
 mod verdicts;

@@ -11,30 +11,30 @@
 use std::collections::BTreeSet;
 
 use crate::checker::{explore, print_on_failure, shortest_counterexample};
-use search::TransferProperty;
-use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use model_checker::TransferProperty;
+use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
 /// No message is late, and both participants may run the termination protocol.
-fn three_phase(times: NonblockingBounds) -> NonblockingModel {
-    let times = NonblockingBounds { alone: 2, ..times };
+fn three_phase(bounds: NonblockingBounds) -> NonblockingModel {
+    let bounds = NonblockingBounds { timeouts: 2, ..bounds };
     NonblockingModel {
         protocol: Protocol::ThreePhase,
         keep_promise: true,
         notice_lost_storage: true,
         is_timely: true,
-        times,
+        bounds,
     }
 }
 
 /// Any message may be late, and one participant may start its own ballot.
 fn paxos() -> NonblockingModel {
-    let times = NonblockingBounds { alone: 1, ..NonblockingBounds::default() };
+    let bounds = NonblockingBounds { timeouts: 1, ..NonblockingBounds::default() };
     NonblockingModel {
         protocol: Protocol::Paxos,
         keep_promise: true,
         notice_lost_storage: true,
         is_timely: false,
-        times,
+        bounds,
     }
 }
 
@@ -122,15 +122,19 @@ fn paxos_commit_is_safe_with_arbitrary_delays() {
 /// One of three acceptors may lose its storage, just as one may be down.
 #[test]
 fn paxos_commit_is_safe_when_an_acceptor_loses_its_storage() {
-    let times = NonblockingBounds { alone: 1, disks: 1, ..NonblockingBounds::default() };
-    let (violated, ..) = verdict(NonblockingModel { times, is_timely: true, ..paxos() });
+    let bounds =
+        NonblockingBounds { timeouts: 1, storage_losses: 1, ..NonblockingBounds::default() };
+    let (violated, ..) = verdict(NonblockingModel { bounds, is_timely: true, ..paxos() });
     assert_eq!(violated, []);
 }
 
 #[test]
 fn three_phase_commit_is_safe_when_a_participant_loses_its_storage() {
-    let model =
-        three_phase(NonblockingBounds { crashes: 1, disks: 1, ..NonblockingBounds::default() });
+    let model = three_phase(NonblockingBounds {
+        crashes: 1,
+        storage_losses: 1,
+        ..NonblockingBounds::default()
+    });
     let (violated, ..) = verdict(model);
     assert_eq!(violated, []);
 }
@@ -168,8 +172,8 @@ fn the_form_offers_only_the_invariants_that_the_model_checks() {
         keep_promise: true,
         notice_lost_storage: true,
         is_timely: false,
-        times: NonblockingBounds::default(),
+        bounds: NonblockingBounds::default(),
     };
-    let offered = search::report::Plan::Silence(model).invariants();
+    let offered = model_checker::report::Plan::Nonblocking(model).invariants();
     assert_eq!(offered, ["agreement", "validity", "money conserved"]);
 }

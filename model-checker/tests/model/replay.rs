@@ -4,5 +4,5 @@ mod cause;
 mod lease;
 mod playing;
 mod schedules;
-mod silence;
+mod nonblocking;
 mod transfer;

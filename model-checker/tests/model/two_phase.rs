@@ -23,43 +23,47 @@
 //!
 //! K1, N7 and the other case numbers are defined in `lessons/cases.toml`. The released variants of
 //! [`TransferProperty`] map to the table as follows: `NobodyStuck` is termination, `SameTold` is
-//! consistent responses, and `NothingLeft` means that no hold is left. In [`Bounds`], `runs` counts
+//! consistent responses, and `NothingLeft` means that no hold is left. In [`TransferBounds`], `runs` counts
 //! client requests, `rings` alarms, `failures` failed calls and `disks` storage losses.
 
 use std::collections::BTreeSet;
 
 use crate::checker::{explore, print_on_failure, shortest_counterexample};
+use model_checker::{ExtraRequest, TransferBounds, TransferModel, TransferProperty};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
-use search::{Bounds, ExtraRequest, Transfer, TransferProperty};
 
 /// The repaired rules with two client requests, one crash, one alarm and one failed call.
-fn repaired(n_accounts: u8) -> Transfer {
-    let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
-    Transfer {
+fn repaired(n_accounts: u8) -> TransferModel {
+    let bounds =
+        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
+    TransferModel {
         rules: TwoPhaseRules::repaired(),
         n_accounts,
-        says_no: false,
-        also: ExtraRequest::Nothing,
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
         bounds,
     }
 }
 
 /// Allows one request and no failed calls, which keeps the state space small with other faults.
-fn one_run(n_accounts: u8) -> Transfer {
-    bounded(repaired(n_accounts), |bounds| Bounds { runs: 1, failures: 0, ..bounds })
+fn one_run(n_accounts: u8) -> TransferModel {
+    bounded(repaired(n_accounts), |bounds| TransferBounds { runs: 1, failures: 0, ..bounds })
 }
 
 /// Disables failed calls, which only add states when a violation does not need them.
-fn without_failed_calls(model: Transfer) -> Transfer {
-    bounded(model, |bounds| Bounds { failures: 0, ..bounds })
+fn without_failed_calls(model: TransferModel) -> TransferModel {
+    bounded(model, |bounds| TransferBounds { failures: 0, ..bounds })
 }
 
-fn bounded(model: Transfer, change: impl Fn(Bounds) -> Bounds) -> Transfer {
-    Transfer { bounds: change(model.bounds), ..model }
+fn bounded(
+    model: TransferModel,
+    change: impl Fn(TransferBounds) -> TransferBounds,
+) -> TransferModel {
+    TransferModel { bounds: change(model.bounds), ..model }
 }
 
-fn without(rule: &str, model: Transfer) -> Transfer {
+fn without(rule: &str, model: TransferModel) -> TransferModel {
     let mut model = model;
     model.rules.set(rule, &RuleValue::Switch(false)).expect("a rule of two-phase commit");
     model
@@ -67,7 +71,7 @@ fn without(rule: &str, model: Transfer) -> Transfer {
 
 /// Asserts that all invariants hold, and that every reachability property except `unreachable` is
 /// witnessed. Also checks the state count.
-fn assert_safe(model: Transfer, unreachable: &[TransferProperty], n_states: usize) {
+fn assert_safe(model: TransferModel, unreachable: &[TransferProperty], n_states: usize) {
     let (found, n_explored) = explore(model);
     print_on_failure(&format!("clean: {n_explored} states"));
     let is_reachable =
@@ -78,7 +82,7 @@ fn assert_safe(model: Transfer, unreachable: &[TransferProperty], n_states: usiz
 }
 
 /// Asserts that exactly these invariants are violated, and checks the state count.
-fn assert_violations(model: Transfer, violated: &[TransferProperty], n_states: usize) {
+fn assert_violations(model: TransferModel, violated: &[TransferProperty], n_states: usize) {
     let (found, n_explored) = explore(model);
     print_on_failure(&format!("broken: {n_explored} states"));
     let actual: Vec<_> = found.into_iter().filter(|property| property.is_always()).collect();
@@ -87,10 +91,10 @@ fn assert_violations(model: Transfer, violated: &[TransferProperty], n_states: u
 }
 
 /// Asserts that `schedule` is the shortest counterexample to `property`.
-fn assert_counterexample(model: Transfer, property: TransferProperty, schedule: &str) {
+fn assert_counterexample(model: TransferModel, property: TransferProperty, schedule: &str) {
     let trace = shortest_counterexample(model, property).expect("a counterexample");
     let trace = trace.join("\n");
-    print_on_failure(&format!("{}:\n{trace}", property.words()));
+    print_on_failure(&format!("{}:\n{trace}", property.label()));
     let expected: Vec<_> = schedule.trim().lines().map(str::trim).collect();
     assert_eq!(trace, expected.join("\n"), "the shortest schedule");
 }
@@ -102,26 +106,28 @@ fn repaired_rules_are_safe() {
 
 #[test]
 fn repaired_rules_are_safe_with_a_no_vote() {
-    let model = Transfer { says_no: true, ..repaired(2) };
+    let model = TransferModel { votes_no: true, ..repaired(2) };
     assert_safe(model, &[TransferProperty::Commits], 224_147);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_lost_and_duplicate_messages() {
-    let model = bounded(one_run(2), |bounds| Bounds { losses: 1, duplicates: 1, ..bounds });
+    let model = bounded(one_run(2), |bounds| TransferBounds { losses: 1, duplicates: 1, ..bounds });
     assert_safe(model, &[TransferProperty::TwoTold], 49_485);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_inquiries() {
-    let model = bounded(one_run(2), |bounds| Bounds { inquiries: 1, failures: 1, ..bounds });
+    let model =
+        bounded(one_run(2), |bounds| TransferBounds { inquiries: 1, failures: 1, ..bounds });
     assert_safe(model, &[TransferProperty::TwoTold], 105_451);
 }
 
 /// The lost data is not recovered, but no other node reaches a different outcome.
 #[test]
 fn repaired_rules_are_safe_with_storage_loss() {
-    let model = bounded(one_run(2), |bounds| Bounds { disks: 1, inquiries: 1, ..bounds });
+    let model =
+        bounded(one_run(2), |bounds| TransferBounds { storage_losses: 1, inquiries: 1, ..bounds });
     let (found, n_states) = explore(model);
     print_on_failure(&format!("clean: {n_states} states"));
     assert!(found.iter().all(|property| !property.is_always()), "{found:?}");
@@ -129,8 +135,9 @@ fn repaired_rules_are_safe_with_storage_loss() {
 
 #[test]
 fn notice_lost_log_off_aborts_a_committed_transaction() {
-    let bounds = Bounds { runs: 1, disks: 1, inquiries: 1, ..Bounds::default() };
-    let model = without("notice_lost_log", Transfer { bounds, ..repaired(2) });
+    let bounds =
+        TransferBounds { runs: 1, storage_losses: 1, inquiries: 1, ..TransferBounds::default() };
+    let model = without("notice_lost_log", TransferModel { bounds, ..repaired(2) });
     assert_counterexample(
         model,
         TransferProperty::Agreement,
@@ -155,19 +162,20 @@ fn repaired_rules_are_safe_with_three_participants() {
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_message_loss() {
-    let model = bounded(one_run(3), |bounds| Bounds { losses: 1, ..bounds });
+    let model = bounded(one_run(3), |bounds| TransferBounds { losses: 1, ..bounds });
     assert_safe(model, &[TransferProperty::TwoTold], 75_081);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_failed_calls() {
-    let model = bounded(one_run(3), |bounds| Bounds { failures: 1, crashes: 0, ..bounds });
+    let model = bounded(one_run(3), |bounds| TransferBounds { failures: 1, crashes: 0, ..bounds });
     assert_safe(model, &[TransferProperty::TwoTold, TransferProperty::InDoubt], 53_167);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_two_requests() {
-    let model = bounded(one_run(3), |bounds| Bounds { runs: 2, crashes: 0, rings: 0, ..bounds });
+    let model =
+        bounded(one_run(3), |bounds| TransferBounds { runs: 2, crashes: 0, alarms: 0, ..bounds });
     assert_safe(
         model,
         &[TransferProperty::Aborts, TransferProperty::LateVote, TransferProperty::InDoubt],
@@ -186,7 +194,7 @@ const DECIDED_TWICE: [TransferProperty; 5] = [
 
 #[test]
 fn write_once_decision_off_decides_twice() {
-    let model = bounded(repaired(2), |bounds| Bounds { crashes: 0, rings: 0, ..bounds });
+    let model = bounded(repaired(2), |bounds| TransferBounds { crashes: 0, alarms: 0, ..bounds });
     let model = without("write_once_decision", model);
     assert_violations(model, &DECIDED_TWICE, 14_793);
     assert_counterexample(
@@ -280,9 +288,9 @@ fn atomic_phase_and_alarm_off_is_safe() {
 #[test]
 fn both_alarm_rules_off_violates_termination() {
     let model = without("atomic_phase_and_alarm", one_run(2));
-    let model = bounded(without("alarm_with_preparing", model), |bounds| Bounds {
+    let model = bounded(without("alarm_with_preparing", model), |bounds| TransferBounds {
         crashes: 1,
-        rings: 0,
+        alarms: 0,
         ..bounds
     });
     assert_violations(model, &[TransferProperty::NobodyStuck], 45);
@@ -292,9 +300,14 @@ fn both_alarm_rules_off_violates_termination() {
 #[test]
 fn published_rules_are_safe_with_one_request_and_no_crash() {
     let rules = TwoPhaseRules::published();
-    let model = Transfer {
+    let model = TransferModel {
         rules,
-        ..bounded(one_run(2), |bounds| Bounds { crashes: 0, rings: 0, failures: 2, ..bounds })
+        ..bounded(one_run(2), |bounds| TransferBounds {
+            crashes: 0,
+            alarms: 0,
+            failures: 2,
+            ..bounds
+        })
     };
     assert_violations(model, &[], 180);
 }
@@ -302,9 +315,11 @@ fn published_rules_are_safe_with_one_request_and_no_crash() {
 #[test]
 fn published_rules_violate_most_invariants() {
     let rules = TwoPhaseRules::published();
-    let model =
-        bounded(without_failed_calls(repaired(2)), |bounds| Bounds { crashes: 0, ..bounds });
-    let model = Transfer { rules, ..model };
+    let model = bounded(without_failed_calls(repaired(2)), |bounds| TransferBounds {
+        crashes: 0,
+        ..bounds
+    });
+    let model = TransferModel { rules, ..model };
     let violated = [
         TransferProperty::Agreement,
         TransferProperty::Validity,
@@ -315,7 +330,7 @@ fn published_rules_violate_most_invariants() {
         TransferProperty::MoneyConserved,
     ];
     assert_violations(model, &violated, 101_485);
-    let model = Transfer { rules, ..one_run(2) };
+    let model = TransferModel { rules, ..one_run(2) };
     assert_counterexample(
         model,
         TransferProperty::NobodyStuck,

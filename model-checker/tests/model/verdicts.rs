@@ -7,10 +7,10 @@ use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 
-use search::Property as _;
-use search::lease::client::Plan;
-use search::lease::property::LeaseProperty;
-use search::lease::system::LeaseStateSpace;
+use model_checker::Property as _;
+use model_checker::lease::client::Plan;
+use model_checker::lease::property::LeaseProperty;
+use model_checker::lease::system::LeaseStateSpace;
 
 use crate::checker::{explore, print_on_failure, shortest_counterexample};
 
@@ -69,7 +69,7 @@ pub fn assert_counterexample(model: LeaseStateSpace, violated: &[LeaseProperty],
     assert_violations(model, violated);
     let trace = shortest_schedule(model, violated[0]).expect("a counterexample");
     let n_steps = trace.matches('\n').count() + 1;
-    print_on_failure(&format!("{}: {n_steps} steps\n{trace}", violated[0].words()));
+    print_on_failure(&format!("{}: {n_steps} steps\n{trace}", violated[0].label()));
     assert_eq!(trace, unindented(schedule), "the shortest schedule");
 }
 

@@ -22,7 +22,15 @@ struct SearchStats {
 pub(super) fn report(project: &Project) -> Result<Value> {
     progress::line("search: native, then in the browser");
     let mut command = project.cargo();
-    command.args(["run", "--quiet", "--release", "--package", "search", "--example", "explore"]);
+    command.args([
+        "run",
+        "--quiet",
+        "--release",
+        "--package",
+        "model-checker",
+        "--example",
+        "explore",
+    ]);
     let native = run(&mut command)?;
     let server = TestServer::start(project, Profile::Release)?;
     let mut command = project.command("node");

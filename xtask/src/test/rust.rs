@@ -38,8 +38,10 @@ const LIGHT: Selection = Selection {
 };
 
 /// The views, the Worker and the model checker, on optimized state machines.
-const HEAVY: Selection =
-    Selection { profile: "--profile=test", packages: &["fencepost-worker", "frontend", "search"] };
+const HEAVY: Selection = Selection {
+    profile: "--profile=test",
+    packages: &["fencepost-worker", "frontend", "model-checker"],
+};
 
 /// Joins [`HEAVY`] in the extended tier, and [`LIGHT`] for a quick run on the development build.
 const CORE: &str = "frontend-core";
@@ -265,7 +267,7 @@ mod tests {
     fn documentation_examples_are_found_in_every_library() {
         let project = Project::at(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
         let packages = packages_with_examples(&project).unwrap();
-        for name in ["script", "search"] {
+        for name in ["script", "model-checker"] {
             assert!(packages.iter().any(|package| package == name), "{name}: {packages:?}");
         }
     }

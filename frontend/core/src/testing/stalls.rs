@@ -7,13 +7,13 @@ mod driver;
 use std::rc::Rc;
 
 use lessons::scenarios::all_scenarios;
+use model_checker::challenge::SLUGS;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 use script::driver::Driver as _;
 use script::runner::Runner;
 use script::sim_driver::block_on;
 use script::{Command, Script, parse};
-use search::challenge::SLUGS;
 
 use crate::analysis::explain::caption;
 use crate::diagram::sequence;

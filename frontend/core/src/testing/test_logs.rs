@@ -12,6 +12,7 @@ use std::sync::LazyLock;
 use lessons::focus::{Focus, StepFocus};
 use lessons::publish::{Course, run_at_reading_pace};
 use lessons::scenarios::all_scenarios;
+use model_checker::challenge::{Attempt, SLUGS, View};
 use protocol::control::{Control, Crash};
 use protocol::hash::fnv1a_64;
 use protocol::host::Envelope;
@@ -26,7 +27,6 @@ use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
 use script::Script;
 use script::parse;
-use search::challenge::{Attempt, SLUGS, View};
 
 use crate::engine::goal::attack::{self, Attack};
 use crate::engine::session::plan::Plan;

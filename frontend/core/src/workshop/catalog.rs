@@ -20,7 +20,7 @@ const CHALLENGE_MINUTES: u32 = 8;
 
 /// Whether a [`Content::Lesson`] stop is a challenge. Lessons and challenges share one namespace.
 pub fn is_challenge(slug: &str) -> bool {
-    search::challenge::SLUGS.contains(&slug)
+    model_checker::challenge::SLUGS.contains(&slug)
 }
 
 /// Lists a challenge as an unnumbered lesson.

@@ -4,7 +4,7 @@
 //! between. Responses are cached, which makes Undo instant.
 
 use leptos::prelude::*;
-use search::challenge::{Request, Response};
+use model_checker::challenge::{Request, Response};
 
 use crate::client::searcher::Searcher;
 

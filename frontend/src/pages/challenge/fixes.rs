@@ -5,7 +5,7 @@ use frontend_core::wording::plain;
 use leptos::prelude::*;
 use lessons::challenge::{ChangeKind, ChangeLine, Fix};
 use lessons::html::escape_text;
-use search::challenge::{FixVerdict, SLUGS};
+use model_checker::challenge::{FixVerdict, SLUGS};
 
 use super::game::Game;
 use super::path;
@@ -123,13 +123,13 @@ pub(super) fn verdict(game: Game, stage: Stage, id: &str) -> AnyView {
 /// the moves are numbered.
 fn steps(game: Game, title: &'static str) -> AnyView {
     let n_moves = game.view.read().moves.len();
-    let step = move |(index, step): (usize, search::replay::Step)| {
+    let step = move |(index, step): (usize, model_checker::replay::Step)| {
         let is_current = move || (game.lab.current_step() == Some(index)).then_some("step");
         let result = (index >= n_moves).then_some("");
         view! {
             <li data-result=result>
                 <button type="button" aria-current=is_current on:click=move |_| game.lab.play_step(index)>
-                    <span>{with_code(&step.meaning)}</span>
+                    <span>{with_code(&step.description)}</span>
                 </button>
             </li>
         }

@@ -4,7 +4,9 @@
 
 use leptos::prelude::*;
 use lessons::challenge::{Challenge, Fix};
-use search::challenge::{Advice, Attempt, Error, FixVerdict, Query, Request, Response, View};
+use model_checker::challenge::{
+    Advice, Attempt, Error, FixVerdict, Query, Request, Response, View,
+};
 
 use super::checker::Checker;
 use super::lab::Lab;

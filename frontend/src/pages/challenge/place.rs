@@ -5,7 +5,7 @@
 //! rejects an oversized link. `#beat=6` shares a score without its moves.
 
 use frontend_core::links;
-use search::challenge::MOVES_MAX;
+use model_checker::challenge::MOVES_MAX;
 
 /// Fits two attempts of the maximum length.
 const FRAGMENT_CHARS_MAX: usize = 4_000;

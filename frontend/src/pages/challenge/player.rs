@@ -3,7 +3,7 @@
 
 use frontend_core::wording::plain;
 use leptos::prelude::*;
-use search::challenge::SLUGS;
+use model_checker::challenge::SLUGS;
 
 use super::game::Game;
 use super::place::Screen;
@@ -154,7 +154,7 @@ fn figure(game: Game, stage: Stage) -> AnyView {
     let caption = Memo::new(move |_| match game.lab.current_step() {
         Some(step) => {
             let view = game.view.read();
-            let meaning = &view.replay.steps.get(step)?.meaning;
+            let meaning = &view.replay.steps.get(step)?.description;
             // A win against a fix has another cause, and before a vote it would be the answer.
             let is_win = view.is_won
                 && game.role.is_none()

@@ -4,7 +4,7 @@ use frontend_core::playback::Tone;
 use frontend_core::stage::{Control, Place, Report};
 use frontend_core::wording::thousands;
 use leptos::prelude::*;
-use search::challenge::{Attempt, FixVerdict, MoveKind};
+use model_checker::challenge::{Attempt, FixVerdict, MoveKind};
 
 use super::game::{Game, Hint, Press, Replayed};
 use super::place::Screen;
@@ -51,7 +51,7 @@ fn attack(game: Game, hinted: Option<&Control<Press>>) -> (Report, Offers) {
     if let Some(n_moves) = last_winnable
         && let Some(mistake) = view.replay.steps.get(n_moves)
     {
-        let text = format!("Move {} was a dead end: {}", n_moves + 1, mistake.meaning);
+        let text = format!("Move {} was a dead end: {}", n_moves + 1, mistake.description);
         let html = if level == Hint::Hidden { String::new() } else { html };
         return (Report { html, ..Report::new(Tone::Warning, "", text) }, Vec::from_iter(go_back));
     }
@@ -171,7 +171,7 @@ fn stop(game: Game) -> Option<String> {
     if !is_stopped {
         return Some(format!("{attack} plays out as before."));
     }
-    let meaning = game.view.read().replay.steps.get(moves.len() - 1)?.meaning.clone();
+    let meaning = game.view.read().replay.steps.get(moves.len() - 1)?.description.clone();
     Some(format!("{attack} is stopped at move {}: {meaning}", moves.len()))
 }
 

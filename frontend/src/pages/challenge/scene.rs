@@ -3,8 +3,8 @@
 use frontend_core::playback::{Names, Playback};
 use frontend_core::stage::{Act, Control, Line, Listing, Marker, Scene};
 use leptos::prelude::*;
+use model_checker::challenge::{Actor, Attempt, Choice, CodeLine, MoveKind, View};
 use script::runner::delivery::held_messages;
-use search::challenge::{Actor, Attempt, Choice, CodeLine, MoveKind, View};
 
 use super::game::{Game, Press};
 use super::reports;
@@ -120,7 +120,7 @@ mod tests {
     use frontend_core::layout::grid::{self, Grid};
     use frontend_core::stage::Place;
     use frontend_core::test_logs::{play, random};
-    use search::challenge::{SLUGS, fixes};
+    use model_checker::challenge::{SLUGS, fixes};
 
     use super::super::staging;
     use super::*;

@@ -4,9 +4,9 @@ use std::slice;
 
 use frontend_core::playback::{Playback, Snapshot};
 use lessons::focus::StepFocus;
+use model_checker::challenge::View;
 use protocol::object::Operation;
 use protocol::trace::TraceKind;
-use search::challenge::View;
 
 /// Stages a snapshot of an attempt's `log` in its zero-based `step`.
 pub(crate) fn stage(
@@ -62,7 +62,7 @@ mod tests {
     use frontend_core::explain::why;
     use frontend_core::sequence::{self, labels};
     use frontend_core::test_logs::play;
-    use search::challenge::Attempt;
+    use model_checker::challenge::Attempt;
 
     use super::*;
 

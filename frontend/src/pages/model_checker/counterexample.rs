@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
+use model_checker::Plan;
+use model_checker::report::Counterexample;
 use protocol::ids::ObjectKind;
-use search::Plan;
-use search::report::Counterexample;
 use wasm_bindgen_futures::spawn_local;
 
 use super::fields::rule_name;
@@ -28,7 +28,7 @@ pub(super) fn card(search: Search, counterexample: Counterexample) -> AnyView {
     let violated = format!("{}. ", title(&counterexample));
     let shortest =
         if invariant.is_some() { "violates this invariant" } else { "violates any invariant" };
-    let actions = match (&counterexample.replay, &counterexample.why_not) {
+    let actions = match (&counterexample.replay, &counterexample.no_replay_reason) {
         (Some(replay), _) => {
             let (text, title) = (replay.script.clone(), title(&counterexample));
             let open_in_sandbox = move |_| {
@@ -63,14 +63,14 @@ pub(super) fn card(search: Search, counterexample: Counterexample) -> AnyView {
             view! { <p class="soft">{reason}</p> }.into_any()
         }
     };
-    let meanings =
-        counterexample.meanings.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
+    let descriptions =
+        counterexample.descriptions.into_iter().map(|text| view! { <p>{text}</p> }).collect_view();
     let steps =
         counterexample.steps.into_iter().map(|step| view! { <li>{step}</li> }).collect_view();
     view! {
         <p class="eyebrow">"Simulated in your browser"</p>
         <h2 class="serif">{format!("Counterexample in {n_steps} steps")}</h2>
-        <div class="break-harm">{meanings}</div>
+        <div class="break-harm">{descriptions}</div>
         <p data-testid="cause">{cause}</p>
         {diagram}
         <div class="actions">{actions}</div>
@@ -82,7 +82,7 @@ pub(super) fn card(search: Search, counterexample: Counterexample) -> AnyView {
 }
 
 fn title(counterexample: &Counterexample) -> String {
-    format!("Violated: {}", counterexample.claims.join(", "))
+    format!("Violated: {}", counterexample.violated.join(", "))
 }
 
 /// Explains which disabled rules matter.
@@ -94,7 +94,7 @@ fn cause(plan: &Plan, relevant_rules: Option<&[String]>) -> String {
     let owner_of = |rule: &str| match plan {
         Plan::Transfer(_) => ObjectKind::Transaction,
         Plan::Lease(_) => lease_form::owner_of(rule),
-        Plan::Silence(_) => ObjectKind::Acceptor,
+        Plan::Nonblocking(_) => ObjectKind::Acceptor,
     };
     let setting = |rule: &String| match rule.as_str() {
         "guard" => "the resource accepts unclaimed tokens".to_owned(),
@@ -113,7 +113,7 @@ pub(super) fn lesson(
 ) -> Option<Lesson> {
     let replay = counterexample.replay.as_ref()?;
     let replay_note = match plan {
-        Plan::Transfer(_) | Plan::Silence(_) => {
+        Plan::Transfer(_) | Plan::Nonblocking(_) => {
             "Messages are held and alarms are suspended, so nothing happens between steps"
         }
         Plan::Lease(_) => {
@@ -123,7 +123,7 @@ pub(super) fn lesson(
     };
     let rules = cause(plan, counterexample.relevant_rules.as_deref());
     let url = escape_attribute(&url(plan, invariant));
-    let meanings = counterexample.meanings.join(" ");
+    let descriptions = counterexample.descriptions.join(" ");
     // The last step states the violation, because the event log cannot check every invariant.
     let n_steps = replay.steps.len();
     let steps = replay.steps.iter().enumerate().map(|(nth, step)| StepProse {
@@ -131,11 +131,11 @@ pub(super) fn lesson(
         title: step.title.clone(),
         html: if nth + 1 == n_steps {
             format!(
-                "<p>{}</p><p><b>This step causes the violation.</b> {meanings}</p>",
-                step.meaning
+                "<p>{}</p><p><b>This step causes the violation.</b> {descriptions}</p>",
+                step.description
             )
         } else {
-            format!("<p>{}</p>", step.meaning)
+            format!("<p>{}</p>", step.description)
         },
         variant_html: Vec::new(),
         predictions: Vec::new(),
@@ -155,13 +155,13 @@ pub(super) fn lesson(
         cases: Vec::new(),
         claims: Vec::new(),
         intro_html: format!(
-            "<p>The model checker found a counterexample. {meanings}</p><p>{rules}</p><p>Each \
+            "<p>The model checker found a counterexample. {descriptions}</p><p>{rules}</p><p>Each \
              step runs on real Durable Objects. {replay_note}.</p>"
         ),
         variants: Vec::new(),
         steps: steps.collect(),
         debrief_html: format!(
-            "<p>{meanings}</p><p>No shorter schedule within the bounds causes this violation. <a \
+            "<p>{descriptions}</p><p>No shorter schedule within the bounds causes this violation. <a \
              href=\"{url}\">Search again</a> with \
              different rules or bounds to look for another counterexample.</p>"
         ),

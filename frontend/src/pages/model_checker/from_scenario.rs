@@ -1,10 +1,10 @@
 //! Derives the model checker's settings (model and rules) from a sandbox scenario.
 
+use model_checker::lease::property::LeaseProperty;
+use model_checker::model::Property as _;
 use protocol::ids::ObjectKind;
 use protocol::rules::Rules;
 use script::{Command, ObjectCommand, Script};
-use search::lease::property::LeaseProperty;
-use search::model::Property as _;
 
 use super::query::url;
 use super::{lease_form, transfer_form};
@@ -23,7 +23,7 @@ pub(in crate::pages) fn search_url(script: &Script, variant: &str) -> String {
         model.fence = final_rules(script, variant, ObjectKind::Resource, model.fence);
         lease_form::write_query(&model, &query);
         // The course's fence allows a stale read, which would otherwise be the first counterexample.
-        invariant = (!model.fence.fence_reads).then(|| LeaseProperty::NoOlderEffect.words());
+        invariant = (!model.fence.fence_reads).then(|| LeaseProperty::NoOlderEffect.label());
     }
     url(&query, invariant)
 }

@@ -1,11 +1,11 @@
 //! The lease model's form and URL query parameters.
 
 use leptos::prelude::*;
+use model_checker::lease::model::{LeaseBounds, LeaseModel, Workload};
 use protocol::fence::{FenceRules, Guard};
 use protocol::ids::ObjectKind;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules as _};
-use search::lease::model::{LeaseBounds, LeaseModel, Workload};
 
 use super::fields::{
     check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, select_field,
@@ -54,8 +54,8 @@ const WORKLOADS: [(&str, &str, Workload); 9] = [
 
 const LIMITS: [Limit<LeaseBounds>; 5] = [
     ("ticks", "Lease TTLs that elapse", 3, |bounds| &mut bounds.ticks),
-    ("steps-back", "Backward clock jumps", 1, |bounds| &mut bounds.steps_back),
-    ("resends", "Retries", 2, |bounds| &mut bounds.resends),
+    ("steps-back", "Backward clock jumps", 1, |bounds| &mut bounds.clock_jumps),
+    ("resends", "Retries", 2, |bounds| &mut bounds.retries),
     ("crashes", "Resource crashes", 1, |bounds| &mut bounds.crashes),
     ("disks", "Storage losses", 1, |bounds| &mut bounds.losses),
 ];
@@ -71,9 +71,9 @@ pub(super) fn default_model() -> LeaseModel {
     LeaseModel {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
-        story: Workload::Write,
+        workload: Workload::Write,
         claims: true,
-        times: LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
+        bounds: LeaseBounds { ticks: 2, clock_jumps: 0, retries: 1, crashes: 0, losses: 0 },
     }
 }
 
@@ -100,12 +100,12 @@ pub(super) fn from_url() -> LeaseModel {
         model.fence.guard = guard;
     }
     if let Some(workload) = parse_choice(&WORKLOADS, query.get("clients")) {
-        model.story = workload;
+        model.workload = workload;
     }
     if let Some(claims) = query.get("claims") {
         model.claims = claims != "no";
     }
-    query::read_limits(&query, &LIMITS, &mut model.times);
+    query::read_limits(&query, &LIMITS, &mut model.bounds);
     model
 }
 
@@ -131,13 +131,13 @@ pub(super) fn write_query(model: &LeaseModel, query: &web_sys::UrlSearchParams) 
             query.set("guard", choice_param(&GUARDS, &model.fence.guard));
         }
     }
-    if model.story != base.story {
-        query.set("clients", choice_param(&WORKLOADS, &model.story));
+    if model.workload != base.workload {
+        query.set("clients", choice_param(&WORKLOADS, &model.workload));
     }
     if model.claims != base.claims {
         query.set("claims", if model.claims { "yes" } else { "no" });
     }
-    query::write_limits(query, &LIMITS, (model.times, base.times));
+    query::write_limits(query, &LIMITS, (model.bounds, base.bounds));
 }
 
 fn set_rule(model: &mut LeaseModel, rule: &str, on: bool) {
@@ -212,12 +212,12 @@ pub(super) fn LeaseFields(model: RwSignal<LeaseModel>) -> impl IntoView {
         </fieldset>
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
-            {limit_fields(&LIMITS, model, |model| &mut model.times)}
+            {limit_fields(&LIMITS, model, |model| &mut model.bounds)}
             <p class="soft small">
                 "Requests and responses can always be delayed, reordered or lost."
             </p>
-            {select_field("clients", "The two clients", &WORKLOADS, move || model.get().story, move |workload| {
-                model.update(|model| model.story = workload);
+            {select_field("clients", "The two clients", &WORKLOADS, move || model.get().workload, move |workload| {
+                model.update(|model| model.workload = workload);
             })}
             {check_field("claims", "Clients claim the resource before they read", move || model.get().claims, move |claims| {
                 model.update(|model| model.claims = claims);
@@ -230,14 +230,14 @@ fn rule_switch(model: RwSignal<LeaseModel>, rule: &'static str) -> AnyView {
     let set = move |on: bool| {
         model.update(|model| {
             set_rule(model, rule, on);
-            if !on && model.story == Workload::Write {
-                model.story = workload_for(rule);
+            if !on && model.workload == Workload::Write {
+                model.workload = workload_for(rule);
             }
             // These rules matter only if the corresponding fault can occur.
             match rule {
-                "monotonic_clock" if !on => model.times.steps_back = 1,
-                "atomic_write" if !on => model.times.crashes = 1,
-                NOTICE_LOST_STORAGE if !on => model.times.losses = 1,
+                "monotonic_clock" if !on => model.bounds.clock_jumps = 1,
+                "atomic_write" if !on => model.bounds.crashes = 1,
+                NOTICE_LOST_STORAGE if !on => model.bounds.losses = 1,
                 _ => {}
             }
         });

@@ -1,8 +1,8 @@
 //! The nonblocking commit model's form and URL query parameters.
 
 use leptos::prelude::*;
+use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 use protocol::ids::ObjectKind;
-use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
 use super::fields::{
     check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field,
@@ -16,11 +16,11 @@ const PROTOCOLS: [(&str, &str, Protocol); 2] = [
 
 const LIMITS: [Limit<NonblockingBounds>; 6] = [
     ("crashes", "Coordinator crashes", 1, |bounds| &mut bounds.crashes),
-    ("alarms", "Coordinator alarms", 2, |bounds| &mut bounds.rings),
-    ("alone", "Participants that time out", 2, |bounds| &mut bounds.alone),
+    ("alarms", "Coordinator alarms", 2, |bounds| &mut bounds.alarms),
+    ("alone", "Participants that time out", 2, |bounds| &mut bounds.timeouts),
     ("account-crashes", "Participant crashes", 1, |bounds| &mut bounds.account_crashes),
     ("losses", "Lost messages", 2, |bounds| &mut bounds.losses),
-    ("disks", "Participant or acceptor disks lost", 1, |bounds| &mut bounds.disks),
+    ("disks", "Participant or acceptor disks lost", 1, |bounds| &mut bounds.storage_losses),
 ];
 
 /// A rule's name, whether it applies only to acceptors, and an accessor for its value.
@@ -35,10 +35,16 @@ const RULES: [Rule; 2] = [
 /// tolerates only crashes, and Paxos Commit tolerates arbitrary delays.
 const fn default_model(protocol: Protocol) -> NonblockingModel {
     let is_timely = matches!(protocol, Protocol::ThreePhase);
-    let (crashes, alone) = if is_timely { (1, 2) } else { (0, 1) };
-    let times =
-        NonblockingBounds { crashes, rings: 0, alone, account_crashes: 0, losses: 0, disks: 0 };
-    NonblockingModel { protocol, keep_promise: true, notice_lost_storage: true, is_timely, times }
+    let (crashes, timeouts) = if is_timely { (1, 2) } else { (0, 1) };
+    let bounds = NonblockingBounds {
+        crashes,
+        alarms: 0,
+        timeouts,
+        account_crashes: 0,
+        losses: 0,
+        storage_losses: 0,
+    };
+    NonblockingModel { protocol, keep_promise: true, notice_lost_storage: true, is_timely, bounds }
 }
 
 /// Reads the model from the URL. Missing or invalid parameters keep their defaults.
@@ -56,7 +62,7 @@ pub(super) fn from_url() -> NonblockingModel {
     if let Some(late) = query.get("late") {
         model.is_timely = late == "no";
     }
-    query::read_limits(&query, &LIMITS, &mut model.times);
+    query::read_limits(&query, &LIMITS, &mut model.bounds);
     model
 }
 
@@ -77,7 +83,7 @@ pub(super) fn write_query(model: &NonblockingModel, query: &web_sys::UrlSearchPa
     if model.is_timely != base.is_timely {
         query.set("late", if model.is_timely { "no" } else { "yes" });
     }
-    query::write_limits(query, &LIMITS, (model.times, base.times));
+    query::write_limits(query, &LIMITS, (model.bounds, base.bounds));
 }
 
 /// The model's protocol, rules and bounds.
@@ -114,7 +120,7 @@ pub(super) fn NonblockingFields(model: RwSignal<NonblockingModel>) -> impl IntoV
         </fieldset>
         <fieldset class="break-faults">
             <legend>"Bounds (maximum per schedule)"</legend>
-            {limit_fields(&LIMITS, model, |model| &mut model.times)}
+            {limit_fields(&LIMITS, model, |model| &mut model.bounds)}
             {check_field("late", "An alarm can fire while a message is still in flight", move || !model.get().is_timely, move |is_late| {
                 model.update(|model| model.is_timely = !is_late);
             })}
@@ -128,7 +134,7 @@ fn rule_switch(model: RwSignal<NonblockingModel>, (rule, _, accessor): Rule) -> 
         model.update(|model| {
             *accessor(model) = on;
             if rule == "notice_lost_storage" && !on {
-                model.times.disks = 1;
+                model.bounds.storage_losses = 1;
             }
         });
     };

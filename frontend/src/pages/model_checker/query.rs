@@ -1,6 +1,6 @@
 //! Reads and writes the search settings in the URL's query string, so a search can be linked.
 
-use search::names::stable_name;
+use model_checker::names::stable_name;
 use web_sys::UrlSearchParams;
 
 use crate::browser::history;

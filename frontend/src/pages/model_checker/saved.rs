@@ -1,8 +1,8 @@
 //! Keeps a search result in its history entry, so that it survives Back, Forward and reload.
 
 use leptos::prelude::*;
-use search::Plan;
-use search::report::SearchRequest;
+use model_checker::Plan;
+use model_checker::report::SearchRequest;
 use serde::{Deserialize, Serialize};
 
 use super::{Search, State};
@@ -62,7 +62,7 @@ impl Search {
         match saved.request.plan {
             Plan::Transfer(model) => self.transfer.set(model),
             Plan::Lease(model) => self.lease.set(model),
-            Plan::Silence(model) => self.nonblocking.set(model),
+            Plan::Nonblocking(model) => self.nonblocking.set(model),
         }
         if saved.request == self.request() {
             self.state.set(saved.state);
@@ -74,7 +74,7 @@ impl Search {
 
 #[cfg(test)]
 mod tests {
-    use search::explorer::Progress;
+    use model_checker::explorer::Progress;
     use serde_json::json;
 
     use super::*;
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn a_result_of_release_0_2_keeps_its_cause() {
-        let request = SearchRequest { plan: Plan::Transfer(default_model()), promise: None };
+        let request = SearchRequest { plan: Plan::Transfer(default_model()), invariant: None };
         let found = json!({
             "progress": Progress::default(), "claims": [], "meanings": [], "steps": [],
             "replay": null, "why_not": null,

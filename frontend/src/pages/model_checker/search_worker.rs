@@ -1,6 +1,6 @@
 //! Runs a search in a Web Worker.
 
-use search::report::{Report, SearchRequest};
+use model_checker::report::{Report, SearchRequest};
 
 use crate::client::searcher::Searcher;
 

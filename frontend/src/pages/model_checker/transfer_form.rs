@@ -1,10 +1,10 @@
 //! The two-phase commit model's form and URL query parameters.
 
 use leptos::prelude::*;
+use model_checker::{ExtraRequest, TransferBounds, TransferModel};
 use protocol::ids::ObjectKind;
 use protocol::rules::{RuleValue, Rules as _};
 use protocol::transaction::TwoPhaseRules;
-use search::{Bounds, ExtraRequest, Transfer};
 
 use super::fields::{
     check_field, choice_param, limit_fields, parse_choice, preset_button, rule_field, rule_name,
@@ -36,25 +36,26 @@ const EXTRA_REQUESTS: [(&str, &str, ExtraRequest); 4] = [
     ("twice-named", "the transfer lists an account twice", ExtraRequest::TwiceNamed),
 ];
 
-const LIMITS: [Limit<Bounds>; 8] = [
+const LIMITS: [Limit<TransferBounds>; 8] = [
     ("callers", "Clients that run the transfer", 3, |bounds| &mut bounds.runs),
     ("crashes", "Coordinator crashes", 2, |bounds| &mut bounds.crashes),
-    ("alarms", "Coordinator alarms", 3, |bounds| &mut bounds.rings),
+    ("alarms", "Coordinator alarms", 3, |bounds| &mut bounds.alarms),
     ("failures", "Failed calls", 2, |bounds| &mut bounds.failures),
     ("losses", "Lost messages", 2, |bounds| &mut bounds.losses),
     ("duplicates", "Duplicated messages", 2, |bounds| &mut bounds.duplicates),
     ("inquiries", "In-doubt status requests", 2, |bounds| &mut bounds.inquiries),
-    ("disks", "Storage losses", 1, |bounds| &mut bounds.disks),
+    ("disks", "Storage losses", 1, |bounds| &mut bounds.storage_losses),
 ];
 
 /// Two clients and two participants, with one crash, one alarm and one failed call.
-pub(super) fn default_model() -> Transfer {
-    let bounds = Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() };
-    Transfer {
+pub(super) fn default_model() -> TransferModel {
+    let bounds =
+        TransferBounds { runs: 2, crashes: 1, alarms: 1, failures: 1, ..TransferBounds::default() };
+    TransferModel {
         rules: TwoPhaseRules::repaired(),
         n_accounts: 2,
-        says_no: false,
-        also: ExtraRequest::Nothing,
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
         bounds,
     }
 }
@@ -67,7 +68,7 @@ fn published() -> TwoPhaseRules {
 
 /// Reads the model from the URL. Missing or invalid parameters keep their defaults. Without any,
 /// one rule is disabled, so that a visitor's first search finds a bug.
-pub(super) fn from_url() -> Transfer {
+pub(super) fn from_url() -> TransferModel {
     let mut model = default_model();
     let Some(query) = query::read(None) else { return model };
     model.rules.write_once_decision = query.to_string().length() > 0;
@@ -82,13 +83,14 @@ pub(super) fn from_url() -> Transfer {
     if query.get("accounts").as_deref() == Some("3") {
         model.n_accounts = 3;
     }
-    model.says_no = query.get("no").is_some();
-    model.also = parse_choice(&EXTRA_REQUESTS, query.get("also")).unwrap_or(model.also);
+    model.votes_no = query.get("no").is_some();
+    model.extra_request =
+        parse_choice(&EXTRA_REQUESTS, query.get("also")).unwrap_or(model.extra_request);
     model
 }
 
 /// Writes the settings that differ from the defaults to `query`.
-pub(super) fn write_query(model: &Transfer, query: &web_sys::UrlSearchParams) {
+pub(super) fn write_query(model: &TransferModel, query: &web_sys::UrlSearchParams) {
     let defaults = default_model();
     if model.rules == TwoPhaseRules::published() {
         query.set("rules", "published");
@@ -105,11 +107,11 @@ pub(super) fn write_query(model: &Transfer, query: &web_sys::UrlSearchParams) {
     if model.n_accounts != defaults.n_accounts {
         query.set("accounts", &model.n_accounts.to_string());
     }
-    if model.says_no {
+    if model.votes_no {
         query.set("no", "1");
     }
-    if model.also != defaults.also {
-        query.set("also", choice_param(&EXTRA_REQUESTS, &model.also));
+    if model.extra_request != defaults.extra_request {
+        query.set("also", choice_param(&EXTRA_REQUESTS, &model.extra_request));
     }
 }
 
@@ -128,21 +130,21 @@ const REDUNDANT_RULES: [&str; 4] =
     ["typed_acks", "raise_fence", "atomic_phase_and_alarm", "ask_coordinator"];
 
 /// Lists the disabled rules, if all of them are redundant safeguards.
-pub(super) fn redundant_rules_off(model: &Transfer) -> Option<String> {
+pub(super) fn redundant_rules_off(model: &TransferModel) -> Option<String> {
     let off: Vec<_> = RULES.into_iter().filter(|rule| !is_on(model, rule)).collect();
     let are_redundant = !off.is_empty() && off.iter().all(|rule| REDUNDANT_RULES.contains(rule));
     let names: Vec<_> = off.iter().map(|rule| rule_name(ObjectKind::Transaction, rule)).collect();
     are_redundant.then(|| names.join(", "))
 }
 
-fn is_on(model: &Transfer, rule: &str) -> bool {
+fn is_on(model: &TransferModel, rule: &str) -> bool {
     let entries = model.rules.entries();
     entries.iter().any(|(name, value)| *name == rule && *value == RuleValue::Switch(true))
 }
 
 /// The model's rules and bounds.
 #[component]
-pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
+pub(super) fn TransferFields(model: RwSignal<TransferModel>) -> impl IntoView {
     let preset = move |rules: fn() -> TwoPhaseRules, label: &'static str| {
         let select = move || model.update(|model| model.rules = rules());
         preset_button(label, move || model.get().rules == rules(), select)
@@ -166,8 +168,8 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
             <p class="soft small">
                 "Messages can always be reordered."
             </p>
-            {select_field("also", "Special case", &EXTRA_REQUESTS, move || model.get().also, move |also| {
-                model.update(|model| model.also = also);
+            {select_field("also", "Special case", &EXTRA_REQUESTS, move || model.get().extra_request, move |extra_request| {
+                model.update(|model| model.extra_request = extra_request);
             })}
             <label class="break-number">
                 <span>"Participants"</span>
@@ -182,27 +184,30 @@ pub(super) fn TransferFields(model: RwSignal<Transfer>) -> impl IntoView {
                     <option value="3">"3"</option>
                 </select>
             </label>
-            {check_field("no", "The last participant has no funds and votes no", move || model.get().says_no, move |says_no| {
-                model.update(|model| model.says_no = says_no);
+            {check_field("no", "The last participant has no funds and votes no", move || model.get().votes_no, move |votes_no| {
+                model.update(|model| model.votes_no = votes_no);
             })}
         </fieldset>
     }
 }
 
-fn rule_switch(model: RwSignal<Transfer>, rule: &'static str) -> AnyView {
+fn rule_switch(model: RwSignal<TransferModel>, rule: &'static str) -> AnyView {
     let set = move |on: bool| {
         model.update(|model| {
             // Cannot fail: a test checks `RULES` against the state machine's rules.
             let _ = model.rules.set(rule, &RuleValue::Switch(on));
             if (rule, on) == ("notice_lost_log", false) {
-                model.bounds =
-                    Bounds { disks: 1, inquiries: model.bounds.inquiries.max(1), ..model.bounds };
+                model.bounds = TransferBounds {
+                    storage_losses: 1,
+                    inquiries: model.bounds.inquiries.max(1),
+                    ..model.bounds
+                };
             }
             // Select the extra request that exercises this rule.
-            if let (false, ExtraRequest::Nothing, Some(also)) =
-                (on, model.also, extra_request_for(rule))
+            if let (false, ExtraRequest::Nothing, Some(extra_request)) =
+                (on, model.extra_request, extra_request_for(rule))
             {
-                model.also = also;
+                model.extra_request = extra_request;
             }
         });
     };

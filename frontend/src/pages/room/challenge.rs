@@ -11,7 +11,7 @@ pub(super) mod standings;
 
 use leptos::prelude::*;
 use lessons::estimate::Estimate;
-use search::challenge::SLUGS;
+use model_checker::challenge::SLUGS;
 
 use super::closed;
 use super::frame::unavailable;

@@ -142,7 +142,7 @@ fn overview(editor: Editor) -> AnyView {
         editor
             .course
             .entries
-            .with_value(|course| catalog::lesson(course, search::challenge::SLUGS[0])),
+            .with_value(|course| catalog::lesson(course, model_checker::challenge::SLUGS[0])),
         blank(Content::Question(Choices::default())),
         blank(Content::Scenario(String::new())),
         catalog::article(catalog::ARTICLES[0].0),

@@ -152,7 +152,7 @@ impl LeaseState {
         &mut self,
         message: Message,
         reply: Option<LeaseReply>,
-        is_heard: bool,
+        is_received: bool,
         space: &LeaseStateSpace,
     ) {
         let Some(reply) = reply else { return };
@@ -164,7 +164,7 @@ impl LeaseState {
             self.flag_if(*ttl_ms > 0 && !is_current, LeaseProperty::GrantedMeansHeld);
         }
         let client = &mut self.clients[usize::from(message.client)];
-        if !is_heard || !client.awaits(&message) {
+        if !is_received || !client.awaits(&message) {
             return;
         }
         client.may_ask_again = matches!(reply, LeaseReply::Queued { .. });

@@ -15,7 +15,7 @@ impl LeaseState {
         &mut self,
         message: Message,
         input: FenceInput,
-        is_heard: bool,
+        is_received: bool,
         space: &LeaseStateSpace,
     ) {
         let output = step::<FencedResource>(&self.fence, space.fence, self.now_ms, input);
@@ -28,7 +28,7 @@ impl LeaseState {
             self.storing.insert(index, message);
         }
         if let Some(reply) = output.reply {
-            self.handle_fence_reply(message, &reply, is_heard, space);
+            self.handle_fence_reply(message, &reply, is_received, space);
         }
     }
 
@@ -92,11 +92,11 @@ impl LeaseState {
         &mut self,
         message: Message,
         reply: &FenceReply,
-        is_heard: bool,
+        is_received: bool,
         space: &LeaseStateSpace,
     ) {
         let client = &mut self.clients[usize::from(message.client)];
-        if !is_heard || !client.awaits(&message) {
+        if !is_received || !client.awaits(&message) {
             return;
         }
         client.may_ask_again = matches!(reply, FenceReply::Gap { .. });

@@ -10,12 +10,12 @@ use super::{Action, LeaseState, LeaseStateSpace, START_MS};
 use crate::lease::TICK_MS;
 use crate::lease::client::{Client, ClientPhase, Message, Request};
 use crate::lease::property::LeaseProperty;
-use crate::model::World;
+use crate::model::Model;
 
-impl World for LeaseStateSpace {
+impl Model for LeaseStateSpace {
     type State = LeaseState;
     type Action = Action;
-    type Claim = LeaseProperty;
+    type Property = LeaseProperty;
 
     fn start(&self) -> LeaseState {
         LeaseState {
@@ -50,15 +50,15 @@ impl World for LeaseStateSpace {
                 continue;
             }
             let message = *message;
-            self.push_deliveries(state, &message, &mut actions, |is_heard| Action::Arrive {
+            self.push_deliveries(state, &message, &mut actions, |is_received| Action::Deliver {
                 message,
-                is_heard,
+                is_received,
             });
         }
         for message in state.storing.iter().copied() {
-            self.push_deliveries(state, &message, &mut actions, |is_heard| Action::Land {
+            self.push_deliveries(state, &message, &mut actions, |is_received| Action::Complete {
                 message,
-                is_heard,
+                is_received,
             });
         }
         if state.n_ticks < self.plan.n_ticks {
@@ -105,16 +105,16 @@ impl World for LeaseStateSpace {
                 }
                 state.enqueue(message);
             }
-            Action::Arrive { message, is_heard } => {
+            Action::Deliver { message, is_received } => {
                 let index = state.network.iter().position(|other| *other == message)?;
                 state.network.remove(index);
-                state.deliver(message, is_heard, self);
+                state.deliver(message, is_received, self);
             }
-            Action::Land { message, is_heard } => {
+            Action::Complete { message, is_received } => {
                 let index = state.storing.iter().position(|other| *other == message)?;
                 state.storing.remove(index);
                 let input = FenceInput::StorePayload(self.write(&message)?);
-                state.step_fence(message, input, is_heard, self);
+                state.step_fence(message, input, is_received, self);
             }
             Action::Tick => {
                 state.now_ms += TICK_MS;
@@ -141,7 +141,7 @@ impl World for LeaseStateSpace {
         Some(state)
     }
 
-    fn told_bits(state: &LeaseState) -> u32 {
+    fn property_bits(state: &LeaseState) -> u32 {
         state.property_bits
     }
 }
@@ -204,7 +204,7 @@ impl LeaseState {
         messages.into_iter().for_each(|message| self.enqueue(message));
     }
 
-    fn deliver(&mut self, message: Message, is_heard: bool, space: &LeaseStateSpace) {
+    fn deliver(&mut self, message: Message, is_received: bool, space: &LeaseStateSpace) {
         let lease = |input| (Some(input), None);
         let fence = |input| (None, Some(input));
         let holder = || label(space.plan.names[usize::from(message.client)]);
@@ -237,10 +237,10 @@ impl LeaseState {
         };
         if let Some(input) = lease {
             let output = self.step_lease(Some(message), input, space);
-            self.handle_lease_reply(message, output.reply, is_heard, space);
+            self.handle_lease_reply(message, output.reply, is_received, space);
         }
         if let Some(input) = fence {
-            self.step_fence(message, input, is_heard, space);
+            self.step_fence(message, input, is_received, space);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Views, hints and errors of individual attempts.
 
-use search::challenge::{
+use model_checker::challenge::{
     Attempt, Error, MOVES_MAX, Query, Request, Response, SLUGS, Tone, respond, verdict,
 };
 
@@ -30,7 +30,7 @@ fn an_ack_of_the_reversed_decision_is_called_old() {
         let view = attempt(slug, None, &shortest_win(slug)).view();
         let last_move = &view.replay.steps[view.moves.len() - 1];
         assert!(last_move.title.ends_with("(epoch 2)"), "{last_move:?}");
-        assert!(last_move.meaning.contains(&format!("old ACK of {decision}")), "{last_move:?}");
+        assert!(last_move.description.contains(&format!("old ACK of {decision}")), "{last_move:?}");
         let comments: Vec<_> =
             view.actors[1].code.iter().map(|line| line.comment.as_deref()).collect();
         assert_eq!((comments[1], comments[5]), (Some("epoch 2"), Some("2 of 2, 1 old")));

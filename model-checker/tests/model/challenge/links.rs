@@ -1,6 +1,6 @@
 //! Attempts that released links contain. Add to this list, but never edit an entry.
 
-use search::challenge::SLUGS;
+use model_checker::challenge::SLUGS;
 
 use super::support::{attempt, ids};
 
@@ -52,8 +52,8 @@ fn released_links_still_win() {
 #[test]
 fn every_released_move_can_still_be_played() {
     for line in include_str!("released_moves.txt").lines().filter(|line| !line.starts_with('#')) {
-        let words: Vec<_> = line.split(' ').collect();
-        let [slug, fix, result, moves] = words[..] else { panic!("{line}") };
+        let label: Vec<_> = line.split(' ').collect();
+        let [slug, fix, result, moves] = label[..] else { panic!("{line}") };
         let view = attempt(slug, Some(fix).filter(|fix| *fix != "-"), &ids(moves)).view();
         assert_eq!(view.is_won, result == "won", "{line}");
     }

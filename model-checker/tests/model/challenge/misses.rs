@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use search::challenge::{Attempt, MOVES_MAX, SLUGS};
+use model_checker::challenge::{Attempt, MOVES_MAX, SLUGS};
 
 use super::random::play;
 use super::support::{attempt, ids};
@@ -73,9 +73,12 @@ fn the_right_fix_stops_each_attack_at_a_rejection() {
             let stop = adapted.stopped_at().map(|index| adapted.view().replay.steps.remove(index));
             // No fix prevents blocking.
             assert_eq!(stop.is_none(), slug == "freeze-the-money", "{slug}: {attack:?}");
-            let words = ["reject", "no effect", "recognizes", "votes no", "doesn't start"];
-            let is_rejection = |text: &str| words.iter().any(|word| text.contains(word));
-            assert!(stop.iter().all(|step| is_rejection(&step.meaning)), "{attack:?}: {stop:?}");
+            let label = ["reject", "no effect", "recognizes", "votes no", "doesn't start"];
+            let is_rejection = |text: &str| label.iter().any(|word| text.contains(word));
+            assert!(
+                stop.iter().all(|step| is_rejection(&step.description)),
+                "{attack:?}: {stop:?}"
+            );
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use model_checker::challenge::{Actor, SLUGS, View};
 use protocol::invariant::{self, Invariant};
 use script::runner::delivery::held_messages;
-use search::challenge::{Actor, SLUGS, View};
 
 use super::support::{attempt, simulate, variants};
 use crate::draw::Rng;
@@ -68,7 +68,7 @@ fn each_move_appends_one_captioned_step() {
             assert!(after.replay.script.starts_with(&before.replay.script), "{slug}");
             assert!(after.is_won || after.replay.steps.len() == after.moves.len(), "{slug}");
             let step = &after.replay.steps[before.moves.len()];
-            assert!(step.meaning.ends_with('.'), "{slug} {:?}: {step:?}", after.moves);
+            assert!(step.description.ends_with('.'), "{slug} {:?}: {step:?}", after.moves);
         }
     });
 }

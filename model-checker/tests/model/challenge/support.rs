@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
+use model_checker::challenge::{Attempt, View, fixes};
 use protocol::rules::Preset;
 use protocol::trace::TraceEvent;
 use script::runner::{Runner, StepReport};
 use script::sim_driver::{SimDriver, block_on};
 use script::{Command, parse};
-use search::challenge::{Attempt, View, fixes};
 
 /// Splits moves as a link joins them: `a.expire.b`.
 pub fn ids(moves: &str) -> Vec<String> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lessons::challenge::ChangeKind;
 use lessons::publish::Course;
-use search::challenge::{SLUGS, fixes};
+use model_checker::challenge::{SLUGS, fixes};
 
 use super::support::attempt;
 use super::verdicts::EXPECTED;

@@ -1,6 +1,6 @@
 //! The model checker's results for each challenge and each fix.
 
-use search::challenge::{Attempt, FixVerdict, SLUGS, fixes, verdict};
+use model_checker::challenge::{Attempt, FixVerdict, SLUGS, fixes, verdict};
 
 use super::support::{attempt, shortest_win, simulate};
 
@@ -45,7 +45,7 @@ fn one_fix_holds_and_the_others_have_counterexamples_that_run() {
                 FixVerdict::Broken { moves, violation } if fix != right_fix => {
                     let view = attempt(slug, Some(fix), &moves).view();
                     assert!(view.is_won, "{slug} {fix}");
-                    assert_eq!(view.replay.steps.last().unwrap().meaning, violation);
+                    assert_eq!(view.replay.steps.last().unwrap().description, violation);
                     simulate(&view);
                 }
                 unexpected => panic!("{slug} {fix}: {unexpected:?}"),
@@ -95,7 +95,7 @@ fn every_update_lands_once_the_clients_of_a_stopped_attack_have_finished() {
         let adapted = Attempt::adapted(slug, right_fix, &shortest_win(slug)).unwrap();
         let stopped = &adapted.view().moves[..=adapted.stopped_at().unwrap()];
         let view = attempt(slug, Some(right_fix), stopped).completed_view();
-        let caption = &view.replay.steps.last().unwrap().meaning;
+        let caption = &view.replay.steps.last().unwrap().description;
         assert!(caption.ends_with(&format!("balance is ${balance}.")), "{slug}: {caption}");
         simulate(&view);
     }

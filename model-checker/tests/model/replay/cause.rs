@@ -1,13 +1,13 @@
 //! A counterexample names the disabled rules that it depends on, and no others.
 
+use model_checker::lease::model::{LeaseModel, Workload};
+use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use model_checker::report::{Replayable, Report, STATES_MAX, advance, explorer};
+use model_checker::{ExtraRequest, TransferBounds, TransferModel};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::Rules as _;
 use protocol::transaction::TwoPhaseRules;
-use search::lease::model::{LeaseModel, Workload};
-use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
-use search::report::{Replayable, Report, STATES_MAX, advance, explorer};
-use search::{Bounds, ExtraRequest, Transfer};
 
 use super::lease::repaired_model;
 
@@ -20,12 +20,12 @@ fn relevant_rules<M: Replayable + Copy>(model: M, invariant: &str) -> Vec<String
 
 #[test]
 fn each_violation_of_the_papers_2pc_has_its_own_cause() {
-    let paper = Transfer {
+    let paper = TransferModel {
         rules: TwoPhaseRules::published(),
         n_accounts: 2,
-        says_no: false,
-        also: ExtraRequest::Nothing,
-        bounds: Bounds { runs: 2, crashes: 1, failures: 1, ..Bounds::default() },
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
+        bounds: TransferBounds { runs: 2, crashes: 1, failures: 1, ..TransferBounds::default() },
     };
     assert_eq!(relevant_rules(paper, "stability"), ["write_once_decision"]);
     // A failed call forces an abort, and the crash falls between that decision and its alarm.
@@ -38,7 +38,7 @@ fn each_violation_of_the_papers_2pc_has_its_own_cause() {
     assert!(found.steps.iter().any(|step| step.ends_with("crashes between two writes")));
     let rules = TwoPhaseRules { atomic_phase_and_alarm: true, ..paper.rules };
     assert_eq!(
-        relevant_rules(Transfer { rules, ..paper }, "termination"),
+        relevant_rules(TransferModel { rules, ..paper }, "termination"),
         ["alarm_with_preparing"]
     );
 }
@@ -64,7 +64,7 @@ fn no_rule_saves_3pc_from_late_messages() {
         keep_promise: false,
         notice_lost_storage: false,
         is_timely: false,
-        times: NonblockingBounds { alone: 2, ..NonblockingBounds::default() },
+        bounds: NonblockingBounds { timeouts: 2, ..NonblockingBounds::default() },
     };
     assert!(relevant_rules(late, "agreement").is_empty());
 }

@@ -3,14 +3,14 @@
 use super::playing::{assert_script_passes, run_script};
 use super::schedules::{random_walk, search};
 use crate::draw::Rng;
+use model_checker::Property as _;
+use model_checker::lease::model::{LeaseBounds, LeaseModel, Workload};
+use model_checker::lease::schedule::replay;
+use model_checker::replay::Unplayable;
+use model_checker::report::{Counterexample, Report, advance, explorer};
 use protocol::fence::{FenceRules, Guard};
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
-use search::Property as _;
-use search::lease::model::{LeaseBounds, LeaseModel, Workload};
-use search::lease::schedule::replay;
-use search::replay::Unplayable;
-use search::report::{Counterexample, Report, advance, explorer};
 
 const WORKLOADS: [Workload; 8] = [
     Workload::Write,
@@ -23,13 +23,13 @@ const WORKLOADS: [Workload; 8] = [
     Workload::ReadFirst,
 ];
 
-pub fn repaired_model(story: Workload) -> LeaseModel {
+pub fn repaired_model(workload: Workload) -> LeaseModel {
     LeaseModel {
         lease: LeaseRules::repaired(),
         fence: FenceRules::repaired(),
-        story,
+        workload,
         claims: true,
-        times: LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 },
+        bounds: LeaseBounds { ticks: 2, clock_jumps: 0, retries: 1, crashes: 0, losses: 0 },
     }
 }
 
@@ -43,7 +43,7 @@ fn without<R: Rules>(rule: &str) -> R {
 #[track_caller]
 fn assert_replayable_violation(model: LeaseModel, expected: &str) {
     let (violated, schedule) = search(model).0.expect("a counterexample");
-    let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
+    let labels: Vec<_> = violated.iter().map(|property| property.label()).collect();
     assert_eq!(labels.join(", "), expected);
     let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
     assert_script_passes(&script);
@@ -51,8 +51,8 @@ fn assert_replayable_violation(model: LeaseModel, expected: &str) {
 
 #[test]
 fn disabling_each_rule_yields_a_replayable_counterexample() {
-    let lease = |rule, story| LeaseModel { lease: without(rule), ..repaired_model(story) };
-    let fence = |rule, story| LeaseModel { fence: without(rule), ..repaired_model(story) };
+    let lease = |rule, workload| LeaseModel { lease: without(rule), ..repaired_model(workload) };
+    let fence = |rule, workload| LeaseModel { fence: without(rule), ..repaired_model(workload) };
     assert_replayable_violation(lease("renew_proves_grant", Workload::Renew), "no lost updates");
     assert_replayable_violation(
         lease("remember_requests", Workload::Write),
@@ -69,13 +69,13 @@ fn disabling_each_rule_yields_a_replayable_counterexample() {
     assert_replayable_violation(fence("check_sequence", Workload::TwoKeys), "writes in sequence");
     assert_replayable_violation(fence("fence_reads", Workload::Write), "no stale reads");
     assert_replayable_violation(fence("check_version", Workload::ReadFirst), "no lost updates");
-    let times = LeaseBounds { losses: 1, ..repaired_model(Workload::Write).times };
+    let bounds = LeaseBounds { losses: 1, ..repaired_model(Workload::Write).bounds };
     assert_replayable_violation(
-        LeaseModel { times, ..lease("notice_lost_storage", Workload::Write) },
+        LeaseModel { bounds, ..lease("notice_lost_storage", Workload::Write) },
         "monotonic tokens",
     );
     assert_replayable_violation(
-        LeaseModel { times, ..fence("notice_lost_storage", Workload::Write) },
+        LeaseModel { bounds, ..fence("notice_lost_storage", Workload::Write) },
         "no stale reads",
     );
     let mut unguarded = repaired_model(Workload::Write);
@@ -104,10 +104,10 @@ fn search_can_target_one_invariant() {
         ..repaired_model(Workload::Write)
     };
     let first = find_counterexample(published, None);
-    assert_eq!(first.claims, ["one grant per request"]);
+    assert_eq!(first.violated, ["one grant per request"]);
     assert_eq!(first.steps, ["A requests the lease", "Retry: A requests the lease"]);
     let lost = find_counterexample(published, Some("no lost updates"));
-    assert_eq!(lost.claims, ["no lost updates"]);
+    assert_eq!(lost.violated, ["no lost updates"]);
     assert_eq!(
         find_counterexample(published, Some("no lost update")),
         lost,
@@ -138,7 +138,7 @@ fn random_schedules_replay_in_the_simulator() {
                 model.fence.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
-        model.times = LeaseBounds { ticks: 3, steps_back: 1, resends: 2, crashes: 1, losses: 1 };
+        model.bounds = LeaseBounds { ticks: 3, clock_jumps: 1, retries: 2, crashes: 1, losses: 1 };
         let schedule = random_walk(&model, 24, &mut rng);
         match replay(&model, &[], &schedule) {
             Ok(replayed) => {

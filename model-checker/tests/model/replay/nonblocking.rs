@@ -3,11 +3,17 @@
 use super::playing::{assert_script_passes, run_script};
 use super::schedules::{random_walk, search};
 use crate::draw::Rng;
-use search::nonblocking::schedule::replay;
-use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use model_checker::nonblocking::schedule::replay;
+use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
-const DEFAULT_BOUNDS: NonblockingBounds =
-    NonblockingBounds { crashes: 1, rings: 0, alone: 2, account_crashes: 0, losses: 0, disks: 0 };
+const DEFAULT_BOUNDS: NonblockingBounds = NonblockingBounds {
+    crashes: 1,
+    alarms: 0,
+    timeouts: 2,
+    account_crashes: 0,
+    losses: 0,
+    storage_losses: 0,
+};
 
 fn repaired_model(protocol: Protocol) -> NonblockingModel {
     NonblockingModel {
@@ -15,7 +21,7 @@ fn repaired_model(protocol: Protocol) -> NonblockingModel {
         keep_promise: true,
         notice_lost_storage: true,
         is_timely: true,
-        times: DEFAULT_BOUNDS,
+        bounds: DEFAULT_BOUNDS,
     }
 }
 
@@ -23,7 +29,7 @@ fn repaired_model(protocol: Protocol) -> NonblockingModel {
 #[track_caller]
 fn assert_replayable_violation(model: NonblockingModel, expected: &str) {
     let (violated, schedule) = search(model).0.expect("a counterexample");
-    let labels: Vec<_> = violated.iter().map(|property| property.words()).collect();
+    let labels: Vec<_> = violated.iter().map(|property| property.label()).collect();
     assert_eq!(labels.join(", "), expected);
     let script = replay(&model, &violated, &schedule).expect("the schedule is replayable").script;
     assert_script_passes(&script);
@@ -36,22 +42,22 @@ fn counterexamples_replay_in_the_simulator() {
         NonblockingModel { is_timely: false, ..three_phase },
         "agreement, money conserved",
     );
-    let times = NonblockingBounds { losses: 1, ..DEFAULT_BOUNDS };
+    let bounds = NonblockingBounds { losses: 1, ..DEFAULT_BOUNDS };
     assert_replayable_violation(
-        NonblockingModel { times, ..three_phase },
+        NonblockingModel { bounds, ..three_phase },
         "agreement, money conserved",
     );
-    let times = NonblockingBounds { crashes: 0, alone: 1, ..DEFAULT_BOUNDS };
+    let bounds = NonblockingBounds { crashes: 0, timeouts: 1, ..DEFAULT_BOUNDS };
     let paxos = NonblockingModel {
         keep_promise: false,
         is_timely: false,
-        times,
+        bounds,
         ..repaired_model(Protocol::Paxos)
     };
     assert_replayable_violation(paxos, "agreement");
-    let times = NonblockingBounds { disks: 1, ..times };
+    let bounds = NonblockingBounds { storage_losses: 1, ..bounds };
     let forgetful =
-        NonblockingModel { keep_promise: true, notice_lost_storage: false, times, ..paxos };
+        NonblockingModel { keep_promise: true, notice_lost_storage: false, bounds, ..paxos };
     assert_replayable_violation(forgetful, "agreement");
 }
 
@@ -62,18 +68,18 @@ fn random_schedules_replay_in_the_simulator() {
     for seed in 0..400 {
         let mut rng = Rng::new(seed);
         let protocol = if rng.chance(50) { Protocol::Paxos } else { Protocol::ThreePhase };
-        let times = NonblockingBounds {
+        let bounds = NonblockingBounds {
             crashes: 2,
-            rings: 2,
-            alone: 2,
+            alarms: 2,
+            timeouts: 2,
             account_crashes: 2,
             losses: 2,
-            disks: 2,
+            storage_losses: 2,
         };
         let keep_promise = !rng.chance(30);
         let (notice_lost_storage, is_timely) = (!rng.chance(30), rng.chance(30));
         let model =
-            NonblockingModel { protocol, keep_promise, notice_lost_storage, is_timely, times };
+            NonblockingModel { protocol, keep_promise, notice_lost_storage, is_timely, bounds };
         let replayed = replay(&model, &[], &random_walk(&model, 30, &mut rng))
             .expect("the schedule is replayable");
         if let Err(problem) = run_script(&replayed.script) {

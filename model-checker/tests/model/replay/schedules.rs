@@ -1,14 +1,14 @@
 //! Produces schedules by exhaustive search or by random walk.
 
-use search::{Explorer, Verdict, World};
+use model_checker::{Explorer, Model, Verdict};
 
 use crate::draw::Rng;
 
 /// The violated invariants and the schedule that violates them.
-pub type Violation<M> = (Vec<<M as World>::Claim>, Vec<<M as World>::Action>);
+pub type Violation<M> = (Vec<<M as Model>::Property>, Vec<<M as Model>::Action>);
 
 /// Returns the shortest counterexample to any invariant, if any, and the number of states explored.
-pub fn search<M: World>(model: M) -> (Option<Violation<M>>, usize) {
+pub fn search<M: Model>(model: M) -> (Option<Violation<M>>, usize) {
     let mut explorer = Explorer::new(model);
     let verdict = loop {
         if let Some(verdict) = explorer.advance(10_000) {
@@ -17,13 +17,13 @@ pub fn search<M: World>(model: M) -> (Option<Violation<M>>, usize) {
     };
     let n_states = explorer.progress().n_states;
     match verdict {
-        Verdict::Broken { claims, schedule } => (Some((claims, schedule)), n_states),
+        Verdict::Broken { violated, schedule } => (Some((violated, schedule)), n_states),
         Verdict::Clean => (None, n_states),
     }
 }
 
 /// Returns a schedule of up to `n_steps` actions, each chosen at random from those enabled.
-pub fn random_walk<M: World>(model: &M, n_steps: usize, rng: &mut Rng) -> Vec<M::Action> {
+pub fn random_walk<M: Model>(model: &M, n_steps: usize, rng: &mut Rng) -> Vec<M::Action> {
     let (mut state, mut schedule) = (model.start(), Vec::new());
     for _ in 0..n_steps {
         let mut actions = model.actions(&state);

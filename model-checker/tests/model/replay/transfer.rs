@@ -3,21 +3,21 @@
 use super::playing::{assert_script_passes, run_script};
 use super::schedules::{random_walk, search};
 use crate::draw::Rng;
+use model_checker::{Action, ExtraRequest, TransferBounds, TransferModel, TransferProperty};
+use model_checker::{replay::Unplayable, transfer::schedule::replay};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
-use search::{Action, Bounds, ExtraRequest, Transfer, TransferProperty};
-use search::{replay::Unplayable, transfer::schedule::replay};
 
 /// The UI's default bounds.
-const DEFAULT_BOUNDS: Bounds = Bounds {
+const DEFAULT_BOUNDS: TransferBounds = TransferBounds {
     runs: 2,
     crashes: 1,
-    rings: 1,
+    alarms: 1,
     failures: 1,
     losses: 0,
     duplicates: 0,
     inquiries: 0,
-    disks: 0,
+    storage_losses: 0,
 };
 
 fn without(rule: &str) -> TwoPhaseRules {
@@ -26,12 +26,12 @@ fn without(rule: &str) -> TwoPhaseRules {
     rules
 }
 
-fn two_accounts(rules: TwoPhaseRules) -> Transfer {
-    Transfer {
+fn two_accounts(rules: TwoPhaseRules) -> TransferModel {
+    TransferModel {
         rules,
         n_accounts: 2,
-        says_no: false,
-        also: ExtraRequest::Nothing,
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
         bounds: DEFAULT_BOUNDS,
     }
 }
@@ -39,7 +39,7 @@ fn two_accounts(rules: TwoPhaseRules) -> Transfer {
 /// Finds a counterexample, checks its violations, length and state count, and replays it.
 #[track_caller]
 fn assert_replayable_violation(
-    model: Transfer,
+    model: TransferModel,
     expected: &[TransferProperty],
     n_steps: usize,
     n_states: usize,
@@ -85,17 +85,18 @@ fn disabling_each_required_rule_yields_a_replayable_counterexample() {
     );
     assert_replayable_violation(two_accounts(without("abort_tombstone")), &[NothingLeft], 7, 6_178);
     assert_replayable_violation(two_accounts(TwoPhaseRules::published()), &[NobodyStuck], 5, 281);
-    let bounds = Bounds { runs: 1, disks: 1, inquiries: 1, ..Bounds::default() };
-    let lost = Transfer { bounds, ..two_accounts(without("notice_lost_log")) };
+    let bounds =
+        TransferBounds { runs: 1, storage_losses: 1, inquiries: 1, ..TransferBounds::default() };
+    let lost = TransferModel { bounds, ..two_accounts(without("notice_lost_log")) };
     assert_replayable_violation(lost, &[Agreement], 9, 353);
 }
 
 /// These rules make no difference to a single transfer, so each case adds an extra request.
 #[test]
 fn disabling_leg_and_balance_rules_yields_replayable_counterexamples() {
-    let with_extra = |also, rules| Transfer { also, ..two_accounts(rules) };
-    let bounds = Bounds { runs: 1, ..Bounds::default() };
-    let without_faults = |model: Transfer| Transfer { bounds, ..model };
+    let with_extra = |extra_request, rules| TransferModel { extra_request, ..two_accounts(rules) };
+    let bounds = TransferBounds { runs: 1, ..TransferBounds::default() };
+    let without_faults = |model: TransferModel| TransferModel { bounds, ..model };
     assert_replayable_violation(
         without_faults(with_extra(ExtraRequest::SecondTransfer, without("reserve_holds"))),
         &[TransferProperty::NoOverdraft],
@@ -148,25 +149,26 @@ fn random_schedules_replay_in_the_simulator() {
                 rules.set(rule, &RuleValue::Switch(false)).unwrap();
             }
         }
-        let bounds = Bounds {
+        let bounds = TransferBounds {
             runs: 2,
             crashes: 2,
-            rings: 2,
+            alarms: 2,
             failures: 2,
             losses: 1,
             duplicates: 2,
             inquiries: 1,
-            disks: 1,
+            storage_losses: 1,
         };
         let n_accounts = 2 + rng.below(2) as u8;
-        let also = [
+        let extra_request = [
             ExtraRequest::Nothing,
             ExtraRequest::OtherLegs,
             ExtraRequest::SecondTransfer,
             ExtraRequest::TwiceNamed,
         ];
-        let also = also[rng.below(4) as usize];
-        let model = Transfer { rules, n_accounts, says_no: rng.chance(20), also, bounds };
+        let extra_request = extra_request[rng.below(4) as usize];
+        let model =
+            TransferModel { rules, n_accounts, votes_no: rng.chance(20), extra_request, bounds };
         let schedule = random_walk(&model, 16, &mut rng);
         schedule.iter().for_each(|action| kinds[kind_index(action)] += 1);
         match replay(&model, &[], &schedule) {
@@ -189,14 +191,14 @@ fn random_schedules_replay_in_the_simulator() {
 fn kind_index(action: &Action) -> usize {
     match action {
         Action::Run(_) => 0,
-        Action::Arrive(_) => 1,
+        Action::Deliver(_) => 1,
         Action::Fail(_, false) => 2,
         Action::Fail(_, true) => 3,
         Action::Lose(_) => 4,
         Action::Duplicate(_) => 5,
-        Action::Ring(_) => 6,
+        Action::FireAlarm(_) => 6,
         Action::Inquire(_) => 7,
-        Action::Land(_) => 8,
+        Action::Complete(_) => 8,
         Action::Crash(_) => 9,
         Action::LoseLog(_) => 10,
         Action::LoseAccount(_) => 11,

@@ -82,7 +82,7 @@ pub(super) fn find(course: &[Entry], kind: &str, value: &str) -> Result<Stop, St
 
 fn candidates(course: &[Entry]) -> impl Iterator<Item = Candidate> {
     let lessons = course.iter().filter_map(|entry| {
-        let challenge = search::challenge::SLUGS.iter().position(|slug| *slug == entry.slug);
+        let challenge = model_checker::challenge::SLUGS.iter().position(|slug| *slug == entry.slug);
         let number = entry.is_numbered().then_some(entry.number as usize);
         Some(Candidate {
             slug: entry.slug.clone(),

@@ -4,7 +4,7 @@ use frontend_core::playback::Names;
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use search::challenge::{Attempt, Query, Request, Response, View};
+use model_checker::challenge::{Attempt, Query, Request, Response, View};
 
 use crate::components::inline_code::with_code;
 use crate::components::stage;
@@ -54,7 +54,8 @@ impl Solution {
         };
         let list = move || match (self.found.get(), self.checker.failure.get()) {
             (Some((view, n_moves)), _) => {
-                let moves = view.replay.steps.into_iter().take(n_moves).map(|step| step.meaning);
+                let moves =
+                    view.replay.steps.into_iter().take(n_moves).map(|step| step.description);
                 let items = (1..).zip(moves).map(item).collect_view();
                 view! { <ol class="stop-list" data-testid="solution">{items}</ol> }.into_any()
             }

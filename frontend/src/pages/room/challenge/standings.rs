@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
+use model_checker::challenge::Attempt;
 use room::name_of;
 use room::presentation::Win;
-use search::challenge::Attempt;
 
 use crate::room::connection::RoomConnection;
 
@@ -72,8 +72,8 @@ impl Standings {
 
 #[cfg(test)]
 mod tests {
+    use model_checker::challenge::{MOVES_MAX, SLUGS};
     use room::presentation::MOVES_BYTES_MAX;
-    use search::challenge::{MOVES_MAX, SLUGS};
     use serde_json::json;
 
     use super::*;

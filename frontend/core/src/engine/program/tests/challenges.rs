@@ -7,7 +7,7 @@
 //! - A call never reads with a token, because it claims instead. Some challenges fence their reads.
 //! - A call has one idempotency key. The wrong fix `new-key` sends another with each attempt.
 
-use search::challenge::{Attempt, MOVES_MAX, SLUGS, View, fixes};
+use model_checker::challenge::{Attempt, MOVES_MAX, SLUGS, View, fixes};
 
 use super::*;
 use crate::testing::test_logs::random;

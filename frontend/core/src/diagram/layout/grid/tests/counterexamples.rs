@@ -1,14 +1,14 @@
 //! Checks the diagram of the model checker's counterexamples, at the end of each step.
 
+use model_checker::lease::model::{LeaseBounds, LeaseModel, Workload};
+use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
+use model_checker::report::{Replayable, Report, advance, explorer};
+use model_checker::{ExtraRequest, TransferBounds, TransferModel};
 use protocol::fence::FenceRules;
 use protocol::lease::LeaseRules;
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
 use script::parse;
-use search::lease::model::{LeaseBounds, LeaseModel, Workload};
-use search::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
-use search::report::{Replayable, Report, advance, explorer};
-use search::{Bounds, ExtraRequest, Transfer};
 use test_support::sweep;
 
 use super::check;
@@ -49,12 +49,18 @@ fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
 
 #[test]
 fn sweep_two_phase_commit() {
-    check_all(weakened::<TwoPhaseRules>().map(|rules| Transfer {
+    check_all(weakened::<TwoPhaseRules>().map(|rules| TransferModel {
         rules,
         n_accounts: 2,
-        says_no: false,
-        also: ExtraRequest::Nothing,
-        bounds: Bounds { runs: 2, crashes: 1, rings: 1, failures: 1, ..Bounds::default() },
+        votes_no: false,
+        extra_request: ExtraRequest::Nothing,
+        bounds: TransferBounds {
+            runs: 2,
+            crashes: 1,
+            alarms: 1,
+            failures: 1,
+            ..TransferBounds::default()
+        },
     }));
 }
 
@@ -63,14 +69,14 @@ fn sweep_leases_and_fences() {
     use Workload::*;
     let leases = weakened().map(|lease| (lease, FenceRules::repaired()));
     let fences = weakened().map(|fence| (LeaseRules::repaired(), fence));
-    let times = LeaseBounds { ticks: 2, steps_back: 0, resends: 1, crashes: 0, losses: 0 };
+    let bounds = LeaseBounds { ticks: 2, clock_jumps: 0, retries: 1, crashes: 0, losses: 0 };
     check_all(leases.chain(fences).flat_map(|(lease, fence)| {
-        [Write, Renew, Queue, TwoKeys].map(|story| LeaseModel {
+        [Write, Renew, Queue, TwoKeys].map(|workload| LeaseModel {
             lease,
             fence,
-            story,
+            workload,
             claims: true,
-            times,
+            bounds,
         })
     }));
 }
@@ -82,6 +88,6 @@ fn sweep_nonblocking_commit() {
         keep_promise: false,
         notice_lost_storage: false,
         is_timely: false,
-        times: NonblockingBounds { alone: 2, ..NonblockingBounds::default() },
+        bounds: NonblockingBounds { timeouts: 2, ..NonblockingBounds::default() },
     }));
 }
