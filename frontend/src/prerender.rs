@@ -64,12 +64,12 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let lines = script.setup.iter().chain(steps.iter().flat_map(|step| &step.lines));
     let actor = |line: &Line| match &line.command {
-        Command::Act { client, .. } if line.only.includes(&variant) => Some(client.clone()),
+        Command::Client { client, .. } if line.only.includes(&variant) => Some(client.clone()),
         _ => None,
     };
     let actors: Vec<_> = lines.filter_map(actor).collect();
     // The other variants' clients would get empty lanes.
-    script.cast.clients.retain(|client| actors.contains(client));
+    script.declarations.clients.retain(|client| actors.contains(client));
     let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);
     let focus = COURSE.focus[position.expect("a lesson")].steps_of(&variant);
     let names: Vec<_> = focus.iter().flat_map(|step| step.names.clone()).collect();

@@ -122,7 +122,7 @@ impl LiveRun {
                 live.outcome
             );
             // The simulated run has no latency, so its requests wait only for injected delays.
-            let is_request = matches!(command, Command::Act { .. });
+            let is_request = matches!(command, Command::Client { .. });
             ensure!(
                 !is_request || live.took_ms + TIMER_SLACK_MS >= simulated.took_ms,
                 "the request took {} ms in the simulator, but only {} ms live",

@@ -121,14 +121,14 @@ impl Playback {
         let mut log = Self::new(script.preset(variant));
         let lines = script.setup.iter().chain(script.steps_of(variant).flat_map(|it| &it.lines));
         for line in lines.filter(|line| line.only.includes(variant)) {
-            if let Command::Act { act, .. } = &line.command
-                && let ClientCommand::Write { resource, is_conditional: true, .. } = act
+            if let Command::Client { action, .. } = &line.command
+                && let ClientCommand::Write { resource, is_conditional: true, .. } = action
             {
                 log.latest.compared.push(NodeId::Object(ObjectKind::Resource, resource.clone()));
             }
         }
-        log.with_cast(&script.cast.objects)
-            .with_clients(&script.cast.clients)
+        log.with_cast(&script.declarations.objects)
+            .with_clients(&script.declarations.clients)
             .with_objects(script.initial_objects(variant))
             .with_rules(script.initial_rules(variant))
             .with_host_groups(script.machines_of(variant))

@@ -22,7 +22,7 @@ pub(crate) fn all_controls(session: Session, snapshot: Memo<Snapshot>) -> AnyVie
         snapshot.track();
         scenario(session)
     });
-    let nodes = Memo::new(move |_| scenario.read().cast.nodes().collect::<Vec<_>>());
+    let nodes = Memo::new(move |_| scenario.read().declarations.nodes().collect::<Vec<_>>());
     let chosen = RwSignal::new(None::<NodeId>);
     // Undo or another scenario can remove the chosen node.
     let shown = Memo::new(move |_| {
@@ -57,7 +57,7 @@ pub(crate) fn scenario(session: Session) -> Scenario {
     let variant = session.variant.try_get();
     let mut scenario =
         variant.map(|variant| Scenario::new(&session.script(), &variant)).unwrap_or_default();
-    scenario.cast = session.declarations();
+    scenario.declarations = session.declarations();
     scenario
 }
 

@@ -92,9 +92,9 @@ fn record(inspector: Inspector, session: Session, object: NodeId, request: Reque
     if !session.declarations().clients.contains(&client) {
         session.declare(NodeId::Client(client.clone()), RulesUpdate::default());
     }
-    session.perform(Command::Act {
+    session.perform(Command::Client {
         client,
-        act: ClientCommand::Send { object, request },
+        action: ClientCommand::Send { object, request },
         start: false,
     });
     inspector.select_next_resent();

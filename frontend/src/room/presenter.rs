@@ -269,7 +269,7 @@ fn is_at_question(session: Session) -> bool {
 /// The client that performs this command, if any.
 fn acting_client(command: &Command) -> Option<&Label> {
     match command {
-        Command::Act { client, .. }
+        Command::Client { client, .. }
         | Command::Pause(client)
         | Command::Resume(client)
         | Command::SetClock(client, _)

@@ -255,7 +255,12 @@ impl Session {
         let result = runner.run_step().await;
         let mismatch = match &result {
             Ok(Some(report)) => step.as_ref().and_then(|step| {
-                divergence::mismatch(step, report, &runner.script().cast, expected.as_deref())
+                divergence::mismatch(
+                    step,
+                    report,
+                    &runner.script().declarations,
+                    expected.as_deref(),
+                )
             }),
             // A step that failed before it began is still the next one, and has changed nothing.
             Err(_) if runner.next_step() != step.as_ref() && driver.failure().is_none() => {

@@ -27,7 +27,7 @@ impl Session {
     /// The script's clients and objects, and the objects that experiments have added. Does not
     /// subscribe.
     pub(crate) fn declarations(self) -> Declarations {
-        let declared = self.script.try_with_untracked(|script| script.cast.clone());
+        let declared = self.script.try_with_untracked(|script| script.declarations.clone());
         let mut declared = declared.unwrap_or_default();
         self.playback.try_with_untracked(|log| {
             for node in log.steps().iter().flat_map(|span| &span.involved) {

@@ -302,21 +302,21 @@ impl Client {
     }
 
     /// How long the lease lasts by one of the client's clocks, if the client believes that it holds it.
-    pub(crate) fn left_ms(&self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Option<u64> {
+    pub(crate) fn left_ms(&self, now_ms: u64, lease: &Name, is_monotonic: bool) -> Option<u64> {
         let belief = self.belief(lease)?;
-        Some(match by_stopwatch {
+        Some(match is_monotonic {
             true => belief.steady_until_ms.saturating_sub(self.monotonic_ms(now_ms)),
             false => belief.until_ms.saturating_sub(self.clock_ms(now_ms)),
         })
     }
 
-    /// Checks locally whether the lease is still valid, by the wall clock or, with `by_stopwatch`,
+    /// Checks locally whether the lease is still valid, by the wall clock or, with `is_monotonic`,
     /// by the monotonic clock.
-    pub fn check(&mut self, now_ms: u64, lease: &Name, by_stopwatch: bool) -> Outcome {
-        let Some(left_ms) = self.left_ms(now_ms, lease, by_stopwatch) else {
+    pub fn check(&mut self, now_ms: u64, lease: &Name, is_monotonic: bool) -> Outcome {
+        let Some(left_ms) = self.left_ms(now_ms, lease, is_monotonic) else {
             return Outcome::Checked("unknown");
         };
-        let clock = if by_stopwatch { "stopwatch" } else { "own clock" };
+        let clock = if is_monotonic { "stopwatch" } else { "own clock" };
         if left_ms > 0 {
             // Round the remaining time for display.
             let left = match left_ms.div_ceil(1_000) {

@@ -41,7 +41,7 @@ pub struct Script {
     /// The variants, with the default first. If empty, the script has one unnamed variant.
     pub variants: Vec<Variant>,
     /// The declared clients and objects.
-    pub cast: Declarations,
+    pub declarations: Declarations,
     /// Groups of objects that share a host, and so crash together.
     pub machines: Vec<Machine>,
     /// The commands that run before the first step.
@@ -247,11 +247,11 @@ pub enum Command {
     /// A client command: `A acquire orders ttl=2s`. With a `start` prefix, the script does not wait
     /// for the reply. A [`ClientCommand::Check`] has no reply, and starting one leaves it running as
     /// a timer that renews the lease: `A watchdog orders`.
-    Act {
+    Client {
         /// The client that runs the command.
         client: Label,
         /// The command.
-        act: ClientCommand,
+        action: ClientCommand,
         /// Whether the script continues without waiting for the reply.
         start: bool,
     },
@@ -292,11 +292,11 @@ impl Command {
     /// The client and the lease of a `watchdog` command, and whether it reads the monotonic clock.
     pub(crate) fn as_watchdog(&self) -> Option<(&Label, &Name, bool)> {
         match self {
-            Self::Act {
+            Self::Client {
                 client,
-                act: ClientCommand::Check { lease, by_stopwatch },
+                action: ClientCommand::Check { lease, is_monotonic },
                 start: true,
-            } => Some((client, lease, *by_stopwatch)),
+            } => Some((client, lease, *is_monotonic)),
             _ => None,
         }
     }

@@ -106,7 +106,7 @@ impl<D: Driver + 'static> Runner<D> {
     /// preset ([`Script::preset`]). A script without variants has the variant `""`.
     pub fn new(script: Script, variant: &str, driver: Rc<D>) -> Self {
         let now_ms = driver.now_ms();
-        let clients = script.cast.clients.iter();
+        let clients = script.declarations.clients.iter();
         let clients = clients.map(|name| (name.clone(), Client::new(name.clone(), now_ms)));
         Self {
             variant: variant.to_owned(),
@@ -174,8 +174,8 @@ impl<D: Driver + 'static> Runner<D> {
         runner.next_step = last.map_or(0, |index| index + 1);
         // Setup may have been interrupted, so rerun it if it sends requests and no step has begun.
         // That is safe: an account that is already open just reports it.
-        let is_act = |line: &Line| matches!(line.command, Command::Act { .. });
-        let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_act);
+        let is_client_command = |line: &Line| matches!(line.command, Command::Client { .. });
+        let may_be_incomplete = last.is_none() && runner.script.setup.iter().any(is_client_command);
         runner.is_set_up = chosen.is_some() && !may_be_incomplete;
         runner.scaler.restore(log, injected::shortest_delay_ms(&runner.script, log));
         runner.held = HeldTime::restore(log);
@@ -289,7 +289,7 @@ impl<D: Driver + 'static> Runner<D> {
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());
         setup.retain(
-            |line| !matches!(&line.command, Command::Object(_, act) if *act == preset_rules),
+            |line| !matches!(&line.command, Command::Object(_, action) if *action == preset_rules),
         );
         let (began_ms, n_round_trips) = (self.driver.now_ms(), setup.len() as u64 + 1);
         let performed = match self.begin_held_time().await {
@@ -352,7 +352,7 @@ impl<D: Driver + 'static> Runner<D> {
         // Client commands need no flush here: their events are reported with a later command.
         let is_client_command = matches!(
             command,
-            Command::Act { .. }
+            Command::Client { .. }
                 | Command::Pause(_)
                 | Command::Resume(_)
                 | Command::SetClock(..)
@@ -362,8 +362,8 @@ impl<D: Driver + 'static> Runner<D> {
             self.flush(None).await?;
         }
         match command {
-            Command::Act { client, act, start } => {
-                let outcome = self.run_client_command(client, act, *start).await?;
+            Command::Client { client, action, start } => {
+                let outcome = self.run_client_command(client, action, *start).await?;
                 return Ok((outcome, None, Vec::new()));
             }
             Command::Finish(client) => {
@@ -383,8 +383,8 @@ impl<D: Driver + 'static> Runner<D> {
                 let check = self.wait_field((object, field, value)).await?;
                 return Ok((None, None, vec![check]));
             }
-            Command::Object(object, act) => {
-                let mut control = objects::to_control(act)?;
+            Command::Object(object, action) => {
+                let mut control = objects::to_control(action)?;
                 self.sync_clock(object).await?;
                 self.prepare_control(object, &mut control);
                 let driver = Rc::clone(&self.driver);
@@ -423,34 +423,34 @@ impl<D: Driver + 'static> Runner<D> {
     async fn run_client_command(
         &mut self,
         client: &Label,
-        act: &ClientCommand,
+        action: &ClientCommand,
         start: bool,
     ) -> Result<Option<Outcome>, String> {
         if self.is_paused(client)? {
             return Err(format!("{client} is paused: resume it first"));
         }
         self.flush(Some(client)).await?;
-        if let ClientCommand::Check { lease, by_stopwatch } = act {
+        if let ClientCommand::Check { lease, is_monotonic } = action {
             let now_ms = self.driver.now_ms();
-            return Ok(Some(self.client_mut(client)?.check(now_ms, lease, *by_stopwatch)));
+            return Ok(Some(self.client_mut(client)?.check(now_ms, lease, *is_monotonic)));
         }
-        if let ClientCommand::Through { gateway, act } = act {
+        if let ClientCommand::Through { gateway, action } = action {
             if !self.has_route(client, gateway).await? {
                 return Ok(Some(Outcome::NoRoute));
             }
-            return Box::pin(self.run_client_command(client, act, start)).await;
+            return Box::pin(self.run_client_command(client, action, start)).await;
         }
-        if let ClientCommand::Redlock { ttl_ms } = act {
+        if let ClientCommand::Redlock { ttl_ms } = action {
             return self.redlock(client, *ttl_ms).await.map(Some);
         }
-        if let ClientCommand::Elect { lease, ttl_ms, waits } = act {
+        if let ClientCommand::Elect { lease, ttl_ms, waits } = action {
             return self.elect(client, lease, *ttl_ms, *waits).await.map(Some);
         }
-        self.check_request(client, act).await?;
-        let is_disturbed = self.disturbs(client, act);
+        self.check_request(client, action).await?;
+        let is_disturbed = self.disturbs(client, action);
         let context = self.request_context(client, (!is_disturbed).then_some(&self.scaler))?;
-        let (to, mut request) = context.request(act)?.ok_or("this command is not a request")?;
-        if let ClientCommand::Acquire { request: Some(id), ttl_ms, .. } = act
+        let (to, mut request) = context.request(action)?.ok_or("this command is not a request")?;
+        if let ClientCommand::Acquire { request: Some(id), ttl_ms, .. } = action
             && let Request::Acquire(acquire) = &mut request
         {
             acquire.ttl_ms = self.scaler.first_ttl(id, *ttl_ms, acquire.ttl_ms);
@@ -462,10 +462,10 @@ impl<D: Driver + 'static> Runner<D> {
         }
         let sent_at_ms = self.driver.now_ms();
         let mut outcome = self.await_response(id).await?;
-        if !is_disturbed && !matches!(act, ClientCommand::Run { .. }) {
+        if !is_disturbed && !matches!(action, ClientCommand::Run { .. }) {
             self.scaler.record_rtt(self.driver.now_ms().saturating_sub(sent_at_ms));
         }
-        let polls = matches!(act, ClientCommand::Acquire { poll: true, .. });
+        let polls = matches!(action, ClientCommand::Acquire { poll: true, .. });
         while polls && outcome.word() == "queued" {
             let deadline_ms = self.held_deadline_ms(&to).await?;
             self.back_off(deadline_ms, POLL_MS).await?;
@@ -480,13 +480,13 @@ impl<D: Driver + 'static> Runner<D> {
     async fn check_request(
         &mut self,
         client: &Label,
-        act: &ClientCommand,
+        action: &ClientCommand,
     ) -> Result<Option<(NodeId, Request)>, String> {
-        if let Ok(request) = self.request_context(client, None)?.request(act) {
+        if let Ok(request) = self.request_context(client, None)?.request(action) {
             return Ok(request);
         }
         self.read_log().await?;
-        self.request_context(client, None)?.request(act)
+        self.request_context(client, None)?.request(action)
     }
 
     fn send_request(
@@ -548,7 +548,7 @@ impl<D: Driver + 'static> Runner<D> {
     ) -> Result<RequestContext<'a>, String> {
         let client = self.clients.get(client).ok_or_else(|| format!("{client} is not a client"))?;
         Ok(RequestContext {
-            declarations: &self.script.cast,
+            declarations: &self.script.declarations,
             clients: &self.clients,
             client,
             log: &self.log,

@@ -87,7 +87,7 @@ pub(super) fn add_nodes(
         lesson.goals.first().is_some_and(|goal| goal.replaces(&step.variant, &step.step))
     };
     let declared = |name: &String| {
-        let node = script.cast.nodes().find(|node| node.name() == name);
+        let node = script.declarations.nodes().find(|node| node.name() == name);
         node.ok_or_else(|| format!("@own-game: the script does not declare {name}"))
     };
     for step in steps {

@@ -76,7 +76,7 @@ fn add(map: &mut Map, directive: &Directive, script: &Script) -> Result<(), Stri
 }
 
 fn node(name: &str, script: &Script) -> Result<NodeId, String> {
-    let declared = script.cast.nodes().find(|node| node.name() == name);
+    let declared = script.declarations.nodes().find(|node| node.name() == name);
     let platform = (name == "platform").then_some(NodeId::Lab);
     declared.or(platform).ok_or_else(|| format!("the script does not declare {name}"))
 }

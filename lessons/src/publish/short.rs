@@ -192,7 +192,7 @@ impl Selection {
 /// A diagram shows every client, and every object that the setup configures.
 fn remove_unused_nodes(script: &mut Script, focus: &Focus) {
     let is_used = |node: &NodeId| focus.steps.iter().any(|step| step.nodes.contains(node));
-    script.cast.clients.retain(|client| is_used(&NodeId::Client(client.clone())));
+    script.declarations.clients.retain(|client| is_used(&NodeId::Client(client.clone())));
     script
         .setup
         .retain(|line| !matches!(&line.command, Command::Object(node, _) if !is_used(node)));

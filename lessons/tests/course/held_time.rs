@@ -44,7 +44,7 @@ impl Run {
     }
 
     fn perform(&mut self, text: &str) -> &'static str {
-        let command = parse_command(&self.runner.script().cast, text).unwrap();
+        let command = parse_command(&self.runner.script().declarations, text).unwrap();
         block_on(self.runner.perform(command)).unwrap().outcome.map_or("", |it| it.word())
     }
 
@@ -63,7 +63,10 @@ fn the_declaration_round_trips_and_is_never_dropped() {
     let script = parse("clients A\nTime Held").unwrap();
     assert!(script.holds_time && parse(&script.to_string()).unwrap() == script);
     assert!(
-        parse_command(&script.cast, "time held").unwrap_err().problem.contains("top of the script")
+        parse_command(&script.declarations, "time held")
+            .unwrap_err()
+            .problem
+            .contains("top of the script")
     );
     for bad in [
         "time",

@@ -172,7 +172,7 @@ impl Generator {
             fault = filtered;
         }
         let operation = Operation::find(kind, &fault.message);
-        let objects = &self.script.declarations.cast.objects;
+        let objects = &self.script.declarations.declarations.objects;
         let node = objects.iter().find(|node| node.name() == self.object)?.clone();
         self.add_step(vec![Command::Object(node, ObjectCommand::Fault(fault))]);
         operation
@@ -199,7 +199,7 @@ impl Generator {
         let text = self.random.expand(template);
         for step in text.replace('@', &self.object).replace("TXN", &self.transaction).split(';') {
             let Some(step) = self.select_held(step) else { continue };
-            let parse = |line| parse_command(&self.script.declarations.cast, line);
+            let parse = |line| parse_command(&self.script.declarations.declarations, line);
             let commands = step.split('&').map(parse).collect::<Result<_, _>>();
             self.add_step(commands.unwrap_or_else(|error| panic!("{template}: {error}")));
         }
@@ -221,7 +221,8 @@ impl Generator {
         let results = self.simulations[0].run(&commands);
         let state = self.simulations[0].state.clone();
         // The live run can wait for a started request only if its arrival is in the log.
-        let is_started = commands.iter().any(|one| matches!(one, Command::Act { start: true, .. }));
+        let is_started =
+            commands.iter().any(|one| matches!(one, Command::Client { start: true, .. }));
         let Some(results) = results.filter(|_| !is_started || state.n_arrivals() > n_arrivals)
         else {
             return self.rewind(1);

@@ -34,9 +34,9 @@ fn the_default_seeds_cover_every_command_and_every_fault_on_every_kind_of_object
     let all: Vec<Command> =
         scripts.flat_map(|script| script.steps).flat_map(|step| step.commands).collect();
 
-    assert_covers!(all.iter(), Command: Act, Finish, Pause, Resume, SetClock, Message, Object, Wait,
+    assert_covers!(all.iter(), Command: Client, Finish, Pause, Resume, SetClock, Message, Object, Wait,
         WaitExpiry, WaitField, Delivery, Expect, Note);
-    assert_covers!(select!(all, Command::Act { act, .. } => act), ClientCommand: Acquire, Renew,
+    assert_covers!(select!(all, Command::Client { action, .. } => action), ClientCommand: Acquire, Renew,
         Release, ForceRelease, Redlock, Elect, Through, Check, Claim, Read, Write, Apply, Seal, Open,
         Run, Resolve, Ask, Send);
     assert_covers!(select!(all, Command::Object(_, command) => command), ObjectCommand: Rules, Crash,

@@ -6,8 +6,8 @@ use script::driver::Driver;
 use script::runner::{CommandReport, Runner};
 use script::{Command, Declarations, parse_command};
 
-pub(crate) fn parse(cast: &Declarations, text: &str) -> Result<Command, String> {
-    parse_command(cast, text).map_err(|error| error.problem)
+pub(crate) fn parse(declarations: &Declarations, text: &str) -> Result<Command, String> {
+    parse_command(declarations, text).map_err(|error| error.problem)
 }
 
 /// Parses and performs one command. Fails if its object rejects it as a control request.
@@ -15,7 +15,7 @@ pub(crate) async fn perform<D: Driver + 'static>(
     runner: &mut Runner<D>,
     text: &str,
 ) -> Result<(Command, CommandReport), String> {
-    let command = parse(&runner.script().cast, text)?;
+    let command = parse(&runner.script().declarations, text)?;
     let report = runner.perform(command.clone()).await.map_err(|error| error.problem)?;
     report.accepted().map_err(|error| error.problem)?;
     Ok((command, report))

@@ -94,7 +94,7 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
 /// The requests that `client` can send from the action menu.
 pub(super) fn menu_actions(client: &str, resource: &str, scenario: &Scenario) -> Vec<MenuAction> {
     // A claim needs a token, which only a lease can give.
-    let claim = (scenario.cast.leases().next().is_some())
+    let claim = (scenario.declarations.leases().next().is_some())
         .then(|| button("Claim", format!("{client} claim {resource}")));
     let read = button("Read the balance", format!("{client} read {resource} balance"));
     let write = MenuAction::Number {

@@ -6,10 +6,10 @@ use script::{ClientCommand, Command, Declarations, Script};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scenario {
     /// The clients and objects.
-    pub cast: Declarations,
+    pub declarations: Declarations,
     pub holds_time: bool,
     /// The clients' requests, in script order.
-    pub(super) acts: Vec<ClientCommand>,
+    pub(super) actions: Vec<ClientCommand>,
 }
 
 impl Scenario {
@@ -17,13 +17,18 @@ impl Scenario {
     pub fn new(script: &Script, variant: &str) -> Self {
         let lines =
             script.setup.iter().chain(script.steps_of(variant).flat_map(|step| &step.lines));
-        let acts = lines.filter(|line| line.only.includes(variant)).filter_map(|line| match &line
-            .command
-        {
-            Command::Act { act, .. } => Some(act.clone()),
-            _ => None,
-        });
-        Self { cast: script.cast.clone(), holds_time: script.holds_time, acts: acts.collect() }
+        let actions =
+            lines.filter(|line| line.only.includes(variant)).filter_map(|line| {
+                match &line.command {
+                    Command::Client { action, .. } => Some(action.clone()),
+                    _ => None,
+                }
+            });
+        Self {
+            declarations: script.declarations.clone(),
+            holds_time: script.holds_time,
+            actions: actions.collect(),
+        }
     }
 }
 
@@ -54,7 +59,7 @@ step pay "Pay"
         let Some(MenuAction::Button { label, command }) = action else {
             panic!("no button for {name}")
         };
-        parse_command(&scenario.cast, &command).expect("a valid command");
+        parse_command(&scenario.declarations, &command).expect("a valid command");
         (label, command)
     }
 

@@ -151,8 +151,8 @@ pub(super) fn menu_actions(
 /// Starts the script's transfer, or $30 between the first two accounts if the script has none.
 /// The command does not wait for the response, because the transaction may block.
 fn run_button(client: &str, transaction: &str, scenario: &Scenario) -> Option<MenuAction> {
-    for act in &scenario.acts {
-        if let ClientCommand::Run { transaction: name, legs, .. } = act
+    for action in &scenario.actions {
+        if let ClientCommand::Run { transaction: name, legs, .. } = action
             && name.as_str() == transaction
         {
             let legs = legs.as_slice().iter();
@@ -160,10 +160,10 @@ fn run_button(client: &str, transaction: &str, scenario: &Scenario) -> Option<Me
                 .map(|leg| format!("{} {}", leg.account, signed_dollars(leg.delta.get())))
                 .collect();
             let label = format!("Run {transaction}: {}", legs.join(", "));
-            return Some(button(label, format!("start {client} {act}")));
+            return Some(button(label, format!("start {client} {action}")));
         }
     }
-    let mut accounts = scenario.cast.of_kind(ObjectKind::Account);
+    let mut accounts = scenario.declarations.of_kind(ObjectKind::Account);
     let (from, to) = (accounts.next()?, accounts.next()?);
     let command = format!("start {client} run {transaction} {from}-30 {to}+30");
     Some(button(format!("Run {transaction}: {from} -$30, {to} +$30"), command))

@@ -30,8 +30,8 @@ impl Badge {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Names {
     /// The objects that can be named by role, in the order in which they are numbered.
-    cast: Arc<Vec<NodeId>>,
-    /// Whether a script has declared the cast, which may be empty.
+    declared: Arc<Vec<NodeId>>,
+    /// Whether a script has declared its nodes, of which there may be none.
     has_script: bool,
     uses_roles: bool,
     /// What an author calls some objects, in mid-sentence form.
@@ -44,7 +44,7 @@ impl Names {
     pub(super) fn declare(&mut self, objects: &[NodeId]) {
         self.has_script = true;
         self.uses_roles = objects.iter().all(is_stock);
-        self.cast = objects.to_vec().into();
+        self.declared = objects.to_vec().into();
     }
 
     pub(super) fn add(&mut self, node: &NodeId) {
@@ -52,8 +52,8 @@ impl Names {
             let badge =
                 Badge { letter: self.letter(node), color: self.badges.len() % Badge::N_COLORS };
             Arc::make_mut(&mut self.badges).push((node.clone(), badge));
-        } else if self.has_script && is_stock(node) && !self.cast.contains(node) {
-            Arc::make_mut(&mut self.cast).push(node.clone());
+        } else if self.has_script && is_stock(node) && !self.declared.contains(node) {
+            Arc::make_mut(&mut self.declared).push(node.clone());
         }
     }
 
@@ -110,7 +110,7 @@ impl Names {
             return Some(name.clone());
         }
         let (kind, id) = (node.object_kind().filter(|_| self.uses_roles)?, node.name());
-        let peers = || self.cast.iter().filter(|other| other.object_kind() == Some(kind));
+        let peers = || self.declared.iter().filter(|other| other.object_kind() == Some(kind));
         let position = peers().position(|other| other == node)?;
         let numbered = |role: &str| match position {
             0 => format!("the {role}"),
@@ -146,7 +146,7 @@ mod tests {
     fn titles(text: &str) -> String {
         let script = parse(text).unwrap();
         let log = Playback::for_script(&script, "");
-        let titles = script.cast.objects.iter().map(|node| log.names().title(node));
+        let titles = script.declarations.objects.iter().map(|node| log.names().title(node));
         titles.collect::<Vec<_>>().join(", ")
     }
 

@@ -137,7 +137,13 @@ fn every_script_with_a_lease_is_held_or_has_a_reason() {
     let challenges = SLUGS.map(|slug| (format!("challenge {slug}"), replay(slug)));
     for (name, script) in scripts().into_iter().chain(challenges) {
         let reason = REAL.iter().find(|(prefix, _)| name.starts_with(prefix));
-        if script.cast.leases().chain(script.cast.of_kind(ObjectKind::Server)).next().is_some() {
+        if script
+            .declarations
+            .leases()
+            .chain(script.declarations.of_kind(ObjectKind::Server))
+            .next()
+            .is_some()
+        {
             assert_eq!(script.holds_time, reason.is_none(), "{name}: {reason:?}");
         }
     }
@@ -183,7 +189,7 @@ fn sweep_stalls_and_reloads_change_no_script() {
                     let mut n_in_flight = 0;
                     for line in step.lines.into_iter().filter(|it| it.only.includes(variant)) {
                         n_in_flight +=
-                            i32::from(matches!(line.command, Command::Act { start: true, .. }));
+                            i32::from(matches!(line.command, Command::Client { start: true, .. }));
                         n_in_flight -= i32::from(matches!(line.command, Command::Finish(_)));
                         let report = block_on(page.runner.perform(line.command)).unwrap();
                         assert!(report.checks.iter().all(|it| it.met), "{name}: {report:?}");

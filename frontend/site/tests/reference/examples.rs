@@ -53,8 +53,8 @@ fn every_example_command_parses() {
         let command = row.split('`').nth(1).unwrap();
         // An API server counts as a second lease, which would make `lease=` required everywhere.
         let extra = if command.contains("jobs") { "apiserver jobs" } else { "" };
-        let cast = parse(&format!("{DECLARATIONS}\n{extra}")).unwrap().cast;
-        parse_command(&cast, command).err()
+        let declarations = parse(&format!("{DECLARATIONS}\n{extra}")).unwrap().declarations;
+        parse_command(&declarations, command).err()
     });
     let errors: Vec<_> = errors.collect();
     assert!(errors.is_empty(), "{errors:#?}");

@@ -16,10 +16,14 @@ pub(super) fn row(
 ) -> AnyView {
     let (name, names) = (node.name(), snapshot.read_untracked().emphasis.names.clone());
     // Each client defaults to a different value, which shows whose write won.
-    let index =
-        scenario.cast.clients.iter().position(|client| client.as_str() == name).unwrap_or(0);
+    let index = scenario
+        .declarations
+        .clients
+        .iter()
+        .position(|client| client.as_str() == name)
+        .unwrap_or(0);
     let value = RwSignal::new((50 + 10 * index).to_string());
-    let requests = scenario.cast.objects.iter().filter_map(|object| {
+    let requests = scenario.declarations.objects.iter().filter_map(|object| {
         let actions = kinds::menu_actions(object.object_kind()?, name, object.name(), scenario);
         let buttons: Vec<_> =
             actions.into_iter().map(|action| action_control(action, value, on_command)).collect();

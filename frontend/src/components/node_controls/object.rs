@@ -93,7 +93,7 @@ impl Controls {
     /// A transaction involves other objects too. Its requests are sent from the first client.
     fn requests(&self, scenario: &Scenario) -> Option<AnyView> {
         let kind = self.kind.filter(|kind| *kind == ObjectKind::Transaction)?;
-        let client = scenario.cast.clients.first()?;
+        let client = scenario.declarations.clients.first()?;
         let actions = kinds::menu_actions(kind, client.as_str(), self.node.name(), scenario);
         let value = RwSignal::new(String::new());
         let buttons = actions.into_iter().map(|it| action_control(it, value, self.on_command));

@@ -20,8 +20,8 @@ pub(super) fn added_to(scenario: SharedScenario, lab_view: LabView) -> SharedSce
     let script = parse(&scenario.text).ok().filter(|_| !commands.is_empty());
     let Some(mut script) = script else { return scenario };
     script.steps.retain(|step| log.step(&step.id).is_some());
-    if script.cast.clients.iter().all(|client| client.as_str() != RESENDER) {
-        script.cast.clients.extend(RESENDER.try_into().ok());
+    if script.declarations.clients.iter().all(|client| client.as_str() != RESENDER) {
+        script.declarations.clients.extend(RESENDER.try_into().ok());
     }
     let lines: String =
         commands.iter().map(|command| format!("  {RESENDER} {command}\n")).collect();

@@ -13,7 +13,7 @@ use super::{lease_form, transfer_form};
 pub(in crate::pages) fn search_url(script: &Script, variant: &str) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     let mut invariant = None;
-    if script.cast.of_kind(ObjectKind::Transaction).next().is_some() {
+    if script.declarations.of_kind(ObjectKind::Transaction).next().is_some() {
         let mut model = transfer_form::default_model();
         model.rules = final_rules(script, variant, ObjectKind::Transaction, model.rules);
         transfer_form::write_query(&model, &query);
@@ -30,7 +30,7 @@ pub(in crate::pages) fn search_url(script: &Script, variant: &str) -> String {
 
 /// Returns the rules of the first object of `kind` at the end of the scenario.
 fn final_rules<R: Rules>(script: &Script, variant: &str, kind: ObjectKind, defaults: R) -> R {
-    let Some(name) = script.cast.of_kind(kind).next() else { return defaults };
+    let Some(name) = script.declarations.of_kind(kind).next() else { return defaults };
     let steps = script.steps_of(variant).flat_map(|step| &step.lines);
     let lines = script.setup.iter().chain(steps).filter(|line| line.only.includes(variant));
     lines.fold(defaults, |rules, line| match &line.command {

@@ -73,8 +73,9 @@ fn remote(connection: RoomConnection) -> AnyView {
     super::PlanDocument::provide(connection);
     controls::listen_to_clicker(connection);
     let stop = CurrentStop::new(connection);
-    let clients =
-        Memo::new(move |_| stop.script.get().map(|script| script.cast.clients).unwrap_or_default());
+    let clients = Memo::new(move |_| {
+        stop.script.get().map(|script| script.declarations.clients).unwrap_or_default()
+    });
     let question = Memo::new(move |_| stop.question().filter(|_| stop.what_if.read().is_none()));
     let pending_vote =
         Memo::new(move |_| Some(question.get().filter(|_| !stop.shows_verdict())?.correct));

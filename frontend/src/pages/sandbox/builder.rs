@@ -95,10 +95,10 @@ fn default_rules(kind: ObjectKind) -> RulesUpdate {
 }
 
 /// The first unused name in `names`, or else a numbered name such as `lease-1`.
-fn name_for(kind: ObjectKind, names: &[&str], cast: &Declarations) -> Option<Name> {
+fn name_for(kind: ObjectKind, names: &[&str], declarations: &Declarations) -> Option<Name> {
     let is_free = |name: &String| {
-        cast.objects.iter().all(|object| object.name() != name)
-            && cast.clients.iter().all(|client| client.as_str() != name)
+        declarations.objects.iter().all(|object| object.name() != name)
+            && declarations.clients.iter().all(|client| client.as_str() != name)
     };
     let numbered = (1_u32..).map(|n| format!("{}-{n}", kind.as_str()));
     let name = names.iter().map(|name| (*name).to_owned()).chain(numbered).find(is_free)?;

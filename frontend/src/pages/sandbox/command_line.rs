@@ -30,7 +30,7 @@ pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl In
         problem.set(None);
         field.get_untracked().map(|field| field.focus());
     });
-    let cast = Memo::new(move |_| sandbox.script.read().cast.clone());
+    let declarations = Memo::new(move |_| sandbox.script.read().declarations.clone());
     view! {
         <form class="scene-line" on:submit=on_submit>
             <label>
@@ -52,6 +52,6 @@ pub(super) fn CommandLine(sandbox: SandboxState, is_open: Memo<bool>) -> impl In
             <button class="button small" type="submit" data-single-press="">"Run"</button>
             {move || problem.get().map(|problem| view! { <p class="small problem" role="alert">{with_code(&problem)}</p> })}
         </form>
-        {move || is_open.get().then(|| reference::commands(&cast.read(), fill))}
+        {move || is_open.get().then(|| reference::commands(&declarations.read(), fill))}
     }
 }

@@ -48,7 +48,7 @@ pub(super) fn Library(
     let new = new_scenario();
     let (transfers, leases): (Vec<_>, Vec<_>) = described_scenarios()
         .filter(|(script, _)| *script != new)
-        .partition(|(script, _)| script.cast.of_kind(ObjectKind::Account).next().is_some());
+        .partition(|(script, _)| script.declarations.of_kind(ObjectKind::Account).next().is_some());
     let open_new = move |_| {
         is_open.set(false);
         sandbox.open(InitialScenario::at_end(new.clone()));

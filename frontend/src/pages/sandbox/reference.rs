@@ -8,7 +8,7 @@ use script::{Declarations, REFERENCE, parse, parse_command};
 type Example = (String, &'static str);
 
 /// Renders the examples as buttons, which pass their command to `on_choose`.
-pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyView {
+pub(super) fn commands(declarations: &Declarations, on_choose: Callback<String>) -> AnyView {
     let button = move |(command, meaning): Example| {
         let text = command.clone();
         view! {
@@ -17,7 +17,7 @@ pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyV
             </button>
         }
     };
-    let sections = examples(cast).into_iter().map(|(heading, examples)| {
+    let sections = examples(declarations).into_iter().map(|(heading, examples)| {
         view! { <h2 class="eyebrow">{heading}</h2> {examples.into_iter().map(button).collect_view()} }
     });
     view! {
@@ -28,16 +28,16 @@ pub(super) fn commands(cast: &Declarations, on_choose: Callback<String>) -> AnyV
     .into_any()
 }
 
-/// The reference's commands that `cast` can run, with its names, by section.
-fn examples(cast: &Declarations) -> Vec<(&'static str, Vec<Example>)> {
-    let [(_, declarations), sections @ ..] = &REFERENCE;
-    let declarations: Vec<_> = declarations.iter().map(|(line, _)| *line).collect();
-    let reference = parse(&declarations.join("\n")).expect("a test parses the reference");
-    let names = counterparts(&reference.cast, cast);
+/// The reference's commands that `declarations` can run, with its names, by section.
+fn examples(declarations: &Declarations) -> Vec<(&'static str, Vec<Example>)> {
+    let [(_, header), sections @ ..] = &REFERENCE;
+    let header: Vec<_> = header.iter().map(|(line, _)| *line).collect();
+    let reference = parse(&header.join("\n")).expect("a test parses the reference");
+    let names = counterparts(&reference.declarations, declarations);
     let adapt = |(line, meaning): &(&str, &'static str)| {
         let command = renamed(line, &names)?;
         // The check of a response is valid only in a script.
-        parse_command(cast, &command).is_ok().then_some((command, *meaning))
+        parse_command(declarations, &command).is_ok().then_some((command, *meaning))
     };
     let sections = sections
         .iter()
@@ -45,9 +45,12 @@ fn examples(cast: &Declarations) -> Vec<(&'static str, Vec<Example>)> {
     sections.filter(|(_, examples): &(_, Vec<_>)| !examples.is_empty()).collect()
 }
 
-/// Pairs the nth node of each kind in `reference` with the nth of that kind in `cast`, if it has one.
-fn counterparts(reference: &Declarations, cast: &Declarations) -> Vec<(NodeId, Option<NodeId>)> {
-    let mut unused: Vec<_> = cast.nodes().collect();
+/// Pairs the nth node of each kind in `reference` with the nth of that kind in `declarations`, if it has one.
+fn counterparts(
+    reference: &Declarations,
+    declarations: &Declarations,
+) -> Vec<(NodeId, Option<NodeId>)> {
+    let mut unused: Vec<_> = declarations.nodes().collect();
     let pair = |node: NodeId| {
         let position = unused.iter().position(|it| it.object_kind() == node.object_kind());
         (node, position.map(|position| unused.remove(position)))
@@ -73,7 +76,7 @@ mod tests {
     use super::*;
 
     fn listed(declarations: &str) -> Vec<String> {
-        let sections = examples(&parse(declarations).unwrap().cast).into_iter();
+        let sections = examples(&parse(declarations).unwrap().declarations).into_iter();
         sections.flat_map(|(_, examples)| examples).map(|(command, _)| command).collect()
     }
 

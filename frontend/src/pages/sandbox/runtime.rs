@@ -122,7 +122,7 @@ fn total_wait_ms(script: &Script, variant: &str) -> u64 {
     let (mut ttls_ms, mut total_ms) = (Vec::new(), 0_u64);
     for line in lines.filter(|line| line.only.includes(variant)) {
         match &line.command {
-            Command::Act { act, .. } => ttls_ms.extend(requested_ttl_ms(act)),
+            Command::Client { action, .. } => ttls_ms.extend(requested_ttl_ms(action)),
             Command::Wait(ms) => total_ms = total_ms.saturating_add(*ms),
             Command::WaitExpiry(name) => {
                 let latest = |of| ttls_ms.iter().rfind(|(lease, _)| *lease == of);
@@ -142,7 +142,7 @@ fn requested_ttl_ms(command: &ClientCommand) -> Option<(Option<&Name>, u64)> {
         | ClientCommand::Renew { lease, ttl_ms, .. } => Some((Some(lease), ttl_ms.get())),
         ClientCommand::Redlock { ttl_ms } => Some((None, ttl_ms.get())),
         ClientCommand::Ask { request: Request::Lock(lock), .. } => Some((None, lock.ttl_ms.get())),
-        ClientCommand::Through { act, .. } => requested_ttl_ms(act),
+        ClientCommand::Through { action, .. } => requested_ttl_ms(action),
         _ => None,
     }
 }

@@ -37,7 +37,7 @@ pub(super) struct Tools {
 
 impl Tools {
     pub(super) fn new(sandbox: SandboxState) -> Self {
-        let is_empty = move || sandbox.script.read().cast.objects.is_empty();
+        let is_empty = move || sandbox.script.read().declarations.objects.is_empty();
         let suggested = Memo::new(move |_| if is_empty() { NODES } else { FAULTS });
         let open = RwSignal::new(suggested.get_untracked());
         // An edit keeps the tab, so that several nodes can be added in a row.

@@ -65,7 +65,9 @@ impl Source {
         let is_clients = |line: &String| {
             words(line).first().is_some_and(|it| it.eq_ignore_ascii_case("clients"))
         };
-        for client in after.cast.clients.iter().filter(|it| !before.cast.clients.contains(it)) {
+        for client in
+            after.declarations.clients.iter().filter(|it| !before.declarations.clients.contains(it))
+        {
             match self.header.0.iter().rposition(is_clients) {
                 Some(index) => {
                     let code = format!("{} {client}", code_of(&self.header.0[index]).trim());
@@ -74,7 +76,9 @@ impl Source {
                 None => self.header.append(&format!("clients {client}"), ""),
             }
         }
-        for object in after.cast.objects.iter().filter(|it| !before.cast.objects.contains(it)) {
+        for object in
+            after.declarations.objects.iter().filter(|it| !before.declarations.objects.contains(it))
+        {
             let kind = object.object_kind().map_or("", |kind| kind.as_str());
             self.header.append(&format!("{kind} {}", object.name()), "");
         }
@@ -103,7 +107,8 @@ impl Block {
             let is_old = |line: &String| {
                 let code = code_of(line).trim_start();
                 let command = code.strip_prefix('[').and_then(|rest| Some(rest.split_once(']')?.1));
-                parse_command(&before.cast, command.unwrap_or(code)).as_ref() == Ok(&old.command)
+                parse_command(&before.declarations, command.unwrap_or(code)).as_ref()
+                    == Ok(&old.command)
             };
             if let Some(index) = self.0.iter().position(is_old) {
                 self.replace(index, &format!("{}{}", new.only, new.command));

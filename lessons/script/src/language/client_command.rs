@@ -71,14 +71,14 @@ pub enum ClientCommand {
         /// The resource that acts as the gateway.
         gateway: Name,
         /// The inner command.
-        act: Box<Self>,
+        action: Box<Self>,
     },
     /// `check orders`: checks the lease's expiry locally, without a request.
     Check {
         /// The lease.
         lease: Name,
         /// `by=stopwatch`: use the monotonic clock instead of the wall clock.
-        by_stopwatch: bool,
+        is_monotonic: bool,
     },
     /// `claim ledger`, or `claim alice`
     Claim {

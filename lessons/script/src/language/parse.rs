@@ -44,7 +44,7 @@ pub fn parse(text: &str) -> Parsed<Script> {
         // A rejected line leaves the script unchanged, so retry it with lowercase keywords.
         if let Err(problem) = parse_line(&mut script, &mut tokens) {
             let lowercased =
-                normalize::lowercase_keywords(&line, |word| is_name(&script.cast, word));
+                normalize::lowercase_keywords(&line, |word| is_name(&script.declarations, word));
             let retry = Tokens::new(index + 1, &lowercased)?;
             parse_line(&mut script, &mut { retry }).map_err(|_| problem)?;
         }
@@ -95,14 +95,14 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
         Some("title") => return parse_title(script, tokens),
         Some("variant") => return parse_variant(script, tokens),
         Some(word) if is_declaration(word) => {
-            let updated = parse_declaration(&script.cast, tokens)?;
+            let updated = parse_declaration(&script.declarations, tokens)?;
             if !script.steps.is_empty() {
                 return Err(tokens.error("declare it above the first step"));
             }
-            script.cast = updated;
+            script.declarations = updated;
             return Ok(());
         }
-        Some("time") if !is_client(&script.cast, tokens) => {
+        Some("time") if !is_client(&script.declarations, tokens) => {
             return parse_time(script, &only, tokens);
         }
         Some("machine") => return parse_machine(script, only, tokens),
@@ -110,7 +110,7 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
         Some("predict") => return parse_predict(script, only, tokens),
         _ => {}
     }
-    let command = parse_command_tokens(&script.cast, tokens)?;
+    let command = parse_command_tokens(&script.declarations, tokens)?;
     tokens.finish()?;
     let line = Line { number: tokens.number, only, command, replies: Vec::new() };
     match script.steps.last_mut() {
@@ -198,9 +198,9 @@ fn parse_machine(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'
     if !script.steps.is_empty() {
         return Err(tokens.error("declare it above the first step"));
     }
-    let mut objects = vec![object(&script.cast, tokens)?];
+    let mut objects = vec![object(&script.declarations, tokens)?];
     while tokens.peek().is_some() {
-        objects.push(object(&script.cast, tokens)?);
+        objects.push(object(&script.declarations, tokens)?);
     }
     script.machines.push(Machine { only, objects });
     Ok(())
@@ -222,7 +222,11 @@ fn parse_step(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>)
 fn parse_predict(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     tokens.next("predict")?;
     let id = tokens.next("the question's ID")?;
-    let by = if tokens.take("by") { Some(parse_field_path(&script.cast, tokens)?) } else { None };
+    let by = if tokens.take("by") {
+        Some(parse_field_path(&script.declarations, tokens)?)
+    } else {
+        None
+    };
     tokens.finish()?;
     let Some(step) = script.steps.last_mut() else {
         return Err(tokens.error("move this line into a step"));
@@ -237,15 +241,15 @@ fn parse_predict(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'
 fn parse_reply(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
     let lines = script.steps.last_mut().map_or(&mut script.setup, |step| &mut step.lines);
     let expects_reply = |line: &&mut Line| {
-        matches!(line.command, Command::Act { start: false, .. } | Command::Finish(_))
+        matches!(line.command, Command::Client { start: false, .. } | Command::Finish(_))
     };
     let Some(line) = lines.last_mut().filter(expects_reply) else {
         return Err(tokens.error("put it below a command that gets a reply: A acquire …, finish A"));
     };
     let outcome = tokens.next("the outcome: -> applied")?;
     let fields = tokens.pairs("presented=1")?.into_iter();
-    let fields =
-        fields.map(|(name, value)| Ok((name, field_expected(&script.cast, tokens, &value)?)));
+    let fields = fields
+        .map(|(name, value)| Ok((name, field_expected(&script.declarations, tokens, &value)?)));
     let fields = fields.collect::<Parsed<_>>()?;
     line.replies.push(ReplyExpected { number: tokens.number, only, outcome, fields });
     Ok(())
@@ -279,10 +283,10 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
     Ok(match first.as_str() {
         "start" => {
             let client = client(declarations, tokens)?;
-            let act = parse_client_command(declarations, &client, tokens)?;
+            let action = parse_client_command(declarations, &client, tokens)?;
             // A check is local, so it has no reply to wait for.
-            let start = !matches!(act, ClientCommand::Check { .. });
-            Command::Act { client, act, start }
+            let start = !matches!(action, ClientCommand::Check { .. });
+            Command::Client { client, action, start }
         }
         "finish" => Command::Finish(client(declarations, tokens)?),
         "pause" => Command::Pause(client(declarations, tokens)?),
@@ -313,8 +317,8 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
             if tokens.take("watchdog") {
                 return parse_watchdog(declarations, client, tokens);
             }
-            let act = parse_client_command(declarations, &client, tokens)?;
-            Command::Act { client, act, start: false }
+            let action = parse_client_command(declarations, &client, tokens)?;
+            Command::Client { client, action, start: false }
         }
         "time" => return Err(tokens.error(MISPLACED_DECLARATION)),
         other => return Err(unknown_command(declarations, other, tokens)),
@@ -357,8 +361,8 @@ fn parse_object(
             if means_client { CLIENT } else { &accepting_kinds(declarations, verb, tokens) };
         return Err(unresolved(declarations, kinds, &name, tokens));
     };
-    let act = parse_object_command(declarations, verb, &object, tokens)?;
-    Ok(Command::Object(object, act))
+    let action = parse_object_command(declarations, verb, &object, tokens)?;
+    Ok(Command::Object(object, action))
 }
 
 fn parse_wait_until(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Parsed<Command> {

@@ -25,10 +25,10 @@ impl Display for Script {
         for variant in &self.variants {
             writeln!(f, "variant {} {}", token(&variant.id), quoted(&variant.title))?;
         }
-        if !self.cast.clients.is_empty() {
-            writeln!(f, "clients{}", spaced(&self.cast.clients))?;
+        if !self.declarations.clients.is_empty() {
+            writeln!(f, "clients{}", spaced(&self.declarations.clients))?;
         }
-        for object in &self.cast.objects {
+        for object in &self.declarations.objects {
             let kind = object.object_kind().map_or("", |kind| kind.as_str());
             writeln!(f, "{kind} {}", object.name())?;
         }
@@ -104,15 +104,15 @@ impl Display for FieldExpected {
 impl Display for Command {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            _ if let Some((client, lease, by_stopwatch)) = self.as_watchdog() => {
+            _ if let Some((client, lease, is_monotonic)) = self.as_watchdog() => {
                 write!(
                     f,
                     "{client} watchdog {lease}{}",
-                    if by_stopwatch { " by=stopwatch" } else { "" }
+                    if is_monotonic { " by=stopwatch" } else { "" }
                 )
             }
-            Self::Act { client, act, start } => {
-                write!(f, "{}{client} {act}", if *start { "start " } else { "" })
+            Self::Client { client, action, start } => {
+                write!(f, "{}{client} {action}", if *start { "start " } else { "" })
             }
             Self::Finish(client) => write!(f, "finish {client}"),
             Self::Pause(client) => write!(f, "pause {client}"),
@@ -131,7 +131,7 @@ impl Display for Command {
                 }
                 MessageFault::DuplicateRequest => write!(f, "duplicate request from {client}"),
             },
-            Self::Object(object, act) => fmt_object_command(f, object.name(), act),
+            Self::Object(object, action) => fmt_object_command(f, object.name(), action),
             Self::Wait(ms) => write!(f, "wait {}", duration_text(*ms)),
             Self::WaitExpiry(lease) => write!(f, "wait until {lease} expires"),
             Self::WaitField { object, field, value } => {
@@ -197,14 +197,14 @@ impl Display for ClientCommand {
             Self::ForceRelease { lease, token, reason } => {
                 write!(f, "force-release {lease} token={token} reason={}", quoted(reason))
             }
-            Self::Through { gateway, act } => write!(f, "through {gateway} {act}"),
+            Self::Through { gateway, action } => write!(f, "through {gateway} {action}"),
             Self::Redlock { ttl_ms } => write!(f, "redlock ttl={}", duration_text(ttl_ms.get())),
             Self::Elect { lease, ttl_ms, waits } => {
                 let wait = if *waits { " wait" } else { "" };
                 write!(f, "elect {lease} ttl={}{wait}", duration_text(ttl_ms.get()))
             }
-            Self::Check { lease, by_stopwatch } => {
-                write!(f, "check {lease}{}", if *by_stopwatch { " by=stopwatch" } else { "" })
+            Self::Check { lease, is_monotonic } => {
+                write!(f, "check {lease}{}", if *is_monotonic { " by=stopwatch" } else { "" })
             }
             Self::Claim { object, under, after_loss } => {
                 write!(f, "claim {}{under}", object.name())?;
@@ -285,8 +285,8 @@ impl Display for Expectation {
     }
 }
 
-fn fmt_object_command(f: &mut Formatter<'_>, object: &str, act: &ObjectCommand) -> fmt::Result {
-    match act {
+fn fmt_object_command(f: &mut Formatter<'_>, object: &str, action: &ObjectCommand) -> fmt::Result {
+    match action {
         ObjectCommand::Rules(update) => {
             let preset = match update.preset {
                 None => "",

@@ -155,7 +155,7 @@ mod tests {
         // Add an example to `REFERENCE` too.
         for command in &commands {
             match command {
-                Command::Act { .. }
+                Command::Client { .. }
                 | Command::Finish(_)
                 | Command::Pause(_)
                 | Command::Resume(_)

@@ -121,7 +121,7 @@ fn printed_script_parses_to_an_equal_script() {
 #[test]
 fn comments_and_blank_lines_are_ignored() {
     let script = parse("# a lesson\n\nclients A # and nobody else\n").unwrap();
-    assert_eq!(script.cast.clients.len(), 1);
+    assert_eq!(script.declarations.clients.len(), 1);
 }
 
 #[test]
@@ -220,7 +220,7 @@ fn parse_errors_give_the_line_and_a_fix() {
 
 #[test]
 fn single_command_parses_against_declarations() {
-    let declarations = parse(EVERYTHING).unwrap().cast;
+    let declarations = parse(EVERYTHING).unwrap().declarations;
     let command = parse_command(&declarations, "A write ledger balance=5").unwrap();
     assert_eq!(command.to_string(), "A write ledger balance=5");
     assert!(parse_command(&declarations, "Z write ledger balance=5").is_err());
@@ -285,7 +285,7 @@ fn text_is_kept_exactly_or_rejected() {
         assert_eq!([&script.title, &script.variants[0].title, &step.title], [text; 3]);
         assert_eq!(step.lines[0].command, Command::Note(text.to_owned()));
         assert!(matches!(&step.lines[1].command,
-            Command::Act { act: ClientCommand::ForceRelease { reason, .. }, .. } if reason == text));
+            Command::Client { action: ClientCommand::ForceRelease { reason, .. }, .. } if reason == text));
         assert_eq!(parse(&script.to_string()).unwrap().to_string(), script.to_string());
     }
     for typed in [r#""The "safe" lock""#, r#""The \"safe\" lock""#, "“The “safe” lock”", r#"a"b""#]

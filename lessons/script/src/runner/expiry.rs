@@ -23,7 +23,8 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// The expiry in the object's record, which is in the past if the lease is free.
     fn stored_expiry_ms(&self, lease: &Name) -> Option<u64> {
-        let object = self.script.cast.objects.iter().find(|it| it.name() == lease.as_str())?;
+        let object =
+            self.script.declarations.objects.iter().find(|it| it.name() == lease.as_str())?;
         let expiry_ms = match self.record(object)? {
             ObjectRecord::Lease(record) => record.holder.as_ref().map(|_| record.expires_at_ms),
             ObjectRecord::Server(record) => record.held.as_ref().map(|lock| lock.expires_at_ms),

@@ -98,8 +98,9 @@ impl<D: Driver + 'static> Runner<D> {
             let mut objects: Vec<_> =
                 self.held.iter().flat_map(|it| it.objects_ms.keys()).cloned().collect();
             // The log gets the expiries in their order, and ties in the script's.
-            let position =
-                |object: &NodeId| self.script.cast.objects.iter().position(|it| it == object);
+            let position = |object: &NodeId| {
+                self.script.declarations.objects.iter().position(|it| it == object)
+            };
             objects.sort_by_key(|object| (self.deadline_ms(object), position(object)));
             for object in objects {
                 self.advance_object(&object, at_ms).await?;
@@ -201,6 +202,6 @@ impl<D: Driver + 'static> Runner<D> {
             }
         };
         self.in_flight.iter().any(|request| request.is_open(self.time_ms()))
-            || self.script.cast.objects.iter().any(is_busy)
+            || self.script.declarations.objects.iter().any(is_busy)
     }
 }

@@ -39,8 +39,8 @@ impl<D: Driver + 'static> Runner<D> {
     /// Rejects a command that would otherwise fail after its first events were logged.
     async fn validate(&mut self, command: &Command) -> Result<(), String> {
         match command {
-            Command::Act { client, act, .. } if !self.is_paused(client)? => {
-                let request = self.check_request(client, act).await?;
+            Command::Client { client, action, .. } if !self.is_paused(client)? => {
+                let request = self.check_request(client, action).await?;
                 request.and_then(|(_, request)| request.problem()).map_or(Ok(()), Err)
             }
             Command::Finish(client) => self.oldest_request(client).map(drop),

@@ -54,7 +54,7 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// Adds a client, or an object with `rules`, to the running script. Fails if the name is taken.
     pub async fn declare(&mut self, node: NodeId, rules: RulesUpdate) -> Result<(), String> {
-        let declarations = &self.script.cast;
+        let declarations = &self.script.declarations;
         let is_taken = declarations.objects.iter().any(|object| object.name() == node.name())
             || declarations.clients.iter().any(|client| client.as_str() == node.name());
         if is_taken {
@@ -62,7 +62,7 @@ impl<D: Driver + 'static> Runner<D> {
         }
         match &node {
             NodeId::Client(name) => {
-                self.script.cast.clients.push(name.clone());
+                self.script.declarations.clients.push(name.clone());
                 // An experiment may have used this client before a reload.
                 let client = Client::restore(name.clone(), self.driver.now_ms(), &self.log);
                 self.clients.insert(name.clone(), client);
@@ -76,7 +76,7 @@ impl<D: Driver + 'static> Runner<D> {
                     let driver = Rc::clone(&self.driver);
                     self.while_polling(driver.set_rules(&node, rules.clone())).await?;
                 }
-                script.cast.objects.push(node.clone());
+                script.declarations.objects.push(node.clone());
                 // A `rules` line in the setup makes the diagram show the object from the start.
                 script.setup.push(line(Command::Object(node, ObjectCommand::Rules(rules))));
                 self.script = script;
@@ -222,7 +222,8 @@ impl<D: Driver + 'static> Runner<D> {
             let value = FieldExpected::Word(record_field(self.record(object)?, field).to_string());
             Some(Command::WaitField { object: object.clone(), field: field.to_owned(), value })
         };
-        let declared = changed.filter(|(object, _)| self.script.cast.objects.contains(object));
+        let declared =
+            changed.filter(|(object, _)| self.script.declarations.objects.contains(object));
         declared.collect::<BTreeSet<_>>().into_iter().filter_map(wait).collect()
     }
 }
@@ -250,7 +251,7 @@ fn is_change(event: &TraceEvent) -> bool {
 fn ends_step(line: &Line) -> bool {
     matches!(
         &line.command,
-        Command::Act { .. }
+        Command::Client { .. }
             | Command::Finish(_)
             | Command::Object(_, ObjectCommand::Waiting { action: OutboxAction::Deliver, .. })
     )

@@ -41,7 +41,8 @@ impl<D: Driver + 'static> Runner<D> {
         ttl_ms: TtlMs,
     ) -> Result<(bool, Tally), String> {
         let is_server = |node: &&NodeId| node.object_kind() == Some(ObjectKind::Server);
-        let servers: Vec<_> = self.script.cast.objects.iter().filter(is_server).cloned().collect();
+        let servers: Vec<_> =
+            self.script.declarations.objects.iter().filter(is_server).cloned().collect();
         for server in &servers {
             self.sync_clock(server).await?;
         }
@@ -68,7 +69,7 @@ impl<D: Driver + 'static> Runner<D> {
     /// Records when every server's lock expires. Including servers that granted none is harmless,
     /// since scripts do not wait for those.
     pub(super) fn set_lock_expiry(&mut self, until_ms: u64) {
-        let servers = self.script.cast.of_kind(ObjectKind::Server);
+        let servers = self.script.declarations.of_kind(ObjectKind::Server);
         self.expiries_ms.extend(servers.map(|server| (server.clone(), until_ms)));
     }
 

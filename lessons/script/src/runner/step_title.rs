@@ -14,7 +14,7 @@ pub(super) fn step_title(command: &Command) -> String {
         _ if let Some((client, lease, _)) = command.as_watchdog() => {
             format!("{client} starts a watchdog for {lease}")
         }
-        Command::Act { client, act, .. } => format!("{client} {}", action(act)),
+        Command::Client { client, action, .. } => format!("{client} {}", verb_phrase(action)),
         Command::Finish(client) => format!("{client} waits for its response"),
         Command::Pause(client) => format!("{client} pauses"),
         Command::Resume(client) => format!("{client} resumes"),
@@ -47,15 +47,17 @@ fn describe(object: &NodeId) -> String {
     format!("{kind} {}", object.name())
 }
 
-fn action(act: &ClientCommand) -> String {
-    match act {
+fn verb_phrase(action: &ClientCommand) -> String {
+    match action {
         ClientCommand::Acquire { lease, .. } => format!("requests the lease on {lease}"),
         ClientCommand::Renew { lease, .. } => format!("renews the lease on {lease}"),
         ClientCommand::Release { lease, .. } => format!("releases the lease on {lease}"),
         ClientCommand::ForceRelease { lease, .. } => format!("force-releases the lease on {lease}"),
         ClientCommand::Redlock { .. } => "requests the lock from every server".to_owned(),
         ClientCommand::Elect { lease, .. } => format!("tries to lead {lease}"),
-        ClientCommand::Through { gateway, act } => format!("{} through {gateway}", action(act)),
+        ClientCommand::Through { gateway, action } => {
+            format!("{} through {gateway}", verb_phrase(action))
+        }
         ClientCommand::Check { lease, .. } => format!("checks its lease on {lease}"),
         ClientCommand::Claim { object, .. } => format!("claims {}", describe(object)),
         ClientCommand::Read { resource, key, .. } => format!("reads {key} from {resource}"),
@@ -138,7 +140,7 @@ mod tests {
     #[test]
     fn titles_are_sentences() {
         let script = parse("clients A\nlease orders\nresource ledger\naccount bob\ntransaction t1");
-        let declarations = script.expect("a script").cast;
+        let declarations = script.expect("a script").declarations;
         for (command, expected) in [
             ("A acquire orders ttl=1h", "A requests the lease on orders"),
             ("A write ledger balance=A.balance+20", "A writes balance to ledger"),

@@ -14,7 +14,7 @@ const RENEWALS_MAX: u64 = 100;
 pub(super) struct Watchdog {
     client: Label,
     lease: Name,
-    by_stopwatch: bool,
+    is_monotonic: bool,
     /// When it may try again, by [`Runner::time_ms`]. A failed renewal also counts as the last one.
     retry_at_ms: u64,
 }
@@ -35,10 +35,10 @@ impl Renewal {
 impl<D: Driver + 'static> Runner<D> {
     /// Returns whether `command` starts a watchdog. It replaces the client's earlier one for that lease.
     pub(super) fn start_watchdog(&mut self, command: &Command) -> bool {
-        let Some((client, lease, by_stopwatch)) = command.as_watchdog() else { return false };
+        let Some((client, lease, is_monotonic)) = command.as_watchdog() else { return false };
         self.watchdogs.retain(|other| (&other.client, &other.lease) != (client, lease));
         let (client, lease) = (client.clone(), lease.clone());
-        self.watchdogs.push(Watchdog { client, lease, by_stopwatch, retry_at_ms: 0 });
+        self.watchdogs.push(Watchdog { client, lease, is_monotonic, retry_at_ms: 0 });
         true
     }
 
@@ -100,9 +100,9 @@ impl<D: Driver + 'static> Runner<D> {
 
     /// `None` unless the client is running, and believes that it holds the lease.
     fn renewal_of(&self, watchdog: usize) -> Option<Renewal> {
-        let Watchdog { client, lease, by_stopwatch, retry_at_ms } = &self.watchdogs[watchdog];
+        let Watchdog { client, lease, is_monotonic, retry_at_ms } = &self.watchdogs[watchdog];
         let client = self.clients.get(client).filter(|it| it.paused_since_ms().is_none())?;
-        let left_ms = client.left_ms(self.driver.now_ms(), lease, *by_stopwatch)?;
+        let left_ms = client.left_ms(self.driver.now_ms(), lease, *is_monotonic)?;
         let mut events = self.log.iter().rev().filter(|it| it.node.name() == lease.as_str());
         let ttl_ms = events.find_map(|event| match &event.kind {
             TraceKind::LeaseGranted { holder, expires_at_ms, clock_ms, .. }

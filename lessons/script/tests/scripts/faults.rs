@@ -137,7 +137,7 @@ fn objects_recover_from_partitions_and_crashes() {
 fn single_command_runs_outside_a_script() {
     let driver = Rc::new(SimDriver::new(0, Preset::Repaired));
     let script = parse(PREAMBLE).unwrap();
-    let command = script::parse_command(&script.cast, "A acquire orders ttl=1s").unwrap();
+    let command = script::parse_command(&script.declarations, "A acquire orders ttl=1s").unwrap();
     let mut runner = Runner::new(script, "", driver);
     let report = block_on(runner.perform(command)).unwrap();
     assert_eq!(report.outcome.unwrap().summary(), "granted · token 1");
@@ -329,7 +329,8 @@ fn step_skips_a_manually_delivered_message_but_fails_on_a_dropped_one() {
     {
         let script = parse(text).expect("a script");
         let driver = Rc::new(SimDriver::new(1_000_000, Preset::Repaired));
-        let command = script::parse_command(&script.cast, manual_command).expect("a command");
+        let command =
+            script::parse_command(&script.declarations, manual_command).expect("a command");
         let mut runner = Runner::new(script, "", driver);
         block_on(runner.run_step()).expect("the first step");
         block_on(runner.perform(command)).expect("the message is held");

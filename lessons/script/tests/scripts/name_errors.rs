@@ -66,7 +66,7 @@ impl<'a> Case<'a> {
     fn problem(self) -> Option<String> {
         let line = self.line.replace('@', self.name);
         let error = if self.is_command_line {
-            parse(self.above).and_then(|script| parse_command(&script.cast, &line)).err()
+            parse(self.above).and_then(|script| parse_command(&script.declarations, &line)).err()
         } else {
             parse(&format!("{}{line}\n{}", self.above, self.below)).err()
         };
@@ -102,7 +102,7 @@ impl<'a> Case<'a> {
                 let declaration = advice.split('`').nth(1).expect(&problem);
                 let (_, declared) = declaration.split_once(' ').unwrap();
                 assert!(!["clients wait", "clients title"].contains(&declaration), "{problem}");
-                for object in parse(declaration).expect(&problem).cast.objects {
+                for object in parse(declaration).expect(&problem).declarations.objects {
                     assert!(matches!(object, NodeId::Object(_, name) if name.problem().is_none()));
                 }
                 let name = if advice.ends_with("use that name") { declared } else { self.name };
@@ -172,8 +172,8 @@ fn errors_say_what_a_name_is_declared_as() {
 
 #[test]
 fn the_command_line_sends_declarations_to_the_script() {
-    let cast = parse(MINIMAL).unwrap().cast;
-    let problem = |line| parse_command(&cast, line).unwrap_err().problem;
+    let declarations = parse(MINIMAL).unwrap().declarations;
+    let problem = |line| parse_command(&declarations, line).unwrap_err().problem;
     assert_eq!(
         problem("lease mail"),
         "a declaration is not a command: put it at the top of the script"

@@ -109,7 +109,7 @@ fn outline(html: &str) -> String {
 /// The rules that differ between variants or that a step turns on, with their values on one object.
 fn changed_rules(script: &Script) -> Vec<(String, BTreeSet<String>)> {
     let mut changed = Vec::new();
-    for node in &script.cast.objects {
+    for node in &script.declarations.objects {
         let Some(kind) = node.object_kind() else { continue };
         let settings = |update: &RulesUpdate| {
             let preset = update.preset.into_iter().flat_map(|preset| object::rules(kind, preset));

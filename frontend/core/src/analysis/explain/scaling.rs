@@ -60,7 +60,7 @@ fn lengthened(
     for (step, lines) in steps.chain([(None, &script.setup)]) {
         let lines = lines.iter().filter(|line| line.only.includes(variant));
         scripted.extend(lines.filter_map(|line| match &line.command {
-            Command::Act { client, act, .. } => Some((step, requested(client, act)?)),
+            Command::Client { client, action, .. } => Some((step, requested(client, action)?)),
             _ => None,
         }));
     }
@@ -82,7 +82,7 @@ fn lengthened(
 fn requested(client: &Label, command: &ClientCommand) -> Option<Timeout> {
     use ClientCommand::*;
     let (kind, ms) = match command {
-        Through { act, .. } => return requested(client, act),
+        Through { action, .. } => return requested(client, action),
         Acquire { ttl_ms, .. } | Renew { ttl_ms, .. } => (ObjectKind::Lease, ttl_ms.get()),
         Redlock { ttl_ms } => (ObjectKind::Server, ttl_ms.get()),
         Ask { request: Request::Lock(lock), .. } => (ObjectKind::Server, lock.ttl_ms.get()),

@@ -135,7 +135,7 @@ impl Change {
     /// Changes each object's last rules in the setup, and all of its later ones. Earlier ones stay,
     /// because a setup may turn a fence off to write an opening balance.
     fn apply(&self, script: &mut Script, start: Start) {
-        let objects = script.cast.objects.clone();
+        let objects = script.declarations.objects.clone();
         for object in objects.iter().filter(|object| self.applies_to(object)) {
             let position = match start {
                 Start::Setup => 0,
@@ -159,7 +159,7 @@ impl Change {
 fn opening_end(setup: &[Line], object: &NodeId) -> usize {
     let mut keys = BTreeSet::new();
     let mut is_opening = |line: &Line| {
-        matches!(&line.command, Command::Act { act: ClientCommand::Write { resource, key, .. }, .. }
+        matches!(&line.command, Command::Client { action: ClientCommand::Write { resource, key, .. }, .. }
             if resource.as_str() == object.name() && keys.insert(key.clone()))
     };
     (1..).zip(setup).filter(|(_, line)| is_opening(line)).last().map_or(0, |(end, _)| end)
@@ -191,7 +191,9 @@ impl Baseline {
         };
         let has_published = updates().any(|update| update.preset == Some(Preset::Published));
         let mut changes = Vec::new();
-        for kind in self.script.cast.objects.iter().filter_map(NodeId::object_kind).map(family) {
+        for kind in
+            self.script.declarations.objects.iter().filter_map(NodeId::object_kind).map(family)
+        {
             for (rule, on) in rules(kind, Preset::Repaired) {
                 let mut values = updates().filter_map(|update| update.set.get(rule));
                 let may_be_off = has_published || values.any(|value| *value != on);
@@ -227,7 +229,9 @@ impl Baseline {
         let has_opening = |object: &NodeId| {
             change.applies_to(object) && opening_end(&self.script.setup, object) > 0
         };
-        if matches!(start, Start::Story) && !self.script.cast.objects.iter().any(has_opening) {
+        if matches!(start, Start::Story)
+            && !self.script.declarations.objects.iter().any(has_opening)
+        {
             return None;
         }
         let (replay, log) = self.replay(std::slice::from_ref(change), start)?;

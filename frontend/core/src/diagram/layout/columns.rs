@@ -171,7 +171,7 @@ fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<
 }
 
 /// Puts each coordinator between two accounts, so that its messages cross no participant's bar. What
-/// serves all accounts is in their middle. The order depends only on the cast, because a column must
+/// serves all accounts is in their middle. The order depends only on the declared nodes, because a column must
 /// not move when its transfer starts.
 fn place_in_transfers(object: &Object, snapshot: &Snapshot) -> usize {
     let of_kind = |kind| snapshot.objects.iter().filter(move |other| other.kind == kind);

@@ -15,8 +15,8 @@ const LEASE: &str = "clients A B C\nlease orders\nresource ledger other\nrules l
 const BANK: &str = "clients A\naccount alice bob\ntransaction t u\n\
     A open alice balance=100\nA open bob balance=100\n";
 
-fn run(cast: &str, lines: &str) -> Playback {
-    let log = play(parse(&format!("{cast}step one \"One\"\n{lines}")).unwrap(), "");
+fn run(declarations: &str, lines: &str) -> Playback {
+    let log = play(parse(&format!("{declarations}step one \"One\"\n{lines}")).unwrap(), "");
     (0..=log.len()).for_each(|cursor| check(&log, &log.snapshot_at(cursor), lines));
     log
 }

@@ -165,20 +165,21 @@ impl Experiment {
     pub async fn run<D: Driver + 'static>(self, runner: &mut Runner<D>) -> Result<(), RunError> {
         let failed = |problem| RunError { line: 0, command: self.title.clone(), problem };
         for node in self.nodes.into_iter().chain(self.actors) {
-            if !is_declared(&runner.script().cast, node.name()) {
+            if !is_declared(&runner.script().declarations, node.name()) {
                 runner.declare(node, RulesUpdate::default()).await.map_err(failed)?;
             }
         }
         // The setup measures the connection.
         runner.ensure_set_up().await?;
-        let (mut schedule, cast) = (self.schedule, runner.script().cast.clone());
+        let (mut schedule, declarations) = (self.schedule, runner.script().declarations.clone());
         if !runner.script().holds_time {
             schedule.fit_ttl(runner.experiment_request_ms());
         }
         let mut parsed = Ok(());
         let mut next = |outcome: Option<&Outcome>| {
             let (text, expected) = schedule.advance(outcome)?;
-            let command = command::parse(&cast, &text).map_err(|problem| parsed = Err(problem));
+            let command =
+                command::parse(&declarations, &text).map_err(|problem| parsed = Err(problem));
             Some((command.ok()?, expected))
         };
         runner.run_experiment(self.promise.map(Into::into), &plain(&self.title), &mut next).await?;

@@ -194,7 +194,8 @@ impl<'a> Lab<'a> {
     }
 
     fn is_free(&self, name: &str) -> bool {
-        !is_declared(&self.script.cast, name) && self.nodes().all(|node| node.name() != name)
+        !is_declared(&self.script.declarations, name)
+            && self.nodes().all(|node| node.name() != name)
     }
 
     fn nodes(&self) -> impl Iterator<Item = &NodeId> {
@@ -216,7 +217,9 @@ impl<'a> Lab<'a> {
         let steps = later.into_iter().chain(earlier.into_iter().rev().filter(|_| self.is_lesson()));
         let lines = steps.flat_map(|step| &step.lines).filter(|it| it.only.includes(self.variant));
         lines.filter_map(move |line| match &line.command {
-            Command::Act { client: actor, act, .. } if actor.as_str() == client.name() => Some(act),
+            Command::Client { client: actor, action, .. } if actor.as_str() == client.name() => {
+                Some(action)
+            }
             _ => None,
         })
     }

@@ -136,7 +136,7 @@ impl<'a> Ledger<'a> {
 
     fn target(&self, read_value: Option<i64>) -> Target {
         let options = Options {
-            names_lease: self.lab.script.cast.only_lease().is_none(),
+            names_lease: self.lab.script.declarations.only_lease().is_none(),
             reads_with_token: !self.is_listed() && self.has_tokens(),
             acquire_number: (!self.is_listed()).then_some(1),
             read_value,

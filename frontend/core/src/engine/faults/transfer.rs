@@ -143,7 +143,7 @@ impl<'a> Transfer<'a> {
             line.only.includes(variant)
                 && matches!(
                     line.command,
-                    Command::Act { act: ClientCommand::Run { three_phase: true, .. }, .. }
+                    Command::Client { action: ClientCommand::Run { three_phase: true, .. }, .. }
                 )
         });
         match (is_three_phase, acceptors.is_empty()) {

@@ -130,7 +130,7 @@ impl Design {
         script
     }
 
-    /// An empty log that knows the cast.
+    /// An empty log that knows the nodes.
     pub fn playback(self) -> Playback {
         Playback::for_script(&self.script(0), "")
     }

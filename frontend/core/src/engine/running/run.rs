@@ -79,10 +79,10 @@ impl<D: Driver + 'static> Run<D> {
             let (number, id) = (self.system.record.moves.len() + 1, next.id());
             return Err(format!("Move {number} of this run, “{id}”, is not possible there."));
         }
-        let cast = &self.runner.script().cast;
+        let declarations = &self.runner.script().declarations;
         let is_new = |node: &NodeId| match node {
-            NodeId::Client(name) => !cast.clients.contains(name),
-            _ => !cast.objects.contains(node),
+            NodeId::Client(name) => !declarations.clients.contains(name),
+            _ => !declarations.objects.contains(node),
         };
         if let Some(node) = self.system.model().new_node(next).filter(is_new) {
             self.runner.declare(node, RulesUpdate::default()).await?;
@@ -105,14 +105,14 @@ impl<D: Driver + 'static> Run<D> {
     pub fn script(&self) -> Script {
         let Record { design, balance, .. } = self.system.record;
         let mut head = design.script(balance);
-        head.cast.clone_from(&self.runner.script().cast);
+        head.declarations.clone_from(&self.runner.script().declarations);
         parse(&format!("{head}{}", self.lines.join("\n"))).expect("each line has been parsed")
     }
 
     pub(super) async fn execute(&mut self, text: String) -> Result<Option<Outcome>, String> {
         let (command, report) = command::perform(&mut self.runner, &text).await?;
         // A transfer's request may time out while the run is stopped, so `finish` asserts nothing.
-        let outcome = report.outcome.filter(|_| matches!(command, Command::Act { .. }));
+        let outcome = report.outcome.filter(|_| matches!(command, Command::Client { .. }));
         self.lines.push(text);
         self.lines.extend(outcome.as_ref().map(|outcome| format!("-> {}", outcome.word())));
         Ok(outcome)

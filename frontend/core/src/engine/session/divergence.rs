@@ -159,7 +159,7 @@ mod tests {
         let mut runner = Runner::new(parse(&text).expect("a script"), "", driver);
         let step = runner.next_step().cloned().expect("a step");
         let report = block_on(runner.run_step()).expect("it runs").expect("a step");
-        mismatch(&step, &report, &runner.script().cast, answer)
+        mismatch(&step, &report, &runner.script().declarations, answer)
     }
 
     #[test]

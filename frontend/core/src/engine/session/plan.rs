@@ -126,7 +126,7 @@ impl Plan {
     /// Whether the setup gives objects a state that an empty log lacks, such as a balance.
     pub(crate) fn has_initial_state(&self, variant: &str) -> bool {
         let mut setup = self.script.setup.iter().filter(|line| line.only.includes(variant));
-        setup.any(|line| matches!(line.command, Command::Act { .. }))
+        setup.any(|line| matches!(line.command, Command::Client { .. }))
     }
 
     pub fn part(&self, variant: &str) -> Option<Part> {

@@ -58,7 +58,7 @@ impl Faults {
             | Command::Object(_, Object::Waiting { action: OutboxAction::Drop, .. }) => {
                 Fault::Network
             }
-            Command::Act { act: ClientCommand::Ask { request, .. }, .. }
+            Command::Client { action: ClientCommand::Ask { request, .. }, .. }
                 if request.operation().as_str() == "delete" =>
             {
                 Fault::Operator
@@ -74,7 +74,8 @@ struct Shielded<'a>(LessonLab<'a, Recorder>, &'a mut Faults);
 
 impl Lab for Shielded<'_> {
     async fn perform(&mut self, text: &str) -> Result<Response, String> {
-        match self.1.withholds(&parse_command(&self.0.runner.script().cast, text).unwrap()) {
+        match self.1.withholds(&parse_command(&self.0.runner.script().declarations, text).unwrap())
+        {
             true => Ok(Response::Missing),
             false => self.0.perform(text).await,
         }
@@ -120,7 +121,7 @@ fn needless(name: &str, faults: Faults, ends_alike: impl Fn(&mut Faults) -> bool
 /// Runs `lines` after `n_steps` of `story`. Returns the responses, and whether the final assertions hold.
 ///
 /// A script cannot branch, so a client stops at its first response that is not the `scripted` one.
-fn act(
+fn action(
     story: &Story,
     n_steps: usize,
     lines: &[Line],
@@ -133,7 +134,7 @@ fn act(
         line.only.includes(&story.variant) && !matches!(line.command, Command::Expect(_))
     });
     for (index, Line { command, only, .. }) in lines.iter().enumerate() {
-        let client = if let Command::Act { client, .. } = command { Some(client) } else { None };
+        let client = if let Command::Client { client, .. } = command { Some(client) } else { None };
         if !only.includes(&story.variant)
             || faults.withholds(command)
             || client.is_some_and(|client| stopped.contains(&client))
@@ -153,9 +154,9 @@ fn act(
 
 fn needless_in_script(name: &str, story: &Story, n_steps: usize, lines: &[Line]) -> Vec<String> {
     let mut faults = Faults::default();
-    let (scripted, is_met) = act(story, n_steps, lines, &mut faults, &[]);
+    let (scripted, is_met) = action(story, n_steps, lines, &mut faults, &[]);
     assert!(is_met, "{name}");
-    needless(name, faults, |faults| act(story, n_steps, lines, faults, &scripted).1)
+    needless(name, faults, |faults| action(story, n_steps, lines, faults, &scripted).1)
 }
 
 #[test]

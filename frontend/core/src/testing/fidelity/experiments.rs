@@ -47,8 +47,8 @@ fn inject(run: &mut Run<'_>, step: &StepFocus, entry: &Experiment) -> Vec<String
         }
     }
     // Each transfer has a new coordinator, for which only a map has no room.
-    let added = run.runner.script().cast.objects.iter().filter(|node| {
-        !run.story.script.cast.objects.contains(node)
+    let added = run.runner.script().declarations.objects.iter().filter(|node| {
+        !run.story.script.declarations.objects.contains(node)
             && (step.picture.is_some() || node.object_kind() != Some(ObjectKind::Transaction))
     });
     found.extend(added.map(|node| format!("adds {node}")));

@@ -28,7 +28,7 @@ fn assert_restored_after_each(commands: &[&str]) {
     let driver = Rc::new(SimDriver::new(START_MS, Preset::Repaired));
     let mut runner = Runner::new(parse(text).unwrap(), "", Rc::clone(&driver));
     for text in commands {
-        let command = parse_command(&runner.script().cast, text).expect(text);
+        let command = parse_command(&runner.script().declarations, text).expect(text);
         block_on(runner.perform(command)).expect(text);
         let mut log = driver.world().log().to_vec();
         assert_restored(&runner, &log, text);

@@ -30,7 +30,7 @@ pub(super) fn parse_client_command(
         "check" => {
             let lease = tokens.next("a lease")?;
             let lease = declared_lease(declarations, &lease, tokens)?;
-            ClientCommand::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") }
+            ClientCommand::Check { lease, is_monotonic: tokens.flag("by=stopwatch") }
         }
         "acquire" | "await" | "renew" | "release" | "force-release" => {
             let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
@@ -43,7 +43,7 @@ pub(super) fn parse_client_command(
             let gateway = object_of_kind(declarations, ObjectKind::Resource, tokens)?;
             ClientCommand::Through {
                 gateway,
-                act: Box::new(parse_client_command(declarations, client, tokens)?),
+                action: Box::new(parse_client_command(declarations, client, tokens)?),
             }
         }
         "redlock" if declarations.of_kind(ObjectKind::Server).next().is_none() => {
@@ -99,8 +99,8 @@ pub(super) fn parse_watchdog(
     tokens: &mut Tokens<'_>,
 ) -> Parsed<Command> {
     let lease = object_of_kind(declarations, ObjectKind::Lease, tokens)?;
-    let act = ClientCommand::Check { lease, by_stopwatch: tokens.flag("by=stopwatch") };
-    Ok(Command::Act { client, act, start: true })
+    let action = ClientCommand::Check { lease, is_monotonic: tokens.flag("by=stopwatch") };
+    Ok(Command::Client { client, action, start: true })
 }
 
 /// Parses the only form of `apply` that a resource takes: `apply ledger balance+=20 id=r1`, in a

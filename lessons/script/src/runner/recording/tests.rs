@@ -30,23 +30,23 @@ fn recorded_commands_replay_with_the_same_outcomes() {
     let mut declare = |node| block_on(runner.declare(node, RulesUpdate::default()));
     declare(store.clone()).expect("the name is free");
     declare(store).expect_err("the name is taken");
-    let name = name_for_client(&runner.script().cast.clients).expect("a name");
+    let name = name_for_client(&runner.script().declarations.clients).expect("a name");
     let client = runner.declare(NodeId::Client(name), RulesUpdate::default());
     block_on(client).expect("the name is free");
-    let mut act = |text: &str| {
-        let command = parse_command(&runner.script().cast, text).expect(text);
+    let mut action = |text: &str| {
+        let command = parse_command(&runner.script().declarations, text).expect(text);
         let result = block_on(runner.perform(command));
         advance_clock(&driver, 1_500);
         result.map(|report| report.outcome.map(|outcome| outcome.word()))
     };
-    assert_eq!(act("A acquire orders ttl=2s"), Ok(Some("granted")));
-    assert_eq!(act("A claim ledger"), Ok(Some("claimed")));
-    assert_eq!(act("pause A"), Ok(None));
-    act("pause A").expect_err("A is already paused");
-    assert_eq!(act("B acquire orders ttl=1min"), Ok(Some("granted")));
-    assert_eq!(act("B claim ledger"), Ok(Some("claimed")));
-    assert_eq!(act("resume A"), Ok(None));
-    assert_eq!(act("A write ledger balance=1"), Ok(Some("fenced")));
+    assert_eq!(action("A acquire orders ttl=2s"), Ok(Some("granted")));
+    assert_eq!(action("A claim ledger"), Ok(Some("claimed")));
+    assert_eq!(action("pause A"), Ok(None));
+    action("pause A").expect_err("A is already paused");
+    assert_eq!(action("B acquire orders ttl=1min"), Ok(Some("granted")));
+    assert_eq!(action("B claim ledger"), Ok(Some("claimed")));
+    assert_eq!(action("resume A"), Ok(None));
+    assert_eq!(action("A write ledger balance=1"), Ok(Some("fenced")));
 
     let text = runner.script().to_string();
     assert!(text.contains("wait until orders expires\n  pause A\n"), "{text}");
@@ -78,7 +78,7 @@ fn recording_at(n_run: usize) -> (Runner<SimDriver>, Rc<SimDriver>) {
 }
 
 fn perform(runner: &mut Runner<SimDriver>, text: &str) -> Result<(), RunError> {
-    let command = parse_command(&runner.script().cast, text).expect(text);
+    let command = parse_command(&runner.script().declarations, text).expect(text);
     block_on(runner.perform(command))?.accepted()
 }
 
@@ -99,7 +99,7 @@ fn a_rejected_command_changes_neither_the_script_nor_the_log() {
             for is_experiment in [false, true] {
                 let (mut runner, driver) = recording_at(n_run);
                 let (before, n_events) = (runner.script().clone(), driver.world().log().len());
-                let command = parse_command(&before.cast, text).expect(text);
+                let command = parse_command(&before.declarations, text).expect(text);
                 let result = match is_experiment {
                     true => block_on(runner.run_experiment(
                         None,
@@ -122,7 +122,7 @@ fn a_control_that_its_object_rejects_leaves_the_script_unchanged() {
     let (mut runner, driver) = recording_at(1);
     let before = runner.script().clone();
     let crash = Control::Crash(Crash::new(CrashPoint::Now, true));
-    block_on(driver.control(&before.cast.objects[1], &crash)).unwrap();
+    block_on(driver.control(&before.declarations.objects[1], &crash)).unwrap();
     perform(&mut runner, "crash ledger at now").expect_err("it is down");
     assert_eq!(*runner.script(), before);
     assert_eq!(block_on(runner.run_to_end()).unwrap().len(), 2);
@@ -172,7 +172,8 @@ fn record(setup: &str, commands: &[&str]) -> Result<Vec<&'static str>, String> {
             block_on(runner.declare(lease, RulesUpdate::default()))?;
             continue;
         }
-        let command = parse_command(&runner.script().cast, text).map_err(|error| error.problem)?;
+        let command =
+            parse_command(&runner.script().declarations, text).map_err(|error| error.problem)?;
         let report = block_on(runner.perform(command)).map_err(|error| error.problem)?;
         outcomes.extend(report.outcome.map(|outcome| outcome.word()));
     }

@@ -21,7 +21,7 @@ pub(super) fn skip_impossible_commands(script: &mut Script) -> Option<()> {
         let Some((step, position, error)) = first_failure(script) else { return Some(()) };
         let lines = &mut script.steps[step].lines;
         match (&lines[position].command, error) {
-            (Command::Act { .. }, SimulationError::NeverEnds) => return None,
+            (Command::Client { .. }, SimulationError::NeverEnds) => return None,
             (Command::WaitField { .. }, _) => lines[position].command = SETTLE,
             _ => _ = lines.remove(position),
         }

@@ -27,7 +27,7 @@ fn balances(script: &Script, log: &Playback) -> Vec<i64> {
             _ => None,
         }
     };
-    script.cast.objects.iter().filter_map(balance).collect()
+    script.declarations.objects.iter().filter_map(balance).collect()
 }
 
 #[test]

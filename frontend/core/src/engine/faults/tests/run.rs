@@ -116,7 +116,7 @@ impl Run {
 
     /// Runs a command as the "All controls" panel does.
     pub(super) fn enter(&mut self, command: &str) {
-        let command = parse_command(&self.runner.script().cast, command).unwrap();
+        let command = parse_command(&self.runner.script().declarations, command).unwrap();
         block_on(self.runner.run_experiment(None, "", &mut experiment::once(command))).unwrap();
         self.read_log();
     }

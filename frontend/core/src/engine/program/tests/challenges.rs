@@ -80,10 +80,10 @@ fn compare(slug: &str, fix: Option<&str>, view: &View) -> Vec<(Line, Response)> 
     };
     let ttl_ms = 60_000 * if fix == Some("longer-ttl") { 60 } else { 30 };
     let target = ledger().with_lock(object(ObjectKind::Lease, "ledger-lock"), ttl_ms);
-    let cast = script::parse(&script).unwrap().cast;
+    let declarations = script::parse(&script).unwrap().declarations;
     let command = |text: &str| {
         let text = text.replace("balance token=none", "balance");
-        script::parse_command(&cast, &text).unwrap()
+        script::parse_command(&declarations, &text).unwrap()
     };
     let (programs, mut seen) = (programs(slug, fix), Vec::new());
     assert_eq!(programs.len(), view.actors.len(), "{slug}");

@@ -46,7 +46,8 @@ fn shows_damage(script: &Script, kind: ObjectKind, rule: &'static str, on: &Rule
         RuleValue::Switch(_) => RuleValue::Switch(false),
         RuleValue::Choice(_) => RuleValue::Choice("none".to_owned()),
     };
-    let uses_kind = script.cast.objects.iter().any(|it| it.object_kind().map(family) == Some(kind));
+    let uses_kind =
+        script.declarations.objects.iter().any(|it| it.object_kind().map(family) == Some(kind));
     let harmful =
         uses_kind.then(|| run(&off)).flatten().filter(|log| outcome(log).tone == Tone::Harm);
     let violated =

@@ -35,7 +35,7 @@ fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
         let Some(replay) = found.replay else { continue };
         let script = parse(&replay.script).unwrap();
         let log = simulate(&script).expect(&replay.script);
-        assert!(script.cast.objects.iter().all(|node| log.names().role(node).is_some()));
+        assert!(script.declarations.objects.iter().all(|node| log.names().role(node).is_some()));
         let ends = log.steps().iter().skip(1).map(|next| next.start).chain([log.len()]);
         for (step, end) in log.steps().iter().zip(ends) {
             let mut snapshot = log.snapshot_at(end);
