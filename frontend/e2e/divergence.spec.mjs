@@ -110,7 +110,7 @@ test("Compare states no conclusion about a run that diverged", () =>
   browser.visit({}, async (page) => {
     await page.route("**/lessons/the-fencepost.json", async (route) => {
       const json = await (await route.fetch()).json();
-      assert.ok(json.focus.comparison);
+      assert.ok(json.comparison);
       await route.fulfill({ json: { ...json, script: json.script.replace("-> granted", "-> refused") } });
     });
     await page.goto("/lessons/the-fencepost?rules=at_least&step=second");

@@ -23,7 +23,7 @@ function serveFormerLesson(page) {
     const script = REMOVED.map((id) => `step ${id} "Former"\n  A acquire job-lock ttl=1h\n\n`).join("");
     json.script = json.script.replace("step lost-write", `${script}step lost-write`).replaceAll(/ token=[1-9]\d*/g, "");
     json.steps.unshift(...REMOVED.map((id) => ({ ...json.steps[0], id, title: "Former" })));
-    json.focus.steps = json.focus.steps.flatMap((step) =>
+    json.focus = json.focus.flatMap((step) =>
       step.step === "lost-write" ? [...REMOVED.map((id) => ({ ...step, step: id })), step] : step,
     );
     await route.fulfill({ json });

@@ -94,8 +94,8 @@ async function play(page, slug) {
   page.setDefaultTimeout(120_000);
   const lesson = new LessonPage(page);
   await lesson.open(slug);
-  const { focus, then } = await (await page.request.get(`/lessons/${slug}.json`)).json();
-  const captions = [...focus.steps, ...(focus.goals ?? [])].flatMap((step) => step.caption?.replaceAll("`", "") ?? []);
+  const { focus, goals = [], then } = await (await page.request.get(`/lessons/${slug}.json`)).json();
+  const captions = [...focus, ...goals].flatMap((step) => step.caption?.replaceAll("`", "") ?? []);
   const found = [];
   if (then) {
     await lesson.finishPartOne();

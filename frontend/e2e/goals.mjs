@@ -58,7 +58,7 @@ export async function play(lesson, moves) {
 export async function playLesson(lesson, slug) {
   const { page } = lesson;
   /** @type {{ id: string, title: string }[]} */
-  const goals = (await (await page.request.get(`/lessons/${slug}.json`)).json()).focus.goals ?? [];
+  const goals = (await (await page.request.get(`/lessons/${slug}.json`)).json()).goals ?? [];
   const won = [];
   await lesson.open(slug);
   while (!(await lesson.debrief.isVisible())) {

@@ -40,7 +40,7 @@ async function waitUntilReadable(locator) {
 for (const slug of sweep(SLUGS)) {
   test(`${slug} stays on its script after each goal is missed and won`, () =>
     browser.visit({}, async (page) => {
-      const { goals } = (await publishedLesson(slug)).json.focus;
+      const { goals } = (await publishedLesson(slug)).json;
       assert.deepEqual(new Set(await playLesson(new LessonPage(page), slug)), new Set(goals.map((goal) => goal.id)));
     }));
 }

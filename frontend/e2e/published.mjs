@@ -43,7 +43,7 @@ function questionOf(script, { predictions }, variant) {
 }
 
 /** Replaces each goal's steps with one step, like `merge_focus` in lessons/src/goal.rs. */
-function mergeGoals({ steps, goals = [] }) {
+function mergeGoals(steps, goals) {
   return steps.flatMap((focus) => {
     const goal = goals.find((it) => it.variant === focus.variant && it.steps.includes(focus.step));
     if (!goal) return focus;
@@ -52,10 +52,10 @@ function mergeGoals({ steps, goals = [] }) {
 }
 
 /** Also leaves out the skipped steps, like `adapt_for_learner`. */
-function adaptForLearner({ focus, then }) {
-  const steps = mergeGoals(focus);
+function adaptForLearner({ focus, goals = [], skipped = [], then }) {
+  const steps = mergeGoals(focus, goals);
   let from = then?.from;
-  for (const { variant, step } of focus.skipped ?? []) {
+  for (const { variant, step } of skipped) {
     const index = steps.findIndex((it) => it.variant === variant && it.step === step);
     if (variant === then?.variant && step === from) from = steps[index + 1].step;
     else steps.splice(index, 1);
@@ -67,13 +67,13 @@ function adaptForLearner({ focus, then }) {
 export const publishedLesson = (slug) => fetchLesson(slug, adaptForLearner);
 
 /** A lesson as a room, a talk and the prerendered page show it, with every scripted step. */
-export const roomLesson = (slug) => fetchLesson(slug, ({ focus, then }) => ({ shown: focus.steps, from: then?.from }));
+export const roomLesson = (slug) => fetchLesson(slug, ({ focus, then }) => ({ shown: focus, from: then?.from }));
 
 async function fetchLesson(slug, adapt) {
   const json = await (await fetch(`${baseURL}/lessons/${slug}.json`)).json();
   const { shown, from } = adapt(json);
   const focusOf = (variant) => shown.filter((step) => step.variant === variant);
-  const [partOne, partTwo] = [json.focus.steps[0].variant, json.then?.variant];
+  const [partOne, partTwo] = [json.focus[0].variant, json.then?.variant];
   // Part 2 fast-forwards through the steps before `then.from`.
   const nShared = focusOf(partTwo).findIndex(({ step, goal }) => (goal?.steps ?? [step]).includes(from));
   const offset = partTwo ? focusOf(partOne).length - nShared : 0;

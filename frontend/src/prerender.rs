@@ -71,7 +71,7 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     // The other variants' clients would get empty lanes.
     script.declarations.clients.retain(|client| actors.contains(client));
     let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);
-    let focus = COURSE.focus[position.expect("a lesson")].steps_of(&variant);
+    let focus = COURSE.lessons[position.expect("a lesson")].focus_of(&variant);
     let names: Vec<_> = focus.iter().flat_map(|step| step.names.clone()).collect();
     let still = |log: &Playback, n_events: usize, sizes: Sizes| {
         let mut snapshot = log.snapshot_at(n_events);

@@ -13,7 +13,7 @@ pub const FIRST_LESSON: &str = "what-is-a-durable-object";
 pub const PATH_START: &str = path::STOPS[0].slug();
 
 /// A lesson's metadata.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The number by which plans and the CLI can name the lesson. Learners see its [`Place`]
     /// instead. An extra lesson has 0, like the first: see [`Self::is_numbered`].

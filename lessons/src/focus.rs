@@ -1,138 +1,16 @@
-//! What a lesson's diagram emphasizes: a few invariants, and each step's nodes, labels and caption.
-//!
-//! A [`Focus`] is published in the `focus` field of `/lessons/SLUG.json`.
+//! What a step's diagram emphasizes: its nodes, labels and caption.
 
 use protocol::control::HeldClocks;
 use protocol::ids::NodeId;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
 
-use crate::goal::{Goal, Skipped};
-use crate::lesson::SecondHalf;
-use crate::listing::{Listing, PullRequest};
-use crate::picture::{Designs, Picture};
-use crate::talk::{Notes, Takeaway, WhatIf};
-use script::Script;
-
-/// The most invariants that the diagram shows while they hold.
-pub const INVARIANTS_MAX: usize = 3;
-
-/// The emphasis of one lesson.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Focus {
-    /// The keywords of the invariants that the lesson is about. If empty, the front end chooses.
-    pub invariants: Vec<String>,
-    /// The steps of every variant, in order.
-    pub steps: Vec<StepFocus>,
-    /// Whether the diagram shows the inside of one Durable Object instead of the whole lab.
-    pub shows_anatomy: bool,
-    /// What Part 2 has changed, if the two diagrams of Compare do not show it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub comparison: Option<String>,
-    /// The code that the steps show.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub listings: Vec<Listing>,
-    /// Where the optional ending starts, which the takeaways offer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ending: Option<SecondHalf>,
-    /// The other optional endings.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub more_endings: Vec<SecondHalf>,
-    /// The steps that a learner plays instead of watching.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub goals: Vec<Goal>,
-    /// The steps that only a room watches.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub skipped: Vec<Skipped>,
-    /// The runs of the repairs that the learner can choose.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub attempts: Option<Attempts>,
-    /// What a step with [`StepFocus::shows_designs`] compares.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub designs: Option<Designs>,
-    /// The questions that a presenter can answer with one of the attempts.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub what_ifs: Vec<WhatIf>,
-    /// What a short version projects in place of its takeaways' text.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub takeaway: Option<Takeaway>,
-}
-
-/// A script with one step, and a variant for each repair or what-if that can be watched.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Attempts {
-    /// The script.
-    pub script: String,
-    /// Each variant's step.
-    pub steps: Vec<StepFocus>,
-    /// The repairs that the learner attacks. Each has the ID of its variant, and of a step without
-    /// commands, in which the front end's game makes the moves.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub attacks: Vec<Goal>,
-}
-
-impl Attempts {
-    /// The variant for a question's option: `gap-1` for the first.
-    pub fn variant(question: &str, option: usize) -> String {
-        format!("{question}-{}", option + 1)
-    }
-}
-
-impl Focus {
-    /// Every optional ending.
-    pub fn endings(&self) -> impl Iterator<Item = &SecondHalf> {
-        self.ending.iter().chain(&self.more_endings)
-    }
-
-    /// The steps of one variant, in order.
-    pub fn steps_of(&self, variant: &str) -> Vec<StepFocus> {
-        self.steps.iter().filter(|step| step.variant == variant).cloned().collect()
-    }
-
-    /// A variant's step, counting from 1.
-    pub fn step(&self, variant: &str, step: usize) -> Option<&StepFocus> {
-        self.steps.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
-    }
-
-    /// The attack on the repair with this variant of the attempts.
-    pub fn attack(&self, variant: &str) -> Option<&Goal> {
-        self.attempts.as_ref()?.attacks.iter().find(|attack| attack.id == variant)
-    }
-
-    /// The what-if that has this ID, or had it when a room stored it.
-    pub fn what_if(&self, id: &str) -> Option<&WhatIf> {
-        let id = crate::former_names::current_what_if(id);
-        self.what_ifs.iter().find(|what_if| what_if.id == id)
-    }
-
-    /// Whether a variant has the step with this ID.
-    pub fn has_step(&self, variant: &str, step: &str) -> bool {
-        self.steps.iter().any(|it| it.variant == variant && it.step == step)
-    }
-
-    /// The action of a step that runs as soon as it opens, because it has no question.
-    pub fn immediate_action(&self, script: &Script, variant: &str, step: usize) -> Option<&str> {
-        let asks =
-            script.steps_of(variant).nth(step.checked_sub(1)?)?.prediction(variant).is_some();
-        self.step(variant, step)?.action.as_deref().filter(|_| !asks)
-    }
-
-    /// The code that a step shows, counting from 1. The introduction, 0, shows the first step's.
-    pub fn listings_at(&self, variant: &str, step: usize) -> Vec<&Listing> {
-        self.step(variant, step.max(1)).map(|step| self.listings_of(step)).unwrap_or_default()
-    }
-
-    /// The code that a step of the lesson, or of its attempts, shows.
-    pub fn listings_of(&self, step: &StepFocus) -> Vec<&Listing> {
-        step.listings
-            .iter()
-            .filter_map(|id| self.listings.iter().find(|listing| listing.id == *id))
-            .collect()
-    }
-}
+use crate::listing::PullRequest;
+use crate::picture::Picture;
+use crate::talk::Notes;
 
 /// The nodes that a step involves when it runs as scripted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepFocus {
     /// The variant's ID.
     pub variant: String,
@@ -140,12 +18,9 @@ pub struct StepFocus {
     pub step: String,
     /// The clients and objects, in order of appearance.
     pub nodes: Vec<NodeId>,
-    /// An object and its label, for damage that the step leaves and no invariant detects.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub damage: Option<(NodeId, String)>,
-    /// The other objects that the same damage affects.
+    /// Each object and its label, for damage that the step leaves and no invariant detects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub more_damage: Vec<(NodeId, String)>,
+    pub damage: Vec<(NodeId, String)>,
     /// An object and its label, for work that the step leaves unfinished without harm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pending: Option<(NodeId, String)>,
@@ -198,24 +73,12 @@ pub struct StepFocus {
     /// Whether a map draws a frame only once something in it has crashed.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_frames: bool,
-    /// Whether two runs that look the same to a participant replace the diagram.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub shows_two_runs: bool,
-    /// Whether a run with a slider for its pause replaces the diagram, while a learner chooses a repair.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub shows_pause_slider: bool,
-    /// Whether every variant's map replaces the diagram, with nodes for the learner to crash.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub shows_crash_maps: bool,
-    /// Whether the maps of [`Focus::designs`] replace the diagram.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub shows_designs: bool,
+    /// What the step shows instead of the diagram.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replacement: Option<Replacement>,
     /// Whether the objects play other systems, such as PostgreSQL.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub has_stand_ins: bool,
-    /// Whether the step's text and code replace the diagram.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub is_slide: bool,
     /// Whether the diagram doesn't call a participant stuck, because the next question asks that.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub hides_verdict: bool,
@@ -239,6 +102,22 @@ pub struct StepFocus {
     pub names: Vec<(NodeId, String)>,
 }
 
+/// What can take the diagram's place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Replacement {
+    /// The step's text and code.
+    Slide,
+    /// Two runs that look the same to a participant.
+    TwoRuns,
+    /// A run with a slider for its pause, while a learner chooses a repair.
+    PauseSlider,
+    /// Every variant's map, with nodes for the learner to crash.
+    CrashMaps,
+    /// The maps of [`Lesson::designs`](crate::lesson::Lesson::designs).
+    Designs,
+}
+
 /// An author's wording for rows of the diagram. It is used only if a run matches the script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowLabel {
@@ -256,9 +135,9 @@ impl StepFocus {
         steps.iter().take(index + 1).rposition(|step| step.starts_scenario).unwrap_or(0)
     }
 
-    /// Every damaged object, with its label.
-    pub fn damage_labels(&self) -> impl Iterator<Item = &(NodeId, String)> {
-        self.damage.iter().chain(&self.more_damage)
+    /// Whether the step's text and code replace the diagram.
+    pub fn is_slide(&self) -> bool {
+        self.replacement == Some(Replacement::Slide)
     }
 
     /// Rewords the first row of one sender's operation, or of one node's event.
@@ -277,39 +156,8 @@ impl StepFocus {
             let mut step = Self {
                 variant: variant.to_owned(),
                 step: events[0].kind.step()?.to_owned(),
-                nodes: Vec::new(),
-                damage: None,
-                more_damage: Vec::new(),
-                pending: None,
-                caption: None,
-                result: None,
-                seen_by: None,
-                keeps_view: false,
-                is_paced: false,
-                row_labels: Vec::new(),
-                starts_scenario: false,
-                is_review: false,
-                pull_request: None,
-                waits: false,
-                hides_epochs: false,
-                hides_tokens: false,
-                hides_timers: false,
-                shows_clocks: false,
-                hides_frames: false,
-                shows_two_runs: false,
-                shows_pause_slider: false,
-                shows_crash_maps: false,
-                shows_designs: false,
-                has_stand_ins: false,
-                is_slide: false,
-                hides_verdict: false,
-                has_scripted_clients: false,
-                notes: None,
-                picture: None,
-                action: None,
-                listings: Vec::new(),
-                names: Vec::new(),
                 n_commands: count_commands(log[..end].iter(), start),
+                ..Self::default()
             };
             events.iter().for_each(|event| add_involved(&mut step.nodes, event));
             Some(step)

@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::focus::{Focus, RowLabel, StepFocus};
+use crate::focus::{RowLabel, StepFocus};
 use crate::lesson::{Lesson, StepProse};
 use script::{Script, Step, VariantFilter};
 
@@ -88,17 +88,17 @@ impl Skipped {
 
 /// Merges each goal's steps, and leaves out the skipped ones. Part 2 fast-forwards through those at
 /// its start, and the others don't run.
-pub fn adapt_for_learner(script: &mut Script, lesson: &mut Lesson, focus: &mut Focus) {
-    merge_steps(&focus.goals, script, lesson);
-    merge_focus(focus);
-    for skipped @ Skipped { variant, step } in &focus.skipped {
+pub fn adapt_for_learner(script: &mut Script, lesson: &mut Lesson) {
+    merge_steps(script, lesson);
+    merge_focus(lesson);
+    for skipped @ Skipped { variant, step } in &lesson.skipped {
         let next = script.steps_of(variant).skip_while(|it| it.id != *step).nth(1);
         let then = lesson.then.as_mut().filter(|it| skipped.is(&it.variant, &it.from));
         if let Some((then, next)) = then.zip(next) {
             then.from.clone_from(&next.id);
         } else {
             remove_steps(script, variant, |it| it.id == *step);
-            focus.steps.retain(|it| !skipped.is(&it.variant, &it.step));
+            lesson.focus.retain(|it| !skipped.is(&it.variant, &it.step));
         }
     }
 }
@@ -116,8 +116,8 @@ fn remove_steps(script: &mut Script, variant: &str, is_removed: impl Fn(&Step) -
 }
 
 /// Replaces each goal's steps with one that runs all of their commands and asks no question.
-pub fn merge_steps(goals: &[Goal], script: &mut Script, lesson: &mut Lesson) {
-    for goal in goals {
+pub fn merge_steps(script: &mut Script, lesson: &mut Lesson) {
+    for goal in &lesson.goals {
         let is_replaced = |step: &Step| goal.steps.contains(&step.id);
         let Some(first) = script.steps.iter().position(is_replaced) else { continue };
         let replaced = script.steps.iter().filter(|step| is_replaced(step));
@@ -146,11 +146,11 @@ pub fn merge_steps(goals: &[Goal], script: &mut Script, lesson: &mut Lesson) {
 }
 
 /// Does the same for the diagram. A goal has the damage of its last step.
-pub fn merge_focus(focus: &mut Focus) {
-    for goal in &focus.goals {
+fn merge_focus(lesson: &mut Lesson) {
+    for goal in &lesson.goals {
         let is_replaced = |step: &StepFocus| goal.replaces(&step.variant, &step.step);
-        let Some(first) = focus.steps.iter().position(is_replaced) else { continue };
-        let replaced: Vec<_> = focus.steps.extract_if(.., |step| is_replaced(step)).collect();
+        let Some(first) = lesson.focus.iter().position(is_replaced) else { continue };
+        let replaced: Vec<_> = lesson.focus.extract_if(.., |step| is_replaced(step)).collect();
         let last = &replaced[replaced.len() - 1];
         let listings = if goal.listings.is_empty() { &last.listings } else { &goal.listings };
         let merged = StepFocus {
@@ -166,11 +166,11 @@ pub fn merge_focus(focus: &mut Focus) {
             hides_timers: true,
             ..last.clone()
         };
-        focus.steps.insert(first, merged);
+        lesson.focus.insert(first, merged);
         // The goal's rows stay on screen until the next scenario.
         let continues =
             |step: &&mut StepFocus| step.variant == goal.variant && !step.starts_scenario;
-        for step in focus.steps[first + 1..].iter_mut().take_while(continues) {
+        for step in lesson.focus[first + 1..].iter_mut().take_while(continues) {
             step.hides_timers = true;
         }
     }

@@ -8,10 +8,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::case::Case;
 use crate::catalogue::Entry;
+use crate::focus::StepFocus;
+use crate::goal::{Goal, Skipped};
+use crate::listing::Listing;
+use crate::picture::Designs;
+use crate::talk::{Takeaway, WhatIf};
 use script::{Script, ScriptError, parse};
 
-/// A compiled lesson.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The most invariants that the diagram shows while they hold.
+pub const INVARIANTS_MAX: usize = 3;
+
+/// A compiled lesson. The default is an empty one, for a diagram that is outside the course.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lesson {
     /// The lesson's entry in the course index.
     pub entry: Entry,
@@ -39,6 +47,39 @@ pub struct Lesson {
     /// An optional second script, whose steps are measured instead of animated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measure: Option<String>,
+    /// The keywords of the invariants that the lesson is about. If empty, the front end chooses.
+    pub invariants: Vec<String>,
+    /// What the diagram emphasizes in each step of every variant, in order.
+    pub focus: Vec<StepFocus>,
+    /// Whether the diagram shows the inside of one Durable Object instead of the whole lab.
+    pub shows_anatomy: bool,
+    /// What Part 2 has changed, if the two diagrams of Compare do not show it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub comparison: Option<String>,
+    /// The code that the steps show.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub listings: Vec<Listing>,
+    /// Where each optional ending starts, which the takeaways offer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub endings: Vec<SecondHalf>,
+    /// The steps that a learner plays instead of watching.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goals: Vec<Goal>,
+    /// The steps that only a room watches.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub skipped: Vec<Skipped>,
+    /// The runs of the repairs that the learner can choose.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempts: Option<Attempts>,
+    /// What a step with [`Replacement::Designs`](crate::focus::Replacement::Designs) compares.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub designs: Option<Designs>,
+    /// The questions that a presenter can answer with one of the attempts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub what_ifs: Vec<WhatIf>,
+    /// What a short version projects in place of its takeaways' text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub takeaway: Option<Takeaway>,
 }
 
 impl Lesson {
@@ -56,6 +97,72 @@ impl Lesson {
     pub fn lead_in(&self, variant: &str, step: &str) -> Option<&str> {
         self.then.as_ref().filter(|then| then.variant == variant && then.from == step)?;
         self.variants.iter().find(|prose| prose.id == variant).map(|prose| prose.html.as_str())
+    }
+
+    /// The focus of each step of one variant, in order.
+    pub fn focus_of(&self, variant: &str) -> Vec<StepFocus> {
+        self.focus.iter().filter(|step| step.variant == variant).cloned().collect()
+    }
+
+    /// The focus of a variant's step, counting from 1.
+    pub fn focus_at(&self, variant: &str, step: usize) -> Option<&StepFocus> {
+        self.focus.iter().filter(|step| step.variant == variant).nth(step.checked_sub(1)?)
+    }
+
+    /// The attack on the repair with this variant of the attempts.
+    pub fn attack(&self, variant: &str) -> Option<&Goal> {
+        self.attempts.as_ref()?.attacks.iter().find(|attack| attack.id == variant)
+    }
+
+    /// The what-if that has this ID, or had it when a room stored it.
+    pub fn what_if(&self, id: &str) -> Option<&WhatIf> {
+        let id = crate::former_names::current_what_if(id);
+        self.what_ifs.iter().find(|what_if| what_if.id == id)
+    }
+
+    /// Whether a variant has the step with this ID.
+    pub fn has_step(&self, variant: &str, step: &str) -> bool {
+        self.focus.iter().any(|it| it.variant == variant && it.step == step)
+    }
+
+    /// The action of a step that runs as soon as it opens, because it has no question.
+    pub fn immediate_action(&self, script: &Script, variant: &str, step: usize) -> Option<&str> {
+        let asks =
+            script.steps_of(variant).nth(step.checked_sub(1)?)?.prediction(variant).is_some();
+        self.focus_at(variant, step)?.action.as_deref().filter(|_| !asks)
+    }
+
+    /// The code that a step shows, counting from 1. The introduction, 0, shows the first step's.
+    pub fn listings_at(&self, variant: &str, step: usize) -> Vec<&Listing> {
+        self.focus_at(variant, step.max(1)).map(|step| self.listings_of(step)).unwrap_or_default()
+    }
+
+    /// The code that a step of the lesson, or of its attempts, shows.
+    pub fn listings_of(&self, step: &StepFocus) -> Vec<&Listing> {
+        step.listings
+            .iter()
+            .filter_map(|id| self.listings.iter().find(|listing| listing.id == *id))
+            .collect()
+    }
+}
+
+/// A script with one step, and a variant for each repair or what-if that can be watched.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempts {
+    /// The script.
+    pub script: String,
+    /// Each variant's step.
+    pub steps: Vec<StepFocus>,
+    /// The repairs that the learner attacks. Each has the ID of its variant, and of a step without
+    /// commands, in which the front end's game makes the moves.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub attacks: Vec<Goal>,
+}
+
+impl Attempts {
+    /// The variant for a question's option: `gap-1` for the first.
+    pub fn variant(question: &str, option: usize) -> String {
+        format!("{question}-{}", option + 1)
     }
 }
 

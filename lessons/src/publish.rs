@@ -42,7 +42,6 @@ use crate::catalogue::Entry;
 use crate::challenge::Challenge;
 use crate::claim::{Claim, Findings};
 use crate::estimate::Estimate;
-use crate::focus::Focus;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::path;
 use crate::plan::{Plan, PresenterGuide};
@@ -150,10 +149,8 @@ impl std::error::Error for Problems {}
 pub struct Course {
     /// The lessons, in course order.
     pub lessons: Vec<Lesson>,
-    /// What each lesson's diagram emphasizes, in the same order.
-    pub focus: Vec<Focus>,
-    /// The lessons' short versions, each with its focus.
-    pub short_versions: Vec<(Lesson, Focus)>,
+    /// The lessons' short versions.
+    pub short_versions: Vec<Lesson>,
     /// The challenges, in order.
     pub challenges: Vec<Challenge>,
     /// The articles.
@@ -181,15 +178,12 @@ impl Course {
     pub fn load_with_prose(prose: impl Fn(&Source) -> &'static str) -> Result<Self, Problems> {
         let sources = SOURCES.iter().map(|source| Source { markdown: prose(source), ..*source });
         let sources: Vec<_> = sources.collect();
-        let lessons = compile(&sources)?;
-        let (mut focus, mut short_versions) = (Vec::new(), Vec::new());
+        let (mut lessons, mut short_versions) = (compile(&sources)?, Vec::new());
         let (mut guide, mut safeguards) = (PresenterGuide::default(), BTreeMap::new());
-        for (source, lesson) in sources.iter().zip(&lessons) {
+        for (source, lesson) in sources.iter().zip(&mut lessons) {
             let in_lesson = |problem| Problems(vec![format!("{}: {problem}", source.slug)]);
             let page = Page::parse(source.markdown).map_err(in_lesson)?;
-            let (full, versions) = present(lesson, &page, &mut guide).map_err(in_lesson)?;
-            short_versions.extend(versions);
-            focus.push(full);
+            short_versions.extend(present(lesson, &page, &mut guide).map_err(in_lesson)?);
             safeguards.insert(source.slug.to_owned(), page.safeguards);
         }
         let mut challenges = Vec::new();
@@ -204,7 +198,6 @@ impl Course {
         guide.estimates.extend(articles.iter().map(|it| (it.slug.clone(), estimates::article(it))));
         let titles: Vec<&str> = articles.iter().map(|article| article.title.as_str()).collect();
         Ok(Self {
-            focus,
             short_versions,
             findings: Findings { claims: claims(&lessons)?, cases: cases()? },
             plans: plans::read(PLANS, &mut guide, &titles).map_err(Problems)?,
@@ -220,10 +213,8 @@ impl Course {
     /// The JSON files that the front end loads: each file's path and contents.
     pub fn json_files(&self) -> Result<Vec<(String, String)>, Problems> {
         let mut files = vec![("lessons/index.json".to_owned(), json(&catalogue(&self.lessons))?)];
-        let short_versions = self.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
-        for (lesson, focus) in self.lessons.iter().zip(&self.focus).chain(short_versions) {
-            let file = json(&LessonFile { lesson, focus })?;
-            files.push((format!("lessons/{}.json", lesson.entry.slug), file));
+        for lesson in self.lessons.iter().chain(&self.short_versions) {
+            files.push((format!("lessons/{}.json", lesson.entry.slug), json(lesson)?));
         }
         let summaries: Vec<_> =
             self.challenges.iter().map(|challenge| &challenge.summary).collect();
@@ -241,54 +232,43 @@ impl Course {
     }
 }
 
-/// Returns a lesson's focus and its short versions, and adds them all to the `guide`.
+/// Completes a lesson and returns its short versions. Adds them all to the `guide`.
 fn present(
-    lesson: &Lesson,
+    full: &mut Lesson,
     page: &Page,
     guide: &mut PresenterGuide,
-) -> Result<(Focus, Vec<(Lesson, Focus)>), String> {
-    let mut full = focus::read(lesson, page)?;
-    full.attempts =
-        attempts::read(lesson, page, &full).map_err(|problem| format!("attempts: {problem}"))?;
-    full.what_ifs = talk::what_ifs(page, &full)?;
-    guide.closings.extend(talk::closing(page, &full)?.map(|it| (lesson.entry.slug.clone(), it)));
-    add_to_guide(guide, lesson, &full, &page.notes)?;
+) -> Result<Vec<Lesson>, String> {
+    focus::add(full, page)?;
+    full.attempts = attempts::read(full, page).map_err(|problem| format!("attempts: {problem}"))?;
+    full.what_ifs = talk::what_ifs(page, full)?;
+    guide.closings.extend(talk::closing(page, full)?.map(|it| (full.entry.slug.clone(), it)));
+    add_to_guide(guide, full, &page.notes)?;
     let mut versions = Vec::new();
     for text in page.talk.sections() {
         let Kind::Short(version) = text.kind else { continue };
-        let (mut short, focus) = short::read(text, page, lesson, &full)
+        let mut short = short::read(text, page, full)
             .map_err(|problem| format!("## {}: {problem}", version.name()))?;
-        short.entry.slug = version.slug(&lesson.entry.slug);
-        short.entry.minutes = add_to_guide(guide, &short, &focus, text.part("notes"))?.minutes();
-        versions.push((short, focus));
+        short.entry.slug = version.slug(&full.entry.slug);
+        short.entry.minutes = add_to_guide(guide, &short, text.part("notes"))?.minutes();
+        versions.push(short);
     }
-    let short: Vec<_> = versions.iter().map(|(_, focus)| focus).collect();
-    talk::check_screens(page, &short)?;
-    talk::check_what_ifs(&full, &short)?;
-    full.what_ifs = talk::raised_in(&full, &full.what_ifs);
-    Ok((full, versions))
+    talk::check_screens(page, &versions)?;
+    talk::check_what_ifs(full, &versions)?;
+    full.what_ifs = talk::raised_in(full, &full.what_ifs);
+    Ok(versions)
 }
 
 /// Adds a lesson's notes and the time that it takes in a room. Returns that estimate.
 fn add_to_guide(
     guide: &mut PresenterGuide,
     lesson: &Lesson,
-    focus: &Focus,
     notes: &str,
 ) -> Result<Estimate, String> {
     let script = parse(&lesson.script).map_err(|error| error.to_string())?;
-    let estimate = estimates::lesson(lesson, &script, focus);
+    let estimate = estimates::lesson(lesson, &script);
     guide.notes.insert(lesson.entry.slug.clone(), page::paragraph(notes));
     guide.estimates.insert(lesson.entry.slug.clone(), estimate);
     Ok(estimate)
-}
-
-/// The contents of `/lessons/SLUG.json`.
-#[derive(serde::Serialize)]
-struct LessonFile<'a> {
-    #[serde(flatten)]
-    lesson: &'a Lesson,
-    focus: &'a Focus,
 }
 
 /// Loads the course and returns [`Course::json_files`].
@@ -360,10 +340,10 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     lesson.sources = source_links(&page, &mut renderer);
     let takeaways_html = Renderer::new(Vec::new()).html(&page.debrief);
     let goals = goals::read(&page, &script).map_err(|problem| vec![problem])?;
-    let played = Focus { goals, skipped: page.front_matter.skipped.clone(), ..Focus::default() };
+    let played = Lesson { goals, skipped: page.front_matter.skipped.clone(), ..lesson.clone() };
     let has_attack = page.attempts.iter().any(|directive| directive.name == "attack");
     lesson.entry.minutes =
-        estimates::reader_minutes(&lesson, &script, played, has_attack, &takeaways_html);
+        estimates::reader_minutes(played, script.clone(), has_attack, &takeaways_html);
     let mut problems = renderer.problems;
     let cases = cases().map_err(|problems| problems.0)?;
     lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);
@@ -395,11 +375,10 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
             + &fix::section_html(&page.fix, entry.is_story(), renderer),
         entry,
         paper: front_matter.paper.clone(),
-        cases: Vec::new(),
         claims: front_matter.claims.clone(),
-        sources: Vec::new(),
         script: source.script.to_owned(),
         measure: measure.map(|(_, text)| (*text).to_owned()),
+        ..Lesson::default()
     }
 }
 

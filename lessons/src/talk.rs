@@ -16,7 +16,7 @@ pub struct Notes {
 /// A question that audiences ask, which a replay of the story answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WhatIf {
-    /// The replay's variant in the script of the lesson's [`Attempts`](crate::focus::Attempts).
+    /// The replay's variant in the script of the lesson's [`Attempts`](crate::lesson::Attempts).
     pub id: String,
     /// Such as `What if the TTL is longer?`
     pub question: String,

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::Result;
 use askama::Template;
 use lessons::catalogue::{self, Entry};
-use lessons::focus::{Attempts, Focus};
-use lessons::lesson::{Lesson, Prediction, PredictionOption};
+use lessons::lesson::{Attempts, Lesson, Prediction, PredictionOption};
 use lessons::listing::Listing;
 use lessons::track::Place;
 use script::Script;
@@ -49,15 +48,16 @@ struct Question<'a> {
 }
 
 impl<'a> Question<'a> {
-    fn new(prediction: &'a Prediction, focus: &'a Focus, diagram_html: &'a str) -> Self {
+    fn new(prediction: &'a Prediction, lesson: &'a Lesson, diagram_html: &'a str) -> Self {
         let options = prediction.shown_order().into_iter().map(|index| &prediction.options[index]);
         let right = prediction.options.iter().position(|option| option.right);
         let variant = right.map(|index| Attempts::variant(&prediction.id, index));
-        let steps = focus.attempts.iter().flat_map(|attempts| &attempts.steps);
+        let steps = lesson.attempts.iter().flat_map(|attempts| &attempts.steps);
         let steps = steps.filter(|step| Some(&step.variant) == variant.as_ref());
-        let is_new = |it: &&Listing| focus.steps.iter().all(|step| !step.listings.contains(&it.id));
+        let is_new =
+            |it: &&Listing| lesson.focus.iter().all(|step| !step.listings.contains(&it.id));
         Self {
-            listings: steps.flat_map(|step| focus.listings_of(step)).filter(is_new).collect(),
+            listings: steps.flat_map(|step| lesson.listings_of(step)).filter(is_new).collect(),
             html: &prediction.question_html,
             is_repair: prediction.is_repair(),
             options: options.collect(),
@@ -68,7 +68,7 @@ impl<'a> Question<'a> {
 
 /// The two diagrams show the lesson's initial state and the answer to its first question.
 pub(crate) fn page(
-    (lesson, focus): (&Lesson, &Focus),
+    lesson: &Lesson,
     catalog: &[Entry],
     initial_diagram: &str,
     answer_diagram: &str,
@@ -79,11 +79,11 @@ pub(crate) fn page(
     let text = LessonText {
         lesson,
         diagram_html: initial_diagram,
-        start_label: focus
+        start_label: lesson
             .immediate_action(&script, script.default_variant(), 1)
             .unwrap_or("Start"),
-        listings: focus.listings_at(script.default_variant(), 0),
-        sections: sections(lesson, focus, &script, answer_diagram),
+        listings: lesson.listings_at(script.default_variant(), 0),
+        sections: sections(lesson, &script, answer_diagram),
         next: place.and_then(|place| catalogue::find(catalog, place.next?)),
         previous: place.and_then(|place| catalogue::find(catalog, place.previous?)),
     };
@@ -95,12 +95,11 @@ pub(crate) fn page(
 /// Lists the first variant's steps, then only what differs in each other variant.
 fn sections<'a>(
     lesson: &'a Lesson,
-    focus: &'a Focus,
     script: &Script,
     mut answer_diagram: &'a str,
 ) -> Vec<Section<'a>> {
     let (mut seen_steps, mut seen_questions) = (BTreeSet::new(), BTreeSet::new());
-    let mut seen_listings = focus.listings_at(script.default_variant(), 0);
+    let mut seen_listings = lesson.listings_at(script.default_variant(), 0);
     let mut sections = Vec::new();
     for (index, variant) in lesson.variants.iter().enumerate() {
         if index > 0 || lesson.then.is_none() {
@@ -119,14 +118,14 @@ fn sections<'a>(
                 .and_then(|predict| prose.prediction(&predict.id))
                 .filter(|prediction| seen_questions.insert(prediction.id.as_str()))
                 .map(|prediction| {
-                    Question::new(prediction, focus, std::mem::take(&mut answer_diagram))
+                    Question::new(prediction, lesson, std::mem::take(&mut answer_diagram))
                 });
             let common = seen_steps.insert(&prose.id).then_some(prose.html.as_str());
             let blocks_html: Vec<_> =
                 common.into_iter().chain(prose.in_variant(&variant.id)).collect();
             if !blocks_html.is_empty() || question.is_some() {
                 let id = format!("text-{}-{}", variant.id, prose.id);
-                let mut listings = focus.listings_at(&variant.id, number);
+                let mut listings = lesson.listings_at(&variant.id, number);
                 listings.retain(|listing| !seen_listings.contains(listing));
                 seen_listings.extend(&listings);
                 sections.push(Section { id, title: &prose.title, blocks_html, listings, question });

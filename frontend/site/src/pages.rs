@@ -213,10 +213,10 @@ pub(crate) fn all(root: &Path, course: &Course, outline: &Outline) -> Result<Vec
             .render()?;
         pages.push(Page::new(Kind::Static, slug, title, summary, html));
     }
-    for (lesson, focus) in course.lessons.iter().zip(&course.focus) {
+    for lesson in &course.lessons {
         let slug = &lesson.entry.slug;
         pages.push(lesson::page(
-            (lesson, focus),
+            lesson,
             &outline.catalog,
             &diagram(&format!("{slug}-begins")),
             &diagram(slug),

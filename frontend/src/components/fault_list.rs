@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use frontend_core::faults::{self, Experiment, FaultList, Unavailable};
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 
 use super::fault_button::fault_button;
 use crate::browser::focus::focus_in_place;
@@ -24,8 +24,8 @@ pub(crate) struct Faults {
 impl Faults {
     pub(crate) fn new(session: Session) -> Self {
         // A queued experiment can outlive this list.
-        let focus = Arc::new(use_context::<Focus>().unwrap_or_default());
-        let plan = move || session.plan(&focus, faults::list);
+        let lesson = Arc::new(use_context::<Lesson>().unwrap_or_default());
+        let plan = move || session.plan(&lesson, faults::list);
         let is_busy = Memo::new(move |_| session.is_busy());
         let replan = Trigger::new();
         // The entries keep their places while the lab is changing.
@@ -76,13 +76,13 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             on_run.run(());
         }
     });
-    let focus = use_context::<Focus>().unwrap_or_default();
-    let has_cards = !focus.shows_anatomy;
+    let lesson = use_context::<Lesson>().unwrap_or_default();
+    let has_cards = !lesson.shows_anatomy;
     let unavailable = Memo::new(move |shown: Option<&Vec<Unavailable>>| match shown {
         Some(shown) if session.is_busy() => shown.clone(),
         _ => {
             let list = list.read();
-            session.plan(&focus, |lab| faults::unavailable(lab, &list.faults))
+            session.plan(&lesson, |lab| faults::unavailable(lab, &list.faults))
         }
     });
     let is_listed = move |it: &Experiment| !(it.is_on_card && has_cards);

@@ -5,7 +5,7 @@ mod progress_bar;
 
 use frontend_core::session::machine::Press;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 
 use super::diagram::selection;
 use super::icon::Icon;
@@ -78,14 +78,14 @@ pub(crate) fn PlaybackBar(
             || press.get() == Press::ShowAttack && !offers_script()
     };
     let can_submit = move || awaits_answer() && session.picked.read().is_some();
-    let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
+    let lesson = StoredValue::new(use_context::<Lesson>().unwrap_or_default());
     let action = move || {
         if can_submit() {
             let step =
-                focus.read_value().step(&session.variant.read(), session.step.get())?.clone();
+                lesson.read_value().focus_at(&session.variant.read(), session.step.get())?.clone();
             return step.action;
         }
-        session.next_action(&focus.read_value())
+        session.next_action(&lesson.read_value())
     };
     let general_label = move || match press.get() {
         Press::Continue => "Continue",

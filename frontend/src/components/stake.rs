@@ -4,7 +4,7 @@
 use frontend_core::explain::stake::{Standing, featured, stake, standings};
 use frontend_core::playback::{Playback, Snapshot, Tone};
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::Rows;
@@ -35,7 +35,7 @@ pub(crate) fn punchline(tone: Tone, text: String) -> AnyView {
     view! { <p class="punchline serif" data-tone=tone.class()>{text}</p> }.into_any()
 }
 
-/// Shows the stake, inside a diagram. The invariants of the context's [`Focus`] come first.
+/// Shows the stake, inside a diagram. The invariants of the context's [`Lesson`] come first.
 #[component]
 pub fn Stake(
     #[prop(into)] playback: Signal<Playback>,
@@ -48,7 +48,7 @@ pub fn Stake(
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
-    let keywords = use_context::<Focus>().map(|focus| focus.invariants).unwrap_or_default();
+    let keywords = use_context::<Lesson>().map(|lesson| lesson.invariants).unwrap_or_default();
     let featured = StoredValue::new(featured(&keywords));
     let standings =
         Memo::new(move |_| standings(&playback.read(), &snapshot.read(), &featured.read_value()));

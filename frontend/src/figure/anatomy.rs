@@ -1,15 +1,15 @@
 //! Shows the anatomy diagram instead of the usual one, in a lesson that asks for it.
 
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::session::Session;
 
-/// Whether the context's [`Focus`] selects this diagram.
+/// Whether the context's [`Lesson`] selects this diagram.
 pub(super) fn is_selected() -> bool {
-    use_context::<Focus>().is_some_and(|focus| focus.shows_anatomy)
+    use_context::<Lesson>().is_some_and(|lesson| lesson.shows_anatomy)
 }
 
 /// The diagram at the session's cursor. A goal opens on its `prompt`.

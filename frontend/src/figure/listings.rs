@@ -3,26 +3,26 @@
 use frontend_core::program::markers::marked;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 
 use crate::session::Session;
 
 /// `has_failed` is whether the step has ended in damage, despite the changes in its code.
 pub(crate) fn listings(
     session: Session,
-    focus: Focus,
+    lesson: Lesson,
     has_failed: Memo<bool>,
 ) -> Memo<Vec<Listing>> {
     Memo::new(move |_| {
         let (variant, step) = (session.variant.get(), session.step.get());
-        let code = focus.listings_at(&variant, step);
+        let code = lesson.listings_at(&variant, step);
         // The setup and earlier scenarios ran other code.
         let is_start = |step: &usize| {
-            focus.step(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide)
+            lesson.focus_at(&variant, *step).is_some_and(|it| it.starts_scenario || it.is_slide())
         };
         let start = session.end_of_step((1..=step).rfind(is_start).unwrap_or(1) - 1);
         // A question needs the room more than code that the learner has just seen.
-        let is_known = step > 0 && code == focus.listings_at(&variant, step - 1);
+        let is_known = step > 0 && code == lesson.listings_at(&variant, step - 1);
         let is_open = !is_known || session.is_viewer() || session.question(step).is_none();
         let log = session.playback.read();
         let cursor = log.after_response(session.cursor_in_step());

@@ -5,7 +5,7 @@ use frontend_core::playback::{Snapshot, Tone};
 use frontend_core::session::controls;
 use frontend_core::stage::{Control, Report, Scene};
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::ids::NodeId;
 
 use super::listings::listings;
@@ -46,15 +46,15 @@ impl SessionStage {
         has_clicker: Signal<bool>,
     ) -> Self {
         let (selected, last_press) = (RwSignal::new(Vec::new()), RwSignal::new(None));
-        let focus = use_context::<Focus>().unwrap_or_default();
+        let lesson = use_context::<Lesson>().unwrap_or_default();
         let staged = staged(session, session.step.into(), session.cursor.into());
         let has_failed = Memo::new(move |_| {
             staged.result.read().is_some() && staged.snapshot.read().emphasis.has_harm()
         });
-        let (listings, board) = (listings(session, focus.clone(), has_failed), session.board());
+        let (listings, board) = (listings(session, lesson.clone(), has_failed), session.board());
         let goal = goal(session, board);
         let followed = use_context::<InRoom>().filter(|_| untrack(|| session.is_viewer()));
-        let has_other_action = has_other_action(session, focus.clone());
+        let has_other_action = has_other_action(session, lesson.clone());
         let has_manual_delivery = move || {
             let is_offered = || !has_clicker.get() && !has_other_action.get();
             !session.is_viewer() && (is_injecting.get() || is_offered())
@@ -95,7 +95,7 @@ impl SessionStage {
                 Press::Card(_, command) if let Some(room) = followed => {
                     (room.hooks.act)(room, command)
                 }
-                Press::Card(node, command) => session.run_card(node, command, focus.clone()),
+                Press::Card(node, command) => session.run_card(node, command, lesson.clone()),
                 Press::TryAgain => session.play_again(),
                 Press::PlayAgain => session.rerun_from(session.step.get_untracked()),
             }
@@ -105,10 +105,11 @@ impl SessionStage {
 }
 
 /// Whether Deliver would compete with an open question, or with the step that follows one node's view.
-fn has_other_action(session: Session, focus: Focus) -> Memo<bool> {
+fn has_other_action(session: Session, lesson: Lesson) -> Memo<bool> {
     Memo::new(move |_| {
         let step = session.step.get();
-        let keeps_view = focus.step(&session.variant.read(), step).is_some_and(|it| it.keeps_view);
+        let keeps_view =
+            lesson.focus_at(&session.variant.read(), step).is_some_and(|it| it.keeps_view);
         let is_asked = session.open_question().is_some();
         (is_asked || keeps_view && session.has_run(step)) && !session.is_off_script()
     })

@@ -31,7 +31,6 @@ use frontend_core::session::plan::Plan;
 use frontend_core::session::record::Record;
 use frontend_core::stage::Scene;
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::short::is_short;
 
@@ -39,7 +38,7 @@ use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;
 use crate::browser::tab_title::set_title;
 use crate::chunks::lazy_view;
-use crate::client::lesson::load_with_focus;
+use crate::client::lesson::load;
 use crate::components::badge::Badge;
 use crate::components::blank_screen::blank_screen;
 use crate::components::keys::{self, KeyAction, KeySheet};
@@ -70,14 +69,11 @@ pub(crate) fn LessonPage(slug: String) -> impl IntoView {
     if current_slug != slug {
         redirect_to(current_slug);
     }
-    let lesson = start_loading(load_with_focus(slug.clone()));
+    let lesson = start_loading(load(slug.clone()));
     move || match lesson.get() {
         None => loading_view(),
         Some(Err(error)) => error_view(&error),
-        Some(Ok((lesson, focus))) => {
-            provide_context(focus);
-            view! { <LessonPlayer lesson=lesson slug=slug.clone() /> }.into_any()
-        }
+        Some(Ok(lesson)) => view! { <LessonPlayer lesson=lesson slug=slug.clone() /> }.into_any(),
     }
 }
 
@@ -153,18 +149,17 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let room = use_context::<InRoom>();
     let is_attendee = room.is_some_and(|room| room.role == Role::Attendee);
     let role = room.map_or(machine::Role::Learner, |room| room.role.into());
-    let published = use_context::<Focus>().unwrap_or_default();
-    let (mut lesson, mut focus) = (lesson, published.clone());
+    let (published, mut lesson) = (lesson.clone(), lesson);
     // A room watches a goal's steps one by one, and votes on their questions.
     let plan = match room {
         Some(_) => {
             // A ballot lists a review's answers beside its code.
-            focus.steps.iter_mut().for_each(|step| step.pull_request = None);
-            Plan::of_lesson(script, &lesson).with_attacks(&focus)
+            lesson.focus.iter_mut().for_each(|step| step.pull_request = None);
+            Plan::of_lesson(script, &lesson).with_attacks(&lesson)
         }
-        None => Plan::with_goals(script, &mut lesson, &mut focus),
+        None => Plan::with_goals(script, &mut lesson),
     };
-    provide_context(focus.clone());
+    provide_context(lesson.clone());
     let session = Session::for_lesson(role, plan, &lesson);
     let claim = history::query().and_then(|query| query.get("claim"));
     match room {
@@ -199,7 +194,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             next::press_button(session);
         }
     });
-    let (lesson_for_keys, focus_for_keys) = (Arc::clone(&lesson), focus.clone());
+    let lesson_for_keys = Arc::clone(&lesson);
     keys::listen(move |action| match action {
         // The presenter controls playback for attendees.
         action
@@ -212,8 +207,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
             if presenter_room.is_some_and(|room| (room.hooks.intercept_back)(room, session)) => {}
         KeyAction::Next if !may_advance() => {}
         KeyAction::Next => next::press_key(session),
-        KeyAction::Chapter(nth)
-            if next::select_option(session, &lesson_for_keys, &focus_for_keys, nth) => {}
+        KeyAction::Chapter(nth) if next::select_option(session, &lesson_for_keys, nth) => {}
         KeyAction::Compare if can_compare => compare_open.update(|open| *open = !*open),
         KeyAction::InjectFaults => tray.set(untrack(|| !tray.get() && !session.is_at_goal())),
         KeyAction::ShowShortcuts => keys_open.set(true),
@@ -224,7 +218,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     });
 
     let snapshot = session.snapshot();
-    let newest = newest(session, focus.clone());
+    let newest = newest(session, Arc::clone(&lesson));
     let chapters = chapters(session, &lesson);
     let parent = match lesson.entry.track() {
         Some(track) => Some((format!("/#{}", track.id), track.name)),
@@ -239,7 +233,7 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     };
     set_title(&label);
     let crumb = view! { <p class="crumb">{parent} <b>{label}</b></p> }.into_any();
-    let aside = Aside::track(session, &lesson, focus.clone(), tray);
+    let aside = Aside::track(session, Arc::clone(&lesson), tray);
     let is_what_if = Memo::new(move |_| matches!(*aside.read(), Some(Aside::WhatIf(_))));
     let is_injecting =
         Signal::derive(move || tray.get() || room.is_none() && session.is_off_script());
@@ -254,13 +248,14 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     provide_context(code);
     // A remote injects faults without opening the tray.
     let is_interrupted = move || is_what_if.get() || (room.is_some() && session.is_off_script());
+    let staged = Arc::clone(&lesson);
     let open_step =
-        Memo::new(move |_| focus.step(&session.variant.read(), session.step.get()).cloned());
+        Memo::new(move |_| staged.focus_at(&session.variant.read(), session.step.get()).cloned());
     let is_review =
         Memo::new(move |_| open_step.read().as_ref().is_some_and(|open| open.is_review));
     let shows_text = move || !tray.get() && !is_interrupted();
     let is_slide =
-        move || shows_text() && open_step.read().as_ref().is_some_and(|open| open.is_slide);
+        move || shows_text() && open_step.read().as_ref().is_some_and(|open| open.is_slide());
     let text = Arc::clone(&lesson);
     // A room stores whether its presenter's screen is black.
     let is_blank = RwSignal::new(false);
@@ -271,15 +266,17 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let cited = Arc::clone(&lesson);
     let sources =
         (!lesson.paper.is_empty()).then(|| Callback::new(move |()| paper::citations(&cited)));
-    let focus = expect_context::<Focus>();
+    let drawn = Arc::clone(&lesson);
     let figure = move || {
-        let (aside, focus) = (aside.get(), focus.clone());
+        let (aside, lesson) = (aside.get(), Lesson::clone(&drawn));
         // A repair's run replaces this context, which outlives its view.
-        provide_context(focus.clone());
+        provide_context(lesson.clone());
         code.repair.set(Scene::of_controls(Vec::new()));
         untrack(|| match aside {
-            Some(aside) => lazy_view!(panels, |aside: Aside, session: Session, focus: Focus| aside
-                .view(session, focus)),
+            Some(aside) => {
+                lazy_view!(panels, |aside: Aside, session: Session, lesson: Lesson| aside
+                    .view(session, lesson))
+            }
             None => view! { <Figure session stage pane sources /> }.into_any(),
         })
     };
@@ -382,10 +379,10 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
 }
 
 /// The lab's latest state, to which manual actions apply wherever the cursor is.
-fn newest(session: Session, focus: Focus) -> Memo<Snapshot> {
+fn newest(session: Session, lesson: Arc<Lesson>) -> Memo<Snapshot> {
     Memo::new(move |_| {
         let mut newest = session.playback.with(|log| log.snapshot_at(log.len()));
-        let open = focus.step(&session.variant.read(), session.step.get().max(1));
+        let open = lesson.focus_at(&session.variant.read(), session.step.get().max(1));
         newest.emphasis.names.set_story(open.map_or(&[], |step| &step.names));
         newest
     })

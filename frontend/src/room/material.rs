@@ -3,7 +3,6 @@
 use frontend_core::catalog::{is_challenge, lesson_file};
 use futures_util::future::join_all;
 use lessons::challenge::Challenge;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::talk::WhatIf;
 use room::plan::{Content, Stop};
@@ -15,7 +14,7 @@ use crate::client::lesson;
 
 #[derive(Clone, Default)]
 pub(crate) struct Material {
-    lessons: Vec<(Lesson, Focus)>,
+    lessons: Vec<Lesson>,
     challenges: Vec<Challenge>,
 }
 
@@ -74,20 +73,16 @@ impl Material {
     }
 
     pub(crate) fn lesson(&self, slug: &str) -> Option<&Lesson> {
-        self.lesson_with_focus(slug).map(|(lesson, _)| lesson)
+        self.lessons.iter().find(|lesson| lesson.entry.slug == slug)
     }
 
-    pub(crate) fn lesson_with_focus(&self, slug: &str) -> Option<&(Lesson, Focus)> {
-        self.lessons.iter().find(|(lesson, _)| lesson.entry.slug == slug)
-    }
-
-    pub(crate) fn lessons(&self) -> &[(Lesson, Focus)] {
+    pub(crate) fn lessons(&self) -> &[Lesson] {
         &self.lessons
     }
 
-    /// The what-if with this ID, and the focus of its lesson.
-    pub(crate) fn what_if(&self, id: &str) -> Option<(&Focus, &WhatIf)> {
-        self.lessons.iter().find_map(|(_, focus)| Some((focus, focus.what_if(id)?)))
+    /// The what-if with this ID, and its lesson.
+    pub(crate) fn what_if(&self, id: &str) -> Option<(&Lesson, &WhatIf)> {
+        self.lessons.iter().find_map(|lesson| Some((lesson, lesson.what_if(id)?)))
     }
 
     pub(crate) fn challenge(&self, slug: &str) -> Option<&Challenge> {

@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn a_released_demo_reopens_at_its_question_in_a_new_lab() {
         let (slug, question) = ("the-paused-holder-demo", json!({ "id": "wakes", "n_answers": 4 }));
-        let (demo, _) = COURSE.short_versions.iter().find(|it| it.0.entry.slug == slug).unwrap();
+        let demo = COURSE.short_versions.iter().find(|it| it.entry.slug == slug).unwrap();
         let shown =
             json!({ "lesson": slug, "variant": "unguarded", "step": 4, "question": question });
         let stored = json!({ "shown": shown, "lab": "old", "is_running": false });

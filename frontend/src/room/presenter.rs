@@ -8,7 +8,7 @@ use frontend_core::playback::{Activity, Client};
 use frontend_core::session::machine::{Intent, Press as NextPress, Runtime};
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::ids::{Label, Name, NodeId};
 use room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
 use script::{Command, parse_command};
@@ -41,11 +41,11 @@ impl InRoom {
         };
         let pages = paging::follow(self, track_text, None);
         provide_context(pages);
-        let focus = use_context::<Focus>().unwrap_or_default();
+        let lesson = use_context::<Lesson>().unwrap_or_default();
         let next = move || {
             let (label, effect) = next_press::describe(self, session);
             cue(
-                session.next_action(&focus).as_deref().unwrap_or(label),
+                session.next_action(&lesson).as_deref().unwrap_or(label),
                 &effect,
                 self.back_reopens(session),
             )

@@ -10,7 +10,7 @@ use frontend_core::session::machine::{Action, Input, Phase, Press, Runtime};
 use frontend_core::wording::literal;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::control::{Alarm, Clock, Control, ControlReply};
 use protocol::ids::{NodeId, OffsetMs};
 use protocol::rules::RulesUpdate;
@@ -29,8 +29,8 @@ use crate::chunks::load;
 const EXPERIMENT_PACE: f64 = 0.1;
 const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
 
-/// The node whose card has the pressed button, and the lesson's focus.
-type Card = (NodeId, Focus);
+/// The node whose card has the pressed button, and the lesson.
+type Card = (NodeId, Lesson);
 type Running<'a> = LocalBoxFuture<'a, Result<(), RunError>>;
 
 impl Session {
@@ -47,10 +47,10 @@ impl Session {
     }
 
     /// Calls `plan` with the lab's latest state.
-    pub(crate) fn plan<T>(self, focus: &Focus, plan: impl FnOnce(&Lab<'_>) -> T) -> T {
+    pub(crate) fn plan<T>(self, lesson: &Lesson, plan: impl FnOnce(&Lab<'_>) -> T) -> T {
         let (script, variant) = (self.script(), self.variant.get());
         let (log, step) = (self.playback.read(), self.step_id(self.latest_page()));
-        plan(&Lab::new(&log, &script, &variant, focus, step.as_deref(), self.now_ms()))
+        plan(&Lab::new(&log, &script, &variant, lesson, step.as_deref(), self.now_ms()))
     }
 
     /// Runs the experiment that `plan` returns when its turn comes, which may be in a new lab.
@@ -72,10 +72,10 @@ impl Session {
 
     /// Runs the button on a node's card. Where the lab has more to do than that `command`, such as a
     /// resumed client's write, it runs as an experiment.
-    pub(crate) fn run_card(self, node: NodeId, command: String, focus: Focus) {
+    pub(crate) fn run_card(self, node: NodeId, command: String, lesson: Lesson) {
         match parse_command(&self.declarations(), &command) {
             Ok(command) if !untrack(|| self.is_acting()) => {
-                self.queue_command(command, Some((node, focus)))
+                self.queue_command(command, Some((node, lesson)))
             }
             _ => self.run_command(&command),
         }
@@ -147,7 +147,8 @@ impl Session {
     }
 
     fn execute(self, runner: &mut LabRunner, command: Command, card: Option<Card>) -> Running<'_> {
-        let plan = |(node, focus)| untrack(|| self.plan(&focus, |lab| faults::on_card(lab, &node)));
+        let plan =
+            |(node, lesson)| untrack(|| self.plan(&lesson, |lab| faults::on_card(lab, &node)));
         if let Some(experiment) = card.and_then(plan) {
             return Box::pin(self.play_experiment(runner, experiment));
         }

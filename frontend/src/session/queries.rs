@@ -8,7 +8,7 @@ use frontend_core::session::outline::{Outline, Page, Part};
 use frontend_core::session::record::Position;
 use frontend_core::session::step_starts;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use script::{Declarations, Predict, Script};
 
 use super::{CursorTarget, Mode, Session};
@@ -88,7 +88,7 @@ impl Session {
 
     /// The action of the step that Next would run now. A press that only opens a question or a held
     /// message has none.
-    pub(crate) fn next_action(self, focus: &Focus) -> Option<String> {
+    pub(crate) fn next_action(self, lesson: &Lesson) -> Option<String> {
         let step = match self.next_press() {
             Press::Run => self.step.get(),
             Press::Show(step) | Press::Open(step) | Press::Restore(step)
@@ -99,7 +99,7 @@ impl Session {
             _ => return None,
         };
         let Position { variant, step } = self.resolve(step);
-        focus.immediate_action(&self.script(), &variant, step).map(str::to_owned)
+        lesson.immediate_action(&self.script(), &variant, step).map(str::to_owned)
     }
 
     /// Whether the step has finished running.

@@ -6,7 +6,8 @@ use frontend_core::explain::caption;
 use frontend_core::goal::Standing;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
-use lessons::focus::{Focus, StepFocus, count_commands};
+use lessons::focus::{StepFocus, count_commands};
+use lessons::lesson::Lesson;
 
 use crate::session::Session;
 
@@ -37,10 +38,10 @@ struct Finished {
     scripted: Option<StepFocus>,
 }
 
-/// Stages the one-based `step` at `cursor`, with the context's [`Focus`] if there is one.
+/// Stages the one-based `step` at `cursor`, with the context's [`Lesson`] if there is one.
 pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize>) -> Staged {
-    let focus = StoredValue::new(use_context::<Focus>().unwrap_or_default());
-    let scripted = move || focus.read_value().steps_of(&session.variant.read());
+    let lesson = StoredValue::new(use_context::<Lesson>().unwrap_or_default());
+    let scripted = move || lesson.read_value().focus_of(&session.variant.read());
     // While a question is open, its step has not run, and the cursor is still in the previous one.
     let step_at_cursor = Memo::new(move |_| session.step_at(cursor.get()));
     let finished = Memo::new(move |_| {
@@ -68,8 +69,8 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         finished.filter(|step| cursor >= step.rests_at)
     });
     let seen_by = Memo::new(move |_| {
-        let focus = focus.read_value();
-        let open = focus.step(&session.variant.read(), step.get())?;
+        let lesson = lesson.read_value();
+        let open = lesson.focus_at(&session.variant.read(), step.get())?;
         let applies = open.keeps_view || step_at_cursor.get() < step.get();
         open.seen_by.clone().filter(|_| applies && !session.is_off_script())
     });
@@ -126,7 +127,11 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
         let Finished { events, scripted, .. } = at_rest.get()?;
         // The previous step's caption would read as the result of a wrong repair.
         if scripted.is_some() && !session.failed_repairs().is_empty() {
-            return focus.read_value().step(&session.variant.read(), step.get())?.caption.clone();
+            return lesson
+                .read_value()
+                .focus_at(&session.variant.read(), step.get())?
+                .caption
+                .clone();
         }
         // The snapshot changes with the log, and new events beyond it do not change the caption.
         let emphasis = snapshot.read().emphasis.clone();

@@ -3,8 +3,9 @@
 
 use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
 use super::goals::{add_text, check_hints};
-use crate::focus::{Focus, StepFocus};
+use crate::focus::StepFocus;
 use crate::goal::Goal;
+use crate::lesson::Lesson;
 use script::Script;
 
 pub(super) struct Attack {
@@ -19,7 +20,7 @@ pub(super) fn takes(directive: &Directive) -> bool {
         .contains(&directive.name.as_str())
 }
 
-pub(super) fn read(directives: &[Directive], lesson: &Focus) -> Result<Vec<Attack>, String> {
+pub(super) fn read(directives: &[Directive], lesson: &Lesson) -> Result<Vec<Attack>, String> {
     let mut attacks = Vec::new();
     for directive in directives {
         apply(&mut attacks, directive).map_err(|it| format!("@{}: {it}", directive.name))?;
@@ -79,7 +80,7 @@ pub(super) fn script(attacks: &[Attack]) -> String {
 /// A step without commands has no nodes of its own.
 pub(super) fn add_nodes(
     attacks: &[Attack],
-    lesson: &Focus,
+    lesson: &Lesson,
     script: &Script,
     steps: &mut [StepFocus],
 ) -> Result<(), String> {
@@ -97,7 +98,7 @@ pub(super) fn add_nodes(
         }
         step.nodes = match &attack.own_nodes {
             Some(names) => names.iter().map(declared).collect::<Result<_, _>>()?,
-            None => lesson.steps.iter().filter(is_played).flat_map(|it| it.nodes.clone()).collect(),
+            None => lesson.focus.iter().filter(is_played).flat_map(|it| it.nodes.clone()).collect(),
         };
     }
     Ok(())

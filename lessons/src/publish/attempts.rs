@@ -3,8 +3,7 @@
 use super::page::Page;
 use super::talk_text::Kind;
 use super::{attacks, focus, maps, simulate};
-use crate::focus::{Attempts, Focus};
-use crate::lesson::Lesson;
+use crate::lesson::{Attempts, Lesson};
 use script::parse;
 
 macro_rules! scripts {
@@ -33,15 +32,15 @@ scripts! {
     "the-decision-you-make-twice",
 }
 
-pub(super) fn read(lesson: &Lesson, page: &Page, full: &Focus) -> Result<Option<Attempts>, String> {
+pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Option<Attempts>, String> {
     match SCRIPTS.iter().find(|(slug, _)| *slug == lesson.entry.slug) {
-        Some((_, script)) => build(lesson, page, full, script).map(Some),
+        Some((_, script)) => build(lesson, page, script).map(Some),
         None if page.attempts.is_empty() => Ok(None),
         None => Err("add the script to attempts.rs".to_owned()),
     }
 }
 
-fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attempts, String> {
+fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
     let questions = lesson.steps.iter().flat_map(|step| &step.predictions);
     let what_ifs = page.talk.sections().iter().filter_map(|section| match &section.kind {
         Kind::WhatIf(id) => Some(id.clone()),
@@ -56,7 +55,7 @@ fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attem
         .collect();
     let (own, directives): (Vec<_>, Vec<_>) =
         page.attempts.iter().cloned().partition(attacks::takes);
-    let attacks = attacks::read(&own, full)?;
+    let attacks = attacks::read(&own, lesson)?;
     let text = text.to_owned() + &attacks::script(&attacks);
     let script = parse(&text).map_err(|error| error.to_string())?;
     if let Some(variant) = script.variants.iter().find(|it| !ids.contains(&it.id)) {
@@ -70,8 +69,8 @@ fn build(lesson: &Lesson, page: &Page, full: &Focus, text: &str) -> Result<Attem
     let lesson_script = parse(&lesson.script).map_err(|error| error.to_string())?;
     let map = maps::read(page, &lesson_script)?.into_iter().next().map(|(_, map)| map);
     let maps: Vec<_> = ids.into_iter().filter_map(|id| Some((id, map.clone()?))).collect();
-    let mut steps = focus::steps(&script)?;
-    attacks::add_nodes(&attacks, full, &script, &mut steps)?;
+    let mut steps = focus::build(&script, &[])?;
+    attacks::add_nodes(&attacks, lesson, &script, &mut steps)?;
     focus::apply_to_all(&mut steps, &directives, &maps)?;
     steps.iter_mut().for_each(|step| step.hides_epochs = !page.front_matter.shows_epochs);
     focus::check_listings(&steps, page)?;
@@ -86,8 +85,9 @@ mod tests {
 
     #[test]
     fn an_attempt_must_belong_to_a_repair_and_end_as_it_asserts() {
-        let (lesson, page) =
+        let (mut lesson, page) =
             (lesson(&SOURCES[2]).unwrap(), Page::parse(SOURCES[2].markdown).unwrap());
+        focus::add(&mut lesson, &page).unwrap();
         for (from, to, problem) in [
             ("a-first-fenced", "stale-write-5", "stale-write-5 is not one of"),
             (
@@ -101,8 +101,7 @@ mod tests {
                 "no_lost_update",
             ),
         ] {
-            let full = focus::read(&lesson, &page).unwrap();
-            let found = build(&lesson, &page, &full, &SCRIPTS[0].1.replace(from, to)).unwrap_err();
+            let found = build(&lesson, &page, &SCRIPTS[0].1.replace(from, to)).unwrap_err();
             assert!(found.contains(problem), "{found}");
         }
     }

@@ -2,7 +2,6 @@
 
 use crate::article::Article;
 use crate::estimate::Estimate;
-use crate::focus::Focus;
 use crate::goal::adapt_for_learner;
 use crate::html::plain_text;
 use crate::lesson::Lesson;
@@ -32,19 +31,17 @@ fn shown_steps<'a>(lesson: &'a Lesson, script: &'a Script) -> Vec<(&'a str, &'a 
 /// The time that a learner takes alone. It leaves out the optional ending, and "The fix as code",
 /// which is for reference.
 pub(super) fn reader_minutes(
-    lesson: &Lesson,
-    script: &Script,
-    mut focus: Focus,
+    mut lesson: Lesson,
+    mut script: Script,
     has_attack: bool,
     takeaways_html: &str,
 ) -> u32 {
-    let (lesson, script) = &mut (lesson.clone(), script.clone());
-    adapt_for_learner(script, lesson, &mut focus);
-    let goals = &focus.goals;
+    adapt_for_learner(&mut script, &mut lesson);
+    let goals = &lesson.goals;
     let mut texts = vec![lesson.intro_html.as_str(), takeaways_html];
     texts.extend(goals.iter().flat_map(|goal| [goal.task.as_str(), &goal.won_html]));
     let mut seconds = (goals.len() + usize::from(has_attack)) * GOAL_SECONDS;
-    for (variant, step) in shown_steps(lesson, script) {
+    for (variant, step) in shown_steps(&lesson, &script) {
         let Some(prose) = lesson.step(&step.id) else { continue };
         texts.extend([&prose.html, prose.in_variant(variant).unwrap_or_default()]);
         texts.extend(lesson.lead_in(variant, &step.id));
@@ -62,8 +59,8 @@ pub(super) fn reader_minutes(
 }
 
 /// What takes time in a room.
-pub(super) fn lesson(lesson: &Lesson, script: &Script, focus: &Focus) -> Estimate {
-    let is_review = |id: &str| focus.steps.iter().any(|step| step.step == id && step.is_review);
+pub(super) fn lesson(lesson: &Lesson, script: &Script) -> Estimate {
+    let is_review = |id: &str| lesson.focus.iter().any(|step| step.step == id && step.is_review);
     let steps = shown_steps(lesson, script).into_iter().map(|(variant, step)| {
         Estimate::step(step.prediction(variant).is_some(), is_review(&step.id))
     });

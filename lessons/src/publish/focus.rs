@@ -1,4 +1,4 @@
-//! Builds a lesson's [`Focus`] from its steps' directives and simulated runs of its script.
+//! Adds what the diagram shows to a lesson, from its directives and simulated runs of its script.
 
 use protocol::ids::NodeId;
 use protocol::invariant::Checkers;
@@ -8,8 +8,8 @@ use super::page::Page;
 use super::simulate::run_at_reading_pace;
 use super::{goals, listing, maps, review};
 use crate::catalogue::FIRST_LESSON;
-use crate::focus::{Focus, INVARIANTS_MAX, StepFocus};
-use crate::lesson::Lesson;
+use crate::focus::{Replacement, StepFocus};
+use crate::lesson::{INVARIANTS_MAX, Lesson};
 use crate::picture::{Map, Picture};
 use script::{Command, Script};
 
@@ -18,13 +18,14 @@ const ACTION_CHARS_MAX: usize = 22;
 /// A longer result does not fit half of a projector in large type.
 const RESULT_CHARS_MAX: usize = 28;
 
-pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
+pub(super) fn add(lesson: &mut Lesson, page: &Page) -> Result<(), String> {
     let front_matter = &page.front_matter;
     let script = lesson.parse_script().map_err(|error| error.to_string())?;
-    let mut focus = build(&script, &front_matter.invariants)?;
+    lesson.focus = build(&script, &front_matter.invariants)?;
+    lesson.invariants.clone_from(&front_matter.invariants);
     for (id, (title, text)) in &page.listings {
         let listing = listing::read(id, title, text);
-        focus.listings.push(listing.map_err(|problem| format!("code {id}: {problem}"))?);
+        lesson.listings.push(listing.map_err(|problem| format!("code {id}: {problem}"))?);
     }
     let maps = maps::read(page, &script).map_err(|problem| format!("map: {problem}"))?;
     let shared = page.directives.iter().map(|directive| (None, directive));
@@ -32,37 +33,32 @@ pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Focus, String> {
         text.directives.iter().map(|directive| (Some(id.as_str()), directive))
     });
     for (id, directive) in shared.chain(own) {
-        apply(&mut focus.steps, id, directive, &maps).map_err(|problem| {
+        apply(&mut lesson.focus, id, directive, &maps).map_err(|problem| {
             format!("{}: @{}: {problem}", id.unwrap_or("introduction"), directive.name)
         })?;
     }
-    check_listings(&focus.steps, page)?;
-    focus.steps.iter_mut().for_each(|step| step.hides_epochs = !front_matter.shows_epochs);
-    for step in focus.steps.iter_mut().filter(|step| step.is_review) {
+    check_listings(&lesson.focus, page)?;
+    lesson.focus.iter_mut().for_each(|step| step.hides_epochs = !front_matter.shows_epochs);
+    for step in lesson.focus.iter_mut().filter(|step| step.is_review) {
         let read = page.steps.get(&step.step).map(review::read).transpose();
         step.pull_request = read.map_err(|problem| format!("{}: @review: {problem}", step.step))?;
     }
-    if focus.steps.iter().any(|step| step.shows_designs) {
-        focus.designs = Some(maps::designs(page).map_err(|problem| format!("designs: {problem}"))?);
+    if lesson.focus.iter().any(|step| step.replacement == Some(Replacement::Designs)) {
+        lesson.designs =
+            Some(maps::designs(page).map_err(|problem| format!("designs: {problem}"))?);
     }
-    focus.skipped.clone_from(&front_matter.skipped);
-    focus.shows_anatomy = lesson.entry.slug == FIRST_LESSON;
-    let mut endings = front_matter.endings.iter().cloned();
-    (focus.ending, focus.more_endings) = (endings.next(), endings.collect());
-    focus.goals = goals::read(page, &script)?;
-    focus.comparison.clone_from(&front_matter.comparison);
-    Ok(focus)
+    lesson.skipped.clone_from(&front_matter.skipped);
+    lesson.shows_anatomy = lesson.entry.slug == FIRST_LESSON;
+    lesson.endings.clone_from(&front_matter.endings);
+    lesson.goals = goals::read(page, &script)?;
+    lesson.comparison.clone_from(&front_matter.comparison);
+    Ok(())
 }
 
 pub(super) fn check_listings(steps: &[StepFocus], page: &Page) -> Result<(), String> {
     let mut shown = steps.iter().flat_map(|step| &step.listings);
     let missing = shown.find(|id| !page.listings.contains_key(*id));
     missing.map_or(Ok(()), |id| Err(format!("add `## code {id}: Title`")))
-}
-
-/// The steps of another script than the lesson's.
-pub(super) fn steps(script: &Script) -> Result<Vec<StepFocus>, String> {
-    Ok(build(script, &[])?.steps)
 }
 
 pub(super) fn apply_to_all(
@@ -115,7 +111,7 @@ fn apply_to(
             (step.starts_scenario, step.is_review, step.has_stand_ins) = (true, true, true)
         }
         ("stand-ins", "") => step.has_stand_ins = true,
-        ("designs", "") => step.shows_designs = true,
+        ("designs", "") => replace_diagram(step, Replacement::Designs)?,
         ("caption", text) => set_once(&mut step.caption, text, CAPTION_CHARS_MAX)?,
         ("result", text) => set_once(&mut step.result, text, RESULT_CHARS_MAX)?,
         ("seen-by", _) => step.seen_by = Some(object_and_text(directive, nodes)?),
@@ -130,13 +126,13 @@ fn apply_to(
         ("no-timers", "") => step.hides_timers = true,
         ("no-verdict", "") => step.hides_verdict = true,
         ("scripted-clients", "") => step.has_scripted_clients = true,
-        ("slide", "") => step.is_slide = true,
+        ("slide", "") => replace_diagram(step, Replacement::Slide)?,
         ("no-frames", "") => step.hides_frames = true,
         ("frames", "") => step.hides_frames = false,
         ("clocks", "") => step.shows_clocks = true,
-        ("two-runs", "") => step.shows_two_runs = true,
-        ("pause-slider", "") => step.shows_pause_slider = true,
-        ("crash-maps", "") => step.shows_crash_maps = true,
+        ("two-runs", "") => replace_diagram(step, Replacement::TwoRuns)?,
+        ("pause-slider", "") => replace_diagram(step, Replacement::PauseSlider)?,
+        ("crash-maps", "") => replace_diagram(step, Replacement::CrashMaps)?,
         ("map", "") => {
             step.picture = Some(Picture::Map(map.ok_or("add `## map SUBJECT`")?.clone()))
         }
@@ -158,18 +154,23 @@ fn object_and_text(directive: &Directive, nodes: &[NodeId]) -> Result<(NodeId, S
     Ok((node.clone(), text.to_owned()))
 }
 
+fn replace_diagram(step: &mut StepFocus, with: Replacement) -> Result<(), String> {
+    match step.replacement.replace(with) {
+        Some(other) if other != with => Err("another directive replaces the diagram".to_owned()),
+        _ => Ok(()),
+    }
+}
+
 fn add_damage(step: &mut StepFocus, entry: (NodeId, String)) -> Result<(), String> {
-    if step.damage_labels().any(|(other, _)| *other == entry.0) {
+    if step.damage.iter().any(|(other, _)| *other == entry.0) {
         return Err(format!("{} has two damage labels", entry.0));
     }
-    match step.damage {
-        None => step.damage = Some(entry),
-        Some(_) => step.more_damage.push(entry),
-    }
+    step.damage.push(entry);
     Ok(())
 }
 
-fn build(script: &Script, invariants: &[String]) -> Result<Focus, String> {
+/// The focus of each step of a script, before any directive.
+pub(super) fn build(script: &Script, invariants: &[String]) -> Result<Vec<StepFocus>, String> {
     if invariants.len() > INVARIANTS_MAX {
         return Err(format!("list at most {INVARIANTS_MAX} invariants, not {}", invariants.len()));
     }
@@ -197,7 +198,7 @@ fn build(script: &Script, invariants: &[String]) -> Result<Focus, String> {
     if let Some(unchecked) = invariants.iter().find(|keyword| !is_checked(keyword)) {
         return Err(format!("{unchecked} is not an invariant that applies to the lesson's events"));
     }
-    Ok(Focus { invariants: invariants.to_vec(), steps, ..Focus::default() })
+    Ok(steps)
 }
 
 #[cfg(test)]
@@ -219,9 +220,9 @@ step first "A acquires"
 
     #[test]
     fn a_step_involves_the_nodes_that_act_in_it() {
-        let steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap().steps_of("only");
+        let steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap();
         let names = |step: &StepFocus| step.nodes.iter().map(ToString::to_string).collect();
-        let names: Vec<Vec<String>> = steps.iter().map(names).collect();
+        let names: Vec<Vec<String>> = steps[..2].iter().map(names).collect();
         assert_eq!(names, [["client/A", "lease/orders"], ["client/B", "lease/orders"]]);
     }
 
@@ -229,12 +230,7 @@ step first "A acquires"
         let script = format!(
             "variant only \"Only\"\nclients A\nlease orders\nstep one \"One\"\n  {crash}\nstep two \"Two\"\n  {wake}\n"
         );
-        build(&parse(&script).unwrap(), &[])
-            .unwrap()
-            .steps
-            .iter()
-            .map(|step| step.n_commands)
-            .collect()
+        build(&parse(&script).unwrap(), &[]).unwrap().iter().map(|step| step.n_commands).collect()
     }
 
     #[test]
@@ -244,7 +240,7 @@ step first "A acquires"
     }
 
     fn directed(step: &str, lines: &str) -> Result<Vec<StepFocus>, String> {
-        let mut steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap().steps;
+        let mut steps = build(&parse(SCRIPT).unwrap(), &[]).unwrap();
         for line in lines.lines() {
             apply(&mut steps, Some(step), &Directive::parse(line).unwrap(), &[])?;
         }
@@ -281,6 +277,7 @@ step first "A acquires"
             (&format!("@caption {}", "long ".repeat(30)), "1 to 110 characters"),
             ("@action Pause the client that holds the lease", "1 to 22 characters"),
             ("@name lease/order: Lock", "not an object"),
+            ("@slide\n@two-runs", "another directive replaces"),
             ("@label acquire: text", "SENDER.OPERATION"),
             ("@damage lease/orders", "add a colon"),
             ("@damage resource/ledger: stuck", "not an object"),

@@ -9,7 +9,6 @@ use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
 use super::{SOURCES, check, estimates, step_prose, talk, variant_prose};
-use crate::focus::Focus;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
 use crate::short::Version;
 use script::{Command, Script, VariantFilter, parse};
@@ -26,12 +25,7 @@ struct Selection {
     shares_script: bool,
 }
 
-pub(super) fn read(
-    text: &Section,
-    page: &Page,
-    full: &Lesson,
-    full_focus: &Focus,
-) -> Result<(Lesson, Focus), String> {
+pub(super) fn read(text: &Section, page: &Page, full: &Lesson) -> Result<Lesson, String> {
     if ["introduction", "takeaways", "notes"].iter().any(|part| text.part(part).is_empty()) {
         return Err("add ### introduction, ### takeaways and ### notes".to_owned());
     }
@@ -44,11 +38,9 @@ pub(super) fn read(
         steps: script.steps.iter().map(|step| step_prose(step, page, &mut renderer)).collect(),
         variants: variant_prose(&script, page, &mut renderer),
         then: selection.part_two(full),
-        paper: Vec::new(),
-        cases: Vec::new(),
-        sources: Vec::new(),
-        measure: None,
-        ..full.clone()
+        entry: full.entry.clone(),
+        claims: full.claims.clone(),
+        ..Lesson::default()
     };
     selection.drop_questions(&mut script, &mut lesson);
     screens::reword(page, &mut script, &mut lesson)?;
@@ -63,14 +55,14 @@ pub(super) fn read(
     if !problems.is_empty() {
         return Err(problems.join("\n"));
     }
-    let mut focus = screens::focus(page, &script, &lesson)?;
-    focus.attempts.clone_from(&full_focus.attempts);
-    focus.what_ifs = talk::raised_in(&focus, &full_focus.what_ifs);
-    focus.takeaway = takeaway::read(text, &focus)?;
-    remove_unused_nodes(&mut script, &focus);
+    screens::add_focus(page, &script, &mut lesson)?;
+    lesson.attempts.clone_from(&full.attempts);
+    lesson.what_ifs = talk::raised_in(&lesson, &full.what_ifs);
+    lesson.takeaway = takeaway::read(text, &lesson)?;
+    remove_unused_nodes(&mut script, &lesson);
     lesson.script = script.to_string();
     keep_omitted_questions(&mut lesson, full);
-    Ok((lesson, focus))
+    Ok(lesson)
 }
 
 /// A stored room can have votes on a step that this version no longer has, and finds their question by
@@ -190,8 +182,8 @@ impl Selection {
 }
 
 /// A diagram shows every client, and every object that the setup configures.
-fn remove_unused_nodes(script: &mut Script, focus: &Focus) {
-    let is_used = |node: &NodeId| focus.steps.iter().any(|step| step.nodes.contains(node));
+fn remove_unused_nodes(script: &mut Script, lesson: &Lesson) {
+    let is_used = |node: &NodeId| lesson.focus.iter().any(|step| step.nodes.contains(node));
     script.declarations.clients.retain(|client| is_used(&NodeId::Client(client.clone())));
     script
         .setup
@@ -207,11 +199,11 @@ mod tests {
         ### introduction\nHello.\n### takeaways\nBye.\n### notes\nAsk.\n";
 
     fn shorten(section: &str) -> Result<Lesson, String> {
-        let full = crate::publish::lesson(&SOURCES[2]).unwrap();
+        let mut full = crate::publish::lesson(&SOURCES[2]).unwrap();
         let (rest, _) = SOURCES[2].markdown.split_once("## short").unwrap();
         let page = Page::parse(&format!("{rest}{section}"))?;
-        let focus = crate::publish::focus::read(&full, &page).unwrap();
-        Ok(read(&page.talk.sections()[0], &page, &full, &focus)?.0)
+        crate::publish::focus::add(&mut full, &page).unwrap();
+        read(&page.talk.sections()[0], &page, &full)
     }
 
     #[test]

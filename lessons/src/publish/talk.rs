@@ -3,7 +3,7 @@
 use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
-use crate::focus::Focus;
+use crate::lesson::Lesson;
 use crate::talk::{Closing, WhatIf};
 
 const FROM_USAGE: &str = "@from takes a variant and one of its steps";
@@ -15,16 +15,16 @@ pub(super) fn html(text: &str) -> Result<String, String> {
     if renderer.problems.is_empty() { Ok(html) } else { Err(renderer.problems.join("\n")) }
 }
 
-pub(super) fn what_ifs(page: &Page, focus: &Focus) -> Result<Vec<WhatIf>, String> {
+pub(super) fn what_ifs(page: &Page, lesson: &Lesson) -> Result<Vec<WhatIf>, String> {
     let read = |section: &Section| {
         let Kind::WhatIf(id) = &section.kind else { return None };
-        Some(what_if(id, section, focus).map_err(|problem| format!("what-if {id}: {problem}")))
+        Some(what_if(id, section, lesson).map_err(|problem| format!("what-if {id}: {problem}")))
     };
     page.talk.sections().iter().filter_map(read).collect()
 }
 
-fn what_if(id: &str, section: &Section, focus: &Focus) -> Result<WhatIf, String> {
-    if focus.attempts.iter().flat_map(|it| &it.steps).all(|step| step.variant != id) {
+fn what_if(id: &str, section: &Section, lesson: &Lesson) -> Result<WhatIf, String> {
+    if lesson.attempts.iter().flat_map(|it| &it.steps).all(|step| step.variant != id) {
         return Err("add this variant to the lesson's script in lessons/attempts".to_owned());
     }
     if section.title.is_empty() || section.text().is_empty() {
@@ -45,17 +45,17 @@ fn what_if(id: &str, section: &Section, focus: &Focus) -> Result<WhatIf, String>
 
 /// Those of a lesson's what-ifs that one of this version's steps raises. The others belong to a story
 /// with other tokens or another order.
-pub(super) fn raised_in(version: &Focus, all: &[WhatIf]) -> Vec<WhatIf> {
+pub(super) fn raised_in(version: &Lesson, all: &[WhatIf]) -> Vec<WhatIf> {
     let is_raised = |WhatIf { from, .. }: &&WhatIf| {
         from.is_empty() || from.iter().any(|(variant, step)| version.has_step(variant, step))
     };
     all.iter().filter(is_raised).cloned().collect()
 }
 
-pub(super) fn closing(page: &Page, focus: &Focus) -> Result<Option<Closing>, String> {
+pub(super) fn closing(page: &Page, lesson: &Lesson) -> Result<Option<Closing>, String> {
     let Some(section) = page.talk.section(&Kind::Closing) else { return Ok(None) };
     let listing = |id: &String| {
-        let found = focus.listings.iter().find(|listing| listing.id == *id);
+        let found = lesson.listings.iter().find(|listing| listing.id == *id);
         found.cloned().ok_or_else(|| format!("closing: add `## code {id}: Title`"))
     };
     let listings = match section.directives.as_slice() {
@@ -69,19 +69,19 @@ pub(super) fn closing(page: &Page, focus: &Focus) -> Result<Option<Closing>, Str
 }
 
 /// A what-if can follow a step of the `full` lesson, or of one of its short `versions`.
-pub(super) fn check_what_ifs(full: &Focus, versions: &[&Focus]) -> Result<(), String> {
+pub(super) fn check_what_ifs(full: &Lesson, versions: &[Lesson]) -> Result<(), String> {
     let exists = |(variant, step): &(String, String)| {
-        versions.iter().chain([&full]).any(|it| it.has_step(variant, step))
+        versions.iter().chain([full]).any(|it| it.has_step(variant, step))
     };
     let stray = full.what_ifs.iter().find(|what_if| !what_if.from.iter().all(exists));
     stray.map_or(Ok(()), |it| Err(format!("what-if {}: {FROM_USAGE}", it.id)))
 }
 
-/// `versions` has the focus of each of the lesson's short versions.
-pub(super) fn check_screens(page: &Page, versions: &[&Focus]) -> Result<(), String> {
+/// `versions` are the lesson's short versions.
+pub(super) fn check_screens(page: &Page, versions: &[Lesson]) -> Result<(), String> {
     for section in page.talk.sections() {
         let Kind::Screen(step) = &section.kind else { continue };
-        if versions.iter().flat_map(|focus| &focus.steps).all(|it| it.step != *step) {
+        if versions.iter().flat_map(|lesson| &lesson.focus).all(|it| it.step != *step) {
             return Err(format!("screen {step}: no short version has this step"));
         }
         let filters = section.directives.iter().flat_map(|directive| &directive.only.0);
@@ -110,7 +110,8 @@ mod tests {
             ("@from strict wakes", "@code plain", "takes only @from"),
         ] {
             let page = super::Page::parse(&SOURCES[2].markdown.replace(from, to));
-            let found = page.and_then(|page| present(&full, &page, &mut Default::default()));
+            let found =
+                page.and_then(|page| present(&mut full.clone(), &page, &mut Default::default()));
             let found = found.map(drop).unwrap_err();
             assert!(found.contains(problem), "{problem}: {found}");
         }

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use lessons::focus::Focus;
 use lessons::goal::adapt_for_learner;
 use lessons::lesson::Lesson;
 use script::parse;
@@ -14,11 +13,11 @@ use crate::COURSE;
 type Block = (String, bool);
 
 /// A lesson's text in reading order, without the variants that a reader has to select.
-fn blocks(lesson: &Lesson, focus: &Focus, is_played: bool) -> Vec<Block> {
-    let (lesson, focus) = &mut (lesson.clone(), focus.clone());
+fn blocks(lesson: &Lesson, is_played: bool) -> Vec<Block> {
+    let lesson = &mut lesson.clone();
     let mut script = parse(&lesson.script).unwrap();
     if is_played {
-        adapt_for_learner(&mut script, lesson, focus);
+        adapt_for_learner(&mut script, lesson);
     }
     let mut blocks = vec![(lesson.intro_html.clone(), true)];
     let second = lesson.then.iter().map(|then| (then.variant.as_str(), Some(then.from.as_str())));
@@ -26,7 +25,7 @@ fn blocks(lesson: &Lesson, focus: &Focus, is_played: bool) -> Vec<Block> {
         let prose = lesson.variants.iter().find(|prose| prose.id == variant).unwrap();
         // The introduction does not describe Part 1's variant.
         blocks.extend(from.map(|_| (prose.html.clone(), true)));
-        let steps = script.steps_of(variant).zip(focus.steps_of(variant));
+        let steps = script.steps_of(variant).zip(lesson.focus_of(variant));
         for (step, drawn) in steps.skip_while(|(step, _)| from.is_some_and(|id| step.id != id)) {
             let prose = lesson.step(&step.id).unwrap();
             let own = prose.in_variant(variant).unwrap_or_default();
@@ -39,7 +38,7 @@ fn blocks(lesson: &Lesson, focus: &Focus, is_played: bool) -> Vec<Block> {
                 blocks.extend(options.iter().map(|option| (option.text_html.clone(), true)));
                 blocks.extend(options.into_iter().map(|one| (one.explanation_html, one.right)));
             }
-            for goal in focus.goals.iter().filter(|goal| goal.id == step.id) {
+            for goal in lesson.goals.iter().filter(|goal| goal.id == step.id) {
                 let texts = [&goal.task].into_iter().chain(&goal.hint).chain([&goal.won_html]);
                 blocks.extend(texts.map(|text| (text.clone(), true)));
             }
@@ -79,10 +78,10 @@ fn early_uses(blocks: &[Block], terms: &[&str]) -> Vec<String> {
 #[test]
 fn path_defines_every_term_before_using_it() {
     let course = &*COURSE;
-    let path = course.lessons.iter().zip(&course.focus).filter(|pair| pair.0.entry.in_an_hour);
+    let path = course.lessons.iter().filter(|it| it.entry.in_an_hour);
     let terms: Vec<_> = course.glossary.iter().map(|term| term.name.as_str()).collect();
     for is_played in [false, true] {
-        let blocks = path.clone().flat_map(|(lesson, focus)| blocks(lesson, focus, is_played));
+        let blocks = path.clone().flat_map(|lesson| blocks(lesson, is_played));
         assert_eq!(early_uses(&blocks.collect::<Vec<_>>(), &terms), Vec::<String>::new());
     }
 }

@@ -213,7 +213,7 @@ fn no_claim_links_to_a_step_that_learners_skip() {
     let course = &*COURSE;
     for place in course.findings.claims.iter().filter_map(|claim| claim.at.as_ref()) {
         let index = course.lessons.iter().position(|it| it.entry.slug == place.lesson).unwrap();
-        let mut skipped = course.focus[index].skipped.iter();
+        let mut skipped = course.lessons[index].skipped.iter();
         assert!(!skipped.any(|it| it.is(&place.variant, &place.step)), "{place:?}");
     }
 }
@@ -257,14 +257,14 @@ fn the_redis_recipe_opens_with_the_fenced_function() {
 
 #[test]
 fn a_stored_room_finds_a_renamed_what_if() {
-    let found = COURSE.focus.iter().find_map(|focus| focus.what_if("half-transfer-4"));
+    let found = COURSE.lessons.iter().find_map(|lesson| lesson.what_if("half-transfer-4"));
     assert_eq!(found.unwrap().question, "What if Bob is down before he votes?");
 }
 
 #[test]
 fn what_ifs_have_unique_ids_and_spoil_only_stops_that_exist() {
     let course = &*COURSE;
-    let all: Vec<_> = course.focus.iter().flat_map(|it| &it.what_ifs).collect();
+    let all: Vec<_> = course.lessons.iter().flat_map(|it| &it.what_ifs).collect();
     for what_if in &all {
         assert_eq!(all.iter().filter(|it| it.id == what_if.id).count(), 1, "{}", what_if.id);
     }

@@ -14,8 +14,12 @@ fn records(fixture: &str) -> impl Iterator<Item = Vec<&str>> {
 }
 
 fn lesson(slug: &str) -> &'static Lesson {
-    let short_versions = COURSE.short_versions.iter().map(|(lesson, _)| lesson);
-    COURSE.lessons.iter().chain(short_versions).find(|it| it.entry.slug == slug).expect(slug)
+    COURSE
+        .lessons
+        .iter()
+        .chain(&COURSE.short_versions)
+        .find(|it| it.entry.slug == slug)
+        .expect(slug)
 }
 
 #[test]

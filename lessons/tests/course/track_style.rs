@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use lessons::focus::Focus;
 use lessons::goal;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
@@ -18,15 +17,14 @@ const STEPS_MAX: usize = 7;
 struct Played {
     lesson: Lesson,
     script: Script,
-    focus: &'static Focus,
 }
 
 impl Played {
     fn all() -> impl Iterator<Item = Self> {
-        COURSE.lessons.iter().zip(&COURSE.focus).map(|(lesson, focus)| {
+        COURSE.lessons.iter().map(|lesson| {
             let (mut lesson, mut script) = (lesson.clone(), script::parse(&lesson.script).unwrap());
-            goal::merge_steps(&focus.goals, &mut script, &mut lesson);
-            Self { lesson, script, focus }
+            goal::merge_steps(&mut script, &mut lesson);
+            Self { lesson, script }
         })
     }
 
@@ -59,10 +57,13 @@ fn every_track_step_that_runs_commands_names_its_action() {
     let mut unnamed = Vec::new();
     for played in Played::in_tracks() {
         for (variant, step) in played.steps() {
-            let is_goal = played.focus.goals.iter().any(|goal| goal.id == step.id);
+            let is_goal = played.lesson.goals.iter().any(|goal| goal.id == step.id);
             let runs_commands = step.lines.iter().any(|line| line.only.includes(variant));
-            let focus = played.focus.steps_of(variant);
-            let has_action = focus.iter().any(|it| it.step == step.id && it.action.is_some());
+            let has_action = played
+                .lesson
+                .focus_of(variant)
+                .iter()
+                .any(|it| it.step == step.id && it.action.is_some());
             if runs_commands && !is_goal && !has_action {
                 unnamed.push(format!("{} {variant} {}", played.lesson.entry.slug, step.id));
             }
@@ -114,13 +115,12 @@ fn phrases(value: &Value) -> Vec<String> {
 fn lessons_say_lock_service_instead_of_authority() {
     let is_authority = |word: &str| ["authority", "authorities"].contains(&word);
     let mut found = BTreeSet::new();
-    let short_versions = COURSE.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
-    for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus).chain(short_versions) {
+    for lesson in COURSE.lessons.iter().chain(&COURSE.short_versions) {
         let (mut lesson, script) = (lesson.clone(), script::parse(&lesson.script).unwrap());
         for (prose, step) in lesson.steps.iter_mut().zip(&script.steps) {
             prose.predictions.retain(|it| step.predicts.iter().any(|asked| asked.id == it.id));
         }
-        for phrase in phrases(&serde_json::json!([lesson, focus])) {
+        for phrase in phrases(&serde_json::json!(lesson)) {
             if phrase.to_lowercase().split(|c: char| !c.is_alphabetic()).any(is_authority) {
                 found.insert(format!("{}: {phrase}", lesson.entry.slug));
             }

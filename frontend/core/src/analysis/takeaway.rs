@@ -1,6 +1,7 @@
 //! Simulates the two runs that end a lesson in a talk.
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
+use lessons::lesson::Lesson;
 use lessons::talk::{Comparison, RunEnd};
 use script::Script;
 
@@ -9,9 +10,9 @@ use crate::analysis::two_runs::{Run, dilemma};
 use crate::engine::simulation::{START_MS, Simulation};
 
 /// `None` if a run cannot be simulated.
-pub fn runs(comparison: &Comparison, script: &Script, focus: &Focus) -> Option<Vec<Run>> {
+pub fn runs(comparison: &Comparison, script: &Script, lesson: &Lesson) -> Option<Vec<Run>> {
     match comparison {
-        Comparison::Steps(ends) => ends.iter().map(|end| run(end, script, focus)).collect(),
+        Comparison::Steps(ends) => ends.iter().map(|end| run(end, script, lesson)).collect(),
         Comparison::InDoubt => Some(dilemma()),
     }
 }
@@ -19,20 +20,22 @@ pub fn runs(comparison: &Comparison, script: &Script, focus: &Focus) -> Option<V
 fn run(
     RunEnd { title, variant, step, .. }: &RunEnd,
     script: &Script,
-    focus: &Focus,
+    lesson: &Lesson,
 ) -> Option<Run> {
     let mut simulation = Simulation::of_variant(script.clone(), variant.clone(), START_MS);
     simulation.run_to_end().ok()?;
     let log = simulation.playback();
-    let steps = focus.steps_of(variant);
+    let steps = lesson.focus_of(variant);
     let mut snapshot = log.at_rest(&steps, step - 1)?;
     // The whole scenario is the subject, and not its last step.
     let first = StepFocus::scenario_start(&steps, step - 1);
     snapshot.emphasis.step_start = Some(log.steps().get(first)?.start);
     // What follows the fault is summarized if necessary, so that the fault stays in view.
     snapshot.emphasis.is_paced = true;
-    let result =
-        (result_tone(&snapshot), focus.step(variant, *step)?.result.clone().unwrap_or_default());
+    let result = (
+        result_tone(&snapshot),
+        lesson.focus_at(variant, *step)?.result.clone().unwrap_or_default(),
+    );
     Some(Run { title: title.clone(), log, snapshot, result })
 }
 
@@ -45,13 +48,13 @@ mod tests {
     #[test]
     fn a_takeaway_goes_from_a_broken_run_to_a_repaired_one() {
         let mut n_checked = 0;
-        for (lesson, focus) in &COURSE.short_versions {
+        for lesson in &COURSE.short_versions {
             let Some(takeaway) =
-                focus.takeaway.as_ref().filter(|it| it.runs != Comparison::InDoubt)
+                lesson.takeaway.as_ref().filter(|it| it.runs != Comparison::InDoubt)
             else {
                 continue;
             };
-            let both = runs(&takeaway.runs, &lesson.parse_script().unwrap(), focus).unwrap();
+            let both = runs(&takeaway.runs, &lesson.parse_script().unwrap(), lesson).unwrap();
             // A map counts its own results.
             if both[0].snapshot.emphasis.picture.is_none() {
                 let is_sound = both.iter().map(|run| run.result.0 == Tone::Protection);

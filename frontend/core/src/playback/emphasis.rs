@@ -93,8 +93,7 @@ impl Emphasis {
 
     /// Shows the damage and the unfinished work that a lesson names for `step`.
     pub fn show_scripted_damage(&mut self, step: &StepFocus) {
-        step.damage_labels()
-            .for_each(|(node, label)| self.show_damage(node.clone(), label.clone()));
+        step.damage.iter().for_each(|(node, label)| self.show_damage(node.clone(), label.clone()));
         if let Some((node, label)) = step.pending.clone() {
             let shown = Consequence::new(node, Tone::Warning, label, "");
             self.consequences.insert(0, Consequence { since: self.step_start, ..shown });
@@ -103,7 +102,7 @@ impl Emphasis {
 
     /// Keeps the damage that a lesson names for `step` in view during a later experiment.
     pub(super) fn show_earlier_damage(&mut self, step: &StepFocus) {
-        for (node, label) in step.damage_labels() {
+        for (node, label) in step.damage.iter() {
             match self.consequences.iter().any(|shown| shown.node == *node) {
                 true => self.unlabeled_damage.push(label.clone()),
                 false => self.consequences.push(Consequence::earlier(node.clone(), label)),

@@ -48,7 +48,7 @@ impl Playback {
         let mut begun = scenario
             .iter()
             .filter(|step| self.step(&step.step).is_some_and(|span| span.start < snapshot.cursor));
-        emphasis.has_scripted_damage = begun.clone().any(|step| step.damage.is_some());
+        emphasis.has_scripted_damage = begun.clone().any(|step| !step.damage.is_empty());
         if let Some(last) = begun.next_back().filter(|_| experiment.is_some()) {
             emphasis.show_earlier_damage(last);
         }

@@ -121,12 +121,12 @@ fn scripts() -> Vec<(String, Script)> {
     let mut all: Vec<_> = all_scenarios().map(|it| (it.title.clone(), it)).collect();
     let experiment = parse(include_str!("../../../../lessons/experiments/late-payday.txt"));
     all.push(("late-payday".to_owned(), experiment.unwrap()));
-    for lesson in COURSE.lessons.iter().chain(COURSE.short_versions.iter().map(|it| &it.0)) {
+    for lesson in COURSE.lessons.iter().chain(&COURSE.short_versions) {
         all.push((lesson.entry.slug.clone(), lesson.parse_script().unwrap()));
     }
-    for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+    for lesson in &COURSE.lessons {
         let name = format!("{}, attempts", lesson.entry.slug);
-        all.extend(focus.attempts.as_ref().map(|it| (name, parse(&it.script).unwrap())));
+        all.extend(lesson.attempts.as_ref().map(|it| (name, parse(&it.script).unwrap())));
     }
     all
 }
@@ -234,10 +234,9 @@ fn sweep_stalls_and_reloads_change_no_goal() {
 
 #[test]
 fn sweep_stalls_and_reloads_change_no_fault() {
-    let lessons = COURSE.lessons.iter().zip(&COURSE.focus);
-    let steps =
-        lessons.flat_map(|(lesson, focus)| focus.steps.iter().map(move |it| (lesson, focus, it)));
-    for (lesson, focus, step) in sweep::cases(steps) {
+    let lessons = COURSE.lessons.iter();
+    let steps = lessons.flat_map(|lesson| lesson.focus.iter().map(move |it| (lesson, it)));
+    for (lesson, step) in sweep::cases(steps) {
         let script = lesson.parse_script().unwrap();
         if !script.holds_time
             || step.nodes.iter().all(|it| it.object_kind() != Some(ObjectKind::Resource))
@@ -250,7 +249,8 @@ fn sweep_stalls_and_reloads_change_no_fault() {
                 let mut page = Page::open(&script, variant, index + 1, seed);
                 page.maybe_reload();
                 let (log, now_ms) = (page.log(), page.driver.now_ms());
-                let lab = faults::Lab::new(&log, &script, variant, focus, Some(&step.step), now_ms);
+                let lab =
+                    faults::Lab::new(&log, &script, variant, lesson, Some(&step.step), now_ms);
                 let list = faults::list(&lab);
                 let entry = list.follow_ups.into_iter().chain(list.faults).nth(nth)?;
                 block_on(entry.clone().run(&mut page.runner)).unwrap();

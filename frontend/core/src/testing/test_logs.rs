@@ -9,7 +9,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
+use lessons::lesson::Lesson;
 use lessons::publish::{Course, run_at_reading_pace};
 use lessons::scenarios::all_scenarios;
 use model_checker::challenge::{Attempt, SLUGS, View};
@@ -371,24 +372,23 @@ impl ScriptedLesson {
 
 /// Every variant of every lesson that has the usual diagram, in course order.
 pub fn scripted_lessons() -> Vec<ScriptedLesson> {
-    let all = COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.shows_anatomy);
-    all.flat_map(|(lesson, focus)| scripted(&lesson.entry.slug, &lesson.script, &focus.steps))
-        .collect()
+    let all = COURSE.lessons.iter().filter(|lesson| !lesson.shows_anatomy);
+    all.flat_map(|lesson| scripted(&lesson.entry.slug, &lesson.script, &lesson.focus)).collect()
 }
 
 /// The same for what a talk can show: the short versions and their what-ifs.
 pub fn scripted_talks() -> Vec<ScriptedLesson> {
     let mut all = Vec::new();
-    for (lesson, focus) in &COURSE.short_versions {
-        all.extend(scripted(&lesson.entry.slug, &lesson.script, &focus.steps));
-        let attempts = focus
+    for lesson in &COURSE.short_versions {
+        all.extend(scripted(&lesson.entry.slug, &lesson.script, &lesson.focus));
+        let attempts = lesson
             .attempts
             .iter()
             .flat_map(|it| scripted(&lesson.entry.slug, &it.script, &it.steps));
-        all.extend(attempts.filter(|run| focus.what_if(&run.steps[0].variant).is_some()).map(
+        all.extend(attempts.filter(|run| lesson.what_if(&run.steps[0].variant).is_some()).map(
             |mut run| {
                 if let Some(attack) =
-                    attack::Run::new(focus, &run.steps[0].variant, &Attack::FINISHED.moves)
+                    attack::Run::new(lesson, &run.steps[0].variant, &Attack::FINISHED.moves)
                 {
                     run.log = attack.preview.log;
                 }
@@ -417,11 +417,11 @@ fn scripted(slug: &str, script: &str, steps: &[StepFocus]) -> Vec<ScriptedLesson
 pub static COURSE: LazyLock<Course> = LazyLock::new(|| Course::load().expect("a valid course"));
 
 /// Each lesson that has goals, as a learner plays it.
-pub fn played_lessons() -> Vec<(Plan, Focus)> {
-    let all = COURSE.lessons.iter().zip(&COURSE.focus).filter(|(_, focus)| !focus.goals.is_empty());
-    all.map(|(lesson, focus)| {
-        let (script, mut focus) = (lesson.parse_script().expect("a script"), focus.clone());
-        (Plan::with_goals(script, &mut lesson.clone(), &mut focus), focus)
+pub fn played_lessons() -> Vec<(Plan, Lesson)> {
+    let all = COURSE.lessons.iter().filter(|lesson| !lesson.goals.is_empty());
+    all.map(|lesson| {
+        let (script, mut lesson) = (lesson.parse_script().expect("a script"), lesson.clone());
+        (Plan::with_goals(script, &mut lesson), lesson)
     })
     .collect()
 }

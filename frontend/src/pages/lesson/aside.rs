@@ -1,8 +1,10 @@
 //! Chooses when another figure takes the place of the lab's diagram.
 
+use std::sync::Arc;
+
 use frontend_core::session::outline::Page;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::focus::Replacement;
 use lessons::lesson::{Lesson, Prediction};
 use lessons::talk::{Comparison, Takeaway, WhatIf};
 
@@ -31,14 +33,13 @@ impl Aside {
     /// A fault applies to the lab, so the open `tray` and an experiment bring its diagram back.
     pub(super) fn track(
         session: Session,
-        lesson: &Lesson,
-        focus: Focus,
+        lesson: Arc<Lesson>,
         tray: RwSignal<bool>,
     ) -> Memo<Option<Self>> {
         let room = use_context::<InRoom>();
         let questions: Vec<_> = lesson.steps.iter().flat_map(|it| it.predictions.clone()).collect();
         Memo::new(move |_| {
-            if let Some(shown) = room.and_then(|room| what_if::shown(room, &focus)) {
+            if let Some(shown) = room.and_then(|room| what_if::shown(room, &lesson)) {
                 return Some(Self::WhatIf(shown));
             }
             let step = session.step.get();
@@ -55,24 +56,26 @@ impl Aside {
                         option,
                     ));
                 }
-                let run = attempt::variant(&focus, &id, option);
+                let run = attempt::variant(&lesson, &id, option);
                 return run.map(Self::Repair).or(working.map(|_| Self::Repaired(step)));
             }
             if session.page() == Page::Takeaways && is_on_script {
-                let Takeaway { runs, heading, .. } = focus.takeaway.clone()?;
+                let Takeaway { runs, heading, .. } = lesson.takeaway.clone()?;
                 return Some(Self::Comparison(runs, heading));
             }
-            let open = focus.step(&session.variant.read(), step).filter(|_| is_on_script)?;
-            if open.shows_pause_slider && room.is_none() {
-                return Some(Self::PauseSlider);
+            let open = lesson.focus_at(&session.variant.read(), step).filter(|_| is_on_script)?;
+            match open.replacement? {
+                Replacement::PauseSlider => room.is_none().then_some(Self::PauseSlider),
+                Replacement::TwoRuns if room.is_some_and(|it| it.role != Role::Solo) => {
+                    let title =
+                        session.script().steps_of(&open.variant).nth(step - 1)?.title.clone();
+                    Some(Self::Comparison(Comparison::InDoubt, title))
+                }
+                Replacement::TwoRuns => Some(Self::TwoRuns),
+                Replacement::CrashMaps => Some(Self::CrashMaps),
+                Replacement::Designs => Some(Self::Designs),
+                Replacement::Slide => None,
             }
-            if open.shows_two_runs && room.is_some_and(|it| it.role != Role::Solo) {
-                let title = session.script().steps_of(&open.variant).nth(step - 1)?.title.clone();
-                return Some(Self::Comparison(Comparison::InDoubt, title));
-            }
-            let maps = open.shows_crash_maps.then_some(Self::CrashMaps);
-            let designs = open.shows_designs.then_some(Self::Designs);
-            maps.or(designs).or(open.shows_two_runs.then_some(Self::TwoRuns))
         })
     }
 
@@ -80,17 +83,17 @@ impl Aside {
         !matches!(self, Self::Repaired(_))
     }
 
-    pub(super) fn view(self, session: Session, focus: Focus) -> AnyView {
+    pub(super) fn view(self, session: Session, lesson: Lesson) -> AnyView {
         match self {
-            Self::Repair(variant) => attempt::repair(focus, &variant).into_any(),
-            Self::Attack(question, option) => attack::figure(session, focus, question, option),
+            Self::Repair(variant) => attempt::repair(lesson, &variant).into_any(),
+            Self::Attack(question, option) => attack::figure(session, lesson, question, option),
             Self::PauseSlider => pause_slider::figure(),
-            Self::Repaired(step) => repaired::figure(session, &focus, step),
-            Self::CrashMaps => crash_maps::figure((*session.script()).clone(), focus),
-            Self::Designs => focus.designs.map(crash_maps::scripted).into_any(),
-            Self::WhatIf(shown) => what_if::screen(focus, shown).into_any(),
+            Self::Repaired(step) => repaired::figure(session, &lesson, step),
+            Self::CrashMaps => crash_maps::figure((*session.script()).clone(), lesson),
+            Self::Designs => lesson.designs.map(crash_maps::scripted).into_any(),
+            Self::WhatIf(shown) => what_if::screen(lesson, shown).into_any(),
             Self::Comparison(runs, heading) => {
-                takeaway::figure(runs, heading, (*session.script()).clone(), focus)
+                takeaway::figure(runs, heading, (*session.script()).clone(), lesson)
             }
             Self::TwoRuns => two_runs::figure(),
         }

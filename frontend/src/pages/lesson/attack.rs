@@ -3,8 +3,7 @@
 use frontend_core::goal::attack::{Attack, Input, Repair, Run};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use lessons::focus::Focus;
-use lessons::lesson::Prediction;
+use lessons::lesson::{Lesson, Prediction};
 
 use super::code::Code;
 use super::{attempt, preview};
@@ -16,22 +15,22 @@ const MOVE_MS: u32 = 550;
 
 pub(super) fn figure(
     session: Session,
-    focus: Focus,
+    lesson: Lesson,
     question: Prediction,
     option: usize,
 ) -> AnyView {
     let content = lazy_view!(simulator, |session: Session,
-                                         focus: Focus,
+                                         lesson: Lesson,
                                          question: Prediction,
                                          option: usize| {
-        play(session, focus, &question, option)
+        play(session, lesson, &question, option)
     });
     attempt::frame(content, false.into(), None)
 }
 
-fn play(session: Session, focus: Focus, question: &Prediction, option: usize) -> Option<AnyView> {
+fn play(session: Session, lesson: Lesson, question: &Prediction, option: usize) -> Option<AnyView> {
     let code = use_context::<Code>()?;
-    let repair = Repair::new(&focus, question, option, session.working_repair().is_some())?;
+    let repair = Repair::new(&lesson, question, option, session.working_repair().is_some())?;
     let id = repair.id.clone();
     // The session moves on to another attack just before this view is replaced.
     let own = Memo::new(move |_| Some(session.attack().filter(|it| it.0 == id)?.1));
@@ -41,7 +40,7 @@ fn play(session: Session, focus: Focus, question: &Prediction, option: usize) ->
         }
     });
     let attack = Signal::derive(move || own.get().unwrap_or(Attack::FINISHED));
-    let run = simulate(focus, repair.id.clone(), attack, send, MOVE_MS);
+    let run = simulate(lesson, repair.id.clone(), attack, send, MOVE_MS);
     Effect::new(move |_| {
         let Some(attack) = own.get() else { return };
         code.repair.set(repair.scene(&attack, &run.read()));
@@ -57,7 +56,7 @@ fn play(session: Session, focus: Focus, question: &Prediction, option: usize) ->
 
 /// The run of the attack with this ID. Its scripted moves are `move_ms` apart.
 pub(super) fn simulate(
-    focus: Focus,
+    lesson: Lesson,
     id: String,
     attack: Signal<Attack>,
     send: Callback<Input>,
@@ -65,7 +64,7 @@ pub(super) fn simulate(
 ) -> Memo<Run> {
     let moves = Memo::new(move |_| attack.get().moves);
     let run = move |_: Option<&Run>| {
-        Run::new(&focus, &id, &moves.read()).expect("the tests play every attack")
+        Run::new(&lesson, &id, &moves.read()).expect("the tests play every attack")
     };
     let run = Memo::new_with_compare(run, |_, _| true);
     let timer = StoredValue::new_local(None);

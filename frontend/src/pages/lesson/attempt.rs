@@ -4,7 +4,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::record::Record;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
-use lessons::focus::{Attempts, Focus};
+use lessons::lesson::{Attempts, Lesson};
 use script::parse;
 
 use super::code::Code;
@@ -20,13 +20,13 @@ use crate::session::staging::{Staged, staged};
 const REPAIR_PACE: f64 = 0.25;
 
 /// The variant of the attempts' script that runs an option, if our objects can run it.
-pub(super) fn variant(focus: &Focus, question: &str, option: usize) -> Option<String> {
+pub(super) fn variant(lesson: &Lesson, question: &str, option: usize) -> Option<String> {
     let variant = Attempts::variant(question, option);
-    focus.attempts.as_ref()?.steps.iter().any(|step| step.variant == variant).then_some(variant)
+    lesson.attempts.as_ref()?.steps.iter().any(|step| step.variant == variant).then_some(variant)
 }
 
-pub(super) fn repair(focus: Focus, variant: &str) -> Option<AnyView> {
-    let (code, run) = (use_context::<Code>()?, Run::start(focus, variant, REPAIR_PACE)?);
+pub(super) fn repair(lesson: Lesson, variant: &str) -> Option<AnyView> {
+    let (code, run) = (use_context::<Code>()?, Run::start(lesson, variant, REPAIR_PACE)?);
     let listings = run.listings;
     Effect::new(move |_| code.repair.write().listings = listings.get());
     Some(run.view(None))
@@ -41,11 +41,11 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn start(mut focus: Focus, variant: &str, pace: f64) -> Option<Self> {
-        let attempts = focus.attempts.take()?;
+    pub(super) fn start(mut lesson: Lesson, variant: &str, pace: f64) -> Option<Self> {
+        let attempts = lesson.attempts.take()?;
         let script = parse(&attempts.script).ok()?;
-        focus.steps = attempts.steps;
-        provide_context(focus.clone());
+        lesson.focus = attempts.steps;
+        provide_context(lesson.clone());
         let session = Session::new(Role::Learner, script);
         session.open(Record::after(variant, 1), Runtime::Simulator, Intent::Look);
         let has_run = Memo::new(move |_| session.n_run.get() == 1 && !session.is_busy());
@@ -61,7 +61,7 @@ impl Run {
         });
         let has_failed =
             Memo::new(move |_| !is_playing.get() && staged.snapshot.read().emphasis.has_harm());
-        let listings = listings(session, focus, has_failed);
+        let listings = listings(session, lesson, has_failed);
         Some(Self { session, is_playing, listings, has_failed, staged })
     }
 

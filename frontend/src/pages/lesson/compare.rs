@@ -10,7 +10,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::outline::{Page, Part};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
 use lessons::lesson::Lesson;
 use protocol::trace::TraceKind;
 
@@ -54,15 +54,14 @@ pub(super) fn compare_button(session: Session) -> Option<AnyView> {
 pub(super) fn CompareDialog(
     session: Session,
     lesson: Arc<Lesson>,
-    /// The focus before its goals were merged.
-    published: Focus,
+    /// The lesson before its goals were merged.
+    published: Lesson,
     open: RwSignal<bool>,
 ) -> impl IntoView {
-    let merged = use_context::<Focus>().unwrap_or_default();
     let content = move || {
         let lesson = Arc::clone(&lesson);
         if is_after_both_parts(session) {
-            provide_context(merged.clone());
+            provide_context(Lesson::clone(&lesson));
             return lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| {
                 both_parts(session, lesson)
             });
@@ -90,7 +89,7 @@ fn both_parts(session: Session, lesson: Arc<Lesson>) -> AnyView {
         None => first.open(Record::after("", outline.n_first), Runtime::Simulator, Intent::Look),
     }
     let shared = session.step_ids().into_iter().take(outline.n_shared).collect();
-    let conclusion = use_context::<Focus>().and_then(|focus| focus.comparison);
+    let conclusion = use_context::<Lesson>().and_then(|lesson| lesson.comparison);
     let conclusion = move || {
         let is_as_scripted = [first, session].iter().all(|run| run.divergence.read().is_none());
         let text = conclusion.as_ref().filter(|_| is_as_scripted)?;
@@ -140,7 +139,7 @@ fn comparison(
         let is_ready = runs.iter().all(|run| !run.stepping.get() && run.n_run.get() > 0);
         is_ready.then(|| runs.map(|run| outcomes_by_step(run, &skipped)))
     });
-    let scripted = use_context::<Focus>().map(|focus| focus.steps).unwrap_or_default();
+    let scripted = use_context::<Lesson>().map(|lesson| lesson.focus).unwrap_or_default();
     let key_steps = Memo::new(move |_| Some(key_steps(runs, &outcomes.get()?, &scripted)));
     let note = move || match other.lab_error.get() {
         Some(LabError::Failed(problem) | LabError::Unavailable(problem)) => {
@@ -289,7 +288,9 @@ fn has_rejection(session: Session, id: &str) -> bool {
 fn has_damage(session: Session, id: &str, scripted: &[StepFocus]) -> bool {
     let events = events_of(session, id);
     let variant = session.variant.get();
-    scripted.iter().any(|step| step.variant == variant && step.step == id && step.damage.is_some())
+    scripted
+        .iter()
+        .any(|step| step.variant == variant && step.step == id && !step.damage.is_empty())
         || session.playback.read().violations_in(events).next().is_some()
 }
 
@@ -304,7 +305,8 @@ fn outcomes_by_step(session: Session, skipped: &[String]) -> Vec<StepOutcomes> {
                 | TraceKind::Crashed { .. }
         )
     };
-    let steps = with_context(|it: &Focus| it.steps_of(&session.variant.read())).unwrap_or_default();
+    let steps =
+        with_context(|it: &Lesson| it.focus_of(&session.variant.read())).unwrap_or_default();
     let ids = session.step_ids().into_iter().take(session.n_run.get());
     ids.enumerate()
         .filter(|(_, id)| !skipped.contains(id))
@@ -332,21 +334,21 @@ mod tests {
     /// Two red diagrams would otherwise suggest that Part 2 changed nothing.
     #[test]
     fn compare_has_a_conclusion_if_both_parts_end_in_damage() {
-        for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+        for lesson in &COURSE.lessons {
             let (slug, script) = (&lesson.entry.slug, lesson.parse_script().unwrap());
             let outline = Outline::of(lesson, &script);
             let has_damage = |variant: &str| {
                 !play_lesson(slug, variant).violations().is_empty()
-                    || focus
-                        .steps
+                    || lesson
+                        .focus
                         .iter()
-                        .any(|step| step.variant == variant && step.damage.is_some())
+                        .any(|step| step.variant == variant && !step.damage.is_empty())
             };
             let needs_one = outline.is_some_and(|outline| {
                 outline.has_compare
                     && [Part::One, Part::Two].iter().all(|part| has_damage(outline.variant(*part)))
             });
-            assert!(focus.comparison.is_some() || !needs_one, "{slug}");
+            assert!(lesson.comparison.is_some() || !needs_one, "{slug}");
         }
     }
 }

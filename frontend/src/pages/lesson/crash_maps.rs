@@ -7,7 +7,7 @@ use frontend_core::simulation::SimulationError;
 use frontend_core::stage::{Act, Control, Scene};
 use leptos::html::Div;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::picture::{Designs, Map, Picture};
 use protocol::ids::NodeId;
 use script::{Script, Variant, parse};
@@ -48,8 +48,8 @@ fn scripted_sides(designs: &Designs) -> Option<AnyView> {
 }
 
 /// A node that the learner crashes is down in every variant of the lesson.
-pub(super) fn figure(script: Script, focus: Focus) -> AnyView {
-    frame(lazy_view!(simulator, |script: Script, focus: Focus| content(&script, &focus)))
+pub(super) fn figure(script: Script, lesson: Lesson) -> AnyView {
+    frame(lazy_view!(simulator, |script: Script, lesson: Lesson| content(&script, &lesson)))
 }
 
 fn frame(sides: AnyView) -> AnyView {
@@ -59,10 +59,12 @@ fn frame(sides: AnyView) -> AnyView {
     .into_any()
 }
 
-fn content(script: &Script, focus: &Focus) -> AnyView {
+fn content(script: &Script, lesson: &Lesson) -> AnyView {
     let crashed = RwSignal::new(Vec::new());
     let side = |variant: &Variant| {
-        let Picture::Map(map) = focus.step(&variant.id, 1)?.picture.clone()? else { return None };
+        let Picture::Map(map) = lesson.focus_at(&variant.id, 1)?.picture.clone()? else {
+            return None;
+        };
         Some(side(script.clone(), variant.clone(), map, crashed))
     };
     let (sides, outages): (Vec<_>, Vec<_>) = script.variants.iter().filter_map(side).unzip();

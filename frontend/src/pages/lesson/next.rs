@@ -6,7 +6,6 @@
 use frontend_core::session::machine::Press;
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::{Lesson, Prediction};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
@@ -83,10 +82,10 @@ pub(super) fn answer(session: Session, option: usize) {
 
 /// Selects the open question's `nth` option in display order, counting from 1. Returns false if no
 /// question is open.
-pub(super) fn select_option(session: Session, lesson: &Lesson, steps: &Focus, nth: usize) -> bool {
+pub(super) fn select_option(session: Session, lesson: &Lesson, nth: usize) -> bool {
     let Some(question) = untrack(|| session.open_question()) else { return false };
     let prediction = lesson.steps.iter().find_map(|step| step.prediction(&question));
-    let open = untrack(|| steps.step(&session.variant.read(), session.step.get()));
+    let open = untrack(|| lesson.focus_at(&session.variant.read(), session.step.get()));
     let order = match open.and_then(|it| it.pull_request.as_ref()) {
         // An attack hides the options.
         _ if untrack(|| session.attack()).is_some() => Vec::new(),

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use frontend_core::session::outline::{Page, Part};
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::{Lesson, Prediction, StepProse, VariantProse};
 use wasm_bindgen::JsCast as _;
 
@@ -78,8 +77,7 @@ fn is_attendee() -> bool {
 
 /// The variants that a learner can run from their start, which leaves out the optional endings.
 fn selectable_variants(lesson: &Lesson) -> Vec<VariantProse> {
-    let focus = use_context::<Focus>().unwrap_or_default();
-    let is_ending = |id: &str| focus.endings().any(|ending| ending.variant == id);
+    let is_ending = |id: &str| lesson.endings.iter().any(|ending| ending.variant == id);
     lesson.variants.iter().filter(|variant| !is_ending(&variant.id)).cloned().collect()
 }
 
@@ -142,7 +140,7 @@ fn step_page(
         lazy_view!(panels, |session: Session, code: Code| { goal::card(session, code.stage) })
     });
     let pull_request =
-        with_context(|it: &Focus| it.step(variant, step)?.pull_request.clone()).flatten();
+        with_context(|it: &Lesson| it.focus_at(variant, step)?.pull_request.clone()).flatten();
     let text = pull_request.as_ref().map_or(&prose.html, |it| &it.description_html);
     let html = step_html(session, lesson, prose, text, variant, step);
     let text = || view! { <div class="text" inner_html=move || html.get()></div> };
@@ -194,12 +192,12 @@ fn question_card(
     narrow: RwSignal<bool>,
 ) -> AnyView {
     let chosen = Memo::new(move |_| session.answer_at(step));
-    let focus = use_context::<Focus>().unwrap_or_default();
-    let open = focus.step(&session.variant.read(), step).cloned();
+    let lesson = use_context::<Lesson>().unwrap_or_default();
+    let open = lesson.focus_at(&session.variant.read(), step).cloned();
     let (action, pull_request) = open.map(|it| (it.action, it.pull_request)).unwrap_or_default();
     let has_run = |option: &usize| {
         !prediction.options[*option].right
-            && attempt::variant(&focus, &prediction.id, *option).is_some()
+            && attempt::variant(&lesson, &prediction.id, *option).is_some()
     };
     let repairs = Repairs {
         runnable: (0..prediction.options.len()).filter(has_run).collect(),

@@ -2,15 +2,15 @@
 
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 
 use crate::components::stage::code;
 use crate::session::Session;
 
 /// The changed code, which Next runs.
-pub(super) fn figure(session: Session, focus: &Focus, step: usize) -> AnyView {
+pub(super) fn figure(session: Session, lesson: &Lesson, step: usize) -> AnyView {
     let next = session.resolve(step + 1);
-    let listings = focus.listings_at(&next.variant, next.step).into_iter();
+    let listings = lesson.listings_at(&next.variant, next.step).into_iter();
     let cards = code::all(listings.map(Listing::from).filter(Listing::has_changes));
     view! {
         <section class="figure repaired" id="stage" aria-label="The fix" tabindex="0">

@@ -3,7 +3,7 @@
 use frontend_core::takeaway;
 use frontend_core::two_runs::Run;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::talk::Comparison;
 use script::Script;
 
@@ -13,24 +13,24 @@ use crate::components::diagram::Diagram;
 use crate::components::picture;
 use crate::components::stake::punchline;
 
-pub(super) fn figure(runs: Comparison, heading: String, script: Script, focus: Focus) -> AnyView {
+pub(super) fn figure(runs: Comparison, heading: String, script: Script, lesson: Lesson) -> AnyView {
     view! {
         <section class="figure takeaway" id="stage" aria-label="Two simulated runs">
             <h2 class="presented serif">{heading}</h2>
-            {sides(runs, script, focus)}
+            {sides(runs, script, lesson)}
         </section>
     }
     .into_any()
 }
 
-pub(in crate::pages) fn sides(runs: Comparison, script: Script, focus: Focus) -> AnyView {
-    lazy_view!(simulator, |runs: Comparison, script: Script, focus: Focus| simulate(
-        &runs, &script, &focus
+pub(in crate::pages) fn sides(runs: Comparison, script: Script, lesson: Lesson) -> AnyView {
+    lazy_view!(simulator, |runs: Comparison, script: Script, lesson: Lesson| simulate(
+        &runs, &script, &lesson
     ))
 }
 
-fn simulate(runs: &Comparison, script: &Script, focus: &Focus) -> AnyView {
-    match takeaway::runs(runs, script, focus) {
+fn simulate(runs: &Comparison, script: &Script, lesson: &Lesson) -> AnyView {
+    match takeaway::runs(runs, script, lesson) {
         Some(both) => both
             .into_iter()
             .map(|run| side(run, *runs == Comparison::InDoubt))

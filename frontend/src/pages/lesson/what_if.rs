@@ -2,7 +2,7 @@
 
 use frontend_core::goal::attack::{Attack, Input, Moves};
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::talk::WhatIf;
 
 use super::{attack, attempt, code, preview};
@@ -13,26 +13,26 @@ use crate::room::context::{InRoom, Role};
 const PACE: f64 = 0.5;
 const MOVE_MS: u32 = 900;
 
-pub(super) fn shown(room: InRoom, focus: &Focus) -> Option<WhatIf> {
+pub(super) fn shown(room: InRoom, lesson: &Lesson) -> Option<WhatIf> {
     let id = room.connection.replay().filter(|_| room.role != Role::Solo)?;
-    focus.what_if(id.as_str()).cloned()
+    lesson.what_if(id.as_str()).cloned()
 }
 
 /// Takes the place of the lesson's text, diagram and code.
 pub(in crate::pages) fn screen(
-    focus: Focus,
+    lesson: Lesson,
     WhatIf { id, question, .. }: WhatIf,
 ) -> Option<AnyView> {
     let room = use_context::<InRoom>()?;
     let heading = question.clone();
-    let run = match focus.attack(&id) {
+    let run = match lesson.attack(&id) {
         Some(_) => {
-            lazy_view!(simulator, |room: InRoom, focus: Focus, id: String, question: String| {
-                scripted_attack(room, focus, id, question)
+            lazy_view!(simulator, |room: InRoom, lesson: Lesson, id: String, question: String| {
+                scripted_attack(room, lesson, id, question)
             })
         }
         None => {
-            let run = attempt::Run::start(focus, &id, PACE)?;
+            let run = attempt::Run::start(lesson, &id, PACE)?;
             let (session, code) = (run.session, code::column(run.listings));
             follow(room, run.is_playing, Callback::new(move |()| session.skip()));
             (run.view(Some(question)), code).into_any()
@@ -45,10 +45,10 @@ pub(in crate::pages) fn screen(
     Some(view.into_any())
 }
 
-fn scripted_attack(room: InRoom, focus: Focus, id: String, question: String) -> AnyView {
+fn scripted_attack(room: InRoom, lesson: Lesson, id: String, question: String) -> AnyView {
     let state = RwSignal::new(Attack::new(Moves::Scripted(1)));
     let send = Callback::new(move |input| state.write().handle(input));
-    let run = attack::simulate(focus, id, state.into(), send, MOVE_MS);
+    let run = attack::simulate(lesson, id, state.into(), send, MOVE_MS);
     let is_playing = Memo::new(move |_| run.read().is_playing);
     follow(room, is_playing, Callback::new(move |()| send.run(Input::Show)));
     let code = code::column(Memo::new(move |_| run.read().listings.clone()));

@@ -141,8 +141,6 @@ pub(super) fn lesson(
         predictions: Vec::new(),
     });
     Some(Lesson {
-        then: None,
-        measure: None,
         entry: Entry {
             number: 0,
             slug: String::new(),
@@ -151,21 +149,17 @@ pub(super) fn lesson(
             minutes: 2,
             in_an_hour: false,
         },
-        paper: Vec::new(),
-        cases: Vec::new(),
-        claims: Vec::new(),
         intro_html: format!(
             "<p>The model checker found a counterexample. {descriptions}</p><p>{rules}</p><p>Each \
              step runs on real Durable Objects. {replay_note}.</p>"
         ),
-        variants: Vec::new(),
         steps: steps.collect(),
         debrief_html: format!(
             "<p>{descriptions}</p><p>No shorter schedule within the bounds causes this violation. <a \
              href=\"{url}\">Search again</a> with \
              different rules or bounds to look for another counterexample.</p>"
         ),
-        sources: Vec::new(),
         script: replay.script.clone(),
+        ..Lesson::default()
     })
 }

@@ -2,7 +2,6 @@
 
 use frontend_core::stage::{self, Change, Line};
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::listing::{Listing, ListingLine};
 
@@ -37,13 +36,13 @@ const AFTER: [Version; 2] = [
 ];
 
 impl Version {
-    fn find<'a>(&self, path: &'a [(Lesson, Focus)]) -> Option<&'a Listing> {
-        let (_, focus) = path.iter().find(|(lesson, _)| lesson.entry.slug == self.lesson)?;
-        focus.listings.iter().find(|listing| listing.id == self.listing)
+    fn find<'a>(&self, path: &'a [Lesson]) -> Option<&'a Listing> {
+        let lesson = path.iter().find(|lesson| lesson.entry.slug == self.lesson)?;
+        lesson.listings.iter().find(|listing| listing.id == self.listing)
     }
 }
 
-pub(super) fn before_and_after(path: &[(Lesson, Focus)]) -> Option<AnyView> {
+pub(super) fn before_and_after(path: &[Lesson]) -> Option<AnyView> {
     let original = BEFORE.find(path)?;
     // `is_fix` covers only one lesson's repair.
     let line = |line: &ListingLine| {
@@ -67,8 +66,8 @@ mod tests {
 
     #[test]
     fn every_version_is_a_listing_on_the_path() {
-        let course = COURSE.lessons.iter().cloned().zip(COURSE.focus.iter().cloned());
-        let path: Vec<_> = course.filter(|(lesson, _)| lesson.entry.in_an_hour).collect();
+        let course = COURSE.lessons.iter().cloned();
+        let path: Vec<_> = course.filter(|lesson| lesson.entry.in_an_hour).collect();
         for version in [BEFORE].iter().chain(&AFTER) {
             assert!(version.find(&path).is_some(), "{}", version.listing);
         }

@@ -2,7 +2,6 @@
 
 use frontend_core::session::record::Answers;
 use leptos::prelude::*;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 
 use crate::client::lesson;
@@ -20,15 +19,15 @@ pub(super) struct Question {
 
 /// A lesson's questions, each linked to the first variant that asks it. A goal asks none, and an
 /// optional ending's question counts only once it is answered.
-pub(super) fn questions(lesson: &Lesson, focus: &Focus, answers: &Answers) -> Vec<Question> {
+pub(super) fn questions(lesson: &Lesson, answers: &Answers) -> Vec<Question> {
     let Ok(script) = lesson.parse_script() else { return Vec::new() };
     let mut found: Vec<Question> = Vec::new();
     for variant in &lesson.variants {
         let is_played = |step: &str| {
-            focus.goals.iter().any(|goal| goal.replaces(&variant.id, step))
-                || focus.skipped.iter().any(|it| it.is(&variant.id, step))
+            lesson.goals.iter().any(|goal| goal.replaces(&variant.id, step))
+                || lesson.skipped.iter().any(|it| it.is(&variant.id, step))
         };
-        let is_optional = focus.endings().any(|ending| ending.variant == variant.id);
+        let is_optional = lesson.endings.iter().any(|ending| ending.variant == variant.id);
         for step in script.steps_of(&variant.id).filter(|step| !is_played(&step.id)) {
             let Some(prose) = lesson.step(&step.id) else { continue };
             let asked = step.prediction(&variant.id).and_then(|asked| prose.prediction(&asked.id));
@@ -84,10 +83,10 @@ mod tests {
     #[test]
     fn an_optional_review_counts_only_once_it_is_answered() {
         let course = &frontend_core::test_logs::COURSE;
-        let last = course.lessons.iter().position(|it| it.entry.slug == "do-you-need-a-lock");
-        let (lesson, focus) = (&course.lessons[last.unwrap()], &course.focus[last.unwrap()]);
-        assert_eq!(questions(lesson, focus, &Answers::new()).len(), 6);
-        assert_eq!(questions(lesson, focus, &[("booking".to_owned(), 0)].into()).len(), 7);
+        let lesson =
+            course.lessons.iter().find(|it| it.entry.slug == "do-you-need-a-lock").unwrap();
+        assert_eq!(questions(lesson, &Answers::new()).len(), 6);
+        assert_eq!(questions(lesson, &[("booking".to_owned(), 0)].into()).len(), 7);
     }
 
     #[test]
@@ -100,18 +99,14 @@ mod tests {
             let mut asked: Vec<_> =
                 lesson.steps.iter().flat_map(|step| &step.predictions).collect();
             asked.retain(|question| ids.contains(&&question.id));
-            let unanswered = questions(lesson, &Focus::default(), &Answers::new());
+            let unanswered = questions(lesson, &Answers::new());
             let names: BTreeSet<_> = unanswered.iter().map(|it| (&it.topic, &it.html)).collect();
             assert!(names.iter().all(|(topic, _)| !topic.contains("the fix")), "{names:?}");
             assert_eq!([unanswered.len(), names.len()], [asked.len(); 2], "{unanswered:?}");
             for question in asked {
                 let options = question.options.iter().map(|option| option.right).enumerate();
                 for (option, expected) in options.chain([(NO_GUESS, false)]) {
-                    let graded = questions(
-                        lesson,
-                        &Focus::default(),
-                        &[(question.id.clone(), option)].into(),
-                    );
+                    let graded = questions(lesson, &[(question.id.clone(), option)].into());
                     let graded = graded.iter().filter_map(|one| Some((&one.id, one.is_correct?)));
                     assert_eq!(graded.collect::<Vec<_>>(), [(&question.id, expected)]);
                 }

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::path;
 
@@ -22,18 +21,18 @@ pub(super) fn results(course: Vec<Entry>, progress: RwSignal<Saved>) -> AnyView 
     let fetch = || async {
         let mut lessons = Vec::new();
         for slug in path::lessons() {
-            lessons.push(lesson::load_with_focus(slug.to_owned()).await.ok()?);
+            lessons.push(lesson::load(slug.to_owned()).await.ok()?);
         }
         Some(lessons)
     };
     with_retry("your results", fetch, move |lessons| summary(&course, lessons, &progress.read()))
 }
 
-fn summary(course: &[Entry], lessons: &[(Lesson, Focus)], saved: &Saved) -> AnyView {
+fn summary(course: &[Entry], lessons: &[Lesson], saved: &Saved) -> AnyView {
     let Some((last, earlier)) = lessons.split_last() else { return ().into_any() };
-    let graded = |(lesson, focus): &(Lesson, Focus)| {
+    let graded = |lesson: &Lesson| {
         let answers = saved.get(&lesson.entry.slug).map(|saved| saved.answers.clone());
-        questions(lesson, focus, &answers.unwrap_or_default())
+        questions(lesson, &answers.unwrap_or_default())
     };
     let title = match path::lessons().all(|slug| is_done(saved, slug)) {
         true => "You finished the one-hour path",

@@ -1,7 +1,7 @@
 //! The screen after the last stop: what to do at work, and where to continue.
 
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::plan::PresenterGuide;
 use lessons::talk::{Closing, WhatIf};
 use room::plan::Plan;
@@ -65,10 +65,10 @@ pub(super) fn screen(room: InRoom) -> AnyView {
     let shown = Memo::new(move |_| {
         let id = room.connection.replay().filter(|_| shows_slide(room))?;
         presented
-            .with(|all| all.what_if(id.as_str()).map(|(focus, it)| (focus.clone(), it.clone())))
+            .with(|all| all.what_if(id.as_str()).map(|(lesson, it)| (lesson.clone(), it.clone())))
     });
     (move || match shown.get() {
-        Some((focus, shown)) => untrack(|| replay(room, focus, shown)),
+        Some((lesson, shown)) => untrack(|| replay(room, lesson, shown)),
         None => untrack(|| last_page(room, presented)),
     })
     .into_any()
@@ -79,7 +79,7 @@ fn shows_slide(room: InRoom) -> bool {
     room.is_projector && untrack(|| room.connection.is_host())
 }
 
-fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
+fn replay(room: InRoom, lesson: Lesson, shown: WhatIf) -> AnyView {
     let presents = present_mode();
     room.project(None, Signal::default());
     on_press(room, presents, Callback::new(move |press| _ = room.press_in_replay(press)));
@@ -89,7 +89,7 @@ fn replay(room: InRoom, focus: Focus, shown: WhatIf) -> AnyView {
                 <RoomMenu connection=room.connection />
                 <PresentButton is_on=presents />
             </Toolbar>
-            <main id="main" class="lesson" data-what-if="" tabindex="-1">{what_if::screen(focus, shown)}</main>
+            <main id="main" class="lesson" data-what-if="" tabindex="-1">{what_if::screen(lesson, shown)}</main>
             {replay_bar(room)}
         </div>
     }

@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 use frontend_core::catalog::is_challenge;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::talk::WhatIf;
 use room::plan::{Content, Stop};
@@ -23,7 +22,7 @@ use crate::room::question::Question;
 
 #[derive(Clone, PartialEq, Eq)]
 pub(super) enum Source {
-    Lesson(Box<Lesson>, Box<Focus>),
+    Lesson(Box<Lesson>),
     Challenge(Box<Challenge>),
 }
 
@@ -31,8 +30,8 @@ async fn load(slug: String) -> (String, Result<Source, String>) {
     let source = match is_challenge(&slug) {
         true => load_challenge(slug.clone()).await.map(|it| Source::Challenge(it.into())),
         false => {
-            let loaded = lesson::load_with_focus(slug.clone()).await;
-            loaded.map(|(lesson, focus)| Source::Lesson(lesson.into(), focus.into()))
+            let loaded = lesson::load(slug.clone()).await;
+            loaded.map(|lesson| Source::Lesson(lesson.into()))
         }
     };
     (slug, source)
@@ -80,7 +79,7 @@ impl CurrentStop {
         });
         let script = Memo::new(move |_| match (stop.get()?.content, &*source.read()) {
             (Content::Scenario(text), _) => script::parse(&text).ok(),
-            (_, Some(Ok(Source::Lesson(lesson, _)))) => lesson.parse_script().ok(),
+            (_, Some(Ok(Source::Lesson(lesson)))) => lesson.parse_script().ok(),
             _ => None,
         });
         let position = Memo::new(move |_| {
@@ -89,16 +88,16 @@ impl CurrentStop {
         });
         let variant = Memo::new(move |_| position.get().map(|(variant, _)| variant));
         let screens = Memo::new(move |_| match &*source.read() {
-            Some(Ok(Source::Lesson(lesson, focus))) => {
-                Some(screens::of_lesson(lesson, focus, variant.get().as_deref()))
+            Some(Ok(Source::Lesson(lesson))) => {
+                Some(screens::of_lesson(lesson, variant.get().as_deref()))
             }
             _ => script.read().as_ref().map(screens::of_scenario),
         });
         let has_ended = Memo::new(move |_| connection.workshop.read().has_ended);
         let presented = closing::Presented::load(connection);
         let what_if = Memo::new(move |_| match &*source.read() {
-            Some(Ok(Source::Lesson(_, focus))) => {
-                focus.what_if(connection.replay()?.as_str()).cloned()
+            Some(Ok(Source::Lesson(lesson))) => {
+                lesson.what_if(connection.replay()?.as_str()).cloned()
             }
             _ => presented.with(|all| Some(all.what_if(connection.replay()?.as_str())?.1.clone())),
         });
@@ -118,7 +117,7 @@ impl CurrentStop {
 
     pub(super) fn title(self) -> String {
         match (&*self.source.read(), self.stop.get()) {
-            (Some(Ok(Source::Lesson(lesson, _))), _) => lesson.entry.title.clone(),
+            (Some(Ok(Source::Lesson(lesson))), _) => lesson.entry.title.clone(),
             (Some(Ok(Source::Challenge(it))), _) => format!("Challenge: {}", it.summary.title),
             (_, Some(Stop { content: Content::Question(_), .. })) => "Question".to_owned(),
             (_, Some(stop)) => stop.title,
@@ -141,7 +140,7 @@ impl CurrentStop {
             return Some(Question::custom(&stop.title, &choices));
         }
         match self.source.read().as_ref()?.as_ref().ok()? {
-            Source::Lesson(lesson, _) => Question::in_lesson(lesson, poll.question.id.as_str()),
+            Source::Lesson(lesson) => Question::in_lesson(lesson, poll.question.id.as_str()),
             Source::Challenge(challenge) => Some(Question::from_fixes(challenge)),
         }
     }

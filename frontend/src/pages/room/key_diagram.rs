@@ -5,7 +5,8 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::focus::Replacement;
+use lessons::lesson::Lesson;
 use lessons::talk::Comparison;
 use script::Script;
 
@@ -20,31 +21,31 @@ use crate::session::staging::{Staged, staged};
 const PRINTED: StillSize = StillSize(680.0, None);
 
 /// The diagram after `screen` of `script`, if it is a key diagram.
-pub(super) fn key_diagram(script: &Script, focus: &Focus, screen: &Screen) -> Option<AnyView> {
+pub(super) fn key_diagram(script: &Script, lesson: &Lesson, screen: &Screen) -> Option<AnyView> {
     let runs = match screen.page {
-        Page::Takeaways => focus.takeaway.as_ref().map(|it| it.runs.clone()),
-        _ => {
-            focus.step(&screen.variant, screen.step)?.shows_two_runs.then_some(Comparison::InDoubt)
-        }
+        Page::Takeaways => lesson.takeaway.as_ref().map(|it| it.runs.clone()),
+        _ => (lesson.focus_at(&screen.variant, screen.step)?.replacement
+            == Some(Replacement::TwoRuns))
+        .then_some(Comparison::InDoubt),
     };
     match runs {
         Some(runs) => {
             provide_context(PRINTED);
-            Some(view! { <div class="key-diagram">{takeaway::sides(runs, script.clone(), focus.clone())}</div> }.into_any())
+            Some(view! { <div class="key-diagram">{takeaway::sides(runs, script.clone(), lesson.clone())}</div> }.into_any())
         }
-        None => screen.has_key_diagram.then(|| diagram_after(script, focus, screen)),
+        None => screen.has_key_diagram.then(|| diagram_after(script, lesson, screen)),
     }
 }
 
-fn diagram_after(script: &Script, focus: &Focus, screen: &Screen) -> AnyView {
-    let (script, focus, variant, step) =
-        (script.clone(), focus.clone(), screen.variant.clone(), screen.step);
-    view! { <Simulated script focus variant step /> }.into_any()
+fn diagram_after(script: &Script, lesson: &Lesson, screen: &Screen) -> AnyView {
+    let (script, lesson, variant, step) =
+        (script.clone(), lesson.clone(), screen.variant.clone(), screen.step);
+    view! { <Simulated script lesson variant step /> }.into_any()
 }
 
 #[component]
-fn Simulated(script: Script, focus: Focus, variant: String, step: usize) -> impl IntoView {
-    provide_context(focus);
+fn Simulated(script: Script, lesson: Lesson, variant: String, step: usize) -> impl IntoView {
+    provide_context(lesson);
     let session = Session::new(Role::Learner, script);
     // The later steps run too, so that this one has the responses that arrive after its last command.
     let run = Run { n_reached: session.script().steps_of(&variant).count(), ..Run::default() };

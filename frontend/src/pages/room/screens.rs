@@ -4,7 +4,6 @@
 use frontend_core::session::outline::{Outline, Page, Part, step_heading};
 use leptos::prelude::*;
 use lessons::estimate::Estimate;
-use lessons::focus::Focus;
 use lessons::html::plain_text;
 use lessons::lesson::Lesson;
 use lessons::listing::Listing;
@@ -107,7 +106,7 @@ pub(super) fn of_scenario(script: &Script) -> Vec<Screen> {
 }
 
 /// The screens that Next goes through in a run that includes `variant`, or else the default run.
-pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -> Vec<Screen> {
+pub(super) fn of_lesson(lesson: &Lesson, variant: Option<&str>) -> Vec<Screen> {
     let Ok(script) = lesson.parse_script() else { return Vec::new() };
     let (outline, variant) =
         (Outline::of(lesson, &script), variant.unwrap_or(script.default_variant()));
@@ -130,9 +129,9 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
             Page::Introduction => text("Introduction", &lesson.intro_html),
             Page::Step => {
                 let listings: Vec<_> =
-                    focus.listings_at(variant, step).into_iter().cloned().collect();
+                    lesson.listings_at(variant, step).into_iter().cloned().collect();
                 let is_new = std::mem::replace(&mut shown, listings.clone()) != listings;
-                let screen = step_screen(lesson, focus, &script, variant, outline.as_ref(), step)?;
+                let screen = step_screen(lesson, &script, variant, outline.as_ref(), step)?;
                 Some(Screen { listings: if is_new { listings } else { Vec::new() }, ..screen })
             }
             Page::Takeaways => text("Key takeaways", &lesson.debrief_html),
@@ -143,7 +142,6 @@ pub(super) fn of_lesson(lesson: &Lesson, focus: &Focus, variant: Option<&str>) -
 
 fn step_screen(
     lesson: &Lesson,
-    focus: &Focus,
     script: &Script,
     variant: &str,
     outline: Option<&Outline>,
@@ -154,15 +152,15 @@ fn step_screen(
     let lead_in = lesson.lead_in(variant, &step.id).unwrap_or_default();
     let html = [lead_in, &prose.html, prose.in_variant(variant).unwrap_or_default()].concat();
     let question = step.prediction(variant).and_then(|asked| prose.prediction(&asked.id));
-    let own = focus.step(variant, number);
+    let own = lesson.focus_at(variant, number);
     let is_review = own.is_some_and(|step| step.is_review);
     let mut notes = own.and_then(|step| step.notes.clone());
-    if let Some(notes) = notes.as_mut().filter(|_| own.is_some_and(|step| step.is_slide)) {
+    if let Some(notes) = notes.as_mut().filter(|_| own.is_some_and(|step| step.is_slide())) {
         notes.html.insert_str(0, &html);
     }
     let is_raised = |WhatIf { from, .. }: &&WhatIf| match from
         .iter()
-        .find(|(variant, step)| focus.has_step(variant, step))
+        .find(|(variant, step)| lesson.has_step(variant, step))
     {
         Some((own_variant, own_step)) => own_variant == variant && *own_step == step.id,
         None => from.is_empty() && number == 1 && variant == script.default_variant(),
@@ -171,7 +169,7 @@ fn step_screen(
     Some(Screen {
         has_key_diagram: is_drawn && notes.is_some(),
         notes,
-        what_ifs: focus.what_ifs.iter().filter(is_raised).cloned().collect(),
+        what_ifs: lesson.what_ifs.iter().filter(is_raised).cloned().collect(),
         question: question.map(Question::from_prediction),
         estimate: Estimate::step(question.is_some(), is_review),
         is_drawn,
@@ -217,9 +215,8 @@ mod tests {
     use super::*;
 
     fn all() -> impl Iterator<Item = (&'static str, Vec<Screen>)> {
-        let short = COURSE.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
-        let lessons = COURSE.lessons.iter().zip(&COURSE.focus).chain(short);
-        lessons.map(|(lesson, focus)| (lesson.entry.slug.as_str(), of_lesson(lesson, focus, None)))
+        let lessons = COURSE.lessons.iter().chain(&COURSE.short_versions);
+        lessons.map(|lesson| (lesson.entry.slug.as_str(), of_lesson(lesson, None)))
     }
 
     #[test]

@@ -4,7 +4,7 @@
 //! a built-in plan, and `#plan=JSON` has any other.
 
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::plan::PresenterGuide;
 use room::plan::{Content, Plan, Stop};
 use script::Script;
@@ -159,7 +159,7 @@ impl Writer<'_> {
                     .into_any()
             }
             Content::Scenario(text) => match script::parse(text) {
-                Ok(script) => all(&screens::of_scenario(&script), &script, &Focus::default(), later),
+                Ok(script) => all(&screens::of_scenario(&script), &script, &Lesson::default(), later),
                 Err(error) => plain_text(&format!("The scenario's script is invalid: {error}.")),
             },
             Content::Lesson(slug) => self.lesson(slug.as_str(), later),
@@ -176,11 +176,11 @@ impl Writer<'_> {
                 }
             );
         }
-        match self.material.lesson_with_focus(slug) {
-            Some((lesson, focus)) => all(
-                &screens::of_lesson(lesson, focus, None),
+        match self.material.lesson(slug) {
+            Some(lesson) => all(
+                &screens::of_lesson(lesson, None),
                 &lesson.parse_script().unwrap_or_default(),
-                focus,
+                lesson,
                 later,
             ),
             None => plain_text("The course no longer has this lesson."),
@@ -188,14 +188,14 @@ impl Writer<'_> {
     }
 }
 
-fn all(screens: &[Screen], script: &Script, focus: &Focus, later: &[Stop]) -> AnyView {
+fn all(screens: &[Screen], script: &Script, lesson: &Lesson, later: &[Stop]) -> AnyView {
     let one = |(index, screen): (usize, &Screen)| {
         let question = screen.question.clone().map(|it| answer_key(it, Signal::default()));
         view! {
             <p class="eyebrow screen-number">{screens::number(index, screens)}</p>
             {screen.script()}
             {question}
-            {key_diagram(script, focus, screen)}
+            {key_diagram(script, lesson, screen)}
             {screen.revealed_html().map(prose)}
             {what_ifs::in_print(&what_ifs::unspoiling(screen, later))}
         }

@@ -49,16 +49,13 @@ pub(super) fn slide(text: &str) -> AnyView {
 
 fn lesson(room: InRoom, slug: Name) -> AnyView {
     let slug = StoredValue::new(slug.to_string());
-    let lesson = start_loading(lesson::load_with_focus(slug.get_value()));
-    let retry = move || load_into(lesson, lesson::load_with_focus(slug.get_value()));
+    let lesson = start_loading(lesson::load(slug.get_value()));
+    let retry = move || load_into(lesson, lesson::load(slug.get_value()));
     (move || match lesson.get() {
         None => closed::message("Loading the lesson…", ().into_any()),
         Some(Err(problem)) => unavailable(room, problem, button("Try again", retry)),
         // The room keeps the position. Without a slug, the browser's own progress is left alone.
-        Some(Ok((lesson, focus))) => {
-            provide_context(focus);
-            view! { <LessonPlayer lesson slug=String::new() /> }.into_any()
-        }
+        Some(Ok(lesson)) => view! { <LessonPlayer lesson slug=String::new() /> }.into_any(),
     })
     .into_any()
 }

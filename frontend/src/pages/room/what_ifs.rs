@@ -20,11 +20,9 @@ pub(super) fn unspoiling(screen: &Screen, later: &[Stop]) -> Vec<WhatIf> {
 
 /// Each lesson's title and what-ifs, if it has any.
 pub(super) fn of_lessons(material: &Material) -> Vec<(String, Vec<WhatIf>)> {
-    let lessons = material.lessons().iter().filter(|(_, focus)| !focus.what_ifs.is_empty());
+    let lessons = material.lessons().iter().filter(|lesson| !lesson.what_ifs.is_empty());
     lessons
-        .map(|(lesson, focus)| {
-            (without_subtitle(&lesson.entry.title).to_owned(), focus.what_ifs.clone())
-        })
+        .map(|lesson| (without_subtitle(&lesson.entry.title).to_owned(), lesson.what_ifs.clone()))
         .collect()
 }
 
@@ -51,10 +49,10 @@ mod tests {
 
     #[test]
     fn a_what_if_is_withheld_while_the_stop_that_it_solves_is_still_to_come() {
-        let (lesson, focus) = &COURSE.short_versions[0];
+        let lesson = &COURSE.short_versions[0];
         let offers_gap = |later: &str| {
             let later = [Stop::new("", Content::Lesson(later.try_into().unwrap()))];
-            of_lesson(lesson, focus, None)
+            of_lesson(lesson, None)
                 .iter()
                 .flat_map(|it| unspoiling(it, &later))
                 .any(|it| it.id == "a-first-fenced")

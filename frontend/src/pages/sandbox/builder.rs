@@ -2,7 +2,7 @@
 
 use frontend_core::faults;
 use leptos::prelude::*;
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::rules::{RuleValue, RulesUpdate};
 use script::Declarations;
@@ -80,7 +80,7 @@ fn add_object(session: Session, kind: ObjectKind, names: &[&str]) -> Option<()> 
         session.declare(node, default_rules(kind));
         return Some(());
     }
-    let open = untrack(|| session.plan(&Focus::default(), |lab| faults::open_account(lab, node)))?;
+    let open = untrack(|| session.plan(&Lesson::default(), |lab| faults::open_account(lab, node)))?;
     session.run_experiment(move || Ok(open.clone()));
     Some(())
 }

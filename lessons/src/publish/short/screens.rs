@@ -1,6 +1,5 @@
 //! Applies a lesson's `## screen` sections to one of its short versions.
 
-use crate::focus::Focus;
 use crate::lesson::Lesson;
 use crate::publish::directive::Directive;
 use crate::publish::page::Page;
@@ -29,8 +28,8 @@ pub(super) fn reword(page: &Page, script: &mut Script, lesson: &mut Lesson) -> R
     Ok(())
 }
 
-/// The short version's focus. A screen's directive replaces its step's directives of that name.
-pub(super) fn focus(page: &Page, script: &Script, lesson: &Lesson) -> Result<Focus, String> {
+/// Adds the short version's focus. A screen's directive replaces its step's directives of that name.
+pub(super) fn add_focus(page: &Page, script: &Script, lesson: &mut Lesson) -> Result<(), String> {
     let mut short = Page { steps: Default::default(), goals: Default::default(), ..page.clone() };
     let variants: Vec<_> = script.variants.iter().map(|variant| variant.id.clone()).collect();
     short.front_matter.endings.clear();
@@ -51,12 +50,13 @@ pub(super) fn focus(page: &Page, script: &Script, lesson: &Lesson) -> Result<Foc
     }
     // An invariant may apply only to steps that this version drops.
     let invariants = std::mem::take(&mut short.front_matter.invariants);
-    let mut focus = Focus { invariants, ..focus::read(lesson, &short)? };
-    for step in &mut focus.steps {
+    focus::add(lesson, &short)?;
+    lesson.invariants = invariants;
+    for step in &mut lesson.focus {
         let Some(screen) = page.talk.screen(&step.step) else { continue };
         let text = [screen.text(), screen.part(&format!("in {}", step.variant))].join("\n\n");
         let (html, revealed_html) = (talk::html(&text)?, talk::html(screen.part("revealed"))?);
         step.notes = (!html.is_empty()).then_some(Notes { html, revealed_html });
     }
-    Ok(focus)
+    Ok(())
 }

@@ -10,7 +10,7 @@ fn sweep_crashes_block_exactly_the_transfers_that_need_their_nodes() {
     let index = COURSE.lessons.iter().position(|it| it.entry.slug == "blast-radius").unwrap();
     let script = COURSE.lessons[index].parse_script().unwrap();
     for variant in ["shared", "own"] {
-        let picture = &COURSE.focus[index].step(variant, 1).unwrap().picture;
+        let picture = &COURSE.lessons[index].focus_at(variant, 1).unwrap().picture;
         let Some(Picture::Map(map)) = picture else { panic!("no map") };
         // Three bits per transfer: the payer, the coordinator and the payee.
         for bits in sweep::cases(0..0o1000_u32) {
@@ -66,8 +66,8 @@ fn a_map_shows_a_cause_only_after_its_failure() {
 fn a_quorum_that_has_lost_a_server_is_only_a_belief() {
     let script = "clients A B\nserver one two three four five\nunreachable four\n\
         unreachable five\nA redlock ttl=1h\n";
-    let focus = COURSE.lessons.iter().position(|it| it.entry.slug == "redlock").unwrap();
-    let map = COURSE.focus[focus].steps.iter().find_map(|step| match &step.picture {
+    let lesson = COURSE.lessons.iter().position(|it| it.entry.slug == "redlock").unwrap();
+    let map = COURSE.lessons[lesson].focus.iter().find_map(|step| match &step.picture {
         Some(Picture::Map(map)) => Some(map),
         _ => None,
     });

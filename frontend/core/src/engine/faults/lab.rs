@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
+use lessons::lesson::Lesson;
 use lessons::picture::{Map, Picture};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
@@ -38,17 +39,17 @@ impl<'a> Lab<'a> {
         log: &'a Playback,
         script: &'a Script,
         variant: &'a str,
-        focus: &Focus,
+        lesson: &Lesson,
         step: Option<&str>,
         now_ms: u64,
     ) -> Self {
         let state = log.snapshot_at(log.len());
         let mut staged = state.clone();
-        let steps = focus.steps_of(variant);
+        let steps = lesson.focus_of(variant);
         log.stage(&mut staged, step, &steps);
         let position = steps.iter().position(|it| Some(it.step.as_str()) == step).unwrap_or(0);
         let mut listings =
-            (1..=position + 1).rev().flat_map(|step| focus.listings_at(variant, step));
+            (1..=position + 1).rev().flat_map(|step| lesson.listings_at(variant, step));
         let listed = listings.find_map(Program::of_listing);
         let step = steps.into_iter().nth(position).filter(|_| !variant.is_empty());
         Self {
@@ -57,7 +58,7 @@ impl<'a> Lab<'a> {
             variant,
             state,
             now_ms,
-            shows_anatomy: focus.shows_anatomy,
+            shows_anatomy: lesson.shows_anatomy,
             staged,
             listed,
             step,
@@ -98,7 +99,7 @@ impl<'a> Lab<'a> {
     pub(super) fn can_host(&self, experiment: &Experiment) -> bool {
         // A slide shows code that the lab doesn't run yet.
         let is_scripted =
-            self.step.as_ref().is_some_and(|step| step.has_scripted_clients || step.is_slide);
+            self.step.as_ref().is_some_and(|step| step.has_scripted_clients || step.is_slide());
         let mut objects = experiment.actors.iter().filter(|node| !node.is_client());
         // A crash point would take down one object of a shared node, and spare the others.
         let fits = |node| self.fits_map(node) && self.shared_node(node).is_none();

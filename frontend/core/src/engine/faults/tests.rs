@@ -1,4 +1,4 @@
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::scenarios::TRANSFER;
 use script::driver::Driver as _;
 use script::sim_driver::block_on;
@@ -47,7 +47,7 @@ fn return_and_finish(
 #[test]
 fn sweep_every_lesson_survives_every_entry_at_every_step() {
     let (mut problems, mut n_tried, next) = (Vec::new(), 0, random(65));
-    for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
+    for lesson in sweep::cases(COURSE.lessons.iter()) {
         let script = lesson.parse_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let steps: Vec<_> = script.steps_of(variant).map(|step| step.id.as_str()).collect();
@@ -59,7 +59,7 @@ fn sweep_every_lesson_survives_every_entry_at_every_step() {
                 for open in [steps[..n_run].last(), steps.get(n_run).or(steps.last())]
                     .map(Option::<&&str>::copied)
                 {
-                    let entries = before.entries(focus, open);
+                    let entries = before.entries(lesson, open);
                     assert!(!entries.is_empty(), "{place}");
                     for entry in entries {
                         if tried.contains(&entry) {
@@ -67,7 +67,7 @@ fn sweep_every_lesson_survives_every_entry_at_every_step() {
                         }
                         let mut run = Run::at(&script, variant, n_run, seed);
                         let result = run.try_entry(&entry).and_then(|()| {
-                            let later = run.entries(focus, open);
+                            let later = run.entries(lesson, open);
                             let result = run.try_entry(&later[next() as usize % later.len()]);
                             result.map_err(|problem| format!("after {}: {problem}", entry.title))
                         });
@@ -103,7 +103,7 @@ fn sweep_random_experiments_in_each_example_record_a_script_that_replays() {
             let mut run = Run::at(&script, "", script.steps.len(), seed);
             run.runner.start_recording();
             for _ in 0..6 {
-                let entries = run.entries(&Focus::default(), None);
+                let entries = run.entries(&Lesson::default(), None);
                 let Some(entry) = entries.get(next() as usize % entries.len().max(1)) else {
                     break;
                 };

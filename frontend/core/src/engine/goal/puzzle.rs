@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn a_lesson_labels_exactly_the_moves_of_its_puzzle() {
         for rules in PUZZLES {
-            let mut goals = COURSE.focus.iter().flat_map(|focus| &focus.goals);
+            let mut goals = COURSE.lessons.iter().flat_map(|lesson| &lesson.goals);
             let goal = goals.find(|goal| goal.id == rules.goal).expect(rules.goal);
             assert_eq!(
                 Vec::from_iter(goal.moves.iter().map(|it| it.id.as_str())),

@@ -106,9 +106,9 @@ fn every_control_is_on_something_that_its_step_draws() {
                     map.dependencies.iter().any(|it| it.node.name() == name)
                 }
                 (Place::Gap { before, .. }, _) => {
-                    let focus =
-                        COURSE.focus.iter().find(|it| it.goals.contains(&played.goal)).unwrap();
-                    let code = focus
+                    let lesson =
+                        COURSE.lessons.iter().find(|it| it.goals.contains(&played.goal)).unwrap();
+                    let code = lesson
                         .listings
                         .iter()
                         .find(|it| it.id == played.step().listings[0])

@@ -136,7 +136,7 @@ mod tests {
     /// Each position that a client takes in a lesson's function, as the line's operation.
     fn trail(slug: &str, variant: &str, client: &str) -> String {
         let index = COURSE.lessons.iter().position(|it| it.entry.slug == slug).unwrap();
-        let lines = &COURSE.focus[index].listings_at(variant, 1)[0].lines;
+        let lines = &COURSE.lessons[index].listings_at(variant, 1)[0].lines;
         let log = lesson(slug, variant);
         let mut trail: Vec<_> = (0..=log.len())
             .map(|cursor| {
@@ -158,7 +158,7 @@ mod tests {
 
     #[test]
     fn a_client_has_left_a_write_whose_rejection_is_drawn() {
-        let lines = &COURSE.focus[2].listings_at("strict", 1)[0].lines;
+        let lines = &COURSE.lessons[2].listings_at("strict", 1)[0].lines;
         let log = lesson("the-paused-holder", "strict");
         let rejection =
             log.events().position(|it| matches!(it.kind, TraceKind::WriteRefused { .. }));
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn a_paused_client_stays_on_the_line_that_it_runs_next() {
-        let lines = &COURSE.focus[2].listings_at("unguarded", 1)[0].lines;
+        let lines = &COURSE.lessons[2].listings_at("unguarded", 1)[0].lines;
         let log = lesson("the-paused-holder", "unguarded");
         let resume = log.events().position(|it| matches!(it.kind, TraceKind::ClientResumed { .. }));
         let current = current_lines(lines, log.events().take(resume.unwrap()));
@@ -186,7 +186,7 @@ mod tests {
     fn each_activity_in_a_listing_is_reached_by_its_own_kind_of_node() {
         let log = lesson("two-accounts-one-decision", "repaired");
         let mut n_checked = 0;
-        for listing in COURSE.focus.iter().flat_map(|focus| &focus.listings) {
+        for listing in COURSE.lessons.iter().flat_map(|lesson| &lesson.listings) {
             for (index, line) in
                 listing.lines.iter().enumerate().filter(|it| it.1.activity.is_some())
             {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lessons::focus::Focus;
 use lessons::former_names;
 use lessons::goal::{self, Goal, Skipped};
 use lessons::lesson::Lesson;
@@ -59,24 +58,24 @@ impl Plan {
     }
 
     /// Lets a learner attack the repair that they choose.
-    pub fn with_attacks(self, focus: &Focus) -> Self {
-        let attacks = focus.attempts.iter().flat_map(|it| &it.attacks);
+    pub fn with_attacks(self, lesson: &Lesson) -> Self {
+        let attacks = lesson.attempts.iter().flat_map(|it| &it.attacks);
         Self { attacks: attacks.map(|it| it.id.clone()).collect(), ..self }
     }
 
-    /// The plan of a lesson in which each goal is one step. Changes `lesson` and `focus` to match.
-    pub fn with_goals(mut script: Script, lesson: &mut Lesson, focus: &mut Focus) -> Self {
+    /// The plan of a lesson in which each goal is one step. Changes `lesson` to match.
+    pub fn with_goals(mut script: Script, lesson: &mut Lesson) -> Self {
         let watched = Self::of_scenario(script.clone());
-        goal::adapt_for_learner(&mut script, lesson, focus);
-        let plan = Self::of_lesson(script, lesson).with_attacks(focus);
+        goal::adapt_for_learner(&mut script, lesson);
+        let plan = Self::of_lesson(script, lesson).with_attacks(lesson);
         let closest = |skipped: &Skipped| {
             let [before, mut after] = [&watched, &plan].map(|it| it.step_ids(&skipped.variant));
             let mut later = before.into_iter().skip_while(|id| *id != skipped.step);
             Some((skipped.clone(), later.find(|id| after.contains(id)).or_else(|| after.pop())?))
         };
         Self {
-            goals: focus.goals.as_slice().into(),
-            skipped: focus.skipped.iter().filter_map(closest).collect(),
+            goals: lesson.goals.as_slice().into(),
+            skipped: lesson.skipped.iter().filter_map(closest).collect(),
             ..plan
         }
     }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lessons::focus::Attempts;
+use lessons::lesson::Attempts;
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::rules::RuleValue;
 use protocol::trace::{TraceEvent, TraceKind};
@@ -160,7 +160,7 @@ fn favored_variants(stories: &[Story]) -> Vec<String> {
 
 fn kinder_databases(stories: &[Story]) -> Vec<String> {
     let is_kinder = |story: &&Story| {
-        let names = story.focus.steps.iter().flat_map(|step| &step.names);
+        let names = story.lesson.focus.iter().flat_map(|step| &step.names);
         let mut databases = names.filter(|(_, name)| DATABASES.contains(&name.as_str()));
         databases.any(|(node, _)| Conditions::of(story).shares_a_fence_between_rows(node))
     };

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
 use lessons::lesson::{Lesson, Prediction};
 use lessons::picture::Picture;
 use lessons::plan::Plan;
@@ -19,13 +19,12 @@ use crate::testing::test_logs::{COURSE, ScriptedLesson, scripted_talks};
 
 struct Stop {
     lesson: &'static Lesson,
-    focus: &'static Focus,
     /// Its parts, and then its what-ifs.
     runs: Vec<ScriptedLesson>,
 }
 
-fn version(slug: &str) -> Option<&'static (Lesson, Focus)> {
-    COURSE.short_versions.iter().find(|(lesson, _)| lesson.entry.slug == slug)
+fn version(slug: &str) -> Option<&'static Lesson> {
+    COURSE.short_versions.iter().find(|lesson| lesson.entry.slug == slug)
 }
 
 fn slugs(plan: &Plan) -> impl Iterator<Item = &str> {
@@ -36,11 +35,11 @@ fn slugs(plan: &Plan) -> impl Iterator<Item = &str> {
 fn stops() -> Vec<Stop> {
     let mut runs = scripted_talks();
     let slugs = BTreeSet::from_iter(COURSE.plans.iter().flat_map(slugs));
-    let stories = slugs.into_iter().filter_map(version).filter(|it| !it.1.steps[0].is_review);
-    let stop = |(lesson, focus): &'static (Lesson, Focus)| {
+    let stories = slugs.into_iter().filter_map(version).filter(|it| !it.focus[0].is_review);
+    let stop = |lesson: &'static Lesson| {
         let is_own =
             |run: &mut ScriptedLesson| run.name.split(' ').next() == Some(&lesson.entry.slug);
-        Stop { lesson, focus, runs: runs.extract_if(.., is_own).collect() }
+        Stop { lesson, runs: runs.extract_if(.., is_own).collect() }
     };
     let stops: Vec<_> = stories.map(stop).collect();
     assert_eq!(stops.len(), 8);
@@ -105,7 +104,7 @@ fn every_screen_has_the_stops_clients_and_keeps_its_lanes_in_order() {
 fn listings_keep_their_places() {
     for stop in stops() {
         let titles =
-            |step| stop.focus.listings_of(step).iter().map(|it| it.title.clone()).collect();
+            |step| stop.lesson.listings_of(step).iter().map(|it| it.title.clone()).collect();
         let all: Vec<Vec<String>> =
             stop.runs.iter().flat_map(|run| &run.steps).map(titles).collect();
         stop.assert_ordered(|_| all.clone());
@@ -158,7 +157,7 @@ fn money(run: &ScriptedLesson) -> Vec<(String, i64)> {
 fn amounts_stay_the_same_unless_a_what_ifs_caption_states_another_balance() {
     for stop in stops() {
         stop.assert_constant(|run| {
-            let what_if = stop.focus.what_if(&run.steps[0].variant);
+            let what_if = stop.lesson.what_if(&run.steps[0].variant);
             let caption = what_if.and(run.steps[0].caption.as_deref()).unwrap_or_default();
             let is_premise = |(subject, value): &(String, i64)| {
                 subject == "a balance" && amounts(caption).contains(&value.to_string().as_str())
@@ -192,12 +191,12 @@ fn conditions(stop: &Stop, end: &RunEnd) -> (Vec<&'static str>, Vec<String>) {
 fn a_comparisons_halves_meet_the_same_faults_in_the_same_order_and_end_on_the_latest_result() {
     for stop in stops() {
         let slug = &stop.lesson.entry.slug;
-        let Comparison::Steps([left, right]) = &stop.focus.takeaway.as_ref().unwrap().runs else {
+        let Comparison::Steps([left, right]) = &stop.lesson.takeaway.as_ref().unwrap().runs else {
             continue;
         };
         assert_eq!(conditions(&stop, left), conditions(&stop, right), "{slug}");
-        let latest = stop.focus.steps.iter().rev().find_map(|step| step.result.as_ref());
-        let shown = stop.focus.step(&right.variant, right.step).unwrap();
+        let latest = stop.lesson.focus.iter().rev().find_map(|step| step.result.as_ref());
+        let shown = stop.lesson.focus_at(&right.variant, right.step).unwrap();
         assert_eq!(shown.result.as_ref(), latest, "{slug}");
     }
 }
@@ -219,7 +218,7 @@ fn a_maps_total_is_the_money_that_its_payers_cant_spend() {
 #[test]
 fn a_stop_ends_on_no_damage() {
     for stop in stops() {
-        let last = stop.focus.steps.last().unwrap();
+        let last = stop.lesson.focus.last().unwrap();
         let snapshot = stop.run(&last.variant).snapshots().pop().unwrap();
         assert_ne!(result_tone(&snapshot), Tone::Harm, "{}", stop.lesson.entry.slug);
     }
@@ -259,7 +258,7 @@ fn right_positions(slug: &str) -> Vec<(usize, usize)> {
     };
     match COURSE.challenges.iter().find(|it| it.summary.slug == slug) {
         Some(it) => vec![(it.fix_index(&it.right_fix).unwrap(), it.fixes.len())],
-        None => votes(&version(slug).unwrap().0).into_iter().map(position).collect(),
+        None => votes(version(slug).unwrap()).into_iter().map(position).collect(),
     }
 }
 

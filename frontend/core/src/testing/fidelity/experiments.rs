@@ -21,7 +21,7 @@ use crate::testing::test_logs::random;
 fn entries(run: &Run<'_>, step: &StepFocus) -> Vec<Experiment> {
     let (log, script, now_ms) = (run.log(), run.runner.script(), run.driver.now_ms());
     let lab =
-        faults::Lab::new(&log, script, &step.variant, &run.story.focus, Some(&step.step), now_ms);
+        faults::Lab::new(&log, script, &step.variant, &run.story.lesson, Some(&step.step), now_ms);
     let list = faults::list(&lab);
     [list.follow_ups, list.faults].concat()
 }
@@ -64,7 +64,7 @@ fn sweep_a_fault_stays_inside_its_lessons_system() {
     let (stories, next) = (Vec::from_iter(lessons()), random(112));
     // A step is open both before and after it runs.
     let places = stories.iter().flat_map(|story| {
-        let steps = story.focus.steps.iter().enumerate();
+        let steps = story.lesson.focus.iter().enumerate();
         steps.flat_map(move |(index, step)| [index, index + 1].map(|n_run| (story, step, n_run)))
     });
     let (mut found, mut transcripts) = (Vec::new(), Vec::new());
@@ -90,7 +90,7 @@ fn sweep_a_fault_stays_inside_its_lessons_system() {
 #[test]
 fn no_fault_repairs_the_route_that_the_bootstrap_cycle_has_erased() {
     let story = lessons().find(|story| story.name() == "the-bootstrap-cycle cycle").unwrap();
-    let step = story.focus.steps.last().unwrap();
+    let step = story.lesson.focus.last().unwrap();
     let offered = entries(&story.run_to_end(), step);
     assert!(!offered.is_empty());
     for entry in offered {
@@ -105,7 +105,7 @@ fn no_fault_repairs_the_route_that_the_bootstrap_cycle_has_erased() {
 #[test]
 fn coordinators_on_one_node_crash_and_restart_together() {
     let story = lessons().find(|story| story.name() == "blast-radius shared").unwrap();
-    let (mut run, step) = (story.run(1), &story.focus.steps[0]);
+    let (mut run, step) = (story.run(1), &story.lesson.focus[0]);
     for (title, n_down) in [("Crash the shared node", 3), ("Restart the shared node", 0)] {
         let entry = entries(&run, step).into_iter().find(|it| it.title.starts_with(title));
         assert!(inject(&mut run, step, &entry.unwrap()).is_empty());
@@ -117,7 +117,7 @@ fn coordinators_on_one_node_crash_and_restart_together() {
 #[test]
 fn a_fault_leaves_the_earlier_rows_of_a_paced_step_as_they_were() {
     let story = lessons().find(|it| it.name() == "the-coordinator-dies-demo decided").unwrap();
-    let (mut run, step) = (story.run(2), &story.focus.steps[1]);
+    let (mut run, step) = (story.run(2), &story.lesson.focus[1]);
     let n_rows = |run: &Run<'_>| {
         let (log, snapshot) = run.staged(step);
         let end = log.off_script_start().unwrap_or(log.len());
@@ -132,7 +132,7 @@ fn a_fault_leaves_the_earlier_rows_of_a_paced_step_as_they_were() {
 #[test]
 fn a_partition_shows_on_the_map() {
     let story = lessons().find(|story| story.name() == "blast-radius own").unwrap();
-    let (mut run, step) = (story.run(1), &story.focus.steps[0]);
+    let (mut run, step) = (story.run(1), &story.lesson.focus[0]);
     let entry = entries(&run, step).into_iter().find(|it| it.title == "Partition Frank");
     assert!(inject(&mut run, step, &entry.unwrap()).is_empty());
     let ((log, snapshot), Some(Picture::Map(map))) = (run.staged(step), &step.picture) else {

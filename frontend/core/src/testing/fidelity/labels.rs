@@ -33,7 +33,7 @@ fn a_label_renames_a_row_and_shows_only_its_numbers() {
     let mut found = BTreeSet::new();
     for story in lessons().chain(attempts()) {
         for (n_steps, step) in
-            (1..).zip(&story.focus.steps).filter(|it| !it.1.row_labels.is_empty())
+            (1..).zip(&story.lesson.focus).filter(|it| !it.1.row_labels.is_empty())
         {
             let drawn = drawn_labels(&story.run(n_steps), step);
             let labels = step.row_labels.iter().flat_map(|own| &own.labels);

@@ -19,7 +19,7 @@ pub(super) fn transcript(name: &str, run: &Run<'_>, open: Option<&StepFocus>) ->
     let (log, mut step, mut events) = (run.log(), None, Vec::new());
     for (index, event) in log.events().enumerate() {
         if let Some(id) = event.kind.step() {
-            step = run.story.focus.steps.iter().find(|step| step.step == id).or(open);
+            step = run.story.lesson.focus.iter().find(|step| step.step == id).or(open);
         }
         if event.node.is_client() {
             let (body, reply) = run.driver.exchange(event);

@@ -16,11 +16,10 @@ const N_WALKS: u64 = 20;
 
 pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
     let mut all = Vec::new();
-    for (lesson, mut focus) in COURSE.lessons.iter().zip(COURSE.focus.clone()) {
-        let plan =
-            Plan::with_goals(lesson.parse_script().unwrap(), &mut lesson.clone(), &mut focus);
-        for goal in focus.goals.clone() {
-            let story = Story::new(&lesson.entry.slug, &goal.variant, &plan.script, &focus);
+    for mut lesson in COURSE.lessons.clone() {
+        let plan = Plan::with_goals(lesson.parse_script().unwrap(), &mut lesson);
+        for goal in lesson.goals.clone() {
+            let story = Story::new(&lesson.entry.slug, &goal.variant, &plan.script, &lesson);
             let mut played = PlayedGoal { goal, story, plays: Vec::new() };
             played.plays = match Case::of(&played.goal.id).is_endless {
                 true => played.walk(),
@@ -35,7 +34,7 @@ pub(crate) static GOALS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
 /// Every order of every attack's moves, apart from requests for a held lock, which change nothing.
 pub(crate) static ATTACKS: LazyLock<Vec<PlayedGoal>> = LazyLock::new(|| {
     let search = |story: Story| {
-        let goal = story.focus.attack(&story.variant)?.clone();
+        let goal = story.lesson.attack(&story.variant)?.clone();
         let played = PlayedGoal { goal, story, plays: Vec::new() };
         Some(PlayedGoal { plays: played.enumerate(Game::is_blocked), ..played })
     };
@@ -59,11 +58,11 @@ pub(crate) struct Play {
 
 impl PlayedGoal {
     pub(super) fn position(&self) -> usize {
-        self.story.focus.steps.iter().position(|step| step.step == self.goal.id).unwrap()
+        self.story.lesson.focus.iter().position(|step| step.step == self.goal.id).unwrap()
     }
 
     pub(crate) fn step(&self) -> &StepFocus {
-        &self.story.focus.steps[self.position()]
+        &self.story.lesson.focus[self.position()]
     }
 
     /// The run of "Show me".

@@ -21,7 +21,7 @@ fn with_first_rules(mut story: Story) -> Option<Story> {
 
 fn first_failing_step(story: &Story) -> Option<&str> {
     let mut run = story.run(0);
-    story.focus.steps.iter().map(|it| it.step.as_str()).find(|_| {
+    story.lesson.focus.iter().map(|it| it.step.as_str()).find(|_| {
         let report = block_on(run.runner.run_step());
         block_on(run.runner.idle(200)).unwrap();
         !report.is_ok_and(|report| report.unwrap().is_as_expected())

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
+use lessons::lesson::Lesson;
 use script::driver::Driver as _;
 use script::parse;
 use script::runner::Runner;
@@ -20,15 +21,15 @@ pub(crate) struct Story {
     pub(super) slug: String,
     pub(super) variant: String,
     pub(super) script: Script,
-    /// It has only this variant's steps.
-    pub(super) focus: Focus,
+    /// Its focus has only this variant's steps.
+    pub(super) lesson: Lesson,
 }
 
 impl Story {
-    pub(super) fn new(slug: &str, variant: &str, script: &Script, focus: &Focus) -> Self {
-        let mut focus = focus.clone();
-        focus.steps.retain(|step| step.variant == variant);
-        Self { slug: slug.to_owned(), variant: variant.to_owned(), script: script.clone(), focus }
+    pub(super) fn new(slug: &str, variant: &str, script: &Script, lesson: &Lesson) -> Self {
+        let mut lesson = lesson.clone();
+        lesson.focus.retain(|step| step.variant == variant);
+        Self { slug: slug.to_owned(), variant: variant.to_owned(), script: script.clone(), lesson }
     }
 
     pub(super) fn name(&self) -> String {
@@ -48,7 +49,7 @@ impl Story {
     }
 
     pub(super) fn run_to_end(&self) -> Run<'_> {
-        self.run(self.focus.steps.len())
+        self.run(self.lesson.focus.len())
     }
 }
 
@@ -56,28 +57,27 @@ pub(super) fn is_rule(line: &Line) -> bool {
     matches!(line.command, Command::Object(_, ObjectCommand::Rules(_)))
 }
 
-fn variants(slug: &str, script: &Script, focus: &Focus) -> Vec<Story> {
-    script.variants.iter().map(|variant| Story::new(slug, &variant.id, script, focus)).collect()
+fn variants(slug: &str, script: &Script, lesson: &Lesson) -> Vec<Story> {
+    script.variants.iter().map(|variant| Story::new(slug, &variant.id, script, lesson)).collect()
 }
 
 /// The lessons and their short versions.
 pub(super) fn lessons() -> impl Iterator<Item = Story> {
-    let short = COURSE.short_versions.iter().map(|(lesson, focus)| (lesson, focus));
-    let all = COURSE.lessons.iter().zip(&COURSE.focus).chain(short);
-    all.flat_map(|(it, focus)| variants(&it.entry.slug, &it.parse_script().unwrap(), focus))
+    let all = COURSE.lessons.iter().chain(&COURSE.short_versions);
+    all.flat_map(|lesson| variants(&lesson.entry.slug, &lesson.parse_script().unwrap(), lesson))
 }
 
 /// The scripted repairs and what-ifs.
 pub(super) fn attempts() -> impl Iterator<Item = Story> {
-    repairs().filter(|story| story.focus.attack(&story.variant).is_none())
+    repairs().filter(|story| story.lesson.attack(&story.variant).is_none())
 }
 
 /// Those, and the repairs that a learner attacks.
 pub(super) fn repairs() -> impl Iterator<Item = Story> {
-    COURSE.lessons.iter().zip(COURSE.focus.clone()).flat_map(|(lesson, mut focus)| {
-        let Some(attempts) = focus.attempts.clone() else { return Vec::new() };
-        focus.steps.clone_from(&attempts.steps);
-        variants(&lesson.entry.slug, &parse(&attempts.script).unwrap(), &focus)
+    COURSE.lessons.clone().into_iter().flat_map(|mut lesson| {
+        let Some(attempts) = lesson.attempts.clone() else { return Vec::new() };
+        lesson.focus.clone_from(&attempts.steps);
+        variants(&lesson.entry.slug, &parse(&attempts.script).unwrap(), &lesson)
     })
 }
 
@@ -110,8 +110,8 @@ impl Run<'_> {
     pub(crate) fn staged(&self, step: &StepFocus) -> (Playback, Snapshot) {
         let log = self.log();
         let mut snapshot = log.snapshot_at(log.len());
-        log.stage(&mut snapshot, Some(&step.step), &self.story.focus.steps);
-        log.reword(&mut snapshot, &self.story.focus.steps);
+        log.stage(&mut snapshot, Some(&step.step), &self.story.lesson.focus);
+        log.reword(&mut snapshot, &self.story.lesson.focus);
         (log, snapshot)
     }
 }

@@ -30,7 +30,7 @@ fn a_result_states_amounts_that_the_cards_show() {
         for (step, snapshot) in run.steps.iter().zip(run.snapshots()) {
             let (result, cards) = (step.result.as_deref().unwrap_or_default(), cards(&snapshot));
             // Without a key, the log cannot say what the balance should be after a retry.
-            let n_known = if step.damage.is_some() { 1 } else { usize::MAX };
+            let n_known = if !step.damage.is_empty() { 1 } else { usize::MAX };
             for amount in amounts(result).into_iter().take(n_known) {
                 assert!(amounts(&cards).contains(&amount), "{}: {result}: {cards}", run.name);
             }
@@ -41,7 +41,7 @@ fn a_result_states_amounts_that_the_cards_show() {
 /// Messages that deliver themselves race on Durable Objects. A what-if is always simulated.
 #[test]
 fn a_live_sequence_has_only_messages_that_its_script_delivers() {
-    let is_live = |it: &_| COURSE.short_versions.iter().any(|(_, focus)| focus.steps.contains(it));
+    let is_live = |it: &_| COURSE.short_versions.iter().any(|lesson| lesson.focus.contains(it));
     for run in scripted_talks()
         .iter()
         .filter(|run| is_live(&run.steps[0]) && run.steps[0].picture.is_none())
@@ -76,7 +76,7 @@ fn alice_is_asked_to_decide_without_seeing_the_log() {
 
 #[test]
 fn an_attendee_is_never_told_to_operate_the_lab() {
-    for (lesson, _) in &COURSE.short_versions {
+    for lesson in &COURSE.short_versions {
         for step in &lesson.steps {
             let text = plain_text(
                 &step.variant_html.iter().fold(step.html.clone(), |all, it| all + &it.html),

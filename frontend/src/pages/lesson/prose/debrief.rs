@@ -5,7 +5,6 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use lessons::case::Case;
 use lessons::citation::by_paper;
-use lessons::focus::Focus;
 use lessons::lesson::{Lesson, SecondHalf};
 use lessons::short::is_short;
 use script::Script;
@@ -45,7 +44,9 @@ pub(super) fn debrief(session: Session, lesson: &Arc<Lesson>, variant: &str) -> 
 
 /// Offers the lesson's side topics, apart from one that the learner has just been through.
 fn optional_endings(session: Session, lesson: &Lesson, open_variant: &str) -> Option<AnyView> {
-    let focus = use_context::<Focus>().filter(|_| !is_attendee())?;
+    if is_attendee() {
+        return None;
+    }
     let offer = |SecondHalf { variant, from }| {
         let prose = lesson.variants.iter().find(|prose| prose.id == variant)?;
         let run = move |_| {
@@ -62,7 +63,7 @@ fn optional_endings(session: Session, lesson: &Lesson, open_variant: &str) -> Op
             </div>
         })
     };
-    let others = focus.endings().filter(|ending| ending.variant != open_variant);
+    let others = lesson.endings.iter().filter(|ending| ending.variant != open_variant);
     Some(others.cloned().map(offer).collect_view().into_any())
 }
 

@@ -3,7 +3,7 @@
 use frontend_core::catalog::without_subtitle;
 use frontend_core::wording::plain;
 use leptos::prelude::*;
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
 use lessons::html::escape_text;
 use lessons::lesson::Lesson;
 use lessons::short::{full_slug, is_short};
@@ -36,12 +36,12 @@ fn setting(round: &Round, material: &Material) -> Option<(AnyView, String)> {
     let (html, url) = match material.challenge(slug) {
         Some(challenge) => (challenge.setup_html.clone(), format!("/challenges/{slug}")),
         None => {
-            let (lesson, focus) = material.lesson_with_focus(slug)?;
+            let lesson = material.lesson(slug)?;
             let mut steps = lesson.steps.iter();
             let step =
                 steps.find(|step| step.prediction(round.poll.question.id.as_str()).is_some())?;
             (
-                story_before(lesson, focus, variant, &step.id)
+                story_before(lesson, variant, &step.id)
                     + &step.html
                     + step.in_variant(variant).unwrap_or_default(),
                 step_url(full_slug(slug), variant, &step.id),
@@ -53,8 +53,8 @@ fn setting(round: &Round, material: &Material) -> Option<(AnyView, String)> {
 }
 
 /// A short version's introduction, and the captions of the scenario's earlier steps, as HTML.
-fn story_before(lesson: &Lesson, focus: &Focus, variant: &str, step: &str) -> String {
-    let steps = focus.steps_of(variant);
+fn story_before(lesson: &Lesson, variant: &str, step: &str) -> String {
+    let steps = lesson.focus_of(variant);
     let Some(end) = steps.iter().position(|it| it.step == step) else { return String::new() };
     let start = StepFocus::scenario_start(&steps, end);
     let captions: Vec<_> =

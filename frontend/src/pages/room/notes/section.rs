@@ -3,7 +3,6 @@
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use lessons::focus::Focus;
 use lessons::lesson::Lesson;
 use lessons::short::full_slug;
 use room::plan::{Content, Stop};
@@ -35,10 +34,10 @@ pub(super) fn section(
             let (url, body) = match material.challenge(slug) {
                 Some(text) => (format!("/challenges/{slug}"), challenge(text.clone(), notes)),
                 None => {
-                    let (text, focus) = material.lesson_with_focus(slug)?;
+                    let found = material.lesson(slug)?;
                     (
                         format!("/lessons/{}", full_slug(slug)),
-                        lesson(text, focus, is_current.then(|| rounds().count()))?,
+                        lesson(found, is_current.then(|| rounds().count()))?,
                     )
                 }
             };
@@ -53,12 +52,12 @@ pub(super) fn section(
 
 /// The takeaways and the last diagram. While the room is at this lesson and has answered only
 /// `n_answered` of its questions, they would give the others away.
-fn lesson(lesson: &Lesson, focus: &Focus, n_answered: Option<usize>) -> Option<AnyView> {
-    let (screens, script) = (screens::of_lesson(lesson, focus, None), lesson.parse_script().ok()?);
+fn lesson(lesson: &Lesson, n_answered: Option<usize>) -> Option<AnyView> {
+    let (screens, script) = (screens::of_lesson(lesson, None), lesson.parse_script().ok()?);
     if n_answered.is_some_and(|n| n < screens.iter().filter(|it| it.question.is_some()).count()) {
         return None;
     }
-    let diagram = screens.iter().rev().find_map(|screen| key_diagram(&script, focus, screen));
+    let diagram = screens.iter().rev().find_map(|screen| key_diagram(&script, lesson, screen));
     Some((prose(&lesson.debrief_html), diagram).into_any())
 }
 

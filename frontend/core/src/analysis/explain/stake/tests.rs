@@ -51,7 +51,7 @@ fn no_step_has_a_tick_beside_damage_or_for_something_unchecked() {
         for (step, snapshot) in lesson.steps.iter().zip(lesson.snapshots()) {
             let place = format!("{} {}", lesson.name, step.step);
             check(&lesson.log, &snapshot, &place);
-            is_damaged = is_damaged && !step.starts_scenario || step.damage.is_some();
+            is_damaged = is_damaged && !step.starts_scenario || !step.damage.is_empty();
             assert!(!is_damaged || ticks(&lesson.log, &snapshot).is_empty(), "{place}");
         }
     }

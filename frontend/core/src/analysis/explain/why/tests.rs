@@ -130,7 +130,7 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
         ("half-transfer-1", "applied its half"),
         ("half-transfer-2", "as if the request had failed"),
     ] {
-        let mut attempts = COURSE.focus.iter().filter_map(|focus| focus.attempts.as_ref());
+        let mut attempts = COURSE.lessons.iter().filter_map(|lesson| lesson.attempts.as_ref());
         let found = attempts.find_map(|it| {
             Some((&it.script, it.steps.iter().find(|step| step.variant == variant)?))
         });
@@ -144,7 +144,7 @@ fn damage_that_only_a_label_names_is_explained_from_the_log() {
         [("double-refund-1", "never reached"), ("double-refund-2", "a new idempotency key")]
     {
         let run =
-            COURSE.focus.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
+            COURSE.lessons.iter().find_map(|it| Run::new(it, id, &Attack::FINISHED.moves)).unwrap();
         assert!(answer(&run.preview.log, &run.preview.snapshot).sentence.contains(cause), "{id}");
     }
     let (view, log) = shortest_win("charge-twice");

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
+use lessons::lesson::Lesson;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};
@@ -35,7 +36,7 @@ struct Start<'a> {
     name: String,
     script: &'a Script,
     variant: &'a str,
-    focus: &'a Focus,
+    lesson: &'a Lesson,
     n_steps: usize,
 }
 
@@ -169,7 +170,7 @@ impl Turn<'_> {
     /// The damage that `step` names stays in view. Returns the caption without that damage.
     fn check_lesson_damage(&mut self, step: Option<&StepFocus>) -> String {
         let (text, caption) = (self.screen.text(), &self.screen.caption);
-        let labels = step.into_iter().flat_map(StepFocus::damage_labels).map(|it| it.1.as_str());
+        let labels = step.into_iter().flat_map(|it| &it.damage).map(|it| it.1.as_str());
         let hidden: Vec<_> =
             labels.filter(|it| !text.contains(&format!("earlier: {it}"))).collect();
         let rest = caption.strip_suffix(&format!(" Earlier damage: {}.", hidden.join(", ")));
@@ -238,7 +239,7 @@ impl Report {
         let step = step.map(|step| step.id.as_str());
         let (next, mut place) = (random(seed), format!("{} (seed {seed})", start.name));
         for position in 0..CHAIN_LENGTH {
-            let entries = run.entries(start.focus, step);
+            let entries = run.entries(start.lesson, step);
             let titled =
                 |title| entries.iter().find(|entry| entry.title.starts_with(title)).expect(title);
             let sampled = entries.get(next() as usize % entries.len().max(1));
@@ -252,7 +253,7 @@ impl Report {
                 let kind = problem.rsplit(": ").next().unwrap().to_owned();
                 self.problems.entry(kind).or_default().push(place.clone());
             }
-            let Some(screen) = run.screen(start.focus, step) else { return };
+            let Some(screen) = run.screen(start.lesson, step) else { return };
             let (world, after) = (run.driver.world(), Totals::of(&run));
             // A new transfer's setup can let older ones finish. What those lose is earlier damage.
             if let Some(index) =
@@ -275,7 +276,8 @@ impl Report {
                 let is_kept = (after.ledgers, after.accounts) == (BTreeMap::new(), 0);
                 turn.require(is_kept, "repaired rules lose or create money");
             }
-            let caption = turn.check_lesson_damage(start.focus.step(start.variant, start.n_steps));
+            let caption =
+                turn.check_lesson_damage(start.lesson.focus_at(start.variant, start.n_steps));
             let claims = captions::problems(&caption, &world, books, start_index);
             for problem in turn.problems.into_iter().map(str::to_owned).chain(claims) {
                 let example = format!("{place}\n      {}", screen.text());
@@ -291,16 +293,17 @@ fn sweep_every_verdict_agrees_with_the_books() {
     let (mut report, next) = (Report::default(), random(81));
     for script in scenarios_on_both_times() {
         let (name, n_steps) = (format!("{:?}", script.title), script.steps.len());
-        let start = Start { name, script: &script, variant: "", focus: &Focus::default(), n_steps };
+        let start =
+            Start { name, script: &script, variant: "", lesson: &Lesson::default(), n_steps };
         sweep::cases(0..CHAINS_PER_SCENARIO).for_each(|_| report.run_chain(&start, &[], next()));
     }
-    for (lesson, focus) in sweep::cases(COURSE.lessons.iter().zip(&COURSE.focus)) {
+    for lesson in sweep::cases(COURSE.lessons.iter()) {
         let script = lesson.parse_script().unwrap();
         for variant in script.variants.iter().map(|variant| variant.id.as_str()) {
             let (slug, n_all) = (&lesson.entry.slug, script.steps_of(variant).count());
             let after = |n_steps| {
                 let name = format!("{slug} {variant} after {n_steps} steps");
-                Start { name, script: &script, variant, focus, n_steps }
+                Start { name, script: &script, variant, lesson, n_steps }
             };
             for chain in 0..CHAINS_PER_VARIANT {
                 // A lesson's damage is usually in its last step.

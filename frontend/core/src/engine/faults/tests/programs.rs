@@ -1,6 +1,6 @@
 //! Checks what comes of a fault when clients run a lesson's code.
 
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::scenarios::PAUSED_HOLDER;
 use protocol::invariant::Invariant;
 use script::parse;
@@ -71,8 +71,8 @@ fn no_fault_of_a_lesson_ends_the_learners_pause() {
     assert_eq!(Vec::from_iter(resuming), ["Resume A", "Resume B"]);
 }
 
-fn focus_of(slug: &str) -> &'static Focus {
-    &COURSE.focus[COURSE.lessons.iter().position(|it| it.entry.slug == slug).unwrap()]
+fn focus_of(slug: &str) -> &'static Lesson {
+    &COURSE.lessons[COURSE.lessons.iter().position(|it| it.entry.slug == slug).unwrap()]
 }
 
 #[test]

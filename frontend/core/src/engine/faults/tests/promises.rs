@@ -106,7 +106,7 @@ fn object_in<'a>(title: &str, events: &'a [TraceEvent], names: &Names) -> Option
     let mut roles = names.clone();
     roles.set_story(&[]);
     let is_named = |node: &&NodeId| {
-        let story = COURSE.focus.iter().flat_map(|it| &it.steps).flat_map(|step| &step.names);
+        let story = COURSE.lessons.iter().flat_map(|it| &it.focus).flat_map(|step| &step.names);
         let own = story.filter(|(other, _)| other == *node).map(|(_, name)| name.clone());
         own.chain([names.phrase(node), roles.phrase(node)]).any(|name| title.contains(&name))
     };

@@ -1,6 +1,6 @@
 //! Checks that a caption names the rule, the fault or the state that decided its outcome.
 
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::scenarios::{LEASE, TRANSFER};
 
 use super::verdicts::on_real_time;
@@ -91,7 +91,7 @@ fn a_restart_says_whether_the_storage_survived() {
         run.choose("Restart").says(expected);
         run.enter(&format!("crash ledger {crash} and stay down"));
         run.enter("restart ledger");
-        run.screen(&Focus::default(), None).unwrap().says(expected);
+        run.screen(&Lesson::default(), None).unwrap().says(expected);
     }
     // An event alone does not show what the crash before it erased.
     assert!(run.log.events().all(|event| !sentence(event).contains("from storage")));

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use protocol::invariant::Invariant;
 use script::driver::Driver as _;
 use script::runner::Runner;
@@ -64,10 +64,10 @@ impl Run {
         }
     }
 
-    pub(super) fn entries(&self, focus: &Focus, step: Option<&str>) -> Vec<Experiment> {
+    pub(super) fn entries(&self, lesson: &Lesson, step: Option<&str>) -> Vec<Experiment> {
         let (script, variant) = (self.runner.script(), self.runner.variant());
         let FaultList { follow_ups, faults } =
-            list(&Lab::new(&self.log, script, variant, focus, step, self.driver.now_ms()));
+            list(&Lab::new(&self.log, script, variant, lesson, step, self.driver.now_ms()));
         let entries = [follow_ups, faults].concat();
         assert!(entries.len() <= 6);
         for entry in &entries {
@@ -92,15 +92,15 @@ impl Run {
         }
         promises::check(entry, self.log.names(), self.driver.world().log(), start)
             .map_err(problem)?;
-        let screen = self.screen(&Focus::default(), None).ok_or(problem("nothing to draw"))?;
+        let screen = self.screen(&Lesson::default(), None).ok_or(problem("nothing to draw"))?;
         check(&self.log, &screen.snapshot, &entry.title);
         Ok(())
     }
 
-    pub(super) fn screen(&self, focus: &Focus, step: Option<&str>) -> Option<Screen> {
+    pub(super) fn screen(&self, lesson: &Lesson, step: Option<&str>) -> Option<Screen> {
         let (_, events) = self.log.experiment_at(self.log.len())?;
         let mut snapshot = self.log.snapshot_at(events.end);
-        self.log.stage(&mut snapshot, step, &focus.steps_of(self.runner.variant()));
+        self.log.stage(&mut snapshot, step, &lesson.focus_of(self.runner.variant()));
         let caption = caption::of_staged(&self.log, &snapshot.emphasis, events.clone())?;
         explain::stake::tests::check(&self.log, &snapshot, &caption);
         explain::why::tests::check(&self.log, &snapshot, &caption);
@@ -122,20 +122,20 @@ impl Run {
     }
 
     pub(super) fn entry(&self, title: &str) -> Option<Experiment> {
-        let mut entries = self.entries(&Focus::default(), None).into_iter();
+        let mut entries = self.entries(&Lesson::default(), None).into_iter();
         entries.find(|entry| entry.title.starts_with(title))
     }
 
     /// Runs the entry whose title starts with `title`.
     pub(super) fn choose(&mut self, title: &str) -> Screen {
-        self.choose_at(&Focus::default(), None, title)
+        self.choose_at(&Lesson::default(), None, title)
     }
 
     /// Like [`Self::choose`], on the page of a lesson's step.
-    pub(super) fn choose_at(&mut self, focus: &Focus, step: Option<&str>, title: &str) -> Screen {
-        let entry = self.entries(focus, step).into_iter().find(|it| it.title.starts_with(title));
+    pub(super) fn choose_at(&mut self, lesson: &Lesson, step: Option<&str>, title: &str) -> Screen {
+        let entry = self.entries(lesson, step).into_iter().find(|it| it.title.starts_with(title));
         self.try_entry(&entry.expect(title)).unwrap();
-        self.screen(focus, step).unwrap()
+        self.screen(lesson, step).unwrap()
     }
 }
 

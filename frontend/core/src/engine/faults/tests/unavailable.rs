@@ -8,15 +8,15 @@ use crate::testing::test_logs::COURSE;
 
 /// What a lesson's first scenario can't offer after its first step, and after each of `commands`.
 fn after_each<const N: usize>(slug: &str, commands: [&str; N]) -> [Vec<Unavailable>; N] {
-    let mut lessons = COURSE.lessons.iter().zip(&COURSE.focus);
-    let (lesson, focus) = lessons.find(|it| it.0.entry.slug == slug).unwrap();
+    let mut lessons = COURSE.lessons.iter();
+    let lesson = lessons.find(|it| it.entry.slug == slug).unwrap();
     let script = lesson.parse_script().unwrap();
     let variant = script.variants[0].id.as_str();
     let step = script.steps_of(variant).next().map(|step| step.id.as_str());
     let mut run = Run::at(&script, variant, 1, 1);
     commands.map(|command| {
         run.enter(command);
-        let lab = Lab::new(&run.log, &script, variant, focus, step, run.driver.now_ms());
+        let lab = Lab::new(&run.log, &script, variant, lesson, step, run.driver.now_ms());
         unavailable(&lab, &list(&lab).faults)
     })
 }

@@ -1,6 +1,6 @@
 //! What the page says after particular chains of faults.
 
-use lessons::focus::Focus;
+use lessons::lesson::Lesson;
 use lessons::scenarios::{LEASE, TRANSFER, TWO_ELECTORS, TWO_TRANSFERS};
 use protocol::invariant::Invariant;
 use script::parse;
@@ -162,7 +162,7 @@ fn money_in_doubt_is_no_cause_of_a_no_vote_that_it_could_not_have_changed() {
     run.enter("crash tx-1 at now and stay down");
     run.enter("delivery auto");
     run.enter("App run tx-3 bob-500 alice+500");
-    let screen = run.screen(&Focus::default(), None).unwrap().says("insufficient funds");
+    let screen = run.screen(&Lesson::default(), None).unwrap().says("insufficient funds");
     assert!(
         !screen.caption.contains("he coordinator")
             && !screen.caption.contains("tx-1")
@@ -237,7 +237,9 @@ fn a_client_whose_read_fails_twice_does_not_write() {
     block_on(entry.run(&mut run.runner)).unwrap();
     run.read_log();
     assert!(run.log.slice(start..run.log.len()).all(|event| event.kind.tag() != "write_applied"));
-    run.screen(&Focus::default(), None).unwrap().says("The experiment has not reached its result.");
+    run.screen(&Lesson::default(), None)
+        .unwrap()
+        .says("The experiment has not reached its result.");
 }
 
 #[test]
@@ -246,7 +248,7 @@ fn a_saved_scenario_replays_with_the_same_verdict() {
     run.runner.start_recording();
     let live = run.choose("Crash the coordinator before it tells");
     let replay = scenario(&run.runner.script().to_string());
-    assert_eq!(replay.screen(&Focus::default(), None).unwrap().text(), live.text());
+    assert_eq!(replay.screen(&Lesson::default(), None).unwrap().text(), live.text());
 }
 
 #[test]
@@ -255,7 +257,7 @@ fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
     run.runner.start_recording();
     run.choose(STALE);
     let edited = scenario(&format!("{}  B read ledger balance", run.runner.script()));
-    let caption = edited.screen(&Focus::default(), None).unwrap().caption;
+    let caption = edited.screen(&Lesson::default(), None).unwrap().caption;
     assert!(caption.contains("is rejected") && !caption.contains("not reached"), "{caption}");
 }
 
@@ -263,7 +265,7 @@ fn a_request_that_is_typed_after_a_stale_write_keeps_its_result() {
 fn an_experiment_that_names_no_outcome_still_has_a_caption() {
     let saved =
         format!("{}step experiment-1 \"Crash\"\n  crash ledger at now", on_real_time(LEASE));
-    scenario(&saved).screen(&Focus::default(), None).unwrap().says("The ledger crashes.");
+    scenario(&saved).screen(&Lesson::default(), None).unwrap().says("The ledger crashes.");
 }
 
 #[test]

@@ -2,8 +2,9 @@
 
 use std::slice;
 
-use lessons::focus::{Focus, StepFocus};
+use lessons::focus::StepFocus;
 use lessons::goal::Goal;
+use lessons::lesson::Lesson;
 use protocol::ids::ObjectKind;
 use script::parse;
 
@@ -26,8 +27,8 @@ pub struct Run {
 
 impl Run {
     /// `None` unless the lesson has an attack with this ID.
-    pub fn new(focus: &Focus, id: &str, moves: &Moves) -> Option<Self> {
-        let (attempts, goal) = (focus.attempts.as_ref()?, focus.attack(id)?.clone());
+    pub fn new(lesson: &Lesson, id: &str, moves: &Moves) -> Option<Self> {
+        let (attempts, goal) = (lesson.attempts.as_ref()?, lesson.attack(id)?.clone());
         let step = attempts.steps.iter().find(|step| step.variant == id)?;
         let (mut game, scripted) = (Game::new(&goal)?, repairs::find(id)?.1);
         let (choices, is_scripted) = match moves {
@@ -51,7 +52,7 @@ impl Run {
             _ => board.caption.clone(),
         };
         Some(Self {
-            listings: listings(&log, step, focus, board.standing == Standing::Won),
+            listings: listings(&log, step, lesson, board.standing == Standing::Won),
             is_playing: is_scripted && choices.len() < scripted.len(),
             preview: Preview { snapshot: staged(&log, step, &game), caption, log },
             goal,
@@ -78,11 +79,11 @@ fn staged(log: &Playback, step: &StepFocus, game: &Game) -> Snapshot {
     snapshot
 }
 
-fn listings(log: &Playback, step: &StepFocus, focus: &Focus, is_broken: bool) -> Vec<Listing> {
+fn listings(log: &Playback, step: &StepFocus, lesson: &Lesson, is_broken: bool) -> Vec<Listing> {
     let events = || log.events().skip_while(|event| event.kind.step().is_none());
     let listing = |(index, code)| Listing {
         is_open: index == 0,
         ..marked(code, log.names(), events()).failed_if(is_broken)
     };
-    focus.listings_of(step).into_iter().enumerate().map(listing).collect()
+    lesson.listings_of(step).into_iter().enumerate().map(listing).collect()
 }

@@ -1,7 +1,6 @@
 //! Judges an attack, and says what the learner can do next.
 
-use lessons::focus::{Attempts, Focus};
-use lessons::lesson::{Prediction, PredictionOption};
+use lessons::lesson::{Attempts, Lesson, Prediction, PredictionOption};
 use script::parse;
 
 use super::{Attack, Input, Run};
@@ -41,12 +40,12 @@ pub(super) enum AttackResult {
 
 impl Repair {
     pub fn new(
-        focus: &Focus,
+        lesson: &Lesson,
         question: &Prediction,
         index: usize,
         is_finished: bool,
     ) -> Option<Self> {
-        let script = parse(&focus.attempts.as_ref()?.script).ok()?;
+        let script = parse(&lesson.attempts.as_ref()?.script).ok()?;
         let id = |index| Attempts::variant(&question.id, index);
         let others = question.shown_order().into_iter().filter(|it| is_finished && *it != index);
         let titled = |other| {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::focus::{Attempts, Focus};
+use lessons::lesson::{Attempts, Lesson};
 use script::sim_driver::block_on;
 use test_support::sweep;
 
@@ -30,15 +30,15 @@ impl Game {
 }
 
 /// Each repair that has an attack, with its lesson and whether it is the right one.
-fn repairs() -> Vec<(&'static Focus, Repair, bool)> {
+fn repairs() -> Vec<(&'static Lesson, Repair, bool)> {
     let mut all = Vec::new();
-    for (lesson, focus) in COURSE.lessons.iter().zip(&COURSE.focus) {
+    for lesson in &COURSE.lessons {
         for question in lesson.steps.iter().flat_map(|step| &step.predictions) {
             for (index, option) in question.options.iter().enumerate() {
-                if focus.attack(&Attempts::variant(&question.id, index)).is_some() {
+                if lesson.attack(&Attempts::variant(&question.id, index)).is_some() {
                     all.push((
-                        focus,
-                        Repair::new(focus, question, index, false).unwrap(),
+                        lesson,
+                        Repair::new(lesson, question, index, false).unwrap(),
                         option.right,
                     ));
                 }
@@ -87,8 +87,8 @@ fn the_search_breaks_every_wrong_repair_and_no_right_one() {
 
 #[test]
 fn the_scripted_moves_decide_each_attack_with_their_last() {
-    for (focus, repair, is_right) in repairs() {
-        let mut runs = (0..20).map(|n| Run::new(focus, &repair.id, &Moves::Scripted(n)).unwrap());
+    for (lesson, repair, is_right) in repairs() {
+        let mut runs = (0..20).map(|n| Run::new(lesson, &repair.id, &Moves::Scripted(n)).unwrap());
         let run = runs.find(|run| repair.is_decided_by(run)).expect(&repair.id);
         let expected = if is_right { AttackResult::Held } else { AttackResult::Broken };
         assert_eq!((repair.result(&run.board), run.is_playing), (expected, false), "{}", repair.id);
@@ -99,10 +99,10 @@ fn the_scripted_moves_decide_each_attack_with_their_last() {
 fn sweep_a_report_agrees_with_the_diagram_and_explains_only_a_decided_attack() {
     let repairs = repairs();
     for seed in sweep::cases(0..88) {
-        let ((focus, repair, _), next) = (&repairs[seed as usize % repairs.len()], random(seed));
+        let ((lesson, repair, _), next) = (&repairs[seed as usize % repairs.len()], random(seed));
         let mut attack = Attack::new(Moves::Own(Vec::new()));
         for _ in 0..40 {
-            let run = Run::new(focus, &repair.id, &attack.moves).unwrap();
+            let run = Run::new(lesson, &repair.id, &attack.moves).unwrap();
             let (scene, place) =
                 (repair.scene(&attack, &run), format!("{}: {attack:?}", repair.id));
             let is_harmful =
@@ -125,9 +125,9 @@ fn sweep_a_report_agrees_with_the_diagram_and_explains_only_a_decided_attack() {
 
 #[test]
 fn a_hint_is_for_the_latest_miss_and_stays_during_the_next_try() {
-    let (focus, repair, _) = repairs().into_iter().find(|it| it.1.id == "stale-write-2").unwrap();
+    let (lesson, repair, _) = repairs().into_iter().find(|it| it.1.id == "stale-write-2").unwrap();
     let scene = |attack: &Attack| {
-        repair.scene(attack, &Run::new(focus, &repair.id, &attack.moves).unwrap())
+        repair.scene(attack, &Run::new(lesson, &repair.id, &attack.moves).unwrap())
     };
     let (a, b, pause) = (&Choice::Run(race::A), &Choice::Run(race::B), &Choice::Expire);
     let mut attack = Attack::new(Moves::Own(Vec::new()));
@@ -147,8 +147,8 @@ fn a_hint_is_for_the_latest_miss_and_stays_during_the_next_try() {
 #[test]
 fn a_watchdogs_renewal_does_not_move_its_client_in_the_code() {
     let listings = |moves: &[Choice]| {
-        let run = |focus| Run::new(focus, "stale-write-3", &Moves::Own(moves.to_vec()));
-        COURSE.focus.iter().find_map(run).unwrap().listings
+        let run = |lesson| Run::new(lesson, "stale-write-3", &Moves::Own(moves.to_vec()));
+        COURSE.lessons.iter().find_map(run).unwrap().listings
     };
     let moves = [Choice::Run(race::A), Choice::Alarm, Choice::Expire];
     assert_eq!(listings(&moves), listings(&moves[..1]));

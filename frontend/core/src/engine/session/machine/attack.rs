@@ -1,6 +1,6 @@
 //! The learner's attack on the repair that they have chosen. It changes neither the lab nor the record.
 
-use lessons::focus::Attempts;
+use lessons::lesson::Attempts;
 
 use super::Machine;
 use crate::engine::goal::Choice;

@@ -129,7 +129,7 @@ fn a_room_whose_lab_runs_on_real_time_gets_a_new_lab_at_the_same_step() {
 #[test]
 fn a_talk_whose_lab_delivers_its_own_messages_gets_a_new_lab_at_the_same_step() {
     let mut versions = crate::testing::test_logs::COURSE.short_versions.iter();
-    let (demo, _) = versions.find(|it| it.0.entry.slug == "the-coordinator-dies-demo").unwrap();
+    let demo = versions.find(|it| it.entry.slug == "the-coordinator-dies-demo").unwrap();
     let plan = Plan::of_lesson(demo.parse_script().unwrap(), demo);
     let mut log: Vec<_> = crate::testing::test_logs::play((*plan.script).clone(), "decided")
         .events()
