@@ -233,7 +233,7 @@ test("a win's diagram names the damage, hides timers and is legible on a phone",
 
 test("each challenge's lesson ends with a link to it, unless the path leads there or to another challenge", () =>
   browser.visit({}, async ({ request }) => {
-    const source = readFileSync(new URL("../../lessons/src/path.rs", import.meta.url), "utf8");
+    const source = readFileSync(new URL("../../lessons/src/manifest.rs", import.meta.url), "utf8");
     const stops = Array.from(source.matchAll(/^ {4}Stop::(\w+)\("(.+)"\),$/gm), ([, kind, slug]) => ({ kind, slug }));
     for (const { slug, lesson } of await (await request.get("/challenges/index.json")).json()) {
       const { debrief_html } = await (await request.get(`/lessons/${lesson}.json`)).json();

@@ -26,7 +26,7 @@ async function previewOf(path) {
 }
 
 test("each lesson and challenge has its own preview image, and other pages share one", async () => {
-  const pages = [...pagesOf("lessons", "scripts"), ...pagesOf("challenges", "challenges")];
+  const pages = [...pagesOf("lessons", "course"), ...pagesOf("challenges", "challenges")];
   assert.equal(new Set(await Promise.all(pages.map(previewOf))).size, pages.length);
   assert.equal(new Set(await Promise.all(["/", "/challenges", "/room", "/docs"].map(previewOf))).size, 1);
 });

@@ -12,6 +12,7 @@ use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
+use lessons::lesson::Lesson;
 use script::parse;
 use script::{Command, Line};
 
@@ -35,9 +36,8 @@ fn stills_match_the_rendered_diagram() {
     _ = Executor::init_futures_executor();
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut stills = vec![("index".to_owned(), home_page())];
-    for path in test_support::files(root.join("../lessons/scripts"), "txt") {
-        let name = path.file_stem().and_then(|name| name.to_str()).expect("a name").to_owned();
-        let [beginning, answer] = lesson(&name, &fs::read_to_string(&path).expect("a script"));
+    for published in &COURSE.lessons {
+        let (name, [beginning, answer]) = (published.entry.slug.clone(), lesson(published));
         stills.push((format!("{name}-begins"), beginning));
         stills.push((name, answer));
     }
@@ -58,8 +58,8 @@ fn home_page() -> String {
 }
 
 /// Two stills: the lesson's initial state, and the event that answers its first question.
-fn lesson(slug: &str, text: &str) -> [String; 2] {
-    let mut script = parse(text).expect("a script");
+fn lesson(lesson: &Lesson) -> [String; 2] {
+    let (slug, mut script) = (&lesson.entry.slug, lesson.parse_script().expect("a script"));
     let variant = script.default_variant().to_owned();
     let steps: Vec<_> = script.steps_of(&variant).cloned().collect();
     let lines = script.setup.iter().chain(steps.iter().flat_map(|step| &step.lines));
@@ -70,8 +70,7 @@ fn lesson(slug: &str, text: &str) -> [String; 2] {
     let actors: Vec<_> = lines.filter_map(actor).collect();
     // The other variants' clients would get empty lanes.
     script.declarations.clients.retain(|client| actors.contains(client));
-    let position = COURSE.lessons.iter().position(|lesson| lesson.entry.slug == slug);
-    let focus = COURSE.lessons[position.expect("a lesson")].focus_of(&variant);
+    let focus = lesson.focus_of(&variant);
     let names: Vec<_> = focus.iter().flat_map(|step| step.names.clone()).collect();
     let still = |log: &Playback, n_events: usize, sizes: Sizes| {
         let mut snapshot = log.snapshot_at(n_events);

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::manifest;
 use crate::path;
 use crate::short::{Version, full_slug, is_short};
 use crate::track::{self, Place, Track};
@@ -10,7 +11,7 @@ use crate::track::{self, Place, Track};
 pub const FIRST_LESSON: &str = "what-is-a-durable-object";
 
 /// The slug of the one-hour path's first lesson, which "Start the course" opens.
-pub const PATH_START: &str = path::STOPS[0].slug();
+pub const PATH_START: &str = manifest::PATH[0].slug();
 
 /// A lesson's metadata.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,5 +108,5 @@ pub fn minutes_of_the_hour(course: &[Entry]) -> u32 {
         path::Stop::Lesson(slug) => Some(find(course, slug)?.minutes),
         path::Stop::Challenge(_) => Some(path::CHALLENGE_MINUTES),
     };
-    path::STOPS.iter().filter_map(minutes).sum()
+    manifest::PATH.iter().filter_map(minutes).sum()
 }

@@ -22,6 +22,7 @@ pub mod case;
 pub mod citation;
 pub mod claim;
 pub mod catalogue;
+pub mod manifest;
 pub mod path;
 pub mod talk;
 pub mod track;

@@ -1,5 +1,7 @@
 //! The one-hour path: its lessons and challenges, in order.
 
+use crate::manifest::PATH;
+
 /// The time that the path allows for a challenge.
 pub const CHALLENGE_MINUTES: u32 = 5;
 
@@ -12,18 +14,6 @@ pub enum Stop {
     Challenge(&'static str),
 }
 
-/// The whole path. Its lessons are in course order.
-pub const STOPS: &[Stop] = &[
-    Stop::Lesson("the-paused-holder"),
-    Stop::Lesson("before-the-first-write"),
-    Stop::Challenge("renew-your-way-in"),
-    Stop::Lesson("lost-replies"),
-    Stop::Lesson("two-accounts-one-decision"),
-    Stop::Lesson("the-coordinator-dies"),
-    Stop::Challenge("strand-a-reservation"),
-    Stop::Lesson("do-you-need-a-lock"),
-];
-
 impl Stop {
     /// The lesson's or the challenge's slug.
     pub const fn slug(self) -> &'static str {
@@ -34,7 +24,7 @@ impl Stop {
 
 /// The slugs of the path's lessons.
 pub fn lessons() -> impl Iterator<Item = &'static str> {
-    STOPS.iter().filter(|stop| matches!(stop, Stop::Lesson(_))).map(|stop| stop.slug())
+    PATH.iter().filter(|stop| matches!(stop, Stop::Lesson(_))).map(|stop| stop.slug())
 }
 
 /// A lesson's position among the path's lessons, counting from 1.
@@ -44,7 +34,7 @@ pub fn number(slug: &str) -> Option<usize> {
 
 /// The challenge that follows a lesson on the path.
 pub fn challenge_after(lesson: &str) -> Option<&'static str> {
-    STOPS.windows(2).find_map(|pair| match pair {
+    PATH.windows(2).find_map(|pair| match pair {
         [before, Stop::Challenge(slug)] if before.slug() == lesson => Some(*slug),
         _ => None,
     })
@@ -52,7 +42,7 @@ pub fn challenge_after(lesson: &str) -> Option<&'static str> {
 
 /// The lessons before and after a challenge on the path.
 pub fn lessons_around(challenge: &str) -> Option<[&'static str; 2]> {
-    STOPS.windows(3).find_map(|stops| match stops {
+    PATH.windows(3).find_map(|stops| match stops {
         [before, Stop::Challenge(slug), after] if *slug == challenge => {
             Some([before.slug(), after.slug()])
         }

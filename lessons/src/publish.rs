@@ -30,6 +30,7 @@ mod recipes;
 mod review;
 mod short;
 mod simulate;
+mod source;
 mod talk;
 mod talk_text;
 
@@ -43,90 +44,16 @@ use crate::challenge::Challenge;
 use crate::claim::{Claim, Findings};
 use crate::estimate::Estimate;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
-use crate::path;
 use crate::plan::{Plan, PresenterGuide};
+use crate::{manifest, path};
 use script::{Script, Step, Variant, parse};
 
 pub use glossary::GlossaryEntry;
 use markdown::Renderer;
 use page::Page;
 pub use simulate::run_at_reading_pace;
+pub use source::{FOLDER, Source};
 use talk_text::Kind;
-
-/// The files of one lesson.
-#[derive(Clone, Copy, Debug)]
-pub struct Source {
-    /// `the-fence`
-    pub slug: &'static str,
-    /// The prose.
-    pub markdown: &'static str,
-    /// The script.
-    pub script: &'static str,
-}
-
-impl Source {
-    /// The position in the course, starting at 0. An extra lesson also has 0.
-    pub fn number(&self) -> u32 {
-        let mut course = SOURCES.iter().filter(|source| !EXTRA_LESSONS.contains(&source.slug));
-        let position = course.position(|source| source.slug == self.slug);
-        position.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
-    }
-
-    /// The estimated duration, or 0 if the lesson has errors.
-    pub fn minutes(&self) -> u32 {
-        lesson(self).map_or(0, |lesson| lesson.entry.minutes)
-    }
-}
-
-macro_rules! lessons {
-    ($($slug:literal,)+) => {
-        /// All lessons, in course order.
-        pub const SOURCES: &[Source] = &[$(Source {
-            slug: $slug,
-            markdown: include_str!(concat!("../content/", $slug, ".md")),
-            script: include_str!(concat!("../scripts/", $slug, ".txt")),
-        },)+];
-    };
-}
-
-// A lesson's position in this list is its number in plans and the CLI. `path` and `track` have the
-// order in which learners take the lessons.
-lessons! {
-    "what-is-a-durable-object",
-    "the-lease",
-    "the-paused-holder",
-    "the-fence",
-    "the-fencepost",
-    "before-the-first-write",
-    "renewal-is-not-acquisition",
-    "somebody-elses-store",
-    "lost-replies",
-    "one-name-one-writer",
-    "half-a-step",
-    "a-file-in-a-bucket",
-    "redlock",
-    "two-leaders",
-    "the-clock-jumps",
-    "partition",
-    "one-hot-key",
-    "the-bootstrap-cycle",
-    "two-accounts-one-decision",
-    "the-coordinator-dies",
-    "the-decision-you-make-twice",
-    "nobody-set-the-alarm",
-    "overdraft-by-two-honest-votes",
-    "blast-radius",
-    "where-consensus-is-the-answer",
-    "a-transfer-under-a-lease",
-    "do-you-need-a-lock",
-    "the-fence-of-a-coordinator",
-}
-
-/// The lessons that have no number.
-const EXTRA_LESSONS: &[&str] = &["the-fence-of-a-coordinator"];
-
-/// Measurement scripts, by lesson slug.
-const MEASURES: &[(&str, &str)] = &[("blast-radius", include_str!("../measures/blast-radius.txt"))];
 
 const CLAIMS: &str = include_str!("../claims.toml");
 const CASES: &str = include_str!("../cases.toml");
@@ -171,19 +98,13 @@ pub struct Course {
 impl Course {
     /// Parses the content and checks it against the simulator.
     pub fn load() -> Result<Self, Problems> {
-        Self::load_with_prose(|source| source.markdown)
-    }
-
-    /// Like [`Self::load`], but `prose` supplies each lesson's Markdown.
-    pub fn load_with_prose(prose: impl Fn(&Source) -> &'static str) -> Result<Self, Problems> {
-        let sources = SOURCES.iter().map(|source| Source { markdown: prose(source), ..*source });
-        let sources: Vec<_> = sources.collect();
+        let sources = Source::all()?;
         let (mut lessons, mut short_versions) = (compile(&sources)?, Vec::new());
         let (mut guide, mut safeguards) = (PresenterGuide::default(), BTreeMap::new());
         for (source, lesson) in sources.iter().zip(&mut lessons) {
             let in_lesson = |problem| Problems(vec![format!("{}: {problem}", source.slug)]);
-            let page = Page::parse(source.markdown).map_err(in_lesson)?;
-            short_versions.extend(present(lesson, &page, &mut guide).map_err(in_lesson)?);
+            let page = Page::parse(&source.markdown).map_err(in_lesson)?;
+            short_versions.extend(present(lesson, source, &page, &mut guide).map_err(in_lesson)?);
             safeguards.insert(source.slug.to_owned(), page.safeguards);
         }
         let mut challenges = Vec::new();
@@ -235,11 +156,13 @@ impl Course {
 /// Completes a lesson and returns its short versions. Adds them all to the `guide`.
 fn present(
     full: &mut Lesson,
+    source: &Source,
     page: &Page,
     guide: &mut PresenterGuide,
 ) -> Result<Vec<Lesson>, String> {
     focus::add(full, page)?;
-    full.attempts = attempts::read(full, page).map_err(|problem| format!("attempts: {problem}"))?;
+    full.attempts = attempts::read(full, page, source.attempts.as_deref())
+        .map_err(|problem| format!("attempts: {problem}"))?;
     full.what_ifs = talk::what_ifs(page, full)?;
     guide.closings.extend(talk::closing(page, full)?.map(|it| (full.entry.slug.clone(), it)));
     add_to_guide(guide, full, &page.notes)?;
@@ -292,7 +215,7 @@ pub fn cases() -> Result<Vec<Case>, Problems> {
 pub fn articles() -> Result<Vec<Article>, Problems> {
     let (mut articles, mut problems) = (Vec::new(), Vec::new());
     for (slug, markdown) in articles::SOURCES {
-        let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+        let mut renderer = Renderer::for_course();
         match articles::read(slug, markdown, |text| renderer.text_html(text)) {
             Ok(article) => articles.push(article),
             Err(problem) => problems.push(format!("{slug}: {problem}")),
@@ -309,7 +232,7 @@ pub fn catalogue(lessons: &[Lesson]) -> Vec<Entry> {
 
 /// Compiles and validates all lessons, in course order.
 pub fn lessons() -> Result<Vec<Lesson>, Problems> {
-    compile(SOURCES)
+    compile(&Source::all()?)
 }
 
 fn compile(sources: &[Source]) -> Result<Vec<Lesson>, Problems> {
@@ -333,9 +256,9 @@ fn json<T: serde::Serialize>(value: &T) -> Result<String, Problems> {
 
 /// Compiles and validates one lesson, or returns all of its problems.
 pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
-    let script = parse(source.script).map_err(|error| vec![error.to_string()])?;
-    let page = Page::parse(source.markdown).map_err(|error| vec![error])?;
-    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let script = parse(&source.script).map_err(|error| vec![error.to_string()])?;
+    let page = Page::parse(&source.markdown).map_err(|error| vec![error])?;
+    let mut renderer = Renderer::for_course();
     let mut lesson = assemble(source, &script, &page, &mut renderer);
     lesson.sources = source_links(&page, &mut renderer);
     let takeaways_html = Renderer::new(Vec::new()).html(&page.debrief);
@@ -357,9 +280,8 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
 
 fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Renderer) -> Lesson {
     let front_matter = &page.front_matter;
-    let measure = MEASURES.iter().find(|(slug, _)| *slug == source.slug);
     let entry = Entry {
-        number: source.number(),
+        number: manifest::number(source.slug),
         slug: source.slug.to_owned(),
         title: front_matter.title.clone(),
         summary: front_matter.summary.clone(),
@@ -376,8 +298,8 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
         entry,
         paper: front_matter.paper.clone(),
         claims: front_matter.claims.clone(),
-        script: source.script.to_owned(),
-        measure: measure.map(|(_, text)| (*text).to_owned()),
+        script: source.script.clone(),
+        measure: source.measure.clone(),
         ..Lesson::default()
     }
 }

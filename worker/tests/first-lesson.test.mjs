@@ -8,7 +8,7 @@ import { Miniflare, Response, convertV4MiniflareOptions } from "miniflare";
 
 import { until } from "./support.mjs";
 
-const lesson = readFileSync(new URL("../../lessons/content/what-is-a-durable-object.md", import.meta.url), "utf8");
+const lesson = readFileSync(new URL("../../lessons/course/what-is-a-durable-object/text.md", import.meta.url), "utf8");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1]);
 const [add, flush, worker, counter, alarm, ...untested] = blocks;
 

@@ -8,7 +8,7 @@ import { compileFunction } from "node:vm";
 
 /** The code of a lesson's `## code ID` section. */
 function listing(slug, id) {
-  const lesson = readFileSync(new URL(`../../lessons/content/${slug}.md`, import.meta.url), "utf8");
+  const lesson = readFileSync(new URL(`../../lessons/course/${slug}/text.md`, import.meta.url), "utf8");
   return new RegExp(`^## code ${id}: .*\\n\`\`\`js\\n([^]*?)^\`\`\``, "m").exec(lesson)[1];
 }
 

@@ -35,7 +35,7 @@ const WATCHED: &[&str] = &[
 ];
 
 /// What is not compiled into anything that the build runs.
-const CONTENT: &[&str] = &["assets", site::PROSE];
+const CONTENT: &[&str] = &["assets", lessons::publish::FOLDER];
 /// What the server itself loads. An edit here needs a restart, even if the build is the same.
 const SERVER: &[&str] = &["cli", "worker/server.mjs", "worker/wrangler.toml"];
 

@@ -23,7 +23,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use lessons::publish::{self, SOURCES, Source};
+use lessons::catalogue::Entry;
+use lessons::publish;
 use model_checker::challenge::{self, Attempt};
 use script::runner::Runner;
 use script::sim_driver::block_on;
@@ -83,7 +84,7 @@ impl Options {
 /// One script in one variant.
 struct Job {
     /// The lesson, or `None` for a challenge or `--script`.
-    source: Option<&'static Source>,
+    lesson: Option<Entry>,
     /// The name of the lesson, the challenge or the file.
     title: String,
     script: Script,
@@ -100,11 +101,10 @@ impl Job {
 
     /// Whether `--lesson` selects this job.
     fn matches(&self, query: &str) -> bool {
-        let Some(source) = self.source else { return self.title == query };
+        let Some(entry) = &self.lesson else { return self.title == query };
         let (lesson, variant) = query.split_once(' ').unwrap_or((query, ""));
-        let is_lesson = lesson == source.slug
-            || (lesson == source.number().to_string()
-                && (lesson != "0" || source.slug == lessons::catalogue::FIRST_LESSON));
+        let is_lesson =
+            lesson == entry.slug || entry.is_numbered() && lesson == entry.number.to_string();
         is_lesson && (variant.is_empty() || variant == format!("[{}]", self.variant))
     }
 }
@@ -155,7 +155,7 @@ fn run_against(url: &str, options: &Options) -> Result<()> {
                 while let Some(job) = next(&queue) {
                     let done = play(url, access, &job, options);
                     if let (Ok(done), Ok(mut costs), true) = (&done, costs.lock(), job.is_played) {
-                        costs.add(&job.title, job.source.map(Source::minutes), done.cost);
+                        costs.add(&job.title, job.lesson.as_ref().map(|it| it.minutes), done.cost);
                     }
                     if !report(&job, &done)
                         && let Ok(mut n_failed) = n_failed.lock()
@@ -193,10 +193,10 @@ fn skip_bucket_jobs(jobs: VecDeque<Job>) -> Result<VecDeque<Job>> {
 
 fn jobs() -> Result<VecDeque<Job>> {
     let mut jobs = VecDeque::new();
-    for source in SOURCES {
-        let script = parse(source.script).with_context(|| source.slug.to_owned())?;
-        let mut variants = in_each_variant(&script, Some(source), source.slug);
-        let lesson = publish::lesson(source).map_err(|problems| anyhow!(problems.join("\n")))?;
+    for lesson in publish::lessons()? {
+        let slug = &lesson.entry.slug;
+        let script = lesson.parse_script().with_context(|| slug.clone())?;
+        let mut variants = in_each_variant(&script, Some(&lesson.entry), slug);
         for job in &mut variants {
             job.is_played |= lesson.then.as_ref().is_some_and(|then| then.variant == job.variant);
         }
@@ -235,14 +235,20 @@ fn decode(bytes: &[u8]) -> Result<String> {
     Ok(text.into_owned())
 }
 
-fn in_each_variant(script: &Script, source: Option<&'static Source>, title: &str) -> Vec<Job> {
+fn in_each_variant(script: &Script, lesson: Option<&Entry>, title: &str) -> Vec<Job> {
     let mut ids: Vec<_> = script.variants.iter().map(|variant| variant.id.clone()).collect();
     if ids.is_empty() {
         ids.push(String::new());
     }
     let job = |variant: String| {
         let is_played = variant == script.default_variant();
-        Job { source, title: title.to_owned(), script: script.clone(), variant, is_played }
+        Job {
+            lesson: lesson.cloned(),
+            title: title.to_owned(),
+            script: script.clone(),
+            variant,
+            is_played,
+        }
     };
     ids.into_iter().map(job).collect()
 }

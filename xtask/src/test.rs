@@ -118,7 +118,7 @@ pub(crate) fn run(project: &Project, options: &Options) -> Result<()> {
     let stages = options.stages()?;
     let profile = options.profile(env::var(PROFILE_VARIABLE).ok().as_deref())?;
     // Hundreds of tests load the course, and their failures would bury its errors.
-    site::check_course(&project.path(""))?;
+    site::load_course()?;
     let needs_browser = stages.iter().any(|stage| matches!(stage.name, "browser" | "deploy"));
     if needs_browser {
         browsers::check(project)?;

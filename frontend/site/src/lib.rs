@@ -27,16 +27,13 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use lessons::publish::{Course, SOURCES};
+use lessons::publish::Course;
 
 pub use service_worker::service_worker;
 
-/// The folder of the lessons' prose. An edit there takes effect without compiling this crate again.
-pub const PROSE: &str = "lessons/content";
-
 /// Generates the site from the repository at `root`: each file's path and contents.
 pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
-    let mut course = load_course(root)?;
+    let mut course = load_course()?;
     let outline = navigation::Outline::new(&course.lessons);
     let take_home = take_home::TakeHome::load(root, &course, &outline.catalog)?;
     for lesson in &mut course.lessons {
@@ -63,19 +60,7 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     Ok(files)
 }
 
-/// Fails with every error in the lessons at `root`. It needs none of their generated files.
-pub fn check_course(root: &Path) -> Result<()> {
-    load_course(root).map(drop)
-}
-
-fn load_course(root: &Path) -> Result<Course> {
-    let mut prose = BTreeMap::new();
-    for source in SOURCES {
-        let file = root.join(PROSE).join(format!("{}.md", source.slug));
-        let text =
-            fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;
-        // A `Source` holds static text. A process loads the course only a few times.
-        prose.insert(source.slug, &*text.leak());
-    }
-    Course::load_with_prose(|source| prose[source.slug]).context("the course has errors")
+/// Fails with every error in the lessons. It needs none of their generated files.
+pub fn load_course() -> Result<Course> {
+    Course::load().context("the course has errors")
 }

@@ -134,7 +134,7 @@ mod tests {
 
     #[test]
     fn lesson_renders_as_mermaid_and_long_logs_are_truncated() {
-        let text = include_str!("../../../lessons/scripts/the-paused-holder.txt");
+        let text = include_str!("../../../lessons/course/the-paused-holder/script.txt");
         let log = play(parse(text).expect("a script"), "strict");
         let source = diagram(log.events());
         let prefix =

@@ -1,4 +1,4 @@
-//! Builds the runs of repairs and what-ifs, from `attempts/SLUG.txt` and `## attempts`.
+//! Builds the runs of repairs and what-ifs, from `attempts.txt` and `## attempts`.
 
 use super::page::Page;
 use super::talk_text::Kind;
@@ -6,37 +6,15 @@ use super::{attacks, focus, maps, simulate};
 use crate::lesson::{Attempts, Lesson};
 use script::parse;
 
-macro_rules! scripts {
-    ($($slug:literal,)+) => {
-        /// Each lesson's slug and script.
-        const SCRIPTS: &[(&str, &str)] =
-            &[$(($slug, include_str!(concat!("../../attempts/", $slug, ".txt"))),)+];
-    };
-}
-
-scripts! {
-    "the-paused-holder",
-    "before-the-first-write",
-    "lost-replies",
-    "two-accounts-one-decision",
-    "the-coordinator-dies",
-    "redlock",
-    "two-leaders",
-    "the-clock-jumps",
-    "renewal-is-not-acquisition",
-    "partition",
-    "blast-radius",
-    "the-fence",
-    "somebody-elses-store",
-    "one-name-one-writer",
-    "the-decision-you-make-twice",
-}
-
-pub(super) fn read(lesson: &Lesson, page: &Page) -> Result<Option<Attempts>, String> {
-    match SCRIPTS.iter().find(|(slug, _)| *slug == lesson.entry.slug) {
-        Some((_, script)) => build(lesson, page, script).map(Some),
+pub(super) fn read(
+    lesson: &Lesson,
+    page: &Page,
+    script: Option<&str>,
+) -> Result<Option<Attempts>, String> {
+    match script {
+        Some(script) => build(lesson, page, script).map(Some),
         None if page.attempts.is_empty() => Ok(None),
-        None => Err("add the script to attempts.rs".to_owned()),
+        None => Err("add attempts.txt to the lesson's folder".to_owned()),
     }
 }
 
@@ -81,12 +59,12 @@ fn build(lesson: &Lesson, page: &Page, text: &str) -> Result<Attempts, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::publish::{SOURCES, lesson};
+    use crate::publish::{Source, lesson};
 
     #[test]
     fn an_attempt_must_belong_to_a_repair_and_end_as_it_asserts() {
-        let (mut lesson, page) =
-            (lesson(&SOURCES[2]).unwrap(), Page::parse(SOURCES[2].markdown).unwrap());
+        let source = Source::read("the-paused-holder").unwrap();
+        let (mut lesson, page) = (lesson(&source).unwrap(), Page::parse(&source.markdown).unwrap());
         focus::add(&mut lesson, &page).unwrap();
         for (from, to, problem) in [
             ("a-first-fenced", "stale-write-5", "stale-write-5 is not one of"),
@@ -101,7 +79,8 @@ mod tests {
                 "no_lost_update",
             ),
         ] {
-            let found = build(&lesson, &page, &SCRIPTS[0].1.replace(from, to)).unwrap_err();
+            let found = build(&lesson, &page, &source.attempts.as_ref().unwrap().replace(from, to))
+                .unwrap_err();
             assert!(found.contains(problem), "{found}");
         }
     }

@@ -1,7 +1,7 @@
 //! Parses and renders the challenges' text. `docs/writing-a-challenge.md` describes the format.
 
 use super::markdown::Renderer;
-use super::{Problems, SOURCES, front_matter};
+use super::{Problems, front_matter};
 use crate::catalogue::Entry;
 use crate::challenge::{Challenge, ChallengeSummary, ChangeKind, ChangeLine, Fix, Topic};
 
@@ -30,7 +30,7 @@ challenges! {
 pub(super) fn load(lessons: &[Entry]) -> Result<Vec<(Challenge, String)>, Problems> {
     let (mut challenges, mut problems) = (Vec::new(), Vec::new());
     for (number, (slug, markdown)) in (1..).zip(CHALLENGES) {
-        let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+        let mut renderer = Renderer::for_course();
         match read(slug, number, markdown, lessons, &mut renderer) {
             Ok(challenge) => challenges.push(challenge),
             Err(problem) => renderer.problems.push(problem),
@@ -135,12 +135,13 @@ fn fix(section: &str, renderer: &mut Renderer) -> Result<Fix, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::publish::Source;
     use crate::publish::{catalogue, lesson};
 
     #[test]
     fn a_malformed_challenge_is_rejected_with_the_cause() {
-        let source = SOURCES.iter().find(|source| source.slug == "the-paused-holder").unwrap();
-        let lessons = catalogue(&[lesson(source).unwrap()]);
+        let source = Source::read("the-paused-holder").unwrap();
+        let lessons = catalogue(&[lesson(&source).unwrap()]);
         let (slug, valid) = CHALLENGES[0];
         let read = |slug, text: &str| read(slug, 1, text, &lessons, &mut Renderer::new(Vec::new()));
         assert!(read(slug, valid).is_ok());

@@ -138,7 +138,7 @@ fn first_term<'a>(text: &str, terms: &'a [Term]) -> Option<(usize, &'a Term)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::publish::{SOURCES, lesson};
+    use crate::publish::{Source, lesson};
 
     #[test]
     fn only_the_first_use_of_a_term_is_annotated() {
@@ -158,8 +158,8 @@ mod tests {
 
     #[test]
     fn a_term_must_link_to_a_step_that_uses_it() {
-        let source = SOURCES.iter().find(|source| source.slug == "the-paused-holder").unwrap();
-        let lessons = [lesson(source).unwrap()];
+        let source = Source::read("the-paused-holder").unwrap();
+        let lessons = [lesson(&source).unwrap()];
         let link = |name: &str, step: &str| {
             let term = Term {
                 name: name.into(),

@@ -1,6 +1,5 @@
 //! Builds a lesson's goals from its `## goal ID: Title` sections.
 
-use super::SOURCES;
 use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
@@ -18,7 +17,7 @@ pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {
 }
 
 fn build(id: &str, text: &GoalText) -> Result<Goal, String> {
-    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let mut renderer = Renderer::for_course();
     let mut goal = Goal {
         id: id.to_owned(),
         title: text.title.clone(),
@@ -105,11 +104,12 @@ fn check(goal: &Goal, page: &Page, script: &Script, others: &[Goal]) -> Result<(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::publish::Source;
     use script::parse;
 
     #[test]
     fn a_malformed_goal_is_rejected() {
-        let source = SOURCES.iter().find(|it| it.slug == "two-accounts-one-decision").unwrap();
+        let source = Source::read("two-accounts-one-decision").unwrap();
         for (from, to, problem) in [
             ("[repaired] ask vote\n", "[repaired] ask tell\n", "consecutive steps"),
             ("[repaired] ask vote\n", "[typo] ask vote\n", "consecutive steps"),
@@ -124,7 +124,7 @@ mod tests {
             ("@miss stored:", "@code typo\n@miss stored:", "## code typo"),
         ] {
             let page = Page::parse(&source.markdown.replace(from, to)).unwrap();
-            let found = read(&page, &parse(source.script).unwrap()).unwrap_err();
+            let found = read(&page, &parse(&source.script).unwrap()).unwrap_err();
             assert!(found.contains(problem), "{found}");
         }
     }

@@ -90,19 +90,19 @@ fn index(text: &str, max: u8) -> Result<u8, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::publish::SOURCES;
+    use crate::publish::Source;
     use script::parse;
 
     #[test]
     fn designs_must_end_as_their_script_asserts() {
-        let source = SOURCES.iter().find(|it| it.slug == "the-coordinator-dies").unwrap();
+        let source = Source::read("the-coordinator-dies").unwrap();
         let edited = source.markdown.replace("[shared] crash tx-3", "[own] crash tx-3");
         assert!(designs(&Page::parse(&edited).unwrap()).unwrap_err().contains("frank.balance"));
     }
 
     #[test]
     fn a_malformed_map_is_rejected() {
-        let source = SOURCES.iter().find(|it| it.slug == "blast-radius").unwrap();
+        let source = Source::read("blast-radius").unwrap();
         for (from, to, problem) in [
             ("map transfers", "map money", "the subjects are"),
             ("@box bob 3 1", "@box bob 1 1", "another box"),
@@ -114,7 +114,7 @@ mod tests {
             ("@frame [own] tx-1", "@frame [typo] tx-1", "not a variant"),
         ] {
             let page = Page::parse(&source.markdown.replace(from, to)).unwrap();
-            let found = read(&page, &parse(source.script).unwrap()).unwrap_err();
+            let found = read(&page, &parse(&source.script).unwrap()).unwrap_err();
             assert!(found.contains(problem), "{found}");
         }
     }

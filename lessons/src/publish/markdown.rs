@@ -108,6 +108,11 @@ impl Renderer {
         Self { slugs, problems: Vec::new(), seen_terms: None }
     }
 
+    /// A renderer for text that can link to any lesson.
+    pub(super) fn for_course() -> Self {
+        Self::new(crate::manifest::slugs().collect())
+    }
+
     /// Renders Markdown with glossary tooltips.
     pub(super) fn text_html(&mut self, markdown: &str) -> String {
         self.seen_terms = Some(Vec::new());

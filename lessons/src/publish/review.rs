@@ -1,6 +1,5 @@
 //! Builds a code review's pull request from its step.
 
-use super::SOURCES;
 use super::markdown::{Renderer, javascript_line_html};
 use super::page::StepText;
 use crate::listing::PullRequest;
@@ -28,20 +27,21 @@ pub(super) fn read(step: &StepText) -> Result<PullRequest, String> {
     if options.zip(&answer_lines).any(|(option, line)| option.right && !is_marked(line)) {
         return Err("list a marked line for the right answer".to_owned());
     }
-    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let mut renderer = Renderer::for_course();
     Ok(PullRequest { description_html: renderer.text_html(description), lines_html, answer_lines })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::publish::Source;
     use crate::publish::directive::Directive;
     use crate::publish::page::Page;
 
     #[test]
     fn each_answer_needs_a_line_of_the_code() {
-        let source = SOURCES.iter().find(|it| it.slug == "do-you-need-a-lock").unwrap();
-        let mut step = Page::parse(source.markdown).unwrap().steps["report"].clone();
+        let source = Source::read("do-you-need-a-lock").unwrap();
+        let mut step = Page::parse(&source.markdown).unwrap().steps["report"].clone();
         let mut order = |lines: &str| {
             step.directives = Vec::from_iter(Directive::parse(&format!("@review {lines}")));
             read(&step).map(|it| it.shown_order())

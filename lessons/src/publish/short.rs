@@ -8,7 +8,7 @@ use protocol::ids::NodeId;
 use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
-use super::{SOURCES, check, estimates, step_prose, talk, variant_prose};
+use super::{check, estimates, step_prose, talk, variant_prose};
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
 use crate::short::Version;
 use script::{Command, Script, VariantFilter, parse};
@@ -31,7 +31,7 @@ pub(super) fn read(text: &Section, page: &Page, full: &Lesson) -> Result<Lesson,
     }
     let selection = Selection::read(text)?;
     let mut script = selection.script(text, page, full)?;
-    let mut renderer = Renderer::new(SOURCES.iter().map(|source| source.slug).collect());
+    let mut renderer = Renderer::for_course();
     let mut lesson = Lesson {
         intro_html: renderer.text_html(text.part("introduction")),
         debrief_html: renderer.text_html(text.part("takeaways")),
@@ -193,14 +193,16 @@ fn remove_unused_nodes(script: &mut Script, lesson: &Lesson) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::publish::Source;
 
     const SELECTION: &str = "## short\n@steps [unguarded] works pause others wakes\n\
         @steps [strict] works pause others wakes\n@votes wakes\n\
         ### introduction\nHello.\n### takeaways\nBye.\n### notes\nAsk.\n";
 
     fn shorten(section: &str) -> Result<Lesson, String> {
-        let mut full = crate::publish::lesson(&SOURCES[2]).unwrap();
-        let (rest, _) = SOURCES[2].markdown.split_once("## short").unwrap();
+        let source = Source::read("the-paused-holder").unwrap();
+        let mut full = crate::publish::lesson(&source).unwrap();
+        let (rest, _) = source.markdown.split_once("## short").unwrap();
         let page = Page::parse(&format!("{rest}{section}"))?;
         crate::publish::focus::add(&mut full, &page).unwrap();
         read(&page.talk.sections()[0], &page, &full)

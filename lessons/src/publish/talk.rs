@@ -25,7 +25,7 @@ pub(super) fn what_ifs(page: &Page, lesson: &Lesson) -> Result<Vec<WhatIf>, Stri
 
 fn what_if(id: &str, section: &Section, lesson: &Lesson) -> Result<WhatIf, String> {
     if lesson.attempts.iter().flat_map(|it| &it.steps).all(|step| step.variant != id) {
-        return Err("add this variant to the lesson's script in lessons/attempts".to_owned());
+        return Err("add this variant to the lesson's attempts.txt".to_owned());
     }
     if section.title.is_empty() || section.text().is_empty() {
         return Err("add the question after a colon, and its answer below".to_owned());
@@ -95,11 +95,12 @@ pub(super) fn check_screens(page: &Page, versions: &[Lesson]) -> Result<(), Stri
 
 #[cfg(test)]
 mod tests {
-    use crate::publish::{SOURCES, lesson, present};
+    use crate::publish::{Source, lesson, present};
 
     #[test]
     fn text_that_no_talk_could_show_is_rejected() {
-        let full = lesson(&SOURCES[2]).unwrap();
+        let source = Source::read("the-paused-holder").unwrap();
+        let full = lesson(&source).unwrap();
         for (from, to, problem) in [
             ("## screen pause", "## screen typo", "no short version has this step"),
             ("## screen pause", "## screen others", "appears twice"),
@@ -109,9 +110,10 @@ mod tests {
             ("@from strict wakes", "@from strict repair", "one of its steps"),
             ("@from strict wakes", "@code plain", "takes only @from"),
         ] {
-            let page = super::Page::parse(&SOURCES[2].markdown.replace(from, to));
-            let found =
-                page.and_then(|page| present(&mut full.clone(), &page, &mut Default::default()));
+            let page = super::Page::parse(&source.markdown.replace(from, to));
+            let found = page.and_then(|page| {
+                present(&mut full.clone(), &source, &page, &mut Default::default())
+            });
             let found = found.map(drop).unwrap_err();
             assert!(found.contains(problem), "{problem}: {found}");
         }

@@ -5,18 +5,15 @@ use std::fs;
 use std::path::Path;
 use std::rc::Rc;
 
+use lessons::publish::Source;
 use script::answer;
 use script::runner::Runner;
 use script::sim_driver::{SimDriver, block_on};
 use script::{Script, parse};
 
 fn scripts() -> Vec<(String, Script)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
-    let read = |path: std::path::PathBuf| {
-        let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-        (name, parse(&fs::read_to_string(&path).unwrap()).unwrap())
-    };
-    test_support::files(folder, "txt").into_iter().map(read).collect()
+    let read = |source: Source| (source.slug.to_owned(), parse(&source.script).unwrap());
+    Source::all().unwrap().into_iter().map(read).collect()
 }
 
 /// Runs a script with a pause of `pause_ms` after each step. For each question, returns its ID, its

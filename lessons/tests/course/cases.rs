@@ -17,14 +17,13 @@ fn source_files(folder: &Path) -> Vec<PathBuf> {
     for path in test_support::entries(folder) {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         if path.is_dir() {
-            // Skip build output and recorded transcripts.
-            let is_generated =
-                ["target", "node_modules", "dist", "build", "golden"].contains(&&*name);
+            // Skip build output.
+            let is_generated = ["target", "node_modules", "dist", "build"].contains(&&*name);
             if !is_generated {
                 found.extend(source_files(&path));
             }
-        // Skip the case list itself, and this file because of its example citations.
-        } else if !["cases.toml", "cases.rs"].contains(&&*name)
+        // Skip the case list itself, recorded transcripts, and this file because of its example citations.
+        } else if !["cases.toml", "cases.rs", "golden.txt"].contains(&&*name)
             && [".rs", ".md", ".toml", ".mjs", ".txt"]
                 .iter()
                 .any(|extension| name.ends_with(extension))

@@ -2,7 +2,7 @@
 #![cfg(feature = "publish")]
 
 use lessons::former_names::{current_position, current_step, former_steps, lesson_with};
-use lessons::publish::SOURCES;
+use lessons::publish::Source;
 use script::{Script, parse};
 
 /// Each released variant: its lesson, its ID and its steps.
@@ -14,7 +14,7 @@ fn released() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)>
 }
 
 fn script(slug: &str) -> Script {
-    parse(SOURCES.iter().find(|source| source.slug == slug).unwrap().script).unwrap()
+    crate::COURSE.lessons.iter().find(|it| it.entry.slug == slug).unwrap().parse_script().unwrap()
 }
 
 /// Returns the lesson and the step that a link opens.

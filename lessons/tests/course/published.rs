@@ -2,19 +2,20 @@
 #![cfg(feature = "publish")]
 
 use lessons::estimate::Estimate;
+use lessons::manifest;
 use lessons::short::full_slug;
 use lessons::{former_names, publish};
 
 use crate::COURSE;
 
-fn source(slug: &str) -> publish::Source {
-    *publish::SOURCES.iter().find(|source| source.slug == slug).unwrap()
+fn source(slug: &'static str) -> publish::Source {
+    publish::Source::read(slug).unwrap()
 }
 
 #[test]
 fn every_lesson_can_be_published() {
     match publish::lessons() {
-        Ok(lessons) => assert_eq!(lessons.len(), publish::SOURCES.len()),
+        Ok(lessons) => assert_eq!(lessons.len(), manifest::slugs().count()),
         Err(problems) => panic!("\n{problems}"),
     }
 }
@@ -24,7 +25,7 @@ fn every_published_file_deserializes() {
     for (path, text) in publish::all().unwrap() {
         if path == "lessons/index.json" {
             let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
-            assert_eq!(entries.len(), publish::SOURCES.len());
+            assert_eq!(entries.len(), manifest::slugs().count());
             // The numbered lessons count up from 0. The extra lessons follow, and all have 0.
             let is_extra = |entry: &lessons::catalogue::Entry| !entry.is_numbered();
             let (numbered, extra) = entries.split_at(entries.iter().position(is_extra).unwrap());
@@ -40,7 +41,7 @@ fn every_published_file_deserializes() {
             assert_eq!(plans.iter().map(|plan| plan.minutes).collect::<Vec<_>>(), [20, 60, 90, 10]);
         } else if path == "presenter-guide.json" {
             let guide: lessons::plan::PresenterGuide = serde_json::from_str(&text).unwrap();
-            assert!(publish::SOURCES.iter().all(|source| guide.notes.contains_key(source.slug)));
+            assert!(manifest::slugs().all(|slug| guide.notes.contains_key(slug)));
         } else if path == "challenges/index.json" {
             let index: Vec<lessons::challenge::ChallengeSummary> =
                 serde_json::from_str(&text).unwrap();
@@ -119,7 +120,7 @@ fn every_built_in_stop_has_the_time_that_it_is_estimated_to_take() {
 #[test]
 fn bob_stays_in_doubt_however_late_the_coordinator_loses_its_log() {
     let valid = source("the-coordinator-dies");
-    let script = valid.script.replace("  crash tx-3", "  wait 20s\n  crash tx-3").leak();
+    let script = valid.script.replace("  crash tx-3", "  wait 20s\n  crash tx-3");
     assert_ne!(script, valid.script);
     publish::lesson(&publish::Source { script, ..valid }).unwrap();
 }
@@ -135,9 +136,9 @@ fn summaries_do_not_share_an_opening() {
 }
 
 #[test]
-fn every_script_has_its_lesson() {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts");
-    assert_eq!(test_support::files(folder, "txt").len(), publish::SOURCES.len());
+fn every_folder_is_in_the_manifest() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/course");
+    assert_eq!(test_support::folders_with(folder, "script.txt").len(), manifest::slugs().count());
 }
 
 /// Links and bookmarks from earlier releases use the former slugs.
@@ -152,17 +153,17 @@ fn every_former_slug_resolves_to_a_lesson() {
     assert_eq!(former_names::current_slug("99-the-fence"), "99-the-fence");
 }
 
-/// A learner sees numbers only on the one-hour path, and they are not positions in `SOURCES`.
+/// A learner sees numbers only on the one-hour path, and they are not the manifest's.
 #[test]
 fn no_link_names_a_lesson_by_number() {
-    for source in publish::SOURCES {
+    for source in publish::Source::all().unwrap() {
         assert!(!source.markdown.to_lowercase().contains("[lesson "), "{}", source.slug);
     }
 }
 
 #[test]
 fn prose_has_no_long_lines_or_exclamation_marks() {
-    for source in publish::SOURCES {
+    for source in publish::Source::all().unwrap() {
         let mut is_code = false;
         for (index, line) in source.markdown.lines().enumerate() {
             is_code ^= line.starts_with("```");
@@ -186,8 +187,8 @@ fn invalid_lesson_is_rejected_with_all_its_errors() {
         .replace("lesson:what-is-a-durable-object", "lesson:99")
         .replace("fence.rs#admit", "fence.rs#admits")
         .replace("cases: FC-03", "cases: Z9");
-    let markdown: &'static str = Box::leak(markdown.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { markdown, ..valid }).unwrap_err().join("\n");
+    let problems =
+        publish::lesson(&publish::Source { markdown, ..valid.clone() }).unwrap_err().join("\n");
     for expected in [
         "the script has no step other",
         "add ## step others",
@@ -199,12 +200,12 @@ fn invalid_lesson_is_rejected_with_all_its_errors() {
         assert!(problems.contains(expected), "{expected} is not in\n{problems}");
     }
     let script = valid.script.replace("-> fenced presented=2", "-> fenced presented=7");
-    let script: &'static str = Box::leak(script.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { script, ..valid }).unwrap_err().join("\n");
+    let problems =
+        publish::lesson(&publish::Source { script, ..valid.clone() }).unwrap_err().join("\n");
     assert!(problems.contains("presented=7"), "{problems}");
     let markdown = valid.markdown.replace("- [x] applied:", "- [x] fenced:");
-    let markdown: &'static str = Box::leak(markdown.into_boxed_str());
-    let problems = publish::lesson(&publish::Source { markdown, ..valid }).unwrap_err().join("\n");
+    let problems =
+        publish::lesson(&publish::Source { markdown, ..valid.clone() }).unwrap_err().join("\n");
     assert!(problems.contains("the right answer is fenced, but: applied"), "{problems}");
 }
 
@@ -245,7 +246,7 @@ fn lesson_sql_matches_the_executed_statement() {
     let normalize = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let lesson = source("somebody-elses-store");
     let sql = protocol::fence::outside::store_sql(true, false);
-    assert!(normalize(lesson.markdown).contains(&normalize(&sql)), "{sql}");
+    assert!(normalize(&lesson.markdown).contains(&normalize(&sql)), "{sql}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Property tests of the script parser, which reads text from links, files and the sandbox.
 #![cfg(feature = "publish")]
 
-use lessons::publish::SOURCES;
+use lessons::publish::Source;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
@@ -11,15 +11,17 @@ use script::parse;
 fn mutated_script() -> impl Strategy<Value = String> {
     let word =
         prop_oneof!["[-+]?[0-9]{1,21}(ms|s|min|h)?", "[a-cA=.|>#\\[\\]\"“”é+ -]{0,5}", "\\PC{0,4}"];
-    (select(SOURCES), any::<Index>(), word, 0..3_usize).prop_map(|(source, index, new, mode)| {
-        let mut words: Vec<_> =
-            source.script.split_inclusive([' ', '\n']).map(String::from).collect();
-        let word = index.get_mut(&mut words);
-        let end = word.trim_end().len();
-        let start = [0, end, word.find('=').map_or(0, |at| at + 1)][mode];
-        word.replace_range(start..end, &new);
-        words.concat()
-    })
+    (select(Source::all().unwrap()), any::<Index>(), word, 0..3_usize).prop_map(
+        |(source, index, new, mode)| {
+            let mut words: Vec<_> =
+                source.script.split_inclusive([' ', '\n']).map(String::from).collect();
+            let word = index.get_mut(&mut words);
+            let end = word.trim_end().len();
+            let start = [0, end, word.find('=').map_or(0, |at| at + 1)][mode];
+            word.replace_range(start..end, &new);
+            words.concat()
+        },
+    )
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Checks the order in which learners take the lessons, and the numbers that they see.
 #![cfg(feature = "publish")]
 
-use lessons::publish::{self, SOURCES};
+use lessons::manifest;
+use lessons::publish::{self, Source};
 use lessons::track::{self, Place};
 use lessons::{catalogue, path};
 
@@ -11,7 +12,7 @@ use crate::COURSE;
 fn every_lesson_is_listed_exactly_once() {
     let in_tracks = track::all().flat_map(|track| track.lessons).copied();
     let mut listed: Vec<_> = path::lessons().chain(in_tracks).collect();
-    let mut published: Vec<_> = SOURCES.iter().map(|source| source.slug).collect();
+    let mut published: Vec<_> = manifest::slugs().collect();
     listed.sort_unstable();
     published.sort_unstable();
     assert_eq!(listed, published);
@@ -44,7 +45,7 @@ fn a_mention_of_the_next_lesson_agrees_with_continue() {
     let mentions_next =
         |line: &&str| line.to_lowercase().contains("next lesson") || line.starts_with("Next");
     let mut stale = Vec::new();
-    for source in SOURCES {
+    for source in Source::all().unwrap() {
         let next = Place::of(source.slug).unwrap().next;
         for line in source.markdown.lines().filter(mentions_next) {
             let linked = line.split_once("(lesson:").and_then(|(_, link)| link.split(')').next());

@@ -1,7 +1,7 @@
 //! Runs every script in the simulator and checks its assertions and golden transcript. The
 //! assertions must also pass with long pauses, random latency and reloads between steps.
 //!
-//! `UPDATE_GOLDEN=1 cargo test -p lessons` rewrites `golden/*.txt`. Review the diff before you
+//! `UPDATE_GOLDEN=1 cargo test -p lessons` rewrites each `golden.txt`. Review the diff before you
 //! commit it.
 
 mod transcript;
@@ -22,20 +22,20 @@ use test_support::sweep;
 
 const START_MS: u64 = 1_700_000_000_000;
 
-fn folder(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
+/// The folders of the lessons, and of the test scripts for object kinds that no lesson covers.
+fn folders() -> impl Iterator<Item = (String, PathBuf)> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let below = |parent| test_support::folders_with(root.join(parent), "script.txt");
+    ["course", "tests/scripts"].into_iter().flat_map(below)
 }
 
-/// Loads the lesson scripts, and the test scripts for object kinds that no lesson covers.
+fn script_in(folder: &Path) -> Script {
+    let text = fs::read_to_string(folder.join("script.txt")).unwrap();
+    parse(&text).unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
+}
+
 fn scripts() -> Vec<(String, Script)> {
-    let found = ["scripts", "tests/scripts"].map(|name| test_support::files(folder(name), "txt"));
-    let read = |path: PathBuf| {
-        let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-        let text = fs::read_to_string(&path).unwrap();
-        let script = parse(&text);
-        (name.clone(), script.unwrap_or_else(|error| panic!("{name}: {error}")))
-    };
-    found.into_iter().flatten().map(read).collect()
+    folders().map(|(name, folder)| (name, script_in(&folder))).collect()
 }
 
 fn variants(script: &Script) -> Vec<String> {
@@ -109,8 +109,8 @@ fn every_event_round_trips_through_json() {
 fn scripts_pass_and_match_their_golden_transcripts() {
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut problems = Vec::new();
-    for (name, script) in scripts() {
-        let mut text = String::new();
+    for (name, folder) in folders() {
+        let (script, mut text) = (script_in(&folder), String::new());
         for variant in variants(&script) {
             match play(&script, &variant, 0) {
                 Ok((reports, driver)) => {
@@ -121,12 +121,12 @@ fn scripts_pass_and_match_their_golden_transcripts() {
                 Err(error) => problems.push(format!("{name} [{variant}] {error}")),
             }
         }
-        let path = folder("golden").join(format!("{name}.txt"));
+        let path = folder.join("golden.txt");
         if update {
             fs::write(&path, &text).unwrap();
         } else if fs::read_to_string(&path).unwrap_or_default() != text {
             problems.push(format!(
-                "{name}: the transcript differs from golden/{name}.txt: run with UPDATE_GOLDEN=1 and review the diff"
+                "{name}: the transcript differs from its golden.txt: run with UPDATE_GOLDEN=1 and review the diff"
             ));
         }
     }

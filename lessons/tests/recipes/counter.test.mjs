@@ -7,7 +7,7 @@ import { assertSays } from "./harness/advice.mjs";
 import { startScript } from "./harness/services.mjs";
 import { readLesson } from "./harness/sql.mjs";
 
-const PAGE = "content/what-is-a-durable-object.md";
+const PAGE = "course/what-is-a-durable-object/text.md";
 const blocks = [...readLesson("what-is-a-durable-object").matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
 const printed = blocks.filter((code) => /^export /m.test(code)).join("\n");
 

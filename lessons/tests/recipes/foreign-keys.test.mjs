@@ -44,7 +44,7 @@ test("the pages that recommend a row lock name its mode", () => {
     "The better-known `FOR UPDATE` also blocks inserts that reference the row through a foreign key, and can deadlock with them.",
   );
   assertSays(
-    "content/the-paused-holder.md",
+    "course/the-paused-holder/text.md",
     "In PostgreSQL, prefer `FOR NO KEY UPDATE`, which doesn't block foreign key checks.",
   );
 });

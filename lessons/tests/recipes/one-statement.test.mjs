@@ -44,11 +44,11 @@ const withdrawWithinLimit = (id) => async (db) => {
 
 test("every page that recommends one statement limits its check to the row that it updates", () => {
   assertSays(
-    "content/do-you-need-a-lock.md",
+    "course/do-you-need-a-lock/text.md",
     "| The database can compute the change, and any check reads only the row being updated. | One atomic statement |",
   );
   assertSays(
-    "content/lost-replies.md",
+    "course/lost-replies/text.md",
     "Often a row is enough: if your data is in one SQL database, use one statement that checks only the row being updated, or a short transaction that locks before it checks.",
   );
   assertSays(
@@ -106,7 +106,7 @@ test("a daily limit holds if an earlier statement locks the account", async () =
 test("INSERT … WHERE NOT EXISTS books one room twice, and a constraint only once", async () => {
   assertSays(RECIPE, SKEW);
   assertSays(
-    "content/do-you-need-a-lock.md",
+    "course/do-you-need-a-lock/text.md",
     "| No two rows may conflict, such as two bookings of one room. | A constraint |",
   );
   const ifFree = "INSERT INTO bookings SELECT 1 WHERE NOT EXISTS (SELECT FROM bookings WHERE room = 1)";

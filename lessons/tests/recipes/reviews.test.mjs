@@ -11,7 +11,7 @@ import { assertSays } from "./harness/advice.mjs";
 import { startRedis } from "./harness/services.mjs";
 import { compile as compileWith, overlap, readLesson, startDatabase, tagged } from "./harness/sql.mjs";
 
-const PAGE = "content/do-you-need-a-lock.md";
+const PAGE = "course/do-you-need-a-lock/text.md";
 const lesson = readLesson("do-you-need-a-lock");
 const blocks = [...lesson.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code.replace(/ \/\/ @\w+$/gm, ""));
 const [reportCode, adjustCode, remindCode, stockCode, depositCode, cleanUpCode, ...others] = blocks;

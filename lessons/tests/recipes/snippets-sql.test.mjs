@@ -37,7 +37,7 @@ function newRow(source = SQL) {
 }
 
 test("upsert.sql: a stale holder can't write between the new holder's read and write", async () => {
-  assertSays("content/somebody-elses-store.md", "The row still needs a claim.");
+  assertSays("course/somebody-elses-store/text.md", "The row still needs a claim.");
   const withdrawTwice = async (row) => {
     await row.insert(1, 100);
     const [stale, current] = [await row.read(1), await row.read(2)];
@@ -52,7 +52,7 @@ test("upsert.sql: a stale holder can't write between the new holder's read and w
 });
 
 test("upsert.sql: a claim and a stale write that overlap lose nothing, in either order", async () => {
-  assertSays("content/somebody-elses-store.md", "The check and the write must be atomic.");
+  assertSays("course/somebody-elses-store/text.md", "The check and the write must be atomic.");
   const [, claim, write] = statementsOf(SQL);
   const steps = (account) => [(db) => db.query(write, [account, 1, 40]), (db) => db.query(claim, [account, 2])];
   await pool.query("INSERT INTO balances VALUES ('write first', 100, 1), ('claim first', 100, 1)");

@@ -26,7 +26,7 @@ const setAlice = (db, balance) => db.query("UPDATE accounts SET balance = $1 WHE
 
 test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and a plain read loses it", async () => {
   assertSays(
-    "content/the-paused-holder.md",
+    "course/the-paused-holder/text.md",
     "You may be wondering why we didn't just use `SELECT … FOR UPDATE`.",
     "For existing rows in one database, you often should: the lock and the write share a transaction, so whatever takes the lock away also aborts the write.",
   );
@@ -50,7 +50,7 @@ test("the-paused-holder: a read with FOR UPDATE waits for the other deposit, and
 });
 
 test("lost-replies: two overlapping statements that add both count", async () => {
-  assertSays("content/lost-replies.md", "If the store reads and writes in one step, you need no lock.");
+  assertSays("course/lost-replies/text.md", "If the store reads and writes in one step, you need no lock.");
   const [assignment] = /SET balance = balance \+ 20/.exec(readLesson("lost-replies"));
   const add = run(`UPDATE accounts ${assignment} WHERE id = 'alice'`);
   await overlap(pool, add, add);
@@ -59,7 +59,7 @@ test("lost-replies: two overlapping statements that add both count", async () =>
 
 test("two-accounts-one-decision: one statement that checks another row must lock it", async () => {
   assertSays(
-    "content/two-accounts-one-decision.md",
+    "course/two-accounts-one-decision/text.md",
     "And two accounts in one database need only one statement that locks both rows.",
   );
   for (const [lock, nChanged] of [
@@ -78,7 +78,7 @@ test("two-accounts-one-decision: one statement that checks another row must lock
 for (const order of ["AB", "BA"]) {
   test(`redlock: a random value that is stored before the read rejects the earlier reader (${order})`, async () => {
     assertSays(
-      "content/redlock.md",
+      "course/redlock/text.md",
       "Redlock's author, antirez, replies that the random value can serve for a compare-and-swap: store it before reading, and write only if it is unchanged.",
     );
     const claim = "UPDATE accounts SET holder = $1 WHERE id = 'alice' RETURNING balance";
@@ -97,7 +97,7 @@ const upsert = (db, key, value, token) =>
 
 test("somebody-elses-store: counting rows stops a stale holder that writes last, and the row still needs a claim", async () => {
   assertSays(
-    "content/somebody-elses-store.md",
+    "course/somebody-elses-store/text.md",
     "A fence in a `WHERE` clause rejects silently.",
     "It protects the row, and only the row count tells the client to stop.",
     "The row still needs a claim.",
@@ -121,7 +121,7 @@ test("somebody-elses-store: counting rows stops a stale holder that writes last,
 
 test("the-fence: a token column fences only its own row", async () => {
   assertSays(
-    "content/the-fence.md",
+    "course/the-fence/text.md",
     "But this ledger keeps a high-water mark in each row, as a `token` column in SQL does.",
     "A mark in each row protects only the rows that the new holder has claimed or written.",
   );
@@ -132,7 +132,7 @@ test("the-fence: a token column fences only its own row", async () => {
 
 test("two-accounts-one-decision: a reader sees no half transfer only if it keeps its first lock", async () => {
   assertSays(
-    "content/two-accounts-one-decision.md",
+    "course/two-accounts-one-decision/text.md",
     "Databases add that by holding locks until the decision arrives, provided that readers lock too, and keep their locks until they have read both accounts.",
   );
   const transfer = run(`
@@ -155,7 +155,7 @@ test("two-accounts-one-decision: a reader sees no half transfer only if it keeps
 
 test("two-accounts-one-decision: a prepared transaction's ID doesn't stop a retry, and a key does", async () => {
   assertSays(
-    "content/two-accounts-one-decision.md",
+    "course/two-accounts-one-decision/text.md",
     "And a committed one's ID is forgotten, so each needs an idempotency key too.",
   );
   for (const [debit, expected] of [
@@ -173,7 +173,7 @@ test("two-accounts-one-decision: a prepared transaction's ID doesn't stop a retr
 
 test("the-coordinator-dies: a log that accepts one decision gives a recovery and a slow coordinator the same", async () => {
   assertSays(
-    "content/the-coordinator-dies.md",
+    "course/the-coordinator-dies/text.md",
     "Recovery is simple as long as the log survives: the restarted coordinator carries out a logged decision, and otherwise logs ABORT.",
     "The log must accept only one of the two.",
   );
@@ -192,7 +192,7 @@ test("the-coordinator-dies: a log that accepts one decision gives a recovery and
 
 test("the-coordinator-dies: the job moves the money once with the recipe's keys, whichever server finishes it", async () => {
   assertSays(
-    "content/the-coordinator-dies.md",
+    "course/the-coordinator-dies/text.md",
     "The queue gives the job to another server, Spare, which sends the same idempotency keys, one for each step.",
     "The money arrives, provided that the job survives, both accounts keep their keys, and Bob can't reject a credit.",
   );
@@ -211,9 +211,9 @@ test("the-coordinator-dies: the job moves the money once with the recipe's keys,
 });
 
 test("a prepared transaction stops VACUUM in a table that it never touched", async () => {
-  assertSays("content/two-accounts-one-decision.md", "A stuck one stops `VACUUM`, so the whole database bloats.");
+  assertSays("course/two-accounts-one-decision/text.md", "A stuck one stops `VACUUM`, so the whole database bloats.");
   assertSays(
-    "content/do-you-need-a-lock.md",
+    "course/do-you-need-a-lock/text.md",
     "PostgreSQL lists its in-doubt transactions in `pg_prepared_xacts`, and they keep their row locks and stop `VACUUM`.",
   );
   await pool.query("CREATE TABLE other WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 10000)");

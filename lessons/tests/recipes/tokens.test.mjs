@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
-import { basename } from "node:path";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { Redis } from "ioredis";
@@ -13,7 +13,7 @@ import { startRedis } from "./harness/services.mjs";
 import { listing, overlap, readLesson, startDatabase, statementsOf } from "./harness/sql.mjs";
 
 const LESSON = "before-the-first-write";
-const PAGE = `content/${LESSON}.md`;
+const PAGE = `course/${LESSON}/text.md`;
 
 const { pool } = await startDatabase(`
   CREATE TABLE cards (id integer PRIMARY KEY, balance integer NOT NULL, token integer NOT NULL);
@@ -58,7 +58,7 @@ const inOrder = (order, slow) => async (clients) => {
 };
 
 test("this file runs every SQL listing of the course", () => {
-  const slugs = globSync("lessons/content/*.md", { cwd: ROOT }).map((path) => basename(path, ".md"));
+  const slugs = globSync("*", { cwd: join(ROOT, "lessons/course") });
   const ids = slugs.flatMap((slug) => readLesson(slug).match(/(?<=^## code )\S+(?=: .*\n```sql)/gm) ?? []);
   assert.deepEqual(ids, ["counting", "separate", "numbering"]);
 });

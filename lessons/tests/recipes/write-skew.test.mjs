@@ -10,7 +10,7 @@ import { codeBlocks } from "./harness/files.mjs";
 import { startPgBouncer } from "./harness/pgbouncer.mjs";
 import { compile, overlap, readLesson, startDatabase, tagged, transaction } from "./harness/sql.mjs";
 
-const [REVIEW, RECIPE] = ["content/do-you-need-a-lock.md", "articles/in-our-system/one-transaction.md"];
+const [REVIEW, RECIPE] = ["course/do-you-need-a-lock/text.md", "articles/in-our-system/one-transaction.md"];
 const lesson = readLesson("do-you-need-a-lock");
 const [bookCode] = /^async function book\([^]*?^}/m.exec(lesson);
 const [check, table, insert, advisoryLock, ...untested] = codeBlocks("sql");

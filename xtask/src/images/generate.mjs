@@ -18,7 +18,7 @@ const DEFAULT_LESSON = "the-paused-holder";
 
 /**
  * @param {"lessons" | "challenges"} section
- * @param {string} sources the folder that has one file for each page
+ * @param {string} sources the folder that has one entry for each page
  * @param {typeof lessonPreview} draw
  * @returns {Image[]}
  */
@@ -30,7 +30,7 @@ function previews(section, sources, draw) {
 }
 
 const images = [
-  ...previews("lessons", "lessons/scripts", lessonPreview),
+  ...previews("lessons", "lessons/course", lessonPreview),
   ...previews("challenges", "lessons/challenges", challengePreview),
   { name: "readme", file: ".github/demo.gif", draw: recordAnimation },
 ];

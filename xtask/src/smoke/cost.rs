@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lessons::manifest;
 use lessons::path;
 use serde::Deserialize;
 
@@ -43,7 +44,7 @@ impl Costs {
     }
 
     fn path(&self, metric: Metric) -> f64 {
-        let stops = path::STOPS.iter().filter_map(|stop| self.0.get(stop.slug()));
+        let stops = manifest::PATH.iter().filter_map(|stop| self.0.get(stop.slug()));
         stops.map(|(_, cost)| f64::from(metric(cost))).sum()
     }
 

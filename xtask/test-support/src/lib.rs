@@ -29,6 +29,16 @@ pub fn files(folder: impl AsRef<Path>, extension: &str) -> Vec<PathBuf> {
     files
 }
 
+/// The name and the path of each folder in `parent` that has this file. It panics if there are none.
+pub fn folders_with(parent: impl AsRef<Path>, file: &str) -> Vec<(String, PathBuf)> {
+    let parent = parent.as_ref();
+    let named = |path: PathBuf| Some((path.file_name()?.to_str()?.to_owned(), path));
+    let found = entries(parent).into_iter().filter(|path| path.join(file).exists());
+    let folders: Vec<_> = found.filter_map(named).collect();
+    assert!(!folders.is_empty(), "no folder in {} has {file}", parent.display());
+    folders
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

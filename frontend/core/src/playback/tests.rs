@@ -44,7 +44,7 @@ fn snapshots_share_unchanged_objects_and_event_records() {
 /// The lesson says that the ledger is unguarded, so the first diagram must not show a fence.
 #[test]
 fn initial_snapshot_has_the_scripts_guard() {
-    let text = include_str!("../../../../lessons/scripts/the-paused-holder.txt");
+    let text = include_str!("../../../../lessons/course/the-paused-holder/script.txt");
     let script = script::parse(text).expect("a script");
     for (variant, expected) in [("unguarded", Guard::None), ("strict", Guard::AtLeast)] {
         let snapshot = Playback::for_script(&script, variant).snapshot_at(0);

@@ -327,8 +327,8 @@ fn run(legs: [(&str, i64); 2]) -> Request {
 
 /// The log of a lesson's script, played in the simulator.
 pub fn lesson(name: &str, variant: &str) -> Playback {
-    let read = |folder: &str| fs::read_to_string(scripts().join(format!("{folder}/{name}.txt")));
-    let text = read(".").or_else(|_| read("../tests/scripts")).expect("a lesson or a test script");
+    let (_, folder) = script_folders().find(|it| it.0 == name).expect("a lesson or a test script");
+    let text = fs::read_to_string(folder.join("script.txt")).expect("a text file");
     play(parse(&text).expect("a script"), variant)
 }
 
@@ -336,9 +336,8 @@ pub fn lesson(name: &str, variant: &str) -> Playback {
 /// object that no lesson uses.
 pub fn all_lessons() -> Vec<(String, Playback)> {
     let mut logs = Vec::new();
-    let folders = [scripts(), scripts().join("../tests/scripts")];
-    for path in folders.iter().flat_map(|folder| test_support::files(folder, "txt")) {
-        let text = fs::read_to_string(&path).expect("a lesson");
+    for (_, path) in script_folders() {
+        let text = fs::read_to_string(path.join("script.txt")).expect("a text file");
         let script = parse(&text).expect("a script");
         let mut variants: Vec<_> =
             script.variants.iter().map(|variant| variant.id.clone()).collect();
@@ -464,8 +463,10 @@ pub fn random(seed: u64) -> impl Fn() -> u64 {
     }
 }
 
-fn scripts() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons/scripts")
+fn script_folders() -> impl Iterator<Item = (String, PathBuf)> {
+    let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
+    let folders = move |parent| test_support::folders_with(lessons.join(parent), "script.txt");
+    ["course", "tests/scripts"].into_iter().flat_map(folders)
 }
 
 /// Runs a variant of a script to its end in the simulator.

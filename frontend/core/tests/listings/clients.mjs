@@ -149,7 +149,7 @@ const LESSONS = {
 
 /** Every JavaScript listing of a lesson. */
 export function clientListings(slug) {
-  const text = readFileSync(new URL(`../../../../lessons/content/${slug}.md`, import.meta.url), "utf8");
+  const text = readFileSync(new URL(`../../../../lessons/course/${slug}/text.md`, import.meta.url), "utf8");
   const sections = [...text.matchAll(/^## code (\S+): .*\s+```js\n([^]*?)^```/gm)];
   const codes = new Map(sections.map(([, id, code]) => [id, code]));
   if (codes.size > 0 && !LESSONS[slug]) throw new Error(`add ${slug} to clients.mjs`);

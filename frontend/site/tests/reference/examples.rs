@@ -16,11 +16,12 @@ const DECLARATIONS: &str = "clients A B\nlease orders\nresource ledger gateway\n
 
 #[test]
 fn the_example_lesson_can_be_published() {
-    let page: &'static str = read("docs/writing-a-lesson.md").leak();
+    let page = read("docs/writing-a-lesson.md");
     let source = Source {
         slug: "late-write",
-        markdown: code_block(page, "markdown"),
-        script: code_block(page, "text"),
+        markdown: code_block(&page, "markdown").to_owned(),
+        script: code_block(&page, "text").to_owned(),
+        ..Source::default()
     };
     let example = publish::lesson(&source).unwrap();
     let mut course = publish::lessons().unwrap();

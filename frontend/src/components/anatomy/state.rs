@@ -253,7 +253,8 @@ mod tests {
 
     use super::*;
 
-    const SCRIPT: &str = include_str!("../../../../lessons/scripts/what-is-a-durable-object.txt");
+    const SCRIPT: &str =
+        include_str!("../../../../lessons/course/what-is-a-durable-object/script.txt");
 
     /// The state at the end of each step.
     fn steps() -> Vec<Anatomy> {

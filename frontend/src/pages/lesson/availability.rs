@@ -156,7 +156,7 @@ mod tests {
 
     #[test]
     fn failure_probability_matches_the_three_node_formula() {
-        let text = include_str!("../../../../lessons/measures/blast-radius.txt");
+        let text = include_str!("../../../../lessons/course/blast-radius/measure.txt");
         let script = parse(text).expect("a script");
         let cases = cases(&script.steps, &play(script.clone(), ""));
         let all: f64 = cases.iter().map(|case| probability(case, 0.1)).sum();

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::{self, Entry};
+use lessons::manifest::APPENDIX;
 use lessons::path;
-use lessons::track::{self, APPENDIX, Place};
+use lessons::track::{self, Place};
 
 use super::{Saved, is_done};
 

@@ -6,13 +6,13 @@ use protocol::rules::{RuleValue, RulesUpdate};
 
 use super::snippet::{FILES, TYPESCRIPT};
 use super::*;
-use crate::publish::{SOURCES, run_at_reading_pace};
+use crate::publish::{Source, run_at_reading_pace};
 use script::{Command, ObjectCommand, Script, parse};
 
 #[test]
 fn every_lesson_that_turns_a_rule_on_shows_a_snippet() {
-    for source in SOURCES {
-        let (slug, rules) = (source.slug, changed_rules(&parse(source.script).unwrap()));
+    for source in Source::all().unwrap() {
+        let (slug, rules) = (source.slug, changed_rules(&parse(&source.script).unwrap()));
         let has_snippet = source.markdown.contains("\nsnippet ");
         let advice = match has_snippet {
             true => "remove its `snippet` line, because it changes no rule".to_owned(),

@@ -11,7 +11,7 @@ import { ROOT } from "./files.mjs";
 import { startPostgres } from "./postgres.mjs";
 import { untilDoneOrBlocked } from "./schedules.mjs";
 
-export const readLesson = (slug) => readFileSync(join(ROOT, `lessons/content/${slug}.md`), "utf8");
+export const readLesson = (slug) => readFileSync(join(ROOT, `lessons/course/${slug}/text.md`), "utf8");
 
 /** The code of a lesson's `## code ID` section. */
 export const listing = (slug, id) =>

@@ -55,7 +55,7 @@ fn the_text_describes_the_models() {
 
 #[test]
 fn the_first_challenge_on_the_path_uses_the_names_of_the_lesson_before_it() {
-    let lesson = include_str!("../../../../lessons/content/before-the-first-write.md");
+    let lesson = include_str!("../../../../lessons/course/before-the-first-write/text.md");
     let code = shown_code("renew-your-way-in", None);
     for name in
         ["lock.acquire(TTL)", "old = ", "ledger.write(old", "lock.release(token)", "highest"]

@@ -32,9 +32,10 @@ fn split_statements(sql: &str) -> Vec<String> {
 /// The path and Markdown of every lesson and article that has a SQL block.
 fn pages_with_sql() -> Vec<(String, String)> {
     let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
-    let pages: Vec<_> = ["content", "articles"]
+    let pages: Vec<_> = test_support::folders_with(lessons.join("course"), "text.md")
         .into_iter()
-        .flat_map(|folder| test_support::files(lessons.join(folder), "md"))
+        .map(|(_, folder)| folder.join("text.md"))
+        .chain(test_support::files(lessons.join("articles"), "md"))
         .map(|path| (path.display().to_string(), fs::read_to_string(path).expect("a text file")))
         .filter(|(_, markdown)| !sql_blocks(markdown).is_empty())
         .collect();

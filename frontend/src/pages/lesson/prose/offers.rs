@@ -1,5 +1,6 @@
 //! Chooses what to offer after a lesson.
 
+use lessons::manifest;
 use lessons::path;
 use lessons::track::{self, Place, Track};
 
@@ -28,7 +29,7 @@ impl Offer {
 pub(super) fn after_path(is_done: impl Fn(&str) -> bool) -> Vec<Offer> {
     let offer =
         |track: &'static Track| Some(Offer::Track(track, track.first_unfinished(&is_done)?));
-    track::THESES.into_iter().filter_map(offer).collect()
+    manifest::THESES.into_iter().filter_map(offer).collect()
 }
 
 /// The offers, best first. Empty at the end of the path, and when no track is left.
@@ -51,7 +52,7 @@ pub(super) fn after(slug: &str, is_done: impl Fn(&str) -> bool) -> Vec<Offer> {
 #[cfg(test)]
 mod tests {
     use lessons::catalogue::PATH_START;
-    use lessons::track::TRACKS;
+    use lessons::manifest::TRACKS;
 
     use super::*;
 

@@ -42,13 +42,14 @@ fn assert_restored_after_each(commands: &[&str]) {
 
 #[test]
 fn clients_are_restored_after_every_step_of_every_lesson() {
-    for path in test_support::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts"), "txt") {
-        let script = parse(&fs::read_to_string(&path).unwrap()).unwrap();
+    let course = concat!(env!("CARGO_MANIFEST_DIR"), "/../course");
+    for (slug, folder) in test_support::folders_with(course, "script.txt") {
+        let script = parse(&fs::read_to_string(folder.join("script.txt")).unwrap()).unwrap();
         for variant in &script.variants {
             let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
             let mut runner = Runner::new(script.clone(), &variant.id, Rc::clone(&driver));
             while let Some(report) = block_on(runner.run_step()).unwrap() {
-                let context = format!("{} [{}] {}", path.display(), variant.id, report.step);
+                let context = format!("{slug} [{}] {}", variant.id, report.step);
                 assert_restored(&runner, driver.world().log(), &context);
             }
         }

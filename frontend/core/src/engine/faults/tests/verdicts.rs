@@ -95,8 +95,9 @@ fn a_violation_that_leaves_the_balance_correct_is_no_damage() {
 
 #[test]
 fn a_violation_from_the_lesson_is_not_blamed_on_a_fault() {
-    let mut run =
-        scenario(include_str!("../../../../../../lessons/tests/scripts/unfenced-accounts.txt"));
+    let mut run = scenario(include_str!(
+        "../../../../../../lessons/tests/scripts/unfenced-accounts/script.txt"
+    ));
     for title in ["Pause B", "Pause A"] {
         let screen = run.choose(title);
         assert!(screen.violated.is_empty() && !screen.snapshot.emphasis.has_harm(), "{title}");

@@ -1,6 +1,6 @@
 //! Each result has a next step, and the last one leads to the course.
 
-use lessons::path::STOPS;
+use lessons::manifest::PATH;
 use strum::IntoEnumIterator as _;
 
 use super::Page;
@@ -99,5 +99,5 @@ fn only_the_sandbox_says_where_tokens_should_come_from() {
         [Venue::Home, Venue::Sandbox(&Tried::default())].map(|it| page.on_stage(it).report);
     assert!(sandbox.text.contains("own row"), "{sandbox:?}");
     assert!(!format!("{home:?}").contains("own row"), "{home:?}");
-    assert_eq!(home.link.unwrap().1, format!("/lessons/{}", STOPS[1].slug()), "lesson 2");
+    assert_eq!(home.link.unwrap().1, format!("/lessons/{}", PATH[1].slug()), "lesson 2");
 }
