@@ -42,7 +42,7 @@ function questionOf(script, { predictions }, variant) {
   return { id: found.id, html: found.question_html, answers, right, wrong };
 }
 
-/** Replaces each goal's steps with one step, like `merge_focus` in lessons/src/goal.rs. */
+/** Replaces each goal's steps with one step, like `merge_focus` in lessons/src/lesson/goal.rs. */
 function mergeGoals(steps, goals) {
   return steps.flatMap((focus) => {
     const goal = goals.find((it) => it.variant === focus.variant && it.steps.includes(focus.step));

@@ -13,7 +13,6 @@ use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
 use lessons::catalogue::FIRST_LESSON;
 use lessons::lesson::Lesson;
-use script::parse;
 use script::{Command, Line};
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};

@@ -2,6 +2,8 @@
 //!
 //! As in a [`crate::lesson::Lesson`], the HTML is rendered from Markdown at build time.
 
+pub mod experiment;
+
 use serde::{Deserialize, Serialize};
 
 /// A rendered article.

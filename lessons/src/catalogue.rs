@@ -1,11 +1,14 @@
 //! The course index.
 
+pub mod path;
+pub mod short;
+pub mod track;
+
 use serde::{Deserialize, Serialize};
 
 use crate::manifest;
-use crate::path;
-use crate::short::{Version, full_slug, is_short};
-use crate::track::{self, Place, Track};
+use short::{Version, full_slug, is_short};
+use track::{Place, Track};
 
 /// The slug of lesson 0.
 pub const FIRST_LESSON: &str = "what-is-a-durable-object";

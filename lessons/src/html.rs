@@ -1,5 +1,7 @@
 //! Converts between text and the markup that is built as a string.
 
+pub mod highlight;
+
 /// Escapes an element's text.
 pub fn escape_text(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")

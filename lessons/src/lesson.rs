@@ -3,17 +3,24 @@
 //! Prose is trusted HTML, rendered from Markdown at build time. The script is plain text, which
 //! the front end parses ([`Lesson::parse_script`]) and runs.
 
+mod focus;
+mod goal;
+mod listing;
+mod picture;
+mod talk;
+
 use protocol::hash::fnv1a_64;
 use serde::{Deserialize, Serialize};
 
-use crate::case::Case;
 use crate::catalogue::Entry;
-use crate::focus::StepFocus;
-use crate::goal::{Goal, Skipped};
-use crate::listing::Listing;
-use crate::picture::Designs;
-use crate::talk::{Takeaway, WhatIf};
+use crate::papers::case::Case;
 use script::{Script, ScriptError, parse};
+
+pub use focus::*;
+pub use goal::*;
+pub use listing::*;
+pub use picture::*;
+pub use talk::*;
 
 /// The most invariants that the diagram shows while they hold.
 pub const INVARIANTS_MAX: usize = 3;
@@ -71,7 +78,7 @@ pub struct Lesson {
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
-    /// What a step with [`Replacement::Designs`](crate::focus::Replacement::Designs) compares.
+    /// What a step with [`Replacement::Designs`](crate::lesson::Replacement::Designs) compares.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub designs: Option<Designs>,
     /// The questions that a presenter can answer with one of the attempts.

@@ -1,11 +1,14 @@
 //! Workshop plans: timed agendas with presenter notes.
 
+mod estimate;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::estimate::Estimate;
-use crate::talk::Closing;
+use crate::lesson::Closing;
+
+pub use estimate::*;
 
 /// The duration of the built-in plan for the demo.
 pub const DEMO_MINUTES: u32 = 10;

@@ -38,14 +38,14 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use crate::article::Article;
-use crate::case::Case;
 use crate::catalogue::Entry;
+use crate::catalogue::path;
 use crate::challenge::Challenge;
-use crate::claim::{Claim, Findings};
-use crate::estimate::Estimate;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
-use crate::plan::{Plan, PresenterGuide};
-use crate::{manifest, path};
+use crate::manifest;
+use crate::papers::case::Case;
+use crate::papers::claim::{Claim, Findings};
+use crate::plan::{Estimate, Plan, PresenterGuide};
 use script::{Script, Step, Variant, parse};
 
 pub use glossary::GlossaryEntry;

@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result};
 use askama::Template;
+use lessons::catalogue::path;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
-use lessons::path;
 use model_checker::challenge::Attempt;
 
 use crate::inline;

@@ -32,7 +32,7 @@ pub(crate) fn with_code(text: &str) -> WithCode<'_> {
 #[derive(Template)]
 #[template(
     ext = "html",
-    source = "{% for (part, url) in lessons::citation::split(text) %}\
+    source = "{% for (part, url) in lessons::papers::citation::split(text) %}\
               {% if let Some(url) = url %}<a href=\"{{ url }}\" rel=\"external\">{{ part }}</a>\
               {% else %}{{ part }}{% endif %}{% endfor %}"
 )]

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use anyhow::Result;
 use askama::Template;
+use lessons::catalogue::track::Place;
 use lessons::catalogue::{self, Entry};
-use lessons::lesson::{Attempts, Lesson, Prediction, PredictionOption};
-use lessons::listing::Listing;
-use lessons::track::Place;
+use lessons::lesson::{Attempts, Lesson, Listing, Prediction, PredictionOption};
 use script::Script;
 
 use crate::inline;

@@ -22,8 +22,6 @@ pub mod releases;
 mod service_worker;
 mod take_home;
 
-use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};

@@ -1,9 +1,9 @@
 //! The site map and course outline that every page's header shows.
 
+use lessons::catalogue::track::{self, Track};
 use lessons::catalogue::{self, Entry};
 use lessons::lesson::Lesson;
 use lessons::publish;
-use lessons::track::{self, Track};
 use serde_json::{Value, json};
 
 /// A top-level link in the header, and its group in the menu.

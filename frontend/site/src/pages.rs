@@ -7,7 +7,7 @@ use anyhow::Result;
 use askama::Template;
 use lessons::article::Article;
 use lessons::challenge::{Challenge, ChallengeSummary};
-use lessons::claim::{Claim, Findings, Verdict};
+use lessons::papers::claim::{Claim, Findings, Verdict};
 use lessons::publish::{Course, GlossaryEntry};
 use serde_json::{Value, json};
 
@@ -81,7 +81,7 @@ struct Home<'a> {
 
 impl Home<'_> {
     fn challenge_after(&self, lesson: &str) -> Option<&ChallengeSummary> {
-        let slug = lessons::path::challenge_after(lesson)?;
+        let slug = lessons::catalogue::path::challenge_after(lesson)?;
         self.challenges.iter().map(|it| &it.summary).find(|it| it.slug == slug)
     }
 }
@@ -141,7 +141,7 @@ impl Claims<'_> {
         self.findings.claims.iter().filter(|claim| claim.verdict == Verdict::Refuted).collect()
     }
 
-    fn of_paper(&self, paper: &lessons::citation::Paper) -> Vec<&Claim> {
+    fn of_paper(&self, paper: &lessons::papers::citation::Paper) -> Vec<&Claim> {
         self.findings.claims.iter().filter(|claim| claim.id.starts_with(paper.id)).collect()
     }
 }

@@ -13,7 +13,7 @@ pub(crate) fn CaseLink(
 
 /// Renders a citation, with a link for each source that has a known URL.
 pub(crate) fn citation(text: &str) -> AnyView {
-    let parts = lessons::citation::split(text).into_iter().map(|(part, url)| match url {
+    let parts = lessons::papers::citation::split(text).into_iter().map(|(part, url)| match url {
         Some(url) => view! { <a href=url rel="external">{part.to_owned()}</a> }.into_any(),
         None => part.to_owned().into_any(),
     });

@@ -12,7 +12,7 @@ use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::wording::plain;
 use leptos::html::Div;
 use leptos::prelude::*;
-use lessons::picture::Picture;
+use lessons::lesson::Picture;
 use protocol::ids::NodeId;
 
 use crate::client::lab_view::LabView;

@@ -8,7 +8,7 @@ use frontend_core::playback::Playback;
 use leptos::html::Div;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
-use lessons::experiment::{ATTRIBUTE, Experiment as ExperimentSpec, LAB, POSTGRES, READY};
+use lessons::article::experiment::{ATTRIBUTE, Experiment as ExperimentSpec, LAB, POSTGRES, READY};
 use protocol::trace::TraceKind;
 use script::{Step, parse};
 use wasm_bindgen::JsCast as _;

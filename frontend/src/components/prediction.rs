@@ -2,8 +2,7 @@
 
 use frontend_core::session::record::NO_GUESS;
 use leptos::prelude::*;
-use lessons::lesson::Prediction;
-use lessons::listing::PullRequest;
+use lessons::lesson::{Prediction, PullRequest};
 
 use super::icon::Icon;
 

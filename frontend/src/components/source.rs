@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use frontend_core::explain::excerpt::{Excerpt, excerpt};
 use leptos::html::Div;
 use leptos::prelude::*;
-use lessons::highlight::{RUST, line_html};
+use lessons::html::highlight::{RUST, line_html};
 use lessons::lesson::source_url;
 use protocol::trace::DecidedBy;
 use wasm_bindgen::JsCast;

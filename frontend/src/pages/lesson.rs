@@ -31,8 +31,8 @@ use frontend_core::session::plan::Plan;
 use frontend_core::session::record::Record;
 use frontend_core::stage::Scene;
 use leptos::prelude::*;
+use lessons::catalogue::short::is_short;
 use lessons::lesson::Lesson;
-use lessons::short::is_short;
 
 use crate::browser::history::{self, replace_url};
 use crate::browser::screen::narrow_screen;

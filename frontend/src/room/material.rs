@@ -3,8 +3,7 @@
 use frontend_core::catalog::{is_challenge, lesson_file};
 use futures_util::future::join_all;
 use lessons::challenge::Challenge;
-use lessons::lesson::Lesson;
-use lessons::talk::WhatIf;
+use lessons::lesson::{Lesson, WhatIf};
 use room::plan::{Content, Stop};
 use room::{Round, Topic};
 

@@ -5,7 +5,7 @@ use frontend_core::goal::{Board, Choice, Game, LessonLab, Standing};
 use frontend_core::session::machine::Input;
 use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
-use lessons::goal::Goal;
+use lessons::lesson::Goal;
 use script::runner::Runner;
 
 use super::Session;

@@ -6,8 +6,7 @@ use frontend_core::explain::caption;
 use frontend_core::goal::Standing;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
-use lessons::focus::{StepFocus, count_commands};
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, StepFocus, count_commands};
 
 use crate::session::Session;
 

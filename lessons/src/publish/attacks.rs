@@ -3,9 +3,7 @@
 
 use super::directive::{CAPTION_CHARS_MAX, Directive, check_length};
 use super::goals::{add_text, check_hints};
-use crate::focus::StepFocus;
-use crate::goal::Goal;
-use crate::lesson::Lesson;
+use crate::lesson::{Goal, Lesson, StepFocus};
 use script::Script;
 
 pub(super) struct Attack {

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::case::Case;
+use crate::papers::case::Case;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use crate::claim::{Claim, Place, Verdict};
 use crate::lesson::Lesson;
+use crate::papers::claim::{Claim, Place, Verdict};
 use script::{Command, Line, Step, parse};
 
 #[derive(Deserialize)]

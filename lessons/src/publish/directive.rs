@@ -1,6 +1,6 @@
 //! Parses the lines of a lesson that are data instead of prose: `@NAME [VARIANT|VARIANT] VALUE`.
 
-use crate::focus::RowLabel;
+use crate::lesson::RowLabel;
 use script::VariantFilter;
 
 /// A longer caption takes a third line on a laptop.

@@ -1,10 +1,9 @@
 //! Counts what takes time in each lesson and article.
 
 use crate::article::Article;
-use crate::estimate::Estimate;
-use crate::goal::adapt_for_learner;
 use crate::html::plain_text;
-use crate::lesson::Lesson;
+use crate::lesson::{Lesson, adapt_for_learner};
+use crate::plan::Estimate;
 use script::{Script, Step};
 
 // A reader's pace. These are assumptions, not measurements.

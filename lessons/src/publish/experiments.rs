@@ -10,7 +10,7 @@
 //! The block contains PostgreSQL's output, one line per script step.
 
 use super::simulate;
-use crate::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
+use crate::article::experiment::{ATTRIBUTE, Experiment, LAB, POSTGRES, READY};
 use crate::html::escape_attribute;
 use script::parse;
 

@@ -12,8 +12,8 @@ mod tests;
 
 use super::copy_button::COPY_BUTTON;
 use super::markdown::Renderer;
-use crate::highlight::line_html;
 use crate::html::escape_text;
+use crate::html::highlight::line_html;
 use snippet::{Kind, Language, Line, Snippet};
 
 const TITLE: &str = "The fix as code";

@@ -8,9 +8,7 @@ use super::page::Page;
 use super::simulate::run_at_reading_pace;
 use super::{goals, listing, maps, review};
 use crate::catalogue::FIRST_LESSON;
-use crate::focus::{Replacement, StepFocus};
-use crate::lesson::{INVARIANTS_MAX, Lesson};
-use crate::picture::{Map, Picture};
+use crate::lesson::{INVARIANTS_MAX, Lesson, Map, Picture, Replacement, StepFocus};
 use script::{Command, Script};
 
 /// A longer label does not fit the playback bar on a phone.

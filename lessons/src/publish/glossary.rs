@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use crate::article::anchor;
-use crate::claim::Place;
 use crate::lesson::Lesson;
+use crate::papers::claim::Place;
 use script::parse;
 
 #[derive(Deserialize)]

@@ -3,7 +3,7 @@
 use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, check_length, set_once};
 use super::markdown::Renderer;
 use super::page::{GoalText, Page};
-use crate::goal::{Goal, MoveText};
+use crate::lesson::{Goal, MoveText};
 use script::Script;
 
 pub(super) fn read(page: &Page, script: &Script) -> Result<Vec<Goal>, String> {

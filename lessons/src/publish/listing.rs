@@ -3,8 +3,8 @@
 use protocol::object::Operation;
 
 use super::page::fenced_block;
-use crate::highlight::{JAVASCRIPT, line_html};
-use crate::listing::{Argument, Listing, ListingLine};
+use crate::html::highlight::{JAVASCRIPT, line_html};
+use crate::lesson::{Argument, Listing, ListingLine};
 
 /// The widest line that fits beside the diagram, and on a phone.
 const COLUMNS_MAX: usize = 40;

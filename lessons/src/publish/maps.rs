@@ -5,7 +5,7 @@ use protocol::ids::NodeId;
 use super::directive::Directive;
 use super::page::{MapText, Page, fenced_block};
 use super::simulate;
-use crate::picture::{Designs, Frame, Map, Place};
+use crate::lesson::{Designs, Frame, Map, Place};
 use script::{Script, parse};
 
 /// The most columns and rows that a phone can show.

@@ -18,7 +18,7 @@ use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd,
 use super::copy_button::COPY_BUTTON;
 use super::glossary::annotate;
 use super::{articles, experiments, recipes};
-use crate::highlight::{JAVASCRIPT, line_html};
+use crate::html::highlight::{JAVASCRIPT, line_html};
 use crate::html::{escape_attribute, escape_text};
 use crate::lesson::source_url;
 

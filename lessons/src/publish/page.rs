@@ -7,8 +7,7 @@ use super::front_matter::{self, Fields, list};
 use super::question;
 use super::talk_text::TalkText;
 use crate::checklist;
-use crate::goal::Skipped;
-use crate::lesson::SecondHalf;
+use crate::lesson::{SecondHalf, Skipped};
 
 /// The front matter.
 #[derive(Clone, Debug)]

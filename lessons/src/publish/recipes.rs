@@ -6,8 +6,8 @@
 //! ````
 
 use super::copy_button::COPY_BUTTON;
-use crate::highlight::{JAVASCRIPT, line_html};
 use crate::html::escape_text;
+use crate::html::highlight::{JAVASCRIPT, line_html};
 
 macro_rules! recipe {
     ($name:literal) => {

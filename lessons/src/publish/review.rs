@@ -2,7 +2,7 @@
 
 use super::markdown::{Renderer, javascript_line_html};
 use super::page::StepText;
-use crate::listing::PullRequest;
+use crate::lesson::PullRequest;
 
 /// `@review` lists the line of each answer, counting from 1.
 pub(super) fn read(step: &StepText) -> Result<PullRequest, String> {

@@ -9,8 +9,8 @@ use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
 use super::{check, estimates, step_prose, talk, variant_prose};
+use crate::catalogue::short::Version;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
-use crate::short::Version;
 use script::{Command, Script, VariantFilter, parse};
 
 const VOTES_MAX: usize = 2;

@@ -3,8 +3,7 @@
 use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
-use crate::lesson::Lesson;
-use crate::talk::{Closing, WhatIf};
+use crate::lesson::{Closing, Lesson, WhatIf};
 
 const FROM_USAGE: &str = "@from takes a variant and one of its steps";
 

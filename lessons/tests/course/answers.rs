@@ -1,8 +1,6 @@
 //! Checks that a prediction question gets the same answer in both places that compute it: the build
 //! when the step ends, and the UI from the log at any later time.
 
-use std::fs;
-use std::path::Path;
 use std::rc::Rc;
 
 use lessons::publish::Source;

@@ -2,8 +2,7 @@
 #![cfg(feature = "publish")]
 
 use lessons::former_names::{current_position, current_step, former_steps, lesson_with};
-use lessons::publish::Source;
-use script::{Script, parse};
+use script::Script;
 
 /// Each released variant: its lesson, its ID and its steps.
 fn released() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lessons::focus::count_commands;
+use lessons::lesson::count_commands;
 use protocol::control::{HeldClocks, HoldTime};
 use protocol::ids::NodeId;
 use protocol::rules::Preset;

@@ -3,8 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::goal::adapt_for_learner;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, adapt_for_learner};
 use script::parse;
 
 use crate::COURSE;

@@ -1,9 +1,9 @@
 //! Checks that the published prose, questions, answers and links are consistent with the scripts.
 #![cfg(feature = "publish")]
 
-use lessons::estimate::Estimate;
+use lessons::catalogue::short::full_slug;
 use lessons::manifest;
-use lessons::short::full_slug;
+use lessons::plan::Estimate;
 use lessons::{former_names, publish};
 
 use crate::COURSE;
@@ -33,7 +33,7 @@ fn every_published_file_deserializes() {
             assert!(extra.iter().all(|entry| is_extra(entry) && entry.number == 0));
             assert_eq!(entries[0].slug, lessons::catalogue::FIRST_LESSON);
         } else if path == "claims.json" {
-            let claims: Vec<lessons::claim::Claim> = serde_json::from_str(&text).unwrap();
+            let claims: Vec<lessons::papers::claim::Claim> = serde_json::from_str(&text).unwrap();
             let n_shown = claims.iter().filter(|claim| claim.at.is_some()).count();
             assert!(n_shown > 30, "{n_shown}");
         } else if path == "plans.json" {
@@ -78,7 +78,7 @@ fn one_hour_path_fits_in_an_hour() {
     ];
     assert_eq!(slugs, expected);
     assert_eq!(slugs[0], lessons::catalogue::PATH_START);
-    assert!(lessons::path::lessons().eq(expected));
+    assert!(lessons::catalogue::path::lessons().eq(expected));
     let minutes = lessons::catalogue::minutes_of_the_hour(&publish::catalogue(lessons));
     assert!((45..=60).contains(&minutes), "{minutes} minutes");
 }
@@ -93,7 +93,7 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
-    let path: Vec<_> = lessons::path::lessons().collect();
+    let path: Vec<_> = lessons::catalogue::path::lessons().collect();
     let mut taught: Vec<_> = taught.collect();
     taught.dedup();
     assert_eq!(taught, [&path[..path.len() - 2], &["blast-radius"]].concat());

@@ -1,9 +1,9 @@
 //! Checks the IDs that links, saved answers and stored rooms contain, from release `ac394cdc` on.
 #![cfg(feature = "publish")]
 
+use lessons::catalogue::short::full_slug;
 use lessons::former_names::{current_step, lesson_with};
 use lessons::lesson::Lesson;
-use lessons::short::full_slug;
 use script::parse;
 
 use crate::COURSE;

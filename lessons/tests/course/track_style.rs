@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use lessons::goal;
 use lessons::html::plain_text;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, merge_steps};
 use script::{Script, Step};
 use serde_json::Value;
 
@@ -23,7 +22,7 @@ impl Played {
     fn all() -> impl Iterator<Item = Self> {
         COURSE.lessons.iter().map(|lesson| {
             let (mut lesson, mut script) = (lesson.clone(), script::parse(&lesson.script).unwrap());
-            goal::merge_steps(&mut script, &mut lesson);
+            merge_steps(&mut script, &mut lesson);
             Self { lesson, script }
         })
     }

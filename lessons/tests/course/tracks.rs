@@ -1,10 +1,10 @@
 //! Checks the order in which learners take the lessons, and the numbers that they see.
 #![cfg(feature = "publish")]
 
+use lessons::catalogue::track::{self, Place};
+use lessons::catalogue::{self, path};
 use lessons::manifest;
 use lessons::publish::{self, Source};
-use lessons::track::{self, Place};
-use lessons::{catalogue, path};
 
 use crate::COURSE;
 

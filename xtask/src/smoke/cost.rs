@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use lessons::manifest;
-use lessons::path;
 use serde::Deserialize;
 
 /// The daily quota for Durable Object requests and, separately, for rows written.

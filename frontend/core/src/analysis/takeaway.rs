@@ -1,8 +1,6 @@
 //! Simulates the two runs that end a lesson in a talk.
 
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
-use lessons::talk::{Comparison, RunEnd};
+use lessons::lesson::{Comparison, Lesson, RunEnd, StepFocus};
 use script::Script;
 
 use crate::analysis::explain::stake::result_tone;

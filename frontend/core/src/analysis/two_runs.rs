@@ -3,7 +3,7 @@
 
 use std::slice;
 
-use lessons::focus::StepFocus;
+use lessons::lesson::StepFocus;
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use script::{Script, parse};

@@ -13,7 +13,7 @@ mod transfers;
 
 use std::fmt;
 
-use lessons::picture::{Map, Place, Subject};
+use lessons::lesson::{Map, Place, Subject};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 

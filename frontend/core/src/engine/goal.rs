@@ -15,7 +15,7 @@ mod retry;
 pub(crate) mod tests;
 mod two_phase;
 
-use lessons::goal::Goal;
+use lessons::lesson::Goal;
 use protocol::control::OutboxAction;
 use script::runner::delivery::HeldMessage;
 use serde::{Deserialize, Serialize};

@@ -2,8 +2,7 @@
 
 use std::ops::Range;
 
-use lessons::focus::{RowLabel, StepFocus};
-use lessons::picture::Picture;
+use lessons::lesson::{Picture, RowLabel, StepFocus};
 use protocol::ids::{Name, NodeId};
 
 use super::Names;

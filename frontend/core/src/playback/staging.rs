@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lessons::focus::StepFocus;
+use lessons::lesson::StepFocus;
 use protocol::ids::{NodeId, ObjectKind};
 
 use super::{Consequence, Playback, Snapshot};

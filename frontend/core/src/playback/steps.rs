@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lessons::focus::{add_involved, is_command};
+use lessons::lesson::{add_involved, is_command};
 use protocol::ids::NodeId;
 use protocol::trace::{TraceEvent, TraceKind};
 use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};

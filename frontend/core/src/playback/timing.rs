@@ -1,6 +1,6 @@
 //! When each event happened, by the real clock and by a held one.
 
-use lessons::focus::is_timer;
+use lessons::lesson::is_timer;
 use protocol::control::can_hold;
 use protocol::trace::TraceEvent;
 

@@ -9,8 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, StepFocus};
 use lessons::publish::{Course, run_at_reading_pace};
 use lessons::scenarios::all_scenarios;
 use model_checker::challenge::{Attempt, SLUGS, View};

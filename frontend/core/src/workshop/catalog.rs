@@ -1,11 +1,10 @@
 //! The course material that a plan can refer to.
 
 use lessons::catalogue::Entry;
+use lessons::catalogue::short::Version;
 use lessons::challenge::ChallengeSummary;
-use lessons::estimate::Estimate;
 use lessons::former_names;
-use lessons::plan::PresenterGuide;
-use lessons::short::Version;
+use lessons::plan::{Estimate, PresenterGuide};
 use room::plan::{Content, Plan, Stop};
 
 /// The slug and title of each article.

@@ -1,8 +1,8 @@
 //! Highlights whole files. Comments and strings can span lines, so this module splits them off
 //! and passes only the code between them to the lessons' line highlighter.
 
-use lessons::highlight::{JAVASCRIPT, RUST, line_html};
 use lessons::html::escape_text;
+use lessons::html::highlight::{JAVASCRIPT, RUST, line_html};
 
 const MORE_RUST: &[&str] =
     &["async", "await", "break", "continue", "crate", "mod", "move", "trait", "type"];

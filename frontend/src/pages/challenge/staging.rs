@@ -3,7 +3,7 @@
 use std::slice;
 
 use frontend_core::playback::{Playback, Snapshot};
-use lessons::focus::StepFocus;
+use lessons::lesson::StepFocus;
 use model_checker::challenge::View;
 use protocol::object::Operation;
 use protocol::trace::TraceKind;

@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use frontend_core::session::outline::Page;
 use leptos::prelude::*;
-use lessons::focus::Replacement;
-use lessons::lesson::{Lesson, Prediction};
-use lessons::talk::{Comparison, Takeaway, WhatIf};
+use lessons::lesson::{Comparison, Lesson, Prediction, Replacement, Takeaway, WhatIf};
 
 use super::{attack, attempt, crash_maps, pause_slider, repaired, takeaway, two_runs, what_if};
 use crate::room::context::{InRoom, Role};

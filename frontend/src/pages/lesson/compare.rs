@@ -10,8 +10,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::outline::{Page, Part};
 use frontend_core::session::record::Record;
 use leptos::prelude::*;
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, StepFocus};
 use protocol::trace::TraceKind;
 
 use super::paper::variant_title;

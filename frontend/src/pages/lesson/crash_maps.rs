@@ -7,8 +7,7 @@ use frontend_core::simulation::SimulationError;
 use frontend_core::stage::{Act, Control, Scene};
 use leptos::html::Div;
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
-use lessons::picture::{Designs, Map, Picture};
+use lessons::lesson::{Designs, Lesson, Map, Picture};
 use protocol::ids::NodeId;
 use script::{Script, Variant, parse};
 

@@ -1,8 +1,8 @@
 //! Names the papers that a lesson follows, and links to the page that describes them.
 
 use leptos::prelude::*;
-use lessons::citation::{Paper, by_paper};
 use lessons::lesson::Lesson;
+use lessons::papers::citation::{Paper, by_paper};
 
 use crate::room::context::InRoom;
 

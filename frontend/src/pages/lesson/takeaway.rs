@@ -3,8 +3,7 @@
 use frontend_core::takeaway;
 use frontend_core::two_runs::Run;
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
-use lessons::talk::Comparison;
+use lessons::lesson::{Comparison, Lesson};
 use script::Script;
 
 use super::two_runs::shade;

@@ -2,8 +2,7 @@
 
 use frontend_core::goal::attack::{Attack, Input, Moves};
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
-use lessons::talk::WhatIf;
+use lessons::lesson::{Lesson, WhatIf};
 
 use super::{attack, attempt, code, preview};
 use crate::chunks::lazy_view;

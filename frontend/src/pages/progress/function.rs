@@ -2,8 +2,7 @@
 
 use frontend_core::stage::{self, Change, Line};
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
-use lessons::listing::{Listing, ListingLine};
+use lessons::lesson::{Lesson, Listing, ListingLine};
 
 use crate::components::stage::code;
 

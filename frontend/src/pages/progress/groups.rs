@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::{self, Entry};
-use lessons::{path, track};
+use lessons::catalogue::{path, track};
 
 use super::{Saved, is_done};
 

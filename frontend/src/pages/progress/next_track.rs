@@ -1,10 +1,10 @@
 //! The lessons to take next: the rest of the one-hour path, or else an unfinished track.
 
 use leptos::prelude::*;
+use lessons::catalogue::path;
+use lessons::catalogue::track::{self, Place};
 use lessons::catalogue::{self, Entry};
 use lessons::manifest::APPENDIX;
-use lessons::path;
-use lessons::track::{self, Place};
 
 use super::{Saved, is_done};
 

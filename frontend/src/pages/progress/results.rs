@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use lessons::catalogue::Entry;
+use lessons::catalogue::path;
 use lessons::lesson::Lesson;
-use lessons::path;
 
 use super::function::before_and_after;
 use super::next_track::next_track;

@@ -1,9 +1,9 @@
 //! What a workshop's lessons advise, for the closing slide and for attendees' notes.
 
 use leptos::prelude::*;
+use lessons::catalogue::short::full_slug;
+use lessons::lesson::Closing;
 use lessons::plan::PresenterGuide;
-use lessons::short::full_slug;
-use lessons::talk::Closing;
 
 use super::screens::listing;
 use crate::room::widgets::prose;

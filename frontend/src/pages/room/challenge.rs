@@ -10,7 +10,7 @@ pub(super) mod solution;
 pub(super) mod standings;
 
 use leptos::prelude::*;
-use lessons::estimate::Estimate;
+use lessons::plan::Estimate;
 use model_checker::challenge::SLUGS;
 
 use super::closed;

@@ -1,9 +1,8 @@
 //! The screen after the last stop: what to do at work, and where to continue.
 
 use leptos::prelude::*;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Closing, Lesson, WhatIf};
 use lessons::plan::PresenterGuide;
-use lessons::talk::{Closing, WhatIf};
 use room::plan::Plan;
 
 use super::advice::{AT_WORK, advice, code, of_lessons};

@@ -5,8 +5,7 @@ use std::ops::RangeInclusive;
 use frontend_core::catalog::is_challenge;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use lessons::lesson::Lesson;
-use lessons::talk::WhatIf;
+use lessons::lesson::{Lesson, WhatIf};
 use room::plan::{Content, Stop};
 use script::{Script, Step};
 

@@ -5,9 +5,7 @@ use frontend_core::session::machine::{Intent, Role, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
-use lessons::focus::Replacement;
-use lessons::lesson::Lesson;
-use lessons::talk::Comparison;
+use lessons::lesson::{Comparison, Lesson, Replacement};
 use script::Script;
 
 use super::screens::Screen;

@@ -3,11 +3,9 @@
 
 use frontend_core::session::outline::{Outline, Page, Part, step_heading};
 use leptos::prelude::*;
-use lessons::estimate::Estimate;
 use lessons::html::plain_text;
-use lessons::lesson::Lesson;
-use lessons::listing::Listing;
-use lessons::talk::{Notes, WhatIf};
+use lessons::lesson::{Lesson, Listing, Notes, WhatIf};
+use lessons::plan::Estimate;
 use script::Script;
 
 use crate::components::stage::code;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use lessons::talk::WhatIf;
+use lessons::lesson::WhatIf;
 use room::plan::Content;
 
 use super::current_stop::{CurrentStop, Source};

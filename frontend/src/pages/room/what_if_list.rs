@@ -1,7 +1,7 @@
 //! The presenter's list of what-ifs, each with a button that replays the story to answer it.
 
 use leptos::prelude::*;
-use lessons::talk::WhatIf;
+use lessons::lesson::WhatIf;
 
 use super::current_stop::CurrentStop;
 use crate::room::connection::RoomConnection;

@@ -2,8 +2,8 @@
 
 use frontend_core::catalog::without_subtitle;
 use leptos::prelude::*;
-use lessons::short::full_slug;
-use lessons::talk::WhatIf;
+use lessons::catalogue::short::full_slug;
+use lessons::lesson::WhatIf;
 use room::plan::{Content, Stop};
 
 use super::screens::Screen;

@@ -3,7 +3,7 @@
 //! `worker/tests/snippets.test.mjs` reads the same markers, and runs each snippet with and without
 //! its fix.
 
-use crate::highlight::JAVASCRIPT;
+use crate::html::highlight::JAVASCRIPT;
 
 pub(super) const FILES: [(&str, &str); 3] = [
     ("leases.ts", include_str!("../../../snippets/leases.ts")),

@@ -1,10 +1,9 @@
 //! Applies a lesson's `## screen` sections to one of its short versions.
 
-use crate::lesson::Lesson;
+use crate::lesson::{Lesson, Notes};
 use crate::publish::directive::Directive;
 use crate::publish::page::Page;
 use crate::publish::{focus, talk};
-use crate::talk::Notes;
 use script::{Script, VariantFilter};
 
 /// Removes the other variants from a filter. Returns whether it still applies to any.

@@ -1,9 +1,8 @@
 //! Reads the sentence and the two runs that end a short version on the projector.
 
-use crate::lesson::Lesson;
+use crate::lesson::{Comparison, Lesson, RunEnd, Takeaway};
 use crate::publish::directive::{Directive, check_length};
 use crate::publish::talk_text::Section;
-use crate::talk::{Comparison, RunEnd, Takeaway};
 
 pub(super) const DIRECTIVES: [&str; 3] = ["takeaway", "run", "two-runs"];
 /// A longer heading takes a second line on a projector.

@@ -5,7 +5,7 @@ mod queue;
 #[cfg(test)]
 pub(crate) mod tests;
 
-use lessons::picture::Picture;
+use lessons::lesson::Picture;
 use protocol::ids::NodeId;
 
 use super::shape::{Group, Rect};

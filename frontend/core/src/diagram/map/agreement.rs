@@ -1,6 +1,6 @@
 //! One transfer that must finish without its coordinator: what each node knows, and whom it reaches.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::control::FaultAction;
 use protocol::ids::ObjectKind;
 use protocol::transaction::acceptor::Acceptor;

@@ -1,6 +1,6 @@
 //! Simulates the same crashes in each of a lesson's designs.
 
-use lessons::picture::Map;
+use lessons::lesson::Map;
 use protocol::ids::NodeId;
 use script::Script;
 

@@ -1,6 +1,6 @@
 //! Transfers that compete for the money of the first account.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::ids::ObjectKind;
 
 use super::{MapState, Tally, Tile, objects, transfers};

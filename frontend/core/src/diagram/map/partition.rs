@@ -1,7 +1,7 @@
 //! Shops on two sides of a network. The first shard counts their sales, and each shop also uses the
 //! shards in its frame.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::shard::Op;
 use protocol::trace::TraceKind;

@@ -1,6 +1,6 @@
 //! Redlock: the servers that each client counts on, and whose lock each server really has.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::ids::ObjectKind;
 use protocol::trace::{TraceEvent, TraceKind};
 

@@ -3,7 +3,7 @@
 //!
 //! Invariant: a dependency is drawn as cut only once a request in the log has done without it.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::TraceKind;
 

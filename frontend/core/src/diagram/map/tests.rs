@@ -1,4 +1,4 @@
-use lessons::picture::Picture;
+use lessons::lesson::Picture;
 use test_support::sweep;
 
 use super::*;

@@ -1,6 +1,6 @@
 //! Transfers between accounts: which are stuck, and how much money they have frozen.
 
-use lessons::picture::{Map, Place};
+use lessons::lesson::{Map, Place};
 use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::transaction::account::{Hold, HoldState};
 use protocol::transaction::coordinator::Phase;

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
-use lessons::picture::{Map, Picture};
+use lessons::lesson::{Lesson, Map, Picture, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
 use script::{ClientCommand, Command, Machine, Script};

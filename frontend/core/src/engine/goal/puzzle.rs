@@ -25,7 +25,7 @@ mod shipment;
 mod three_phase;
 mod watchdog;
 
-use lessons::goal::MoveText;
+use lessons::lesson::MoveText;
 use protocol::trace::{TraceEvent, TraceKind};
 
 use super::{Board, Choice, Control, Lab, START};

@@ -1,6 +1,6 @@
 //! Reads a program from the code that a lesson shows.
 
-use lessons::listing::{Argument, Listing};
+use lessons::lesson::{Argument, Listing};
 
 use super::{Line, Program};
 

@@ -1,6 +1,6 @@
 //! Finds each node's current line in a lesson's listing, from the log.
 
-use lessons::listing::ListingLine;
+use lessons::lesson::ListingLine;
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
@@ -12,7 +12,7 @@ use crate::wording::capitalize;
 
 /// A lesson's listing after `events`.
 pub fn marked<'a>(
-    code: &lessons::listing::Listing,
+    code: &lessons::lesson::Listing,
     names: &Names,
     events: impl Iterator<Item = &'a TraceEvent>,
 ) -> Listing {

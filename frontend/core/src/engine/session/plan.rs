@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use lessons::catalogue::short::is_short;
 use lessons::former_names;
-use lessons::goal::{self, Goal, Skipped};
-use lessons::lesson::Lesson;
-use lessons::short::is_short;
+use lessons::lesson::{Goal, Lesson, Skipped, adapt_for_learner};
 use protocol::control::OutboxAction;
 use script::{Command, ObjectCommand, Predict, Script, Step};
 
@@ -66,7 +65,7 @@ impl Plan {
     /// The plan of a lesson in which each goal is one step. Changes `lesson` to match.
     pub fn with_goals(mut script: Script, lesson: &mut Lesson) -> Self {
         let watched = Self::of_scenario(script.clone());
-        goal::adapt_for_learner(&mut script, lesson);
+        adapt_for_learner(&mut script, lesson);
         let plan = Self::of_lesson(script, lesson).with_attacks(lesson);
         let closest = |skipped: &Skipped| {
             let [before, mut after] = [&watched, &plan].map(|it| it.step_ids(&skipped.variant));

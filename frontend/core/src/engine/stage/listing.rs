@@ -1,6 +1,6 @@
 //! Code, with each actor's place in it.
 
-use lessons::highlight::line_html;
+use lessons::html::highlight::line_html;
 
 use crate::playback::Tone;
 
@@ -80,8 +80,8 @@ impl Listing {
     }
 }
 
-impl From<&lessons::listing::Listing> for Listing {
-    fn from(listing: &lessons::listing::Listing) -> Self {
+impl From<&lessons::lesson::Listing> for Listing {
+    fn from(listing: &lessons::lesson::Listing) -> Self {
         let lines = listing.lines.iter().map(|line| Line {
             html: line.html.clone(),
             change: line.is_fix.then_some(Change::Added),

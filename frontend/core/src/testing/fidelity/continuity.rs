@@ -3,11 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lessons::focus::StepFocus;
-use lessons::lesson::{Lesson, Prediction};
-use lessons::picture::Picture;
+use lessons::lesson::{Comparison, Lesson, Picture, Prediction, RunEnd, StepFocus};
 use lessons::plan::Plan;
-use lessons::talk::{Comparison, RunEnd};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
 use super::talks::{amounts, cards};

@@ -1,7 +1,6 @@
 //! Checks that the faults of a lesson's step keep to its code, its map and its vocabulary.
 
-use lessons::focus::StepFocus;
-use lessons::picture::Picture;
+use lessons::lesson::{Picture, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
 use script::driver::Driver as _;
 use script::sim_driver::block_on;

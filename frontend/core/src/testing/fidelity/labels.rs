@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lessons::focus::StepFocus;
+use lessons::lesson::StepFocus;
 use serde_json::json;
 
 use super::plays::GOALS;

@@ -4,8 +4,8 @@
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
-use lessons::focus::StepFocus;
-use lessons::short::full_slug;
+use lessons::catalogue::short::full_slug;
+use lessons::lesson::StepFocus;
 use protocol::trace::TraceKind;
 use serde_json::{Value, json};
 

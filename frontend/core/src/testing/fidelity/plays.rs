@@ -2,8 +2,7 @@
 
 use std::sync::LazyLock;
 
-use lessons::focus::StepFocus;
-use lessons::goal::Goal;
+use lessons::lesson::{Goal, StepFocus};
 use script::sim_driver::block_on;
 
 use super::run::{Run, Story, repairs};

@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, StepFocus};
 use script::driver::Driver as _;
 use script::parse;
 use script::runner::Runner;

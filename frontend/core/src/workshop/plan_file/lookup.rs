@@ -1,8 +1,8 @@
 //! Finds the lesson, challenge or article that a line refers to by its slug, URL, title or number.
 
 use lessons::catalogue::Entry;
+use lessons::catalogue::short::{Version, full_slug};
 use lessons::former_names;
-use lessons::short::{Version, full_slug};
 use room::plan::{Stop, TITLE_CHARS_MAX};
 
 use super::quote;

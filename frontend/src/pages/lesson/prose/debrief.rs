@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use lessons::case::Case;
-use lessons::citation::by_paper;
+use lessons::catalogue::short::is_short;
 use lessons::lesson::{Lesson, SecondHalf};
-use lessons::short::is_short;
+use lessons::papers::case::Case;
+use lessons::papers::citation::by_paper;
 use script::Script;
 
 use super::next_lesson::{NextLesson, track_end};

@@ -1,10 +1,10 @@
 //! The links below the takeaways, the first of which Continue opens.
 
 use leptos::prelude::*;
+use lessons::catalogue::path;
+use lessons::catalogue::track;
 use lessons::catalogue::{self, Entry};
 use lessons::challenge::ChallengeSummary;
-use lessons::path;
-use lessons::track;
 
 use super::offers::{self, Offer};
 use crate::browser::storage;

@@ -1,8 +1,8 @@
 //! Chooses what to offer after a lesson.
 
+use lessons::catalogue::path;
+use lessons::catalogue::track::{self, Place, Track};
 use lessons::manifest;
-use lessons::path;
-use lessons::track::{self, Place, Track};
 
 /// A lesson's slug, and the reason to offer it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use lessons::estimate::Estimate;
+use lessons::plan::Estimate;
 
 use super::standings::{Standings, Winner};
 use crate::pages::challenge::game::Game;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use lessons::challenge::{Challenge, Fix};
-use lessons::estimate::Estimate;
+use lessons::plan::Estimate;
 
 use super::projected_place;
 use super::solution::{Solution, code};

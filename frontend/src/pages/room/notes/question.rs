@@ -3,10 +3,9 @@
 use frontend_core::catalog::without_subtitle;
 use frontend_core::wording::plain;
 use leptos::prelude::*;
-use lessons::focus::StepFocus;
+use lessons::catalogue::short::{full_slug, is_short};
 use lessons::html::escape_text;
-use lessons::lesson::Lesson;
-use lessons::short::{full_slug, is_short};
+use lessons::lesson::{Lesson, StepFocus};
 use room::{Round, Topic};
 
 use crate::client::lesson::step_url;

@@ -2,9 +2,9 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
+use lessons::catalogue::short::full_slug;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
-use lessons::short::full_slug;
 use room::plan::{Content, Stop};
 use room::presentation::Notes;
 

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lessons::focus::StepFocus;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Lesson, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::invariant::Invariant;
 use protocol::rules::{Preset, RuleValue};

@@ -2,9 +2,7 @@
 
 use std::slice;
 
-use lessons::focus::StepFocus;
-use lessons::goal::Goal;
-use lessons::lesson::Lesson;
+use lessons::lesson::{Goal, Lesson, StepFocus};
 use protocol::ids::ObjectKind;
 use script::parse;
 

@@ -1,8 +1,7 @@
 //! What the tests expect of each goal. A case reads the objects' stored state, so it is independent of
 //! the game's own judgment.
 
-use lessons::focus::StepFocus;
-use lessons::picture::Picture;
+use lessons::lesson::{Picture, StepFocus};
 
 use crate::diagram::map::crashes::is_total_outage;
 use crate::diagram::queue::latest_round;

@@ -5,9 +5,7 @@ use protocol::ids::NodeId;
 use protocol::trace::{CrashPoint, TraceEvent, TraceKind};
 use serde::{Deserialize, Serialize};
 
-use crate::listing::PullRequest;
-use crate::picture::Picture;
-use crate::talk::Notes;
+use crate::lesson::{Notes, Picture, PullRequest};
 
 /// The nodes that a step involves when it runs as scripted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

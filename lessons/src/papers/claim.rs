@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::case::Case;
+use crate::papers::case::Case;
 
 /// Each paper's claim ID prefix and title.
 pub const PAPERS: [(char, &str); 2] = [

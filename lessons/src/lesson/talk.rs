@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::listing::Listing;
+use crate::lesson::Listing;
 
 /// What to say at one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

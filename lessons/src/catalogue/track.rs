@@ -1,7 +1,7 @@
 //! The tracks that follow the one-hour path, and the appendix.
 
+use crate::catalogue::path;
 use crate::manifest::{APPENDIX, TRACKS};
-use crate::path;
 
 /// A few lessons that answer one question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

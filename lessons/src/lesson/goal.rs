@@ -5,8 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::focus::{RowLabel, StepFocus};
-use crate::lesson::{Lesson, StepProse};
+use crate::lesson::{Lesson, RowLabel, StepFocus, StepProse};
 use script::{Script, Step, VariantFilter};
 
 /// What the learner must make happen, and the scripted steps that show one way to do it.

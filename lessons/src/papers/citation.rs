@@ -1,6 +1,6 @@
 //! The two papers, and the URLs of the sources that cases cite.
 
-use crate::claim;
+use crate::papers::claim;
 
 /// One of the papers that the course follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
