@@ -8,8 +8,8 @@
 #[cfg(any(test, feature = "test-logs"))]
 mod testing;
 
-mod analysis;
 mod workshop;
+mod analysis;
 mod diagram;
 mod engine;
 pub mod kinds;
