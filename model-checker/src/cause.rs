@@ -13,10 +13,21 @@ use crate::lease::client::{Message, Request};
 use crate::lease::model::LeaseModel;
 use crate::model::{Model, Property as _};
 use crate::nonblocking::NonblockingModel;
+use crate::replay::{Replay, Unplayable};
 use crate::transfer::{InFlight, TransferModel};
 
-/// A model whose schedules can be rerun under different rules.
-pub(crate) trait Repairable: Model + Copy {
+/// A model whose schedules can be replayed: on Durable Objects, or under different rules.
+pub trait Replayable: Model + Copy {
+    /// Converts a counterexample to a script.
+    ///
+    /// # Errors
+    /// Returns [`Unplayable`] if a script cannot express the schedule.
+    fn replay(
+        &self,
+        invariants: &[Self::Property],
+        schedule: &[Self::Action],
+    ) -> Result<Replay, Unplayable>;
+
     /// The rules that differ from the fixed preset.
     fn disabled_rules(&self) -> Vec<&'static str>;
 
@@ -32,7 +43,7 @@ pub(crate) trait Repairable: Model + Copy {
 }
 
 /// A minimal set of rules that must stay disabled for `schedule` to violate `invariants`.
-pub(crate) fn relevant_rules<M: Repairable>(
+pub(crate) fn relevant_rules<M: Replayable>(
     mut model: M,
     invariants: &[M::Property],
     schedule: &[M::Action],
@@ -48,7 +59,7 @@ pub(crate) fn relevant_rules<M: Repairable>(
     }
 }
 
-fn reproduces<M: Repairable>(model: &M, violation: u32, schedule: &[M::Action]) -> bool {
+fn reproduces<M: Replayable>(model: &M, violation: u32, schedule: &[M::Action]) -> bool {
     // A step can match several in-flight messages, so every match is followed.
     let mut states = vec![model.start()];
     for step in schedule {
@@ -84,7 +95,15 @@ fn enable<R: Rules>(mut rules: R, rule: &str) -> R {
     rules
 }
 
-impl Repairable for TransferModel {
+impl Replayable for TransferModel {
+    fn replay(
+        &self,
+        invariants: &[Self::Property],
+        schedule: &[Self::Action],
+    ) -> Result<Replay, Unplayable> {
+        crate::transfer::schedule::replay(self, invariants, schedule)
+    }
+
     fn disabled_rules(&self) -> Vec<&'static str> {
         disabled(self.rules)
     }
@@ -114,7 +133,15 @@ impl Repairable for TransferModel {
     }
 }
 
-impl Repairable for LeaseModel {
+impl Replayable for LeaseModel {
+    fn replay(
+        &self,
+        invariants: &[Self::Property],
+        schedule: &[Self::Action],
+    ) -> Result<Replay, Unplayable> {
+        crate::lease::schedule::replay(self, invariants, schedule)
+    }
+
     fn disabled_rules(&self) -> Vec<&'static str> {
         let mut rules = disabled(self.lease);
         let resource = disabled(self.fence);
@@ -156,7 +183,15 @@ impl Repairable for LeaseModel {
     }
 }
 
-impl Repairable for NonblockingModel {
+impl Replayable for NonblockingModel {
+    fn replay(
+        &self,
+        invariants: &[Self::Property],
+        schedule: &[Self::Action],
+    ) -> Result<Replay, Unplayable> {
+        crate::nonblocking::schedule::replay(self, invariants, schedule)
+    }
+
     fn disabled_rules(&self) -> Vec<&'static str> {
         disabled(self.acceptor_rules())
     }

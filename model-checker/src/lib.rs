@@ -33,5 +33,5 @@ pub mod model;
 pub use explorer::{Explorer, Progress, Verdict};
 pub use model::{Model, Property};
 pub use property::TransferProperty;
-pub use report::{Plan, Report};
+pub use report::{ModelChoice, Report};
 pub use transfer::{Action, ClientRequest, ExtraRequest, TransferBounds, TransferModel};

@@ -58,3 +58,34 @@ pub fn properties_in<P: Property>(bits: u32) -> impl Iterator<Item = P> {
 pub fn always<P: Property>() -> impl Iterator<Item = P> {
     P::ALL.iter().copied().filter(|property| property.is_always())
 }
+
+/// Defines a [`Property`] type. Each variant is an invariant (`always`) or a reachability property
+/// (`sometimes`), with its label and its description.
+macro_rules! properties {
+    ($(#[$about:meta])* $type:ident: $($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $description:literal,)+) => {
+        $(#[$about])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub enum $type { $($(#[$doc])* $name,)+ }
+
+        impl $crate::model::Property for $type {
+            const ALL: &'static [Self] = &[$(Self::$name,)+];
+
+            fn label(self) -> &'static str {
+                match self { $(Self::$name => $label,)+ }
+            }
+
+            fn description(self) -> &'static str {
+                match self { $(Self::$name => $description,)+ }
+            }
+
+            fn is_always(self) -> bool {
+                match self { $(Self::$name => stringify!($kind) == "always",)+ }
+            }
+
+            fn bit(self) -> u32 {
+                1 << self as u32
+            }
+        }
+    };
+}
+pub(crate) use properties;

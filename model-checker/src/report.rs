@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::cause;
+pub use crate::cause::Replayable;
 use crate::explorer::{Explorer, Progress, Verdict};
 use crate::lease;
 use crate::lease::model::LeaseModel;
@@ -18,7 +19,7 @@ pub const STATES_MAX: usize = 1_000_000;
 /// The model to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Plan {
+pub enum ModelChoice {
     /// Two-phase commit.
     Transfer(TransferModel),
     /// A lease and a fenced resource.
@@ -32,13 +33,13 @@ pub enum Plan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchRequest {
     /// The model to check.
-    pub plan: Plan,
+    pub plan: ModelChoice,
     /// The label or stable name of the only invariant to check. `None` checks all of them.
     #[serde(rename = "promise")]
     pub invariant: Option<String>,
 }
 
-impl Plan {
+impl ModelChoice {
     /// Returns the labels of the invariants that the model checks.
     pub fn invariants(&self) -> Vec<&'static str> {
         fn labels<M: Model>(model: &M) -> Vec<&'static str> {
@@ -65,82 +66,6 @@ pub fn explorer<M: Model>(model: M, invariant: Option<&str>) -> Explorer<M> {
     match selected {
         Some(property) => explorer.for_invariant(property),
         None => explorer,
-    }
-}
-
-/// A model whose schedules can be replayed on Durable Objects.
-pub trait Replayable: Model {
-    /// A minimal set of disabled rules that this counterexample needs, if the model can compute it.
-    fn relevant_rules(
-        &self,
-        _invariants: &[Self::Property],
-        _schedule: &[Self::Action],
-    ) -> Option<Vec<&'static str>> {
-        None
-    }
-
-    /// Converts a counterexample to a script.
-    ///
-    /// # Errors
-    /// Returns [`Unplayable`] if a script cannot express the schedule.
-    fn replay(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Result<Replay, Unplayable>;
-}
-
-impl Replayable for TransferModel {
-    fn relevant_rules(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, invariants, schedule))
-    }
-
-    fn replay(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Result<Replay, Unplayable> {
-        transfer::schedule::replay(self, invariants, schedule)
-    }
-}
-
-impl Replayable for LeaseModel {
-    fn relevant_rules(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, invariants, schedule))
-    }
-
-    fn replay(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Result<Replay, Unplayable> {
-        lease::schedule::replay(self, invariants, schedule)
-    }
-}
-
-impl Replayable for NonblockingModel {
-    fn relevant_rules(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Option<Vec<&'static str>> {
-        Some(cause::relevant_rules(*self, invariants, schedule))
-    }
-
-    fn replay(
-        &self,
-        invariants: &[Self::Property],
-        schedule: &[Self::Action],
-    ) -> Result<Replay, Unplayable> {
-        nonblocking::schedule::replay(self, invariants, schedule)
     }
 }
 
@@ -178,7 +103,7 @@ pub struct Counterexample {
     /// Why there is no replay.
     #[serde(rename = "why_not")]
     pub no_replay_reason: Option<String>,
-    /// See [`Replayable::relevant_rules`].
+    /// A minimal set of disabled rules that the violation needs. A stored result may lack it.
     #[serde(default)]
     pub relevant_rules: Option<Vec<String>>,
 }
@@ -200,7 +125,7 @@ pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: u
                 Some(replay) => replay.steps.iter().map(|step| step.title.clone()).collect(),
                 None => schedule.iter().map(|step| capitalized(&step.to_string())).collect(),
             };
-            let rules = model.relevant_rules(&violated, &schedule);
+            let rules = cause::relevant_rules(*model, &violated, &schedule);
             Report::Broken(Counterexample {
                 progress,
                 violated: violated.iter().map(|property| property.label().to_owned()).collect(),
@@ -211,7 +136,7 @@ pub fn advance<M: Replayable>(explorer: &mut Explorer<M>, model: &M, n_states: u
                 steps,
                 replay,
                 no_replay_reason,
-                relevant_rules: rules.map(|rules| rules.into_iter().map(str::to_owned).collect()),
+                relevant_rules: Some(rules.into_iter().map(str::to_owned).collect()),
             })
         }
     }

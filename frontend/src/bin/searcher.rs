@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use js_sys::Reflect;
 use model_checker::report::{Replayable, Report, SearchRequest, advance, explorer};
-use model_checker::{Plan, challenge};
+use model_checker::{ModelChoice, challenge};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
@@ -33,9 +33,9 @@ fn main() {
                 });
             let invariant = invariant.as_deref();
             match plan {
-                Plan::Transfer(model) => search(&scope, model, invariant),
-                Plan::Lease(model) => search(&scope, model, invariant),
-                Plan::Nonblocking(model) => search(&scope, model, invariant),
+                ModelChoice::Transfer(model) => search(&scope, model, invariant),
+                ModelChoice::Lease(model) => search(&scope, model, invariant),
+                ModelChoice::Nonblocking(model) => search(&scope, model, invariant),
             }
         }
     });
@@ -44,11 +44,7 @@ fn main() {
     post(&scope, &Report::Ready);
 }
 
-fn search<M: Replayable + Copy>(
-    scope: &DedicatedWorkerGlobalScope,
-    model: M,
-    invariant: Option<&str>,
-) {
+fn search<M: Replayable>(scope: &DedicatedWorkerGlobalScope, model: M, invariant: Option<&str>) {
     let mut explorer = explorer(model, invariant);
     let mut reported_at_ms = now_ms();
     loop {

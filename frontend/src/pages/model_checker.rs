@@ -19,7 +19,7 @@ use model_checker::explorer::Progress;
 use model_checker::lease::model::LeaseModel;
 use model_checker::nonblocking::NonblockingModel;
 use model_checker::report::{Counterexample, STATES_MAX, SearchRequest};
-use model_checker::{Plan, Report, TransferModel};
+use model_checker::{ModelChoice, Report, TransferModel};
 use serde::{Deserialize, Serialize};
 
 use crate::browser::clock::uptime_ms;
@@ -81,11 +81,11 @@ struct Search {
 }
 
 impl Search {
-    fn plan(self) -> Plan {
+    fn plan(self) -> ModelChoice {
         match self.model_kind.get() {
-            ModelKind::Transfer => Plan::Transfer(self.transfer.get()),
-            ModelKind::Lease => Plan::Lease(self.lease.get()),
-            ModelKind::Nonblocking => Plan::Nonblocking(self.nonblocking.get()),
+            ModelKind::Transfer => ModelChoice::Transfer(self.transfer.get()),
+            ModelKind::Lease => ModelChoice::Lease(self.lease.get()),
+            ModelKind::Nonblocking => ModelChoice::Nonblocking(self.nonblocking.get()),
         }
     }
 
@@ -171,7 +171,7 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
     }
     history::reload_on_traversal();
     // A result is only valid for the settings that produced it.
-    Effect::new(move |before: Option<(Plan, Option<&str>)>| {
+    Effect::new(move |before: Option<(ModelChoice, Option<&str>)>| {
         let now = (search.plan(), search.invariant.get());
         if before.is_some_and(|before| before != now) {
             history::replace_url(&url(&now.0, now.1));
@@ -192,12 +192,12 @@ pub(crate) fn ModelCheckerPage() -> impl IntoView {
 }
 
 /// The URL of a search.
-fn url(plan: &Plan, invariant: Option<&str>) -> String {
+fn url(plan: &ModelChoice, invariant: Option<&str>) -> String {
     let Ok(query) = web_sys::UrlSearchParams::new() else { return "/break".to_owned() };
     match plan {
-        Plan::Transfer(model) => transfer_form::write_query(model, &query),
-        Plan::Lease(model) => lease_form::write_query(model, &query),
-        Plan::Nonblocking(model) => nonblocking_form::write_query(model, &query),
+        ModelChoice::Transfer(model) => transfer_form::write_query(model, &query),
+        ModelChoice::Lease(model) => lease_form::write_query(model, &query),
+        ModelChoice::Nonblocking(model) => nonblocking_form::write_query(model, &query),
     }
     query::url(&query, invariant)
 }
@@ -387,8 +387,8 @@ fn result(search: Search) -> AnyView {
 /// Lists the disabled rules, if all of them are redundant safeguards.
 fn redundant_rules_off(search: Search) -> Option<String> {
     match untrack(|| search.plan()) {
-        Plan::Transfer(transfer) => transfer_form::redundant_rules_off(&transfer),
-        Plan::Lease(_) | Plan::Nonblocking(_) => None,
+        ModelChoice::Transfer(transfer) => transfer_form::redundant_rules_off(&transfer),
+        ModelChoice::Lease(_) | ModelChoice::Nonblocking(_) => None,
     }
 }
 

@@ -3,37 +3,11 @@
 //! Each property has one bit, set by the step that violates or satisfies it. The bits describe only
 //! the last step, because accumulating them would multiply the number of states.
 
-use crate::model::Property;
-
-macro_rules! properties {
-    ($($(#[$doc:meta])* $name:ident: $kind:ident $label:literal $description:literal,)+) => {
-        /// An invariant (`always`) or a reachability property (`sometimes`).
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum LeaseProperty { $($(#[$doc])* $name,)+ }
-
-        impl Property for LeaseProperty {
-            const ALL: &'static [Self] = &[$(Self::$name,)+];
-
-            fn label(self) -> &'static str {
-                match self { $(Self::$name => $label,)+ }
-            }
-
-            fn description(self) -> &'static str {
-                match self { $(Self::$name => $description,)+ }
-            }
-
-            fn is_always(self) -> bool {
-                match self { $(Self::$name => stringify!($kind) == "always",)+ }
-            }
-
-            fn bit(self) -> u32 {
-                1 << self as u32
-            }
-        }
-    };
-}
+use crate::model::properties;
 
 properties! {
+    /// An invariant or a reachability property of a lease.
+    LeaseProperty:
     /// Each grant has a higher token than every grant before it.
     TokensRise: always "monotonic tokens"
         "A grant's fencing token was not higher than that of an earlier grant.",
@@ -53,13 +27,13 @@ properties! {
     FirstComeFirstServed: always "first come, first served"
         "A client was granted the lease ahead of a client that had queued earlier.",
     /// No client is granted the lease after its wait has expired.
-    NoGrantToTheGone: always "no grant to expired waiters"
+    NoGrantToExpiredWaiter: always "no grant to expired waiters"
         "The lease was granted to a client that had stopped waiting.",
     /// A "granted" response with a nonzero TTL refers to the current grant.
     GrantedMeansHeld: always "no stale grant responses"
         "A client was told that it holds the lease, but that grant is no longer current.",
     /// An alarm that fires is not immediately due again.
-    AlarmRests: always "no alarm loop"
+    NoAlarmLoop: always "no alarm loop"
         "The alarm fired and is immediately due again.",
     /// Writes to one key are applied in token order.
     EffectsInTokenOrder: always "writes in token order"

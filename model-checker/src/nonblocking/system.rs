@@ -13,6 +13,7 @@ use protocol::transaction::message::Message;
 use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, Protocol, TRANSACTION, name};
 use crate::hashed_arc::HashedArc;
 use crate::model::Model;
+use crate::model::Property as _;
 use crate::property::TransferProperty;
 
 /// A participant asks the coordinator on its first timeout, and runs the termination protocol on

@@ -141,7 +141,7 @@ fn expect_final_state(replay: &mut Replay, invariants: &[TransferProperty], stat
         let name = match invariant {
             TransferProperty::Agreement => "agreement",
             TransferProperty::Stability => "stability",
-            TransferProperty::SameTold => "same_outcome_told",
+            TransferProperty::ConsistentResponses => "same_outcome_told",
             TransferProperty::NoOverdraft => "no_overdraft",
             TransferProperty::MoneyConserved => "money_conserved",
             // The event log has no check for this invariant.

@@ -9,6 +9,7 @@ use protocol::transaction::message::Message;
 use protocol::transaction::{Decision, Leg, Legs, TwoPhaseRules};
 
 use crate::hashed_arc::HashedArc;
+use crate::model::Property as _;
 use crate::property::TransferProperty;
 use crate::transfer::{
     ACCOUNTS, ACCOUNTS_MAX, ExtraRequest, InFlight, TRANSACTIONS, TransferBounds, TransferModel,
@@ -331,20 +332,20 @@ impl TransferState {
                 && legs.as_slice().iter().zip(&record.legs).all(same)
         });
         let before = self.node(txn).outcome;
-        self.flag_if(recorded != Some(outcome), TransferProperty::ToldWhatIsDecided);
+        self.flag_if(recorded != Some(outcome), TransferProperty::ResponseMatchesDecision);
         self.flag_if(
             before.is_some_and(|previous| previous != outcome),
-            TransferProperty::SameTold,
+            TransferProperty::ConsistentResponses,
         );
         self.flag_if(
             outcome == Decision::Commit && !matches_request,
-            TransferProperty::ToldOfItsOwnLegs,
+            TransferProperty::ResultMatchesRequest,
         );
         let node = self.node_mut(txn);
         node.outcome = Some(outcome);
         node.n_responses += 1;
         let is_second = node.n_responses == 2;
-        self.flag_if(is_second, TransferProperty::TwoTold);
+        self.flag_if(is_second, TransferProperty::TwoResponses);
     }
 
     fn check_event(&mut self, index: u8, event: &TraceKind) {
@@ -419,9 +420,9 @@ impl TransferState {
         self.flag_if(is_split, TransferProperty::Agreement);
         self.flag_if(
             in_doubt && !is_over && !can_progress && !has_lost_log,
-            TransferProperty::NobodyStuck,
+            TransferProperty::Termination,
         );
-        self.flag_if(in_doubt && is_over, TransferProperty::NothingLeft);
+        self.flag_if(in_doubt && is_over, TransferProperty::NoOrphanedReservation);
         self.flag_if(is_done_commit, TransferProperty::Commits);
         self.flag_if(phase == Phase::DoneAbort && !in_doubt && !commits, TransferProperty::Aborts);
         self.flag_if(in_doubt && has_crashed, TransferProperty::InDoubt);

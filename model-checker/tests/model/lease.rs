@@ -222,7 +222,7 @@ fn fifo_queue_off_lets_a_new_request_skip_the_queue() {
 
 #[test]
 fn check_waiter_deadline_off_grants_to_a_timed_out_waiter() {
-    let violated = [LeaseProperty::NoGrantToTheGone, LeaseProperty::NoLateGrant];
+    let violated = [LeaseProperty::NoGrantToExpiredWaiter, LeaseProperty::NoLateGrant];
     assert_counterexample_without(
         "check_waiter_deadline",
         queueing(),

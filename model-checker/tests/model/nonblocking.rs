@@ -11,6 +11,7 @@
 use std::collections::BTreeSet;
 
 use crate::checker::{explore, print_on_failure, shortest_counterexample};
+use model_checker::Property as _;
 use model_checker::TransferProperty;
 use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 
@@ -174,6 +175,6 @@ fn the_form_offers_only_the_invariants_that_the_model_checks() {
         is_timely: false,
         bounds: NonblockingBounds::default(),
     };
-    let offered = model_checker::report::Plan::Nonblocking(model).invariants();
+    let offered = model_checker::report::ModelChoice::Nonblocking(model).invariants();
     assert_eq!(offered, ["agreement", "validity", "money conserved"]);
 }

@@ -29,6 +29,7 @@
 use std::collections::BTreeSet;
 
 use crate::checker::{explore, print_on_failure, shortest_counterexample};
+use model_checker::Property as _;
 use model_checker::{ExtraRequest, TransferBounds, TransferModel, TransferProperty};
 use protocol::rules::{RuleValue, Rules};
 use protocol::transaction::TwoPhaseRules;
@@ -76,7 +77,8 @@ fn assert_safe(model: TransferModel, unreachable: &[TransferProperty], n_states:
     print_on_failure(&format!("clean: {n_explored} states"));
     let is_reachable =
         |property: &TransferProperty| !property.is_always() && !unreachable.contains(property);
-    let reachable: BTreeSet<_> = TransferProperty::ALL.into_iter().filter(is_reachable).collect();
+    let reachable: BTreeSet<_> =
+        TransferProperty::ALL.iter().copied().filter(is_reachable).collect();
     assert_eq!(found, reachable, "only the reachability properties are found");
     assert_eq!(n_explored, n_states, "the number of states");
 }
@@ -113,14 +115,14 @@ fn repaired_rules_are_safe_with_a_no_vote() {
 #[test]
 fn repaired_rules_are_safe_with_lost_and_duplicate_messages() {
     let model = bounded(one_run(2), |bounds| TransferBounds { losses: 1, duplicates: 1, ..bounds });
-    assert_safe(model, &[TransferProperty::TwoTold], 49_485);
+    assert_safe(model, &[TransferProperty::TwoResponses], 49_485);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_inquiries() {
     let model =
         bounded(one_run(2), |bounds| TransferBounds { inquiries: 1, failures: 1, ..bounds });
-    assert_safe(model, &[TransferProperty::TwoTold], 105_451);
+    assert_safe(model, &[TransferProperty::TwoResponses], 105_451);
 }
 
 /// The lost data is not recovered, but no other node reaches a different outcome.
@@ -157,19 +159,19 @@ fn notice_lost_log_off_aborts_a_committed_transaction() {
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants() {
-    assert_safe(one_run(3), &[TransferProperty::TwoTold], 21_905);
+    assert_safe(one_run(3), &[TransferProperty::TwoResponses], 21_905);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_message_loss() {
     let model = bounded(one_run(3), |bounds| TransferBounds { losses: 1, ..bounds });
-    assert_safe(model, &[TransferProperty::TwoTold], 75_081);
+    assert_safe(model, &[TransferProperty::TwoResponses], 75_081);
 }
 
 #[test]
 fn repaired_rules_are_safe_with_three_participants_and_failed_calls() {
     let model = bounded(one_run(3), |bounds| TransferBounds { failures: 1, crashes: 0, ..bounds });
-    assert_safe(model, &[TransferProperty::TwoTold, TransferProperty::InDoubt], 53_167);
+    assert_safe(model, &[TransferProperty::TwoResponses, TransferProperty::InDoubt], 53_167);
 }
 
 #[test]
@@ -188,7 +190,7 @@ const DECIDED_TWICE: [TransferProperty; 5] = [
     TransferProperty::Agreement,
     TransferProperty::Validity,
     TransferProperty::Stability,
-    TransferProperty::SameTold,
+    TransferProperty::ConsistentResponses,
     TransferProperty::MoneyConserved,
 ];
 
@@ -199,7 +201,7 @@ fn write_once_decision_off_decides_twice() {
     assert_violations(model, &DECIDED_TWICE, 14_793);
     assert_counterexample(
         model,
-        TransferProperty::SameTold,
+        TransferProperty::ConsistentResponses,
         "
         a client starts the transfer
         a client starts the transfer
@@ -236,10 +238,10 @@ fn alarm_records_abort_first_off_violates_agreement() {
 #[test]
 fn alarm_with_preparing_off_violates_termination() {
     let model = without("alarm_with_preparing", repaired(2));
-    assert_violations(model, &[TransferProperty::NobodyStuck], 165_043);
+    assert_violations(model, &[TransferProperty::Termination], 165_043);
     assert_counterexample(
         model,
-        TransferProperty::NobodyStuck,
+        TransferProperty::Termination,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1
@@ -253,10 +255,10 @@ fn alarm_with_preparing_off_violates_termination() {
 #[test]
 fn abort_tombstone_off_leaves_a_hold() {
     let model = without("abort_tombstone", repaired(2));
-    assert_violations(model, &[TransferProperty::NothingLeft], 272_101);
+    assert_violations(model, &[TransferProperty::NoOrphanedReservation], 272_101);
     assert_counterexample(
         model,
-        TransferProperty::NothingLeft,
+        TransferProperty::NoOrphanedReservation,
         "
         a client starts the transfer
         the alarm fires
@@ -293,7 +295,7 @@ fn both_alarm_rules_off_violates_termination() {
         alarms: 0,
         ..bounds
     });
-    assert_violations(model, &[TransferProperty::NobodyStuck], 45);
+    assert_violations(model, &[TransferProperty::Termination], 45);
 }
 
 /// N12: with one request and no crash, the paper's code is safe no matter which calls fail.
@@ -324,16 +326,16 @@ fn published_rules_violate_most_invariants() {
         TransferProperty::Agreement,
         TransferProperty::Validity,
         TransferProperty::Stability,
-        TransferProperty::NothingLeft,
-        TransferProperty::SameTold,
-        TransferProperty::ToldWhatIsDecided,
+        TransferProperty::NoOrphanedReservation,
+        TransferProperty::ConsistentResponses,
+        TransferProperty::ResponseMatchesDecision,
         TransferProperty::MoneyConserved,
     ];
     assert_violations(model, &violated, 101_485);
     let model = TransferModel { rules, ..one_run(2) };
     assert_counterexample(
         model,
-        TransferProperty::NobodyStuck,
+        TransferProperty::Termination,
         "
         a client starts the transfer
         delivered: PREPARE +$10 to alice in epoch 1

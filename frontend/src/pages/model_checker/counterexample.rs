@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use lessons::catalogue::Entry;
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
-use model_checker::Plan;
+use model_checker::ModelChoice;
 use model_checker::report::Counterexample;
 use protocol::ids::ObjectKind;
 use wasm_bindgen_futures::spawn_local;
@@ -86,15 +86,15 @@ fn title(counterexample: &Counterexample) -> String {
 }
 
 /// Explains which disabled rules matter.
-fn cause(plan: &Plan, relevant_rules: Option<&[String]>) -> String {
+fn cause(plan: &ModelChoice, relevant_rules: Option<&[String]>) -> String {
     let Some(rules) = relevant_rules else { return String::new() };
     if rules.is_empty() {
         return "No disabled rule is to blame: these steps cause the violation with every rule enabled.".to_owned();
     }
     let owner_of = |rule: &str| match plan {
-        Plan::Transfer(_) => ObjectKind::Transaction,
-        Plan::Lease(_) => lease_form::owner_of(rule),
-        Plan::Nonblocking(_) => ObjectKind::Acceptor,
+        ModelChoice::Transfer(_) => ObjectKind::Transaction,
+        ModelChoice::Lease(_) => lease_form::owner_of(rule),
+        ModelChoice::Nonblocking(_) => ObjectKind::Acceptor,
     };
     let setting = |rule: &String| match rule.as_str() {
         "guard" => "the resource accepts unclaimed tokens".to_owned(),
@@ -107,16 +107,16 @@ fn cause(plan: &Plan, relevant_rules: Option<&[String]>) -> String {
 /// Builds the lesson that replays the counterexample. The HTML needs no escaping, because the model
 /// checker generates all of its text and none is user input.
 pub(super) fn lesson(
-    plan: &Plan,
+    plan: &ModelChoice,
     invariant: Option<&str>,
     counterexample: &Counterexample,
 ) -> Option<Lesson> {
     let replay = counterexample.replay.as_ref()?;
     let replay_note = match plan {
-        Plan::Transfer(_) | Plan::Nonblocking(_) => {
+        ModelChoice::Transfer(_) | ModelChoice::Nonblocking(_) => {
             "Messages are held and alarms are suspended, so nothing happens between steps"
         }
-        Plan::Lease(_) => {
+        ModelChoice::Lease(_) => {
             "Each request is sent at the step where it arrives, with the fencing token that its \
              client had when it created the request. Time advances only on the lock service's clock"
         }

@@ -1,7 +1,7 @@
 //! Keeps a search result in its history entry, so that it survives Back, Forward and reload.
 
 use leptos::prelude::*;
-use model_checker::Plan;
+use model_checker::ModelChoice;
 use model_checker::report::SearchRequest;
 use serde::{Deserialize, Serialize};
 
@@ -60,9 +60,9 @@ impl Search {
     pub(super) fn restore(self) {
         let Some(saved) = history::state().and_then(|text| Saved::read(&text)) else { return };
         match saved.request.plan {
-            Plan::Transfer(model) => self.transfer.set(model),
-            Plan::Lease(model) => self.lease.set(model),
-            Plan::Nonblocking(model) => self.nonblocking.set(model),
+            ModelChoice::Transfer(model) => self.transfer.set(model),
+            ModelChoice::Lease(model) => self.lease.set(model),
+            ModelChoice::Nonblocking(model) => self.nonblocking.set(model),
         }
         if saved.request == self.request() {
             self.state.set(saved.state);
@@ -82,7 +82,8 @@ mod tests {
 
     #[test]
     fn a_result_of_release_0_2_keeps_its_cause() {
-        let request = SearchRequest { plan: Plan::Transfer(default_model()), invariant: None };
+        let request =
+            SearchRequest { plan: ModelChoice::Transfer(default_model()), invariant: None };
         let found = json!({
             "progress": Progress::default(), "claims": [], "meanings": [], "steps": [],
             "replay": null, "why_not": null,

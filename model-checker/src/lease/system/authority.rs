@@ -140,7 +140,7 @@ impl LeaseState {
         if let Some(index) = index {
             let waiter = self.waiting.remove(index);
             let has_expired = is_from_queue && waiter.until_ms < clock_ms;
-            self.flag_if(has_expired, LeaseProperty::NoGrantToTheGone);
+            self.flag_if(has_expired, LeaseProperty::NoGrantToExpiredWaiter);
         }
         // A new grant supersedes the client's earlier grants.
         let own = self.grants.iter_mut().filter(|older| older.client == grant.client);

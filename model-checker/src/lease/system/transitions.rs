@@ -128,7 +128,7 @@ impl Model for LeaseStateSpace {
             Action::Alarm => {
                 let output = state.step_lease(None, LeaseInput::Tick, self);
                 let is_due = output.next_deadline.is_some_and(|at_ms| at_ms <= state.now_ms);
-                state.flag_if(is_due, LeaseProperty::AlarmRests);
+                state.flag_if(is_due, LeaseProperty::NoAlarmLoop);
             }
             Action::Crash => {
                 state.n_crashes += 1;

@@ -11,7 +11,7 @@ use protocol::transaction::TwoPhaseRules;
 
 use super::lease::repaired_model;
 
-fn relevant_rules<M: Replayable + Copy>(model: M, invariant: &str) -> Vec<String> {
+fn relevant_rules<M: Replayable>(model: M, invariant: &str) -> Vec<String> {
     match advance(&mut explorer(model, Some(invariant)), &model, STATES_MAX) {
         Report::Broken(found) => found.relevant_rules.expect("the rules are computed"),
         report => panic!("{report:?}"),

@@ -3,6 +3,7 @@
 use super::playing::{assert_script_passes, run_script};
 use super::schedules::{random_walk, search};
 use crate::draw::Rng;
+use model_checker::Property as _;
 use model_checker::nonblocking::schedule::replay;
 use model_checker::nonblocking::{NonblockingBounds, NonblockingModel, Protocol};
 

@@ -63,7 +63,7 @@ fn step_titles_name_both_decisions_of_a_reversal() {
 
 #[test]
 fn disabling_each_required_rule_yields_a_replayable_counterexample() {
-    use TransferProperty::{Agreement, NobodyStuck, NothingLeft, Stability, Validity};
+    use TransferProperty::{Agreement, NoOrphanedReservation, Stability, Termination, Validity};
     assert_replayable_violation(
         two_accounts(without("write_once_decision")),
         &[Stability],
@@ -72,7 +72,7 @@ fn disabling_each_required_rule_yields_a_replayable_counterexample() {
     );
     assert_replayable_violation(
         two_accounts(without("alarm_with_preparing")),
-        &[NobodyStuck],
+        &[Termination],
         5,
         119,
     );
@@ -83,8 +83,13 @@ fn disabling_each_required_rule_yields_a_replayable_counterexample() {
         7,
         2_276,
     );
-    assert_replayable_violation(two_accounts(without("abort_tombstone")), &[NothingLeft], 7, 6_178);
-    assert_replayable_violation(two_accounts(TwoPhaseRules::published()), &[NobodyStuck], 5, 281);
+    assert_replayable_violation(
+        two_accounts(without("abort_tombstone")),
+        &[NoOrphanedReservation],
+        7,
+        6_178,
+    );
+    assert_replayable_violation(two_accounts(TwoPhaseRules::published()), &[Termination], 5, 281);
     let bounds =
         TransferBounds { runs: 1, storage_losses: 1, inquiries: 1, ..TransferBounds::default() };
     let lost = TransferModel { bounds, ..two_accounts(without("notice_lost_log")) };
@@ -105,7 +110,7 @@ fn disabling_leg_and_balance_rules_yields_replayable_counterexamples() {
     );
     assert_replayable_violation(
         without_faults(with_extra(ExtraRequest::OtherLegs, without("compare_legs"))),
-        &[TransferProperty::ToldOfItsOwnLegs],
+        &[TransferProperty::ResultMatchesRequest],
         6,
         36,
     );

@@ -26,7 +26,7 @@ fn weakened<R: Rules>() -> impl Iterator<Item = R> {
     [R::published()].into_iter().chain(R::repaired().entries().into_iter().filter_map(without))
 }
 
-fn check_all<M: Replayable + Copy>(models: impl IntoIterator<Item = M>) {
+fn check_all<M: Replayable>(models: impl IntoIterator<Item = M>) {
     let mut n_checked = 0;
     for model in sweep::cases(models) {
         let Report::Broken(found) = advance(&mut explorer(model, None), &model, STATES_MAX) else {
