@@ -194,11 +194,6 @@ fn add_to_guide(
     Ok(estimate)
 }
 
-/// Loads the course and returns [`Course::json_files`].
-pub fn all() -> Result<Vec<(String, String)>, Problems> {
-    Course::load()?.json_files()
-}
-
 /// Loads the papers' claims. Each names a lesson that demonstrates it, or explains why none does.
 pub fn claims(lessons: &[Lesson]) -> Result<Vec<Claim>, Problems> {
     let claims = claims::read(CLAIMS).map_err(|problem| Problems(vec![problem]))?;

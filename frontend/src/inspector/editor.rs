@@ -94,7 +94,7 @@ fn record(inspector: Inspector, session: Session, object: NodeId, request: Reque
     }
     session.perform(Command::Client {
         client,
-        action: ClientCommand::Send { object, request },
+        action: ClientCommand::Send { object, request, is_verbatim: true },
         start: false,
     });
     inspector.select_next_resent();

@@ -22,7 +22,7 @@ fn every_lesson_can_be_published() {
 
 #[test]
 fn every_published_file_deserializes() {
-    for (path, text) in publish::all().unwrap() {
+    for (path, text) in COURSE.json_files().unwrap() {
         if path == "lessons/index.json" {
             let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
             assert_eq!(entries.len(), manifest::slugs().count());

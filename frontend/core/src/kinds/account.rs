@@ -138,7 +138,7 @@ pub(super) fn describe_state(object: &Object, _: &Snapshot) -> String {
 /// Opens the account with the script's balance, or with $100.
 pub(super) fn menu_actions(client: &str, account: &str, scenario: &Scenario) -> Vec<MenuAction> {
     let scripted = scenario.actions.iter().find_map(|action| match action {
-        ClientCommand::Ask { object, request: Request::OpenAccount(open) }
+        ClientCommand::Send { object, request: Request::OpenAccount(open), is_verbatim: false }
             if object.name() == account =>
         {
             Some(open.balance.to_string())

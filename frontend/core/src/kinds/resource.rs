@@ -82,7 +82,7 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };
     let values = resource.values.iter();
     let mut values: Vec<_> =
-        values.map(|stored| format!("{} is {}", stored.key, stored.value)).collect();
+        values.map(|(key, stored)| format!("{key} is {}", stored.value)).collect();
     if values.is_empty() {
         values.push(NOTHING_STORED.to_owned());
     }

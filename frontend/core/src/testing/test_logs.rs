@@ -134,7 +134,7 @@ impl TestLab {
 
     /// Logs a step marker.
     pub fn step(&mut self, name: &str) {
-        let mut event = self.event("lab", None, TraceKind::step_begun(name));
+        let mut event = self.event("lab", None, TraceKind::step_begun(name, None));
         event.node = NodeId::Lab;
         self.world.report(vec![event]);
     }

@@ -40,7 +40,11 @@ fn resent(lab_view: LabView, log: &Playback) -> Vec<ClientCommand> {
     let rows = rows(&calls, &captured.unwrap_or_default(), false);
     let edited = rows.iter().filter(|row| row.call.key.starts_with(EDITED_ID_PREFIX));
     let command = |KnownRequest { to, operation, body }| {
-        Some(ClientCommand::Send { object: to, request: body::parse(operation, &body).ok()? })
+        Some(ClientCommand::Send {
+            object: to,
+            request: body::parse(operation, &body).ok()?,
+            is_verbatim: true,
+        })
     };
     edited.filter_map(|row| command(KnownRequest::from_row(row, log)?)).collect()
 }

@@ -141,7 +141,9 @@ fn requested_ttl_ms(command: &ClientCommand) -> Option<(Option<&Name>, u64)> {
         ClientCommand::Acquire { lease, ttl_ms, .. }
         | ClientCommand::Renew { lease, ttl_ms, .. } => Some((Some(lease), ttl_ms.get())),
         ClientCommand::Redlock { ttl_ms } => Some((None, ttl_ms.get())),
-        ClientCommand::Ask { request: Request::Lock(lock), .. } => Some((None, lock.ttl_ms.get())),
+        ClientCommand::Send { request: Request::Lock(lock), is_verbatim: false, .. } => {
+            Some((None, lock.ttl_ms.get()))
+        }
         ClientCommand::Through { action, .. } => requested_ttl_ms(action),
         _ => None,
     }

@@ -121,7 +121,7 @@ pub enum ClientCommand {
     /// as the write's operation.
     Apply {
         /// The shard or resource.
-        shard: Name,
+        object: Name,
         /// The key to update.
         key: Label,
         /// Whether to add to the key instead of setting it.
@@ -180,19 +180,14 @@ pub enum ClientCommand {
     },
     /// `open alice balance=100`, `recover t1`: any other request, which needs no client state.
     /// Its body's fields are written as `name=value`.
-    Ask {
-        /// The destination.
-        object: NodeId,
-        /// The request.
-        request: Request,
-    },
-    /// `send write ledger key=balance value=5 lease=orders token=1`: a request exactly as the HTTP
-    /// API takes it, without anything that the client remembers.
     Send {
         /// The destination.
         object: NodeId,
         /// The request.
         request: Request,
+        /// Whether the line starts with `send`, as in `send write ledger key=balance value=5`. That
+        /// form takes any request exactly as the HTTP API does, and its TTL is never scaled.
+        is_verbatim: bool,
     },
 }
 

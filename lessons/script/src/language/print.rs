@@ -147,7 +147,11 @@ impl Display for Command {
 impl Display for ClientCommand {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Ask { object, request: Request::Lock(Lock { value, ttl_ms }) } => {
+            Self::Send {
+                object,
+                request: Request::Lock(Lock { value, ttl_ms }),
+                is_verbatim: false,
+            } => {
                 write!(
                     f,
                     "lock {} value={value} ttl={}",
@@ -155,8 +159,10 @@ impl Display for ClientCommand {
                     duration_text(ttl_ms.get())
                 )
             }
-            Self::Ask { object, request } => fmt_request(f, object.name(), request, |_| true),
-            Self::Send { object, request } => {
+            Self::Send { object, request, is_verbatim: false } => {
+                fmt_request(f, object.name(), request, |_| true)
+            }
+            Self::Send { object, request, is_verbatim: true } => {
                 f.write_str("send ")?;
                 fmt_request(f, object.name(), request, is_plain)
             }
@@ -226,7 +232,7 @@ impl Display for ClientCommand {
                 fmt_optional(f, "seq", *seq)?;
                 f.write_str(if *is_conditional { " if=read" } else { "" })
             }
-            Self::Apply { shard, key, add, value, id, map_epoch, seq } => {
+            Self::Apply { object: shard, key, add, value, id, map_epoch, seq } => {
                 write!(f, "apply {shard} {key}{}={value}", if *add { "+" } else { "" })?;
                 fmt_optional(f, "id", id.as_ref())?;
                 fmt_optional(f, "epoch", *map_epoch)?;

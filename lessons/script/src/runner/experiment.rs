@@ -56,7 +56,7 @@ impl<D: Driver + 'static> Runner<D> {
                 Some((self.begin_step(&prefix), waits))
             }
             None => {
-                self.queue_lab_event(TraceKind::step_begun_with_outcome(OFF_SCRIPT_STEP, outcome));
+                self.queue_lab_event(TraceKind::step_begun(OFF_SCRIPT_STEP, outcome));
                 None
             }
         };

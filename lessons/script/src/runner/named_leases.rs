@@ -30,7 +30,7 @@ fn name_lease(script: &Script, action: &mut ClientCommand, lease: &Name) -> Resu
             under.lease.get_or_insert_with(|| lease.clone());
         }
         ClientCommand::Through { action, .. } => name_lease(script, action, lease)?,
-        ClientCommand::Apply { shard, .. }
+        ClientCommand::Apply { object: shard, .. }
             if script
                 .declarations
                 .of_kind(ObjectKind::Resource)

@@ -148,7 +148,7 @@ impl RequestContext<'_> {
                     Write { lease, token, key, value, write_id, operation: None, seq, if_version };
                 (resource_node(resource), Request::Write(write))
             }
-            ClientCommand::Apply { shard: resource, key, value, id, seq, .. }
+            ClientCommand::Apply { object: resource, key, value, id, seq, .. }
                 if self.is_resource(resource) =>
             {
                 let read = (false, Term::Read(name, key.clone()));
@@ -167,7 +167,7 @@ impl RequestContext<'_> {
                 }
                 return Ok(write);
             }
-            ClientCommand::Apply { shard, key, add, value, id, map_epoch, seq } => {
+            ClientCommand::Apply { object: shard, key, add, value, id, map_epoch, seq } => {
                 let (key, value) = (key.clone(), self.value(value)?);
                 let op = if *add { Op::Add { key, amount: value } } else { Op::Put { key, value } };
                 let map_epoch = map_epoch.map(count).transpose()?;
@@ -202,13 +202,15 @@ impl RequestContext<'_> {
                 }
                 (shard_node(shard), Request::Open(open))
             }
-            ClientCommand::Ask { object, request: Request::Lock(Lock { value, ttl_ms }) } => {
+            ClientCommand::Send {
+                object,
+                request: Request::Lock(Lock { value, ttl_ms }),
+                is_verbatim: false,
+            } => {
                 let lock = Lock { value: value.clone(), ttl_ms: self.ttl(*ttl_ms)? };
                 (object.clone(), Request::Lock(lock))
             }
-            ClientCommand::Ask { object, request } | ClientCommand::Send { object, request } => {
-                (object.clone(), request.clone())
-            }
+            ClientCommand::Send { object, request, .. } => (object.clone(), request.clone()),
             ClientCommand::Run { transaction, legs, within_ms, under, three_phase, acceptors } => {
                 let legs = legs.clone();
                 let vote_within_ms =

@@ -23,5 +23,5 @@ pub fn is_user_action(step: &str) -> bool {
 /// `experiment-crash-1`, so that a replay logs the same marker.
 pub(super) fn step_marker(step: &str) -> TraceKind {
     let name = step.strip_prefix(EXPERIMENT_PREFIX).and_then(|name| name.rsplit_once('-'));
-    TraceKind::step_begun_with_outcome(step, name.map(|(outcome, _)| outcome))
+    TraceKind::step_begun(step, name.map(|(outcome, _)| outcome))
 }

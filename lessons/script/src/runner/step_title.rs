@@ -62,7 +62,7 @@ fn verb_phrase(action: &ClientCommand) -> String {
         ClientCommand::Claim { object, .. } => format!("claims {}", describe(object)),
         ClientCommand::Read { resource, key, .. } => format!("reads {key} from {resource}"),
         ClientCommand::Write { resource, key, .. } => format!("writes {key} to {resource}"),
-        ClientCommand::Apply { shard, key, .. } => format!("updates {key} in {shard}"),
+        ClientCommand::Apply { object, key, .. } => format!("updates {key} in {object}"),
         ClientCommand::Seal { shard, .. } => format!("seals shard {shard}"),
         ClientCommand::Open { shard, .. } => format!("opens shard {shard}"),
         ClientCommand::Run { transaction, .. } => format!("runs transaction {transaction}"),
@@ -70,10 +70,7 @@ fn verb_phrase(action: &ClientCommand) -> String {
             let verb = if *decision == Decision::Commit { "commits" } else { "aborts" };
             format!("manually {verb} {about} at {}", describe(object))
         }
-        ClientCommand::Send { object, request } => {
-            format!("sends its {} request to {}", request.operation().as_str(), describe(object))
-        }
-        ClientCommand::Ask { object, request } => match request.operation() {
+        ClientCommand::Send { object, request, .. } => match request.operation() {
             Operation::OpenAccount => format!("opens {}", describe(object)),
             Operation::Recover => format!("recovers {}", describe(object)),
             other => format!("sends its {} request to {}", other.as_str(), describe(object)),

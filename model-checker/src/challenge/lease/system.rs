@@ -222,14 +222,14 @@ impl LeaseGame {
     fn write(&self, state: &mut State, client: usize) -> FenceReply {
         let (program, local) = (&self.programs[client], &state.clients[client]);
         let write = Write {
-            lease: valid(LEASE),
-            token: valid(local.token),
-            key: valid(KEY),
-            value: valid(local.balance + program.delta),
             write_id: self.write_id(state, client).map(valid),
-            operation: None,
-            seq: None,
             if_version: (program.write == WriteOption::Version).then(|| valid(local.version)),
+            ..Write::new(
+                valid(LEASE),
+                valid(local.token),
+                valid(KEY),
+                valid(local.balance + program.delta),
+            )
         };
         state.clients[client].n_writes += 1;
         let reply = self.call_ledger(state, FenceInput::Write(write));

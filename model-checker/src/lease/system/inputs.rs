@@ -49,12 +49,7 @@ impl LeaseStateSpace {
         let Message { client, round, .. } = *message;
         let value = i64::from(1 << write_bit(message, n));
         Some(Write {
-            lease: lease_name(),
-            token: fencing_token(token),
-            key: key(self.plan.keys[usize::from(client)][usize::from(n)]),
-            value: Value::try_from(value).expect("a valid value"),
             write_id: Some(label(&format!("{}.{round}.{n}", nonce(client)))),
-            operation: None,
             seq: self
                 .plan
                 .numbers_writes
@@ -63,6 +58,12 @@ impl LeaseStateSpace {
             if_version: based_on
                 .filter(|_| self.plan.reads_first && n == 0)
                 .map(|version| Count::try_from(version).expect("a valid version")),
+            ..Write::new(
+                lease_name(),
+                fencing_token(token),
+                key(self.plan.keys[usize::from(client)][usize::from(n)]),
+                Value::try_from(value).expect("a valid value"),
+            )
         })
     }
 }

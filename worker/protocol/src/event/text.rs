@@ -35,13 +35,9 @@ pub enum Annotation<'a> {
 }
 
 impl TraceKind {
-    /// The annotation that marks the start of a script step.
-    pub fn step_begun(id: &str) -> Self {
-        Self::step_begun_with_outcome(id, None)
-    }
-
-    /// Like [`Self::step_begun`], with the keyword of the outcome that an experiment sets out to show.
-    pub fn step_begun_with_outcome(id: &str, outcome: Option<&str>) -> Self {
+    /// The annotation that marks the start of a script step, with the keyword of the `outcome` that
+    /// an experiment sets out to show.
+    pub fn step_begun(id: &str, outcome: Option<&str>) -> Self {
         let (text, step) = (format!("{STEP}{id}"), Some(id.to_owned()));
         Self::Noted { text, step, variant: None, outcome: outcome.map(Into::into), program: None }
     }

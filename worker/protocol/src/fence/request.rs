@@ -58,6 +58,22 @@ pub struct Write {
     pub if_version: Option<Count>,
 }
 
+impl Write {
+    /// A write without any of the optional fields.
+    pub fn new(lease: Name, token: FencingToken, key: Label, value: Value) -> Self {
+        Self {
+            lease,
+            token,
+            key,
+            value,
+            write_id: None,
+            operation: None,
+            seq: None,
+            if_version: None,
+        }
+    }
+}
+
 /// Reads a value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

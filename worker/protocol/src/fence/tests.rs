@@ -34,14 +34,10 @@ fn input(text: &str, pending: &mut Vec<Write>) -> Option<FenceInput> {
             let (key, value) = args[2].split_once('=').expect("a key and a value");
             let value = value.parse::<i64>().expect("a number").try_into().expect("in range");
             FenceInput::Write(Write {
-                lease,
-                token: number(args[1]),
-                key: key.try_into().expect("a key"),
-                value,
                 write_id: option("id").map(|id| Label::try_from(id).expect("an id")),
-                operation: None,
                 seq: option("seq").map(number),
                 if_version: option("if").map(number),
+                ..Write::new(lease, number(args[1]), key.try_into().expect("a key"), value)
             })
         }
         "read" => FenceInput::Read(Read {

@@ -104,16 +104,12 @@ impl Lease {
 
 impl Resource {
     fn write(&mut self, now_ms: u64, token: u64) -> Turn<FencedResource> {
-        let input = FenceInput::Write(Write {
-            lease: "orders".try_into().expect("a lease"),
-            token: token.try_into().expect("a token"),
-            key: "k".try_into().expect("a key"),
-            value: 7.try_into().expect("a value"),
-            write_id: None,
-            operation: None,
-            seq: None,
-            if_version: None,
-        });
+        let input = FenceInput::Write(Write::new(
+            "orders".try_into().expect("a lease"),
+            token.try_into().expect("a token"),
+            "k".try_into().expect("a key"),
+            7.try_into().expect("a value"),
+        ));
         self.request(now_ms, "A", "write", input)
     }
 }

@@ -98,14 +98,9 @@ impl Holder {
         }
         let value = (self.round * 2 + self.n_written) as i64;
         Request::Write(Write {
-            lease,
-            token,
-            key: self.key(),
-            value: value.try_into().expect("a value"),
             write_id: Some(label(&format!("{}.{value}", self.name))),
-            operation: None,
             seq: Some((self.n_written + 1).try_into().expect("a seq")),
-            if_version: None,
+            ..Write::new(lease, token, self.key(), value.try_into().expect("a value"))
         })
     }
 

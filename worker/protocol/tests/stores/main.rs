@@ -69,14 +69,14 @@ fn parse_request(request: &str, last_version: u64) -> FenceInput {
     let version = version
         .map(|word| if word == "read" { last_version } else { word.parse().expect("a version") });
     FenceInput::Write(Write {
-        lease: "orders".try_into().expect("a lease"),
-        token: token.parse::<u64>().expect("a token").try_into().expect("in range"),
-        key,
-        value: value.parse::<i64>().expect("a value").try_into().expect("in range"),
         write_id: write_id.map(|id| id.try_into().expect("an id")),
-        operation: None,
-        seq: None,
         if_version: version.map(|version| version.try_into().expect("in range")),
+        ..Write::new(
+            "orders".try_into().expect("a lease"),
+            token.parse::<u64>().expect("a token").try_into().expect("in range"),
+            key,
+            value.parse::<i64>().expect("a value").try_into().expect("in range"),
+        )
     })
 }
 

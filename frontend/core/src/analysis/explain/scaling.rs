@@ -85,7 +85,9 @@ fn requested(client: &Label, command: &ClientCommand) -> Option<Timeout> {
         Through { action, .. } => return requested(client, action),
         Acquire { ttl_ms, .. } | Renew { ttl_ms, .. } => (ObjectKind::Lease, ttl_ms.get()),
         Redlock { ttl_ms } => (ObjectKind::Server, ttl_ms.get()),
-        Ask { request: Request::Lock(lock), .. } => (ObjectKind::Server, lock.ttl_ms.get()),
+        Send { request: Request::Lock(lock), is_verbatim: false, .. } => {
+            (ObjectKind::Server, lock.ttl_ms.get())
+        }
         // A Kubernetes Lease lasts whole seconds.
         Elect { ttl_ms, .. } => (ObjectKind::Apiserver, ttl_ms.get().next_multiple_of(1_000)),
         Run { within_ms, .. } => {

@@ -184,7 +184,7 @@ impl<'a> Context<'a, '_> {
                 let State::Resource(resource) = &then.object(&event.node)?.state else {
                     return None;
                 };
-                Some(resource.values.iter().find(|it| it.key == key.as_str())?.version)
+                Some(resource.values.get(key.as_str())?.version)
             }
             _ => None,
         }

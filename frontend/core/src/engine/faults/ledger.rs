@@ -53,7 +53,7 @@ impl<'a> Ledger<'a> {
 
     fn stored(&self) -> Option<i64> {
         let (_, state) = self.object?;
-        state.values.iter().find(|stored| stored.key == self.key).map(|stored| stored.value)
+        state.values.get(self.key).map(|stored| stored.value)
     }
 
     fn guard(&self) -> Guard {

@@ -48,12 +48,14 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     let State::Resource(resource) = &object.state else { return Card::default() };
     let latest = resource.last_write.as_ref().map(|(key, _)| key);
     let mut stored: Vec<_> = resource.values.iter().collect();
-    stored.sort_by_key(|stored| Some(&stored.key) != latest);
+    stored.sort_by_key(|(key, _)| Some(*key) != latest);
     let mut card = match stored.first() {
-        Some(first) => Card::new(keyed_value(&first.key, first.value), Tone::Plain),
+        Some((key, first)) => Card::new(keyed_value(key, first.value), Tone::Plain),
         None => Card::new("empty", Tone::Plain),
     };
-    if let Some(first) = stored.first().filter(|_| moment.snapshot.shows_versions(&object.node)) {
+    if let Some((_, first)) =
+        stored.first().filter(|_| moment.snapshot.shows_versions(&object.node))
+    {
         card.add(format!("version {}", first.version), Tone::Plain);
     }
     let shows_fence = !moment.snapshot.emphasis.hides_tokens;
@@ -69,8 +71,8 @@ pub(in crate::kinds) fn card(object: &Object, moment: Moment<'_>) -> Card {
     if !resource.admitted.is_empty() {
         card.add_either("a write is not stored yet", "not stored yet", Tone::Warning);
     }
-    for other in stored.iter().skip(1) {
-        card.add(format!("{} = {}", other.key, other.value), Tone::Plain);
+    for (key, other) in stored.iter().skip(1) {
+        card.add(format!("{key} = {}", other.value), Tone::Plain);
     }
     match resource.store {
         Store::Table => card.add_either("external table", "table", Tone::Plain),

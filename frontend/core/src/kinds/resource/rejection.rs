@@ -46,16 +46,9 @@ pub(crate) fn rerun(rerun: &Rerun<'_>, event: &TraceEvent) -> Option<Vec<TraceKi
 /// Rebuilds the rejected write, claim or read.
 fn input(event: &TraceEvent) -> Option<FenceInput> {
     Some(match &event.kind {
-        TraceKind::WriteRefused { lease, key, value, presented, .. } => FenceInput::Write(Write {
-            lease: name(lease)?,
-            token: *presented,
-            key: key.clone(),
-            value: Value::try_from(*value).ok()?,
-            write_id: None,
-            operation: None,
-            seq: None,
-            if_version: None,
-        }),
+        TraceKind::WriteRefused { lease, key, value, presented, .. } => FenceInput::Write(
+            Write::new(name(lease)?, *presented, key.clone(), Value::try_from(*value).ok()?),
+        ),
         TraceKind::ClaimRefused { lease, presented, .. } => {
             FenceInput::Claim(Claim { lease: name(lease)?, token: *presented, after_loss: None })
         }
@@ -74,7 +67,7 @@ fn name(label: &Label) -> Option<Name> {
 pub(crate) fn consequence(object: &Object, event: &TraceKind) -> Option<String> {
     match (event, &object.state) {
         (TraceKind::WriteApplied { key, value, token, .. }, State::Resource(resource)) => {
-            let old = resource.values.iter().find(|stored| stored.key == key.as_str());
+            let old = resource.values.get(key.as_str());
             Some(match old {
                 Some(old) if old.token > token.get() => format!(
                     "`{key} = {}` would be overwritten with {value}, losing the update made \

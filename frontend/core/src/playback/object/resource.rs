@@ -1,5 +1,8 @@
 //! The state of a resource that is protected by fencing tokens.
 
+use std::collections::BTreeMap;
+
+use protocol::fence::Stored;
 use protocol::fence::{FenceRecord, Guard, Store};
 use protocol::rules::RuleValue;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
@@ -13,7 +16,7 @@ pub struct Resource {
     pub store: Store,
     /// One per scope.
     pub fences: Vec<Fence>,
-    pub values: Vec<Stored>,
+    pub values: BTreeMap<String, Stored>,
     /// The most recently written key, and the index of that event.
     pub last_write: Option<(String, usize)>,
     /// Writes that passed the token check but are not stored yet.
@@ -31,17 +34,6 @@ pub struct Fence {
     pub high_water_mark: u64,
 }
 
-/// A stored value.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stored {
-    pub key: String,
-    pub value: i64,
-    /// The fencing token of the write that stored it.
-    pub token: u64,
-    /// The number of writes to the key.
-    pub version: u64,
-}
-
 impl Resource {
     /// Creates an empty resource.
     pub(super) fn new(rules: &[(String, RuleValue)]) -> Self {
@@ -49,7 +41,7 @@ impl Resource {
             guard: guard(rules),
             store: store(rules),
             fences: Vec::new(),
-            values: Vec::new(),
+            values: BTreeMap::new(),
             last_write: None,
             admitted: Vec::new(),
         }
@@ -78,13 +70,7 @@ impl Resource {
             high_water_mark: mark.high_water_mark,
         });
         self.fences = fences.collect();
-        let values = record.values.iter().map(|(key, stored)| Stored {
-            key: key.clone(),
-            value: stored.value,
-            token: stored.token,
-            version: stored.version,
-        });
-        self.values = values.collect();
+        self.values.clone_from(&record.values);
     }
 }
 

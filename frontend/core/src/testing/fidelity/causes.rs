@@ -58,7 +58,7 @@ impl Faults {
             | Command::Object(_, Object::Waiting { action: OutboxAction::Drop, .. }) => {
                 Fault::Network
             }
-            Command::Client { action: ClientCommand::Ask { request, .. }, .. }
+            Command::Client { action: ClientCommand::Send { request, .. }, .. }
                 if request.operation().as_str() == "delete" =>
             {
                 Fault::Operator

@@ -68,7 +68,7 @@ pub(super) fn parse_client_command(
             let operation = tokens.next("an operation: A send read ledger key=balance")?;
             let json = |text: &str| serde_json::from_str(text).ok();
             let (object, request) = parse_body(declarations, &operation, Map::new(), json, tokens)?;
-            ClientCommand::Send { object, request }
+            ClientCommand::Send { object, request, is_verbatim: true }
         }
         "resolve" => parse_resolve(declarations, tokens)?,
         "open" if opens_account(declarations, tokens) => {
@@ -244,7 +244,7 @@ fn parse_shard_command(
             let add = key.ends_with('+');
             let key = label(tokens, key.trim_end_matches('+').to_owned())?;
             let value = value(declarations, tokens, amount)?;
-            ClientCommand::Apply { shard, key, add, value, id, map_epoch, seq }
+            ClientCommand::Apply { object: shard, key, add, value, id, map_epoch, seq }
         }
         "seal" => ClientCommand::Seal { shard, map_epoch: require_epoch(tokens)? },
         _ => ClientCommand::Open {
@@ -264,7 +264,7 @@ fn parse_generic_request(
 ) -> Parsed<ClientCommand> {
     let integer = |text: &str| text.parse::<i64>().ok().map(Json::from);
     let (object, request) = parse_body(declarations, verb, fields, integer, tokens)?;
-    Ok(ClientCommand::Ask { object, request })
+    Ok(ClientCommand::Send { object, request, is_verbatim: false })
 }
 
 /// Parses an object's name and the fields of a request to it. A value is text unless `read` takes it.
