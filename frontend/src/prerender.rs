@@ -11,7 +11,7 @@ use any_spawner::Executor;
 use frontend_core::playback::{Playback, Snapshot};
 use frontend_core::test_logs::{COURSE, play};
 use leptos::prelude::*;
-use lessons::catalogue::FIRST_LESSON;
+use lessons::catalog::FIRST_LESSON;
 use lessons::lesson::Lesson;
 use script::{Command, Line};
 

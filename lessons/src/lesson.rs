@@ -12,7 +12,7 @@ mod talk;
 use protocol::hash::fnv1a_64;
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::Entry;
+use crate::catalog::Entry;
 use crate::papers::case::Case;
 use script::{Script, ScriptError, parse};
 

@@ -5,7 +5,7 @@
 //!
 //! Read it in this order:
 //!
-//! 1. [`manifest`] lists the lessons, and [`catalogue`] answers where each one belongs.
+//! 1. [`manifest`] lists the lessons, and [`catalog`] answers where each one belongs.
 //! 2. [`lesson`] defines a compiled lesson.
 //! 3. `publish` compiles a lesson's folder, and checks its answers against the simulator. It needs
 //!    the feature of that name, and never ships to a browser.
@@ -16,7 +16,7 @@
 #![forbid(unsafe_code)]
 
 pub mod manifest;
-pub mod catalogue;
+pub mod catalog;
 pub mod lesson;
 #[cfg(feature = "publish")]
 pub mod publish;

@@ -3,8 +3,8 @@
 //! Each slug names a folder in `lessons/course`. Invariant: every lesson is in exactly one of the
 //! path, a track and the appendix.
 
-use crate::catalogue::path::Stop;
-use crate::catalogue::track::Track;
+use crate::catalog::path::Stop;
+use crate::catalog::track::Track;
 
 /// A lesson's position here is its number in plans and the CLI, so add new lessons at the end.
 pub const NUMBERED: &[&str] = &[
@@ -105,7 +105,7 @@ pub const TRACKS: &[Track] = &[
 /// replace a lock, and a coordinator per transaction contains a crash.
 pub const THESES: [&Track; 2] = [&TRACKS[0], &TRACKS[1]];
 
-/// Details of the two papers. It is listed like a track, but [`suggest`](crate::catalogue::track::suggest) leaves it out.
+/// Details of the two papers. It is listed like a track, but [`suggest`](crate::catalog::track::suggest) leaves it out.
 pub const APPENDIX: Track = Track {
     id: "appendix",
     name: "Appendix",

@@ -38,8 +38,8 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use crate::article::Article;
-use crate::catalogue::Entry;
-use crate::catalogue::path;
+use crate::catalog::Entry;
+use crate::catalog::path;
 use crate::challenge::Challenge;
 use crate::lesson::{Lesson, SourceLink, StepProse, VariantHtml, VariantProse};
 use crate::manifest;
@@ -108,7 +108,7 @@ impl Course {
             safeguards.insert(source.slug.to_owned(), page.safeguards);
         }
         let mut challenges = Vec::new();
-        for (challenge, notes) in challenges::load(&catalogue(&lessons))? {
+        for (challenge, notes) in challenges::load(&catalog(&lessons))? {
             guide.notes.insert(challenge.summary.slug.clone(), notes);
             guide.estimates.insert(challenge.summary.slug.clone(), Estimate::CHALLENGE);
             let closing = guide.closings.get(&challenge.summary.lesson).cloned();
@@ -133,7 +133,7 @@ impl Course {
 
     /// The JSON files that the front end loads: each file's path and contents.
     pub fn json_files(&self) -> Result<Vec<(String, String)>, Problems> {
-        let mut files = vec![("lessons/index.json".to_owned(), json(&catalogue(&self.lessons))?)];
+        let mut files = vec![("lessons/index.json".to_owned(), json(&catalog(&self.lessons))?)];
         for lesson in self.lessons.iter().chain(&self.short_versions) {
             files.push((format!("lessons/{}.json", lesson.entry.slug), json(lesson)?));
         }
@@ -221,7 +221,7 @@ pub fn articles() -> Result<Vec<Article>, Problems> {
 }
 
 /// Builds the course index.
-pub fn catalogue(lessons: &[Lesson]) -> Vec<Entry> {
+pub fn catalog(lessons: &[Lesson]) -> Vec<Entry> {
     lessons.iter().map(|lesson| lesson.entry.clone()).collect()
 }
 

@@ -5,13 +5,12 @@ use serde::{Deserialize, Serialize};
 use crate::cause;
 pub use crate::cause::Replayable;
 use crate::explorer::{Explorer, Progress, Verdict};
-use crate::lease;
 use crate::lease::model::LeaseModel;
 use crate::model::{Model, Property as _, always};
 use crate::names::stable_name;
-use crate::nonblocking::{self, NonblockingModel};
-use crate::replay::{Replay, Unplayable, capitalized};
-use crate::transfer::{self, TransferModel};
+use crate::nonblocking::NonblockingModel;
+use crate::replay::{Replay, capitalized};
+use crate::transfer::TransferModel;
 
 /// The search stops at this many states, which use a few hundred megabytes.
 pub const STATES_MAX: usize = 1_000_000;

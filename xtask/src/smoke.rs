@@ -23,7 +23,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use lessons::publish;
 use model_checker::challenge::{self, Attempt};
 use script::runner::Runner;

@@ -24,4 +24,4 @@ pub use diagram::{layout, map, sequence};
 pub use engine::{faults, goal, program, recovery, running, session, simulation, stage};
 #[cfg(any(test, feature = "test-logs"))]
 pub use testing::test_logs;
-pub use workshop::{catalog, plan_file};
+pub use workshop::{plan_file, stops};

@@ -131,7 +131,7 @@ impl Playback {
             .with_clients(&script.declarations.clients)
             .with_objects(script.initial_objects(variant))
             .with_rules(script.initial_rules(variant))
-            .with_host_groups(script.machines_of(variant))
+            .with_host_groups(script.colocations_of(variant))
     }
 
     /// The initial rules of the lab's objects.
@@ -267,8 +267,8 @@ impl Playback {
     fn check_invariants(&mut self, index: usize, event: &TraceEvent) -> Option<WriteEffect> {
         let (n_earlier, n_shown) = (self.checkers.violations().len(), self.violations.len());
         self.checkers.observe(event);
-        let promise = self.steps.last().and_then(|span| span.promise);
-        let retried = self.retries.observe(index, event, promise);
+        let experiment_kind = self.steps.last().and_then(|span| span.experiment_kind);
+        let retried = self.retries.observe(index, event, experiment_kind);
         let write = self.ledgers.observe(index, event, self.checkers.lineage(), retried);
         // A shard adds every retry. At a resource, a retry can also replace its first attempt.
         if retried.is_some() && write.as_ref().is_none_or(|write| write.original.is_some()) {
@@ -276,7 +276,7 @@ impl Playback {
         }
         // A program without tokens sends token 0, which the checkers take for a stale one.
         let has_no_token =
-            promise.is_some() && write.is_some() && coverage::token(&event.kind).is_none();
+            experiment_kind.is_some() && write.is_some() && coverage::token(&event.kind).is_none();
         let found = self.checkers.violations()[n_earlier..].iter().filter(|it| {
             !has_no_token
                 || !matches!(

@@ -1,4 +1,4 @@
 //! Workshop plans: the course material that they refer to, and their file format.
 
-pub mod catalog;
+pub mod stops;
 pub mod plan_file;

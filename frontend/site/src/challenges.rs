@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result};
 use askama::Template;
-use lessons::catalogue::path;
+use lessons::catalog::path;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
 use model_checker::challenge::Attempt;

@@ -1,7 +1,7 @@
 //! The HTML document around each page's content.
 
 use askama::Template;
-use lessons::catalogue::{Entry, PATH_START};
+use lessons::catalog::{Entry, PATH_START};
 
 use crate::cli_download;
 use crate::navigation::{Outline, SECTIONS};

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use anyhow::Result;
 use askama::Template;
-use lessons::catalogue::track::Place;
-use lessons::catalogue::{self, Entry};
+use lessons::catalog::track::Place;
+use lessons::catalog::{self, Entry};
 use lessons::lesson::{Attempts, Lesson, Listing, Prediction, PredictionOption};
 use script::Script;
 
@@ -83,8 +83,8 @@ pub(crate) fn page(
             .unwrap_or("Start"),
         listings: lesson.listings_at(script.default_variant(), 0),
         sections: sections(lesson, &script, answer_diagram),
-        next: place.and_then(|place| catalogue::find(catalog, place.next?)),
-        previous: place.and_then(|place| catalogue::find(catalog, place.previous?)),
+        next: place.and_then(|place| catalog::find(catalog, place.next?)),
+        previous: place.and_then(|place| catalog::find(catalog, place.previous?)),
     };
     let path = format!("lessons/{}", entry.slug);
     Ok(Page::new(Kind::Lesson, &path, &entry.label(), &entry.summary, text.render()?)

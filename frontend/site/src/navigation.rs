@@ -1,7 +1,7 @@
 //! The site map and course outline that every page's header shows.
 
-use lessons::catalogue::track::{self, Track};
-use lessons::catalogue::{self, Entry};
+use lessons::catalog::track::{self, Track};
+use lessons::catalog::{self, Entry};
 use lessons::lesson::Lesson;
 use lessons::publish;
 use serde_json::{Value, json};
@@ -120,7 +120,7 @@ impl Outline {
         let sequence = lessons.iter().map(|lesson| {
             json!([lesson.entry.slug, lesson.then.as_ref().map(|part_two| &part_two.variant)])
         });
-        Self { catalog: publish::catalogue(lessons), sequence: sequence.collect() }
+        Self { catalog: publish::catalog(lessons), sequence: sequence.collect() }
     }
 
     /// The lessons of the one-hour path.
@@ -141,7 +141,7 @@ impl Outline {
     /// The tracks and the appendix, each with its lessons and their total minutes.
     pub(crate) fn tracks(&self) -> impl Iterator<Item = (&Track, Vec<&Entry>, u32)> {
         track::all().map(|track| {
-            let entries = catalogue::of_track(&self.catalog, track);
+            let entries = catalog::of_track(&self.catalog, track);
             let minutes = entries.iter().map(|entry| entry.minutes).sum();
             (track, entries, minutes)
         })

@@ -81,7 +81,7 @@ struct Home<'a> {
 
 impl Home<'_> {
     fn challenge_after(&self, lesson: &str) -> Option<&ChallengeSummary> {
-        let slug = lessons::catalogue::path::challenge_after(lesson)?;
+        let slug = lessons::catalog::path::challenge_after(lesson)?;
         self.challenges.iter().map(|it| &it.summary).find(|it| it.slug == slug)
     }
 }

@@ -16,7 +16,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use askama::Template;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use lessons::lesson::Lesson;
 use lessons::publish::Course;
 

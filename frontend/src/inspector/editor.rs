@@ -109,7 +109,7 @@ fn send_directly(inspector: Inspector, to: NodeId, request: Request) {
         request: Label::try_from(id.as_str()).ok(),
         from: Label::try_from(RESENDER).ok(),
         // Get the same response as a client without a trace header.
-        is_handed_on: true,
+        is_proxied: true,
         ..Envelope::default()
     };
     spawn_local(async move {

@@ -23,15 +23,15 @@ mod availability;
 
 use std::sync::Arc;
 
-use frontend_core::catalog::without_subtitle;
 use frontend_core::playback::Snapshot;
 use frontend_core::session::machine::{self, Intent, Runtime};
 use frontend_core::session::outline::Page;
 use frontend_core::session::plan::Plan;
 use frontend_core::session::record::Record;
 use frontend_core::stage::Scene;
+use frontend_core::stops::without_subtitle;
 use leptos::prelude::*;
-use lessons::catalogue::short::is_short;
+use lessons::catalog::short::is_short;
 use lessons::lesson::Lesson;
 
 use crate::browser::history::{self, replace_url};

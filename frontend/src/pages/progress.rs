@@ -9,9 +9,9 @@ mod results;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use frontend_core::catalog::is_challenge;
+use frontend_core::stops::is_challenge;
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen_futures::spawn_local;
 

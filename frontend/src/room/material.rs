@@ -1,6 +1,6 @@
 //! The lessons and challenges that a room's plan or votes refer to.
 
-use frontend_core::catalog::{is_challenge, lesson_file};
+use frontend_core::stops::{is_challenge, lesson_file};
 use futures_util::future::join_all;
 use lessons::challenge::Challenge;
 use lessons::lesson::{Lesson, WhatIf};

@@ -1,7 +1,7 @@
 //! Notices for connection problems, an absent presenter, a diagram that attendees cannot see, and a
 //! vote that a solo attendee may miss.
 
-use frontend_core::catalog::is_challenge;
+use frontend_core::stops::is_challenge;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use room::ROUNDS_MAX;

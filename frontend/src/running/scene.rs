@@ -5,7 +5,7 @@ use frontend_core::running::scene::{Choice, Venue};
 use frontend_core::running::{Actor, Tried};
 use frontend_core::stage::{Place, Report, Scene};
 use leptos::prelude::*;
-use lessons::catalogue::PATH_START;
+use lessons::catalog::PATH_START;
 
 use super::Running;
 use crate::browser::{history, scroll};

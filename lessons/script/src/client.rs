@@ -89,7 +89,7 @@ pub struct Belief {
     /// The expiry time by the client's wall clock.
     pub until_ms: u64,
     /// The expiry time by the client's monotonic clock, which cannot be set.
-    pub steady_until_ms: u64,
+    pub monotonic_until_ms: u64,
 }
 
 /// A request that is ready to send.
@@ -305,7 +305,7 @@ impl Client {
     pub(crate) fn left_ms(&self, now_ms: u64, lease: &Name, is_monotonic: bool) -> Option<u64> {
         let belief = self.belief(lease)?;
         Some(match is_monotonic {
-            true => belief.steady_until_ms.saturating_sub(self.monotonic_ms(now_ms)),
+            true => belief.monotonic_until_ms.saturating_sub(self.monotonic_ms(now_ms)),
             false => belief.until_ms.saturating_sub(self.clock_ms(now_ms)),
         })
     }
@@ -481,10 +481,10 @@ impl Client {
     fn apply_lease_reply(&mut self, now_ms: u64, lease: Name, sent_at_ms: u64, reply: &LeaseReply) {
         match reply {
             LeaseReply::Granted { token, ttl_ms, .. } => {
-                let steady_until_ms = sent_at_ms + ttl_ms;
-                let until_ms = self.skewed(steady_until_ms);
+                let monotonic_until_ms = sent_at_ms + ttl_ms;
+                let until_ms = self.skewed(monotonic_until_ms);
                 let kind = ObjectKind::Lease;
-                let belief = Belief { kind, token: *token, until_ms, steady_until_ms };
+                let belief = Belief { kind, token: *token, until_ms, monotonic_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
                 self.tokens.insert(lease.clone(), *token);
                 self.last_lease = Some(lease.clone());

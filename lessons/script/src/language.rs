@@ -43,7 +43,7 @@ pub struct Script {
     /// The declared clients and objects.
     pub declarations: Declarations,
     /// Groups of objects that share a host, and so crash together.
-    pub machines: Vec<Machine>,
+    pub colocations: Vec<Colocation>,
     /// The commands that run before the first step.
     pub setup: Vec<Line>,
     /// The steps, in order.
@@ -90,8 +90,9 @@ impl Script {
     }
 
     /// The groups of colocated objects in `variant`.
-    pub fn machines_of<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a [NodeId]> {
-        let machines = self.machines.iter().filter(move |machine| machine.only.includes(variant));
+    pub fn colocations_of<'a>(&'a self, variant: &'a str) -> impl Iterator<Item = &'a [NodeId]> {
+        let machines =
+            self.colocations.iter().filter(move |machine| machine.only.includes(variant));
         machines.map(|machine| machine.objects.as_slice())
     }
 
@@ -113,7 +114,7 @@ pub struct Variant {
 /// Objects that share a host: `[shared] machine rent car`. The platform does not expose placement,
 /// so this affects only the diagram. The script itself crashes the objects together.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Machine {
+pub struct Colocation {
     /// The variants that this applies to.
     pub only: VariantFilter,
     /// The objects on the host.

@@ -1,6 +1,6 @@
 //! The tracks that follow the one-hour path, and the appendix.
 
-use crate::catalogue::path;
+use crate::catalog::path;
 use crate::manifest::{APPENDIX, TRACKS};
 
 /// A few lessons that answer one question.

@@ -2,7 +2,7 @@
 
 use super::markdown::Renderer;
 use super::{Problems, front_matter};
-use crate::catalogue::Entry;
+use crate::catalog::Entry;
 use crate::challenge::{Challenge, ChallengeSummary, ChangeKind, ChangeLine, Fix, Topic};
 
 macro_rules! challenges {
@@ -136,12 +136,12 @@ fn fix(section: &str, renderer: &mut Renderer) -> Result<Fix, String> {
 mod tests {
     use super::*;
     use crate::publish::Source;
-    use crate::publish::{catalogue, lesson};
+    use crate::publish::{catalog, lesson};
 
     #[test]
     fn a_malformed_challenge_is_rejected_with_the_cause() {
         let source = Source::read("the-paused-holder").unwrap();
-        let lessons = catalogue(&[lesson(&source).unwrap()]);
+        let lessons = catalog(&[lesson(&source).unwrap()]);
         let (slug, valid) = CHALLENGES[0];
         let read = |slug, text: &str| read(slug, 1, text, &lessons, &mut Renderer::new(Vec::new()));
         assert!(read(slug, valid).is_ok());

@@ -7,7 +7,7 @@ use super::directive::{CAPTION_CHARS_MAX, Directive, add_label, set_once};
 use super::page::Page;
 use super::simulate::run_at_reading_pace;
 use super::{goals, listing, maps, review};
-use crate::catalogue::FIRST_LESSON;
+use crate::catalog::FIRST_LESSON;
 use crate::lesson::{INVARIANTS_MAX, Lesson, Map, Picture, Replacement, StepFocus};
 use script::{Command, Script};
 

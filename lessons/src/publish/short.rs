@@ -9,7 +9,7 @@ use super::markdown::Renderer;
 use super::page::Page;
 use super::talk_text::{Kind, Section};
 use super::{check, estimates, step_prose, talk, variant_prose};
-use crate::catalogue::short::Version;
+use crate::catalog::short::Version;
 use crate::lesson::{Lesson, SecondHalf, VariantHtml};
 use script::{Command, Script, VariantFilter, parse};
 
@@ -132,7 +132,7 @@ impl Selection {
         let variants: Vec<_> = self.steps.iter().map(|(variant, _)| variant.clone()).collect();
         let narrow = |filter: &mut VariantFilter| screens::narrow(filter, &variants);
         script.variants.retain(|variant| variants.contains(&variant.id));
-        script.machines.retain_mut(|machine| narrow(&mut machine.only));
+        script.colocations.retain_mut(|machine| narrow(&mut machine.only));
         script.steps.retain_mut(|step| {
             let kept = variants.iter().filter(|variant| self.keeps(variant, &step.id));
             step.only.0 = kept.filter(|variant| step.only.includes(variant)).cloned().collect();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::directive::Directive;
-use crate::catalogue::short::Version;
+use crate::catalog::short::Version;
 
 /// The sections, by their `##` heading.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Checks that the published prose, questions, answers and links are consistent with the scripts.
 #![cfg(feature = "publish")]
 
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::manifest;
 use lessons::plan::Estimate;
 use lessons::{former_names, publish};
@@ -24,14 +24,14 @@ fn every_lesson_can_be_published() {
 fn every_published_file_deserializes() {
     for (path, text) in COURSE.json_files().unwrap() {
         if path == "lessons/index.json" {
-            let entries: Vec<lessons::catalogue::Entry> = serde_json::from_str(&text).unwrap();
+            let entries: Vec<lessons::catalog::Entry> = serde_json::from_str(&text).unwrap();
             assert_eq!(entries.len(), manifest::slugs().count());
             // The numbered lessons count up from 0. The extra lessons follow, and all have 0.
-            let is_extra = |entry: &lessons::catalogue::Entry| !entry.is_numbered();
+            let is_extra = |entry: &lessons::catalog::Entry| !entry.is_numbered();
             let (numbered, extra) = entries.split_at(entries.iter().position(is_extra).unwrap());
             assert!(numbered.iter().zip(0..).all(|(entry, number)| entry.number == number));
             assert!(extra.iter().all(|entry| is_extra(entry) && entry.number == 0));
-            assert_eq!(entries[0].slug, lessons::catalogue::FIRST_LESSON);
+            assert_eq!(entries[0].slug, lessons::catalog::FIRST_LESSON);
         } else if path == "claims.json" {
             let claims: Vec<lessons::papers::claim::Claim> = serde_json::from_str(&text).unwrap();
             let n_shown = claims.iter().filter(|claim| claim.at.is_some()).count();
@@ -77,9 +77,9 @@ fn one_hour_path_fits_in_an_hour() {
         "do-you-need-a-lock",
     ];
     assert_eq!(slugs, expected);
-    assert_eq!(slugs[0], lessons::catalogue::PATH_START);
-    assert!(lessons::catalogue::path::lessons().eq(expected));
-    let minutes = lessons::catalogue::minutes_of_the_hour(&publish::catalogue(lessons));
+    assert_eq!(slugs[0], lessons::catalog::PATH_START);
+    assert!(lessons::catalog::path::lessons().eq(expected));
+    let minutes = lessons::catalog::minutes_of_the_hour(&publish::catalog(lessons));
     assert!((45..=60).contains(&minutes), "{minutes} minutes");
 }
 
@@ -93,7 +93,7 @@ fn sixty_minute_plan_teaches_the_one_hour_path_in_ten_votes() {
         challenge.map_or(full_slug(slug), |challenge| &challenge.summary.lesson)
     });
     // Blast radius has the coordinator's crash. The code reviews give way to joining and to questions.
-    let path: Vec<_> = lessons::catalogue::path::lessons().collect();
+    let path: Vec<_> = lessons::catalog::path::lessons().collect();
     let mut taught: Vec<_> = taught.collect();
     taught.dedup();
     assert_eq!(taught, [&path[..path.len() - 2], &["blast-radius"]].concat());

@@ -1,7 +1,7 @@
 //! Checks the IDs that links, saved answers and stored rooms contain, from release `ac394cdc` on.
 #![cfg(feature = "publish")]
 
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::former_names::{current_step, lesson_with};
 use lessons::lesson::Lesson;
 use script::parse;

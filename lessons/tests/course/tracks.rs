@@ -1,8 +1,8 @@
 //! Checks the order in which learners take the lessons, and the numbers that they see.
 #![cfg(feature = "publish")]
 
-use lessons::catalogue::track::{self, Place};
-use lessons::catalogue::{self, path};
+use lessons::catalog::track::{self, Place};
+use lessons::catalog::{self, path};
 use lessons::manifest;
 use lessons::publish::{self, Source};
 
@@ -20,7 +20,7 @@ fn every_lesson_is_listed_exactly_once() {
 
 #[test]
 fn a_lesson_shows_its_place_and_keeps_its_released_number() {
-    let course = publish::catalogue(&COURSE.lessons);
+    let course = publish::catalog(&COURSE.lessons);
     // A contributor can add a lesson to a track, but the path's length is fixed.
     let in_track = |position: usize, name| {
         let track = track::all().find(|track| track.name == name).unwrap();
@@ -32,7 +32,7 @@ fn a_lesson_shows_its_place_and_keeps_its_released_number() {
         ("one-hot-key", 16, in_track(4, "Durable Objects")),
         ("the-fence-of-a-coordinator", 0, in_track(3, "Appendix")),
     ] {
-        let entry = catalogue::find(&course, slug).unwrap();
+        let entry = catalog::find(&course, slug).unwrap();
         assert_eq!(entry.number, number);
         assert_eq!(entry.label(), format!("{place} · {}", entry.title));
         assert_eq!(entry.place(), format!("{name} · {place} · about {} min", entry.minutes));

@@ -10,11 +10,11 @@
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use crate::event::{DecidedBy, TraceKind, decided};
 use crate::ids::ObjectKind;
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
+use crate::trace::{DecidedBy, TraceKind, decided};
 
 mod record;
 mod request;

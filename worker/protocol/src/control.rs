@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr};
 
-use crate::event::{CrashPoint, DeliveryMode, Storage};
 use crate::ids::{Label, NodeId, ObjectKind, OffsetMs};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::object::{self, Operation};
 use crate::rules::{Preset, RuleValue, RulesUpdate};
+use crate::trace::{CrashPoint, DeliveryMode, Storage};
 use crate::transaction::LEGS_MAX;
 use crate::transaction::message::Message;
 

@@ -14,11 +14,11 @@
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr};
 
-use crate::event::{DecidedBy, TraceKind, decided};
 use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{FencingToken, Label, Name, ObjectKind};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
+use crate::trace::{DecidedBy, TraceKind, decided};
 use outside::{Statement, StoreOperation, StoreResponse};
 
 mod fingerprint;

@@ -15,12 +15,12 @@
 //! never need to compare clocks. To see a token sequence that restarts (B8), turn off
 //! `keep_token`.
 
-use crate::event::{DecidedBy, GrantedBy, TraceKind, decided};
 use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{FencingToken, Label, MAX_SAFE_INTEGER, ObjectKind, TimestampMs, WaitMs};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
+use crate::trace::{DecidedBy, GrantedBy, TraceKind, decided};
 
 mod queue;
 mod record;

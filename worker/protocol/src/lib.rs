@@ -49,7 +49,6 @@ pub mod hash;
 pub mod json;
 
 mod advice;
-mod event;
 mod held_time;
 mod idempotency;
 mod loss;

@@ -16,12 +16,12 @@ use core::fmt::Debug;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::event::{DecidedBy, TraceKind};
 use crate::fence::outside::{Statement, StoreResponse};
 pub use crate::idempotency::{Fingerprints, IDS_MAX};
 use crate::ids::{NodeId, ObjectKind};
 use crate::rules::Rules;
 pub use crate::table::{Cell, ColumnType, Rows, TableSchema, Tabled};
+use crate::trace::{DecidedBy, TraceKind};
 use crate::transaction::message::Message;
 
 /// A side effect that a state machine asks its shell to perform.

@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::advice::fenced;
-use crate::event::sender_of;
 use crate::ids::{FencingToken, Label, NodeId};
+use crate::trace::sender_of;
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 use crate::transaction::Decision;
 

@@ -9,7 +9,6 @@ use crate::apiserver::name_error;
 use crate::apiserver::{
     ApiServer, ApiserverInput, ApiserverReply, DeleteLease, GetLease, ListLeases, PutLease,
 };
-use crate::event::{RequestParams, TraceKind};
 use crate::fence::{Claim, FenceInput, FenceReply, FencedResource, Read, Write};
 use crate::ids::{FencingToken, Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::lease::{
@@ -20,6 +19,7 @@ use crate::rules::{BadRule, Preset, RuleValue, Rules, RulesUpdate};
 use crate::server::{Lock, LockServer, ServerInput, Unlock};
 use crate::shard::{Apply, Open, Seal, ShardCoordinator, ShardInput, ShardReply, Work};
 use crate::table::{Rows, TableSchema, Tabled};
+use crate::trace::{RequestParams, TraceKind};
 use crate::transaction::acceptor::{Acceptor, AcceptorInput, ReadVotes};
 use crate::transaction::account::{Account, AccountInput, AccountReply, OpenAccount, ResolveHold};
 use crate::transaction::coordinator::{

@@ -1,7 +1,7 @@
 //! Rules: each safety mechanism in a state machine is a named switch.
 //!
 //! `published()` matches the paper's code, and `repaired()` turns every rule on. A lesson flips one
-//! rule and reruns the same script. [`crate::event::DecidedBy`] links an event to the source line
+//! rule and reruns the same script. [`crate::trace::DecidedBy`] links an event to the source line
 //! where its rule applied.
 
 use core::fmt;

@@ -10,7 +10,6 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use crate::event::{TraceKind, decided};
 use crate::ids::{Label, ObjectKind, TtlMs};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
@@ -20,6 +19,7 @@ use crate::table::{
     ColumnType::{Integer, Text},
     Rows, TableSchema, Tabled,
 };
+use crate::trace::{TraceKind, decided};
 
 #[cfg(test)]
 mod tests;

@@ -12,13 +12,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::KEYS_MAX;
 use crate::idempotency::{Fingerprints, IDS_MAX, ResultArchive};
 use crate::ids::{Count, Label, ObjectKind, Value};
 use crate::loss;
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
+use crate::trace::{DecidedBy, TraceKind, decided};
 
 mod record;
 mod request;

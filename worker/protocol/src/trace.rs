@@ -14,16 +14,18 @@
 //!   events fall in between;
 //! - within a node, the order of `local_seq`.
 
+mod event;
 mod records;
 
 use serde::{Deserialize, Deserializer, Serialize};
 
-pub use crate::event::{
+use crate::ids::NodeId;
+pub use crate::object::ObjectRecord;
+pub use event::{
     Annotation, CrashPoint, DecidedBy, DeliveryMode, GrantedBy, MessageId, MessageParams,
     RequestParams, Storage, TraceKind, sender_of,
 };
-use crate::ids::NodeId;
-pub use crate::object::ObjectRecord;
+pub(crate) use event::{client_lifecycle, decided};
 pub use records::{DeltaEncoder, RecordChanges, Records, TableChanges};
 
 /// The maximum length of a note, in characters.

@@ -10,8 +10,8 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::event::client_lifecycle::{ClientLifecycle, Task};
 use crate::trace::TraceEvent;
+pub use crate::trace::client_lifecycle::{ClientLifecycle, Task};
 
 mod calls;
 mod count;

@@ -61,7 +61,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
         let id = format!("{sender}.{}.{n_events}", now_ms());
         envelope.request = id.as_str().try_into().ok();
         envelope.from = Some(from);
-        envelope.is_silent = true;
+        envelope.is_untraced = true;
         Ok(())
     }
 

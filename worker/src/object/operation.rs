@@ -43,7 +43,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
         }
         if trace.is_none() {
             self.identify_caller(lab, &request, &mut envelope).await?;
-        } else if envelope.is_handed_on {
+        } else if envelope.is_proxied {
             self.check_grant(lab, &request, &mut envelope).await?;
         }
         self.inject_delay(&envelope, operation.as_str()).await?;
@@ -178,7 +178,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
             let (rules, clock_ms) = (host.record().rules.entries(), host.clock_ms(now_ms()));
             let answering = ResponderState { rules: &rules, clock_ms, has_unknown_grant };
             // A client that traces its requests is part of the run that holds the clock.
-            let held_at_ms = host.held_at_ms().filter(|_| envelope.is_silent);
+            let held_at_ms = host.held_at_ms().filter(|_| envelope.is_untraced);
             let notice = held_at_ms.map(|at_ms| held_clock_notice(&stored.lab, host.node(), at_ms));
             let sentences =
                 protocol::object::detail(request, reply, &answering).into_iter().chain(notice);

@@ -88,7 +88,7 @@ pub(super) fn live(context: &Context<'_>) -> Result<Report> {
     let server = TestServer::start(context.project, context.profile)?;
     if context.includes(Tier::Quick) {
         // The extended tier runs every lesson, with evictions.
-        let lesson = context.filter.or(Some(lessons::catalogue::PATH_START));
+        let lesson = context.filter.or(Some(lessons::catalog::PATH_START));
         report += run("lesson scripts", &["smoke", server.url()], lesson)?;
     }
     if !context.includes(Tier::Extended) {

@@ -3,7 +3,7 @@
 use protocol::ids::ObjectKind;
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
-use protocol::transaction::message::{NoReason, Vote};
+use protocol::transaction::message::{NoVoteReason, Vote};
 use script::ClientCommand;
 
 use super::menu_action::{MenuAction, button};
@@ -28,15 +28,15 @@ pub(super) fn sentence(subject: &str, _: Option<&str>, event: &TraceKind) -> Opt
             format!("{subject} logs PREPARING for {n_legs} participants {alarm}.")
         }
         // The coordinator records these two itself. The participant sent nothing.
-        TraceKind::VoteReceived { account, vote: Vote::No(NoReason::Unreachable), .. } => {
+        TraceKind::VoteReceived { account, vote: Vote::No(NoVoteReason::Unreachable), .. } => {
             format!("{subject} cannot reach participant `{account}`, and counts that as a no vote.")
         }
-        TraceKind::VoteReceived { account, vote: Vote::No(NoReason::VoteDeadline), .. } => {
+        TraceKind::VoteReceived { account, vote: Vote::No(NoVoteReason::VoteDeadline), .. } => {
             format!(
                 "{subject} stops waiting for participant `{account}`, and counts that as a no vote."
             )
         }
-        TraceKind::VoteIgnored { account, vote: Vote::No(NoReason::Unreachable) } => {
+        TraceKind::VoteIgnored { account, vote: Vote::No(NoVoteReason::Unreachable) } => {
             format!("{subject} cannot reach participant `{account}`, but no longer needs its vote.")
         }
         TraceKind::VoteReceived { account, vote, n_votes, n_legs } => {

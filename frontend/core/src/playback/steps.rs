@@ -8,7 +8,7 @@ use protocol::trace::{TraceEvent, TraceKind};
 use script::runner::experiment::{OFF_SCRIPT_STEP, is_experiment, is_user_action};
 
 use super::Playback;
-use super::verdict::Promise;
+use super::verdict::ExperimentKind;
 
 /// How far [`Playback::latest_action`] looks back.
 const ACTION_EVENTS_MAX: usize = 200;
@@ -22,7 +22,7 @@ pub struct StepSpan {
     /// The nodes that act in the step.
     pub involved: Vec<NodeId>,
     /// What an experiment sets out to show.
-    pub promise: Option<Promise>,
+    pub experiment_kind: Option<ExperimentKind>,
     /// The index of the request that starts the promised transfer. Earlier events are setup.
     pub transfer_start: Option<usize>,
 }
@@ -57,14 +57,14 @@ pub(super) fn observe(spans: &mut Vec<StepSpan>, index: usize, event: &TraceEven
     // An edited request bypasses the runner, so no marker precedes it.
     let leaves_script = is_edited(event) && spans.last().is_none_or(|span| !span.is_off_script());
     if let Some(id) = event.kind.step().or(leaves_script.then_some(OFF_SCRIPT_STEP)) {
-        let promise = event.kind.step_outcome().and_then(|keyword| keyword.parse().ok());
+        let experiment_kind = event.kind.step_outcome().and_then(|keyword| keyword.parse().ok());
         let (id, involved) = (id.to_owned(), Vec::new());
-        spans.push(StepSpan { id, start: index, involved, promise, transfer_start: None });
+        spans.push(StepSpan { id, start: index, involved, experiment_kind, transfer_start: None });
     }
     if let Some(span) = spans.last_mut() {
         let is_transfer =
             matches!(&event.kind, TraceKind::RequestSent { operation, .. } if operation == "run");
-        if is_transfer && span.promise.is_some_and(Promise::starts_transfer) {
+        if is_transfer && span.experiment_kind.is_some_and(ExperimentKind::starts_transfer) {
             span.transfer_start = Some(index);
         }
         add_involved(&mut span.involved, event);

@@ -13,16 +13,16 @@ use super::Playback;
 mod evidence;
 mod finding;
 mod ledger;
-mod promise;
+mod experiment_kind;
 mod retries;
 
 pub(crate) use evidence::fenced_by;
+pub use experiment_kind::ExperimentKind;
 pub(super) use finding::Findings;
 pub(crate) use finding::{Damage, Finding, transaction_of};
 pub(super) use ledger::Ledgers;
 use ledger::Update;
 pub use ledger::WriteEffect;
-pub use promise::Promise;
 pub(crate) use retries::is_unkeyed;
 pub(super) use retries::{Retries, repeated_by};
 

@@ -11,10 +11,10 @@ mod reader;
 #[cfg(test)]
 mod tests;
 
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use room::plan::{Content, Plan, Stop};
 
-use super::catalog;
+use super::stops;
 pub use answers::is_same as is_same_answer;
 use reader::Reader;
 
@@ -28,7 +28,7 @@ pub fn write(plan: &Plan) -> String {
             Content::Lesson(slug) | Content::Article(slug) => slug.as_str(),
             _ => title,
         };
-        lines.push(format!("\n{}: {subject}", catalog::kind(content)));
+        lines.push(format!("\n{}: {subject}", stops::kind(content)));
         match content {
             Content::Lesson(_) | Content::Article(_) => {}
             Content::Scenario(text) | Content::Slide(text) => {

@@ -1,7 +1,7 @@
-//! The course material that a plan can refer to.
+//! Builds a plan's stops from the course's lessons, challenges and articles.
 
-use lessons::catalogue::Entry;
-use lessons::catalogue::short::Version;
+use lessons::catalog::Entry;
+use lessons::catalog::short::Version;
 use lessons::challenge::ChallengeSummary;
 use lessons::former_names;
 use lessons::plan::{Estimate, PresenterGuide};

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use askama::Template;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 
 use super::listing::Listing;
 use super::project::{CLASSES, Project, SourceFile};

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use askama::Template;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use serde_json::Value;
 
 use super::listing::Listing;

@@ -20,7 +20,7 @@ pub(crate) fn crash_points() -> String {
     let rows = CrashPoint::ALL.iter().map(|point| {
         let name = point.as_str();
         let scope = if point.is_coordinator_only() { "Coordinator" } else { "Any object" };
-        let when = doc_comment("worker/protocol/src/event.rs", "CrashPoint", name);
+        let when = doc_comment("worker/protocol/src/trace/event.rs", "CrashPoint", name);
         [format!("`{name}`"), scope.to_owned(), when]
     });
     table(["Crash point", "Applies to", "When"], rows)

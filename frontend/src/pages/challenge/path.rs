@@ -1,6 +1,6 @@
 //! A challenge as a stop on the one-hour path.
 
-use lessons::catalogue::path;
+use lessons::catalog::path;
 
 use crate::browser::storage;
 

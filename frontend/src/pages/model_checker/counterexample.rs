@@ -1,7 +1,7 @@
 //! Presents a counterexample as a result card, and as a lesson that replays on Durable Objects.
 
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use lessons::html::escape_attribute;
 use lessons::lesson::{Lesson, StepProse};
 use model_checker::ModelChoice;

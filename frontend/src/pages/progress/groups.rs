@@ -1,14 +1,14 @@
 //! How much of the one-hour path and of each track is done, and which lesson comes next.
 
 use leptos::prelude::*;
-use lessons::catalogue::{self, Entry};
-use lessons::catalogue::{path, track};
+use lessons::catalog::{self, Entry};
+use lessons::catalog::{path, track};
 
 use super::{Saved, is_done};
 
 pub(super) fn groups(course: &[Entry], saved: &Saved) -> AnyView {
-    let tracks = track::all().map(|track| (track.name, catalogue::of_track(course, track)));
-    let all = [("The one-hour path", catalogue::of_path(course))].into_iter().chain(tracks);
+    let tracks = track::all().map(|track| (track.name, catalog::of_track(course, track)));
+    let all = [("The one-hour path", catalog::of_path(course))].into_iter().chain(tracks);
     let cards: Vec<_> = all.map(|(name, entries)| card(name, &entries, saved)).collect();
     view! { <ul class="cards progress-groups">{cards}</ul> }.into_any()
 }

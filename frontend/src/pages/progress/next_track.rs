@@ -1,9 +1,9 @@
 //! The lessons to take next: the rest of the one-hour path, or else an unfinished track.
 
 use leptos::prelude::*;
-use lessons::catalogue::path;
-use lessons::catalogue::track::{self, Place};
-use lessons::catalogue::{self, Entry};
+use lessons::catalog::path;
+use lessons::catalog::track::{self, Place};
+use lessons::catalog::{self, Entry};
 use lessons::manifest::APPENDIX;
 
 use super::{Saved, is_done};
@@ -21,7 +21,7 @@ pub(super) fn next_track(course: &[Entry], saved: &Saved) -> AnyView {
         slugs => ("Finish the one-hour path", slugs),
     };
     let row = |slug: &&str| {
-        let entry = catalogue::find(course, slug)?;
+        let entry = catalog::find(course, slug)?;
         let is_done = is_done(saved, slug);
         let status = if is_done { "done".to_owned() } else { format!("{} min", entry.minutes) };
         Some(view! {

@@ -1,8 +1,8 @@
 //! The end of the one-hour path: what the learner built and missed, and what to take next.
 
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
-use lessons::catalogue::path;
+use lessons::catalog::Entry;
+use lessons::catalog::path;
 use lessons::lesson::Lesson;
 
 use super::function::before_and_after;

@@ -1,7 +1,7 @@
 //! What a workshop's lessons advise, for the closing slide and for attendees' notes.
 
 use leptos::prelude::*;
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::lesson::Closing;
 use lessons::plan::PresenterGuide;
 

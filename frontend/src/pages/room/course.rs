@@ -1,9 +1,9 @@
 //! Loads the material that a plan can include.
 
-use frontend_core::catalog::{self, challenge_entry, with_short_versions};
+use frontend_core::stops::{self, challenge_entry, with_short_versions};
 use futures_util::future::try_join4;
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use lessons::challenge::ChallengeSummary;
 use lessons::plan::{self, PresenterGuide};
 use room::plan::Plan;
@@ -36,7 +36,7 @@ impl Course {
 
     /// A built-in plan with its titles, slides and notes, as a room stores it.
     pub(super) fn expand(self, plan: &plan::Plan) -> Plan {
-        catalog::built_in(&self.entries.read_value(), &self.guide.read_value(), plan)
+        stops::built_in(&self.entries.read_value(), &self.guide.read_value(), plan)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use frontend_core::catalog::is_challenge;
+use frontend_core::stops::is_challenge;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
 use lessons::lesson::{Lesson, WhatIf};

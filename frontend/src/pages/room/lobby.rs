@@ -1,7 +1,7 @@
 //! The join screen. The presenter also chooses a plan or a lesson here.
 
 use leptos::prelude::*;
-use lessons::catalogue::{self, Entry};
+use lessons::catalog::{self, Entry};
 
 use super::course::{Course, with_course};
 use super::frame::frame;
@@ -143,7 +143,7 @@ pub(super) fn script_link(connection: RoomConnection) -> AnyView {
 /// A button for each lesson, grouped by track.
 pub(super) fn lesson_list(connection: RoomConnection, course: Course) -> AnyView {
     course.entries.with_value(|course| {
-        let groups = catalogue::groups(course).into_iter();
+        let groups = catalog::groups(course).into_iter();
         groups
             .map(|(title, entries)| lesson_choice(connection, title, &entries))
             .collect_view()

@@ -1,11 +1,11 @@
 //! Edits the room's plan. Each change is validated, then saved in a [`PlanDocument`].
 
-use frontend_core::catalog;
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
 use frontend_core::plan_file;
+use frontend_core::stops;
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use room::plan::{Choices, Content, Plan, Stop};
 use wasm_bindgen_futures::spawn_local;
 
@@ -138,18 +138,18 @@ fn overview(editor: Editor) -> AnyView {
         move |event: web_sys::Event| kept.input(&|plan| plan.title = event_target_value(&event));
     let blank = |content| Some(Stop::new("", content));
     let templates = [
-        editor.course.entries.with_value(|course| catalog::lesson(course, &course.first()?.slug)),
+        editor.course.entries.with_value(|course| stops::lesson(course, &course.first()?.slug)),
         editor
             .course
             .entries
-            .with_value(|course| catalog::lesson(course, model_checker::challenge::SLUGS[0])),
+            .with_value(|course| stops::lesson(course, model_checker::challenge::SLUGS[0])),
         blank(Content::Question(Choices::default())),
         blank(Content::Scenario(String::new())),
-        catalog::article(catalog::ARTICLES[0].0),
+        stops::article(stops::ARTICLES[0].0),
         blank(Content::Slide(String::new())),
     ];
     let add = templates.into_iter().flatten().map(|stop| {
-        let label = format!("Add {}", catalog::kind(&stop.content));
+        let label = format!("Add {}", stops::kind(&stop.content));
         let stop = Stop { minutes: editor.planning().estimated_minutes(&stop).max(3), ..stop };
         button(&label, move || editor.open_form(stop.clone(), None))
     });
@@ -245,7 +245,7 @@ fn saved_plans(editor: Editor) -> AnyView {
 fn row(editor: Editor, index: usize, stop: Stop) -> AnyView {
     let (number, title) = (index + 1, stop.title.clone());
     let optional = if stop.is_optional { ", optional" } else { "" };
-    let details = format!("{}, {} min{optional}", catalog::kind(&stop.content), stop.minutes);
+    let details = format!("{}, {} min{optional}", stops::kind(&stop.content), stop.minutes);
     let estimate = match editor.planning().estimated_minutes(&stop) {
         minutes if minutes > stop.minutes => {
             view! { <mark>"needs about " {minutes} " min"</mark> }.into_any()

@@ -1,6 +1,6 @@
 //! The presenter's view of the plan: its length, and a list of stops to jump to.
 
-use frontend_core::catalog;
+use frontend_core::stops;
 use frontend_core::wording::count;
 use leptos::prelude::*;
 use room::plan::{Plan, Stop};
@@ -15,7 +15,7 @@ pub(super) fn summary(plan: &Plan) -> String {
 
 /// Counts each kind of stop, as in `4 lessons, 2 slides`.
 pub(super) fn contents(plan: &Plan) -> String {
-    let mut kinds: Vec<_> = plan.stops.iter().map(|stop| catalog::kind(&stop.content)).collect();
+    let mut kinds: Vec<_> = plan.stops.iter().map(|stop| stops::kind(&stop.content)).collect();
     kinds.sort_unstable();
     let counts = kinds.chunk_by(|a, b| a == b).map(|same| count(same.len(), same[0]));
     counts.collect::<Vec<_>>().join(", ")
@@ -24,7 +24,7 @@ pub(super) fn contents(plan: &Plan) -> String {
 /// The stops and their lengths.
 pub(super) fn agenda(plan: &Plan) -> AnyView {
     let row = |(stop, number): (&Stop, usize)| {
-        let details = format!("{} · {} min", catalog::kind(&stop.content), stop.minutes);
+        let details = format!("{} · {} min", stops::kind(&stop.content), stop.minutes);
         view! { <li><span>{number} ". " <bdi>{stop.title.clone()}</bdi></span> <small class="soft">{details}</small></li> }
     };
     view! { <ol class="room-list" aria-label="Agenda">{plan.stops.iter().zip(1..).map(row).collect_view()}</ol> }.into_any()

@@ -1,6 +1,6 @@
 //! The screen for each kind of stop.
 
-use frontend_core::catalog::{is_challenge, kind};
+use frontend_core::stops::{is_challenge, kind};
 use leptos::prelude::*;
 use lessons::article::{Article, Section};
 use protocol::ids::Name;

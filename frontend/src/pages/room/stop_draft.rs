@@ -1,7 +1,7 @@
 //! Keeps what is typed into a stop's form as a document, until the stop is in a plan.
 
-use frontend_core::catalog;
 use frontend_core::documents::{Document, DocumentId, Edit, Kind};
+use frontend_core::stops;
 use leptos::prelude::*;
 use room::plan::Stop;
 
@@ -16,7 +16,7 @@ pub(super) fn from_text(text: &str) -> Option<(Stop, Stop)> {
 pub(super) fn describe(_: &DocumentId, text: &str) -> (String, String) {
     let Some((_, stop)) = from_text(text) else { return Default::default() };
     let title = if stop.title.trim().is_empty() { "Untitled".to_owned() } else { stop.title };
-    (title, catalog::kind(&stop.content).to_owned())
+    (title, stops::kind(&stop.content).to_owned())
 }
 
 #[derive(Clone, Copy)]

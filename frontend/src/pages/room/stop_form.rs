@@ -1,8 +1,8 @@
 //! The form for one stop. Each change is saved in its [`StopDraft`].
 
-use frontend_core::catalog;
 use frontend_core::documents::Kind;
 use frontend_core::plan_file::is_same_answer;
+use frontend_core::stops;
 use leptos::prelude::*;
 use lessons::scenarios::all_scenarios;
 use room::plan::{ANSWER_CHARS_MAX, CHOICES_MAX, Choices, Content, MINUTES_MAX, Stop};
@@ -23,7 +23,7 @@ pub(super) struct Planning {
 
 impl Planning {
     pub(super) fn estimated_minutes(self, stop: &Stop) -> u32 {
-        let estimate = catalog::estimate(&self.course.guide.read_value(), &stop.content);
+        let estimate = stops::estimate(&self.course.guide.read_value(), &stop.content);
         estimate.seconds(self.has_devices).div_ceil(60)
     }
 }
@@ -50,14 +50,14 @@ pub(super) fn StopForm(
     let fields = match initial.content {
         Content::Lesson(_) => {
             let course = planning.map(|it| it.course.entries.get_value()).unwrap_or_default();
-            let lessons = course.iter().filter_map(|entry| catalog::lesson(&course, &entry.slug));
-            let kind = catalog::kind(&initial.content);
-            let lessons = lessons.filter(|stop| catalog::kind(&stop.content) == kind);
+            let lessons = course.iter().filter_map(|entry| stops::lesson(&course, &entry.slug));
+            let kind = stops::kind(&initial.content);
+            let lessons = lessons.filter(|stop| stops::kind(&stop.content) == kind);
             let label = if kind == "challenge" { "Challenge" } else { "Lesson" };
             picker(label, stop, Signal::stored(lessons.map(timed).collect()))
         }
         Content::Article(_) => {
-            let articles = catalog::ARTICLES.iter().filter_map(|(slug, _)| catalog::article(slug));
+            let articles = stops::ARTICLES.iter().filter_map(|(slug, _)| stops::article(slug));
             picker("Article", stop, Signal::stored(articles.map(timed).collect()))
         }
         Content::Scenario(_) => scenario_fields(stop),
@@ -190,10 +190,10 @@ fn scenario_fields(stop: RwSignal<Stop>) -> AnyView {
     let available = || {
         // An edited scenario keeps the title of the example that it started from.
         let saved = tracked_library().list(Kind::Scenario).into_iter().filter(|it| !it.is_deleted);
-        let saved = saved.filter_map(|saved| catalog::scenario(&saved.latest.text));
+        let saved = saved.filter_map(|saved| stops::scenario(&saved.latest.text));
         let saved = saved.map(|stop| (format!("Yours: {}", stop.title), stop));
         saved
-            .chain(all_scenarios().filter_map(|it| catalog::scenario(&it.to_string())).map(labeled))
+            .chain(all_scenarios().filter_map(|it| stops::scenario(&it.to_string())).map(labeled))
             .collect()
     };
     let options = Memo::new(move |_| available()).into();

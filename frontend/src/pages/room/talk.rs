@@ -1,6 +1,6 @@
 //! `/room/talk` and `/room/demo`: a room without audience devices. See [`talk`].
 
-use frontend_core::catalog::{is_challenge, lesson_file};
+use frontend_core::stops::{is_challenge, lesson_file};
 use futures_util::future::{join_all, join3};
 use leptos::prelude::*;
 use lessons::plan::DEMO_MINUTES;

@@ -1,8 +1,8 @@
 //! The questions that audiences ask: which of them a presenter is offered, and their printed form.
 
-use frontend_core::catalog::without_subtitle;
+use frontend_core::stops::without_subtitle;
 use leptos::prelude::*;
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::lesson::WhatIf;
 use room::plan::{Content, Stop};
 

@@ -29,7 +29,7 @@ impl ObservedLease {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Move {
     /// Send this request to acquire or renew the lease.
-    Asks(Box<Request>),
+    Request(Box<Request>),
     /// Remain a follower, because another candidate's lease has not expired.
     Follows,
 }
@@ -60,7 +60,7 @@ impl Client {
             self.log_event(now_ms, None, TraceKind::leader_seen(holder, name.as_str()));
             return Move::Follows;
         }
-        Move::Asks(Box::new(self.put_request(
+        Move::Request(Box::new(self.put_request(
             name,
             observed.as_ref().map(|observed| &observed.lease),
             duration_s,
@@ -156,10 +156,10 @@ impl Client {
         let current_token = self.terms.get(name).copied();
         let token = current_token.or_else(|| FencingToken::try_from(lease.version).ok());
         let Some(token) = token.filter(|_| self.is_holder(lease)) else { return };
-        let steady_until_ms = sent_at_ms + lease.duration_ms();
-        let until_ms = self.skewed(steady_until_ms);
+        let monotonic_until_ms = sent_at_ms + lease.duration_ms();
+        let until_ms = self.skewed(monotonic_until_ms);
         let kind = ObjectKind::Apiserver;
-        self.beliefs.insert(name.clone(), Belief { kind, token, until_ms, steady_until_ms });
+        self.beliefs.insert(name.clone(), Belief { kind, token, until_ms, monotonic_until_ms });
         self.terms.insert(name.clone(), token);
         self.tokens.insert(name.clone(), token);
         self.last_lease = Some(name.clone());

@@ -37,9 +37,9 @@ impl Client {
             TraceKind::ClientResumed { .. } => self.paused_since_ms = None,
             TraceKind::ClockSet { offset_ms } => self.clock_offset_ms = *offset_ms,
             TraceKind::BeliefGained { lease: NodeId::Object(kind, lease), token, until_ms } => {
-                let steady_until_ms = until_ms.saturating_add_signed(-self.clock_offset_ms);
+                let monotonic_until_ms = until_ms.saturating_add_signed(-self.clock_offset_ms);
                 let (kind, token, until_ms) = (*kind, *token, *until_ms);
-                let belief = Belief { kind, token, until_ms, steady_until_ms };
+                let belief = Belief { kind, token, until_ms, monotonic_until_ms };
                 self.beliefs.insert(lease.clone(), belief);
                 if kind == ObjectKind::Apiserver {
                     self.terms.insert(lease.clone(), token);

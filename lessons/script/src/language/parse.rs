@@ -16,8 +16,8 @@ use protocol::trace::DeliveryMode;
 use super::normalize;
 use super::tokens::{Place, Tokens};
 use super::{
-    ClientCommand, Command, Declarations, Expectation, FieldExpected, Line, Machine, MessageFault,
-    Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
+    ClientCommand, Colocation, Command, Declarations, Expectation, FieldExpected, Line,
+    MessageFault, Predict, ReplyExpected, Script, ScriptError, Step, Value, Variant, VariantFilter,
     parse_duration,
 };
 use client_commands::{parse_client_command, parse_watchdog};
@@ -105,7 +105,7 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
         Some("time") if !is_client(&script.declarations, tokens) => {
             return parse_time(script, &only, tokens);
         }
-        Some("machine") => return parse_machine(script, only, tokens),
+        Some("machine") => return parse_colocation(script, only, tokens),
         Some("step") => return parse_step(script, only, tokens),
         Some("predict") => return parse_predict(script, only, tokens),
         _ => {}
@@ -193,7 +193,11 @@ fn parse_declaration(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Pa
     Ok(updated)
 }
 
-fn parse_machine(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
+fn parse_colocation(
+    script: &mut Script,
+    only: VariantFilter,
+    tokens: &mut Tokens<'_>,
+) -> Parsed<()> {
     tokens.next("machine")?;
     if !script.steps.is_empty() {
         return Err(tokens.error("declare it above the first step"));
@@ -202,7 +206,7 @@ fn parse_machine(script: &mut Script, only: VariantFilter, tokens: &mut Tokens<'
     while tokens.peek().is_some() {
         objects.push(object(&script.declarations, tokens)?);
     }
-    script.machines.push(Machine { only, objects });
+    script.colocations.push(Colocation { only, objects });
     Ok(())
 }
 

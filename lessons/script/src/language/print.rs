@@ -10,7 +10,7 @@ use protocol::server::Lock;
 use serde_json::Value as Json;
 
 use super::{
-    ClientCommand, Command, Expectation, FieldExpected, GrantRef, Line, Machine, MessageFault,
+    ClientCommand, Colocation, Command, Expectation, FieldExpected, GrantRef, Line, MessageFault,
     ObjectCommand, Predict, ReplyExpected, Script, Step, VariantFilter, duration_text,
 };
 
@@ -32,7 +32,7 @@ impl Display for Script {
             let kind = object.object_kind().map_or("", |kind| kind.as_str());
             writeln!(f, "{kind} {}", object.name())?;
         }
-        for Machine { only, objects } in &self.machines {
+        for Colocation { only, objects } in &self.colocations {
             let names: Vec<_> = objects.iter().map(NodeId::name).collect();
             writeln!(f, "{only}machine {}", names.join(" "))?;
         }

@@ -62,7 +62,7 @@ impl<D: Driver + 'static> Runner<D> {
         let now_ms = self.driver.now_ms();
         match self.client_mut(client)?.next_move(now_ms, name, duration_s) {
             Move::Follows => Ok(Outcome::Checked("follows")),
-            Move::Asks(request) => {
+            Move::Request(request) => {
                 let id = self.send_request(client, server, *request)?;
                 self.await_response(id).await
             }

@@ -2,7 +2,7 @@
 
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
-use protocol::transaction::message::{Answer, Message, NoReason, Vote};
+use protocol::transaction::message::{Answer, Message, NoVoteReason, Vote};
 
 use super::moves::Route;
 use super::system::{Event, Transition};
@@ -59,9 +59,9 @@ fn response(game: &CommitGame, after: &State, route: Route, message: &Message) -
         Message::Vote { vote: Vote::Yes, .. } => format!("{name} votes yes."),
         Message::Vote { vote: Vote::No(reason), .. } => {
             let reason = match reason {
-                NoReason::AlreadyCommitted => "already committed".to_owned(),
-                NoReason::AlreadyAborted => "already aborted".to_owned(),
-                NoReason::StaleCoordinator => "the PREPARE is stale".to_owned(),
+                NoVoteReason::AlreadyCommitted => "already committed".to_owned(),
+                NoVoteReason::AlreadyAborted => "already aborted".to_owned(),
+                NoVoteReason::StaleCoordinator => "the PREPARE is stale".to_owned(),
                 other => other.as_str().replace('_', " "),
             };
             format!("{name} votes no: {reason}.")

@@ -2,7 +2,7 @@
 
 use protocol::trace::TraceKind;
 use protocol::transaction::account::HoldState;
-use protocol::transaction::message::{Answer, Message, NoReason, Vote};
+use protocol::transaction::message::{Answer, Message, NoVoteReason, Vote};
 
 use super::caption::message_name;
 use super::goal::{in_doubt, split};
@@ -131,8 +131,8 @@ fn no_vote(event: &Event) -> Option<String> {
         }
         Event::Sent(route, Message::Vote { vote: Vote::No(reason), attempt, .. }) => {
             let cause = match reason {
-                NoReason::AlreadyCommitted => "COMMIT",
-                NoReason::AlreadyAborted => "ABORT",
+                NoVoteReason::AlreadyCommitted => "COMMIT",
+                NoVoteReason::AlreadyAborted => "ABORT",
                 _ => "a message from epoch 2",
             };
             let name = NAMES[route.account];

@@ -16,9 +16,9 @@ use super::{
     Events, FULL, FenceReply, FencedResource, FirstWrite, Mark, Read, RememberedWrite, Stored,
     Write, fingerprint, token,
 };
-use crate::event::{TraceKind, decided};
 use crate::hash::content_hash;
 use crate::ids::{FencingToken, Label};
+use crate::trace::{TraceKind, decided};
 
 #[cfg(test)]
 mod tests;
@@ -302,7 +302,7 @@ impl FencedResource {
         let (row, is_rejected) = match response {
             StoreResponse::Failed(reason) => {
                 events.push((TraceKind::StoreFailed { reason: reason.clone() }, None));
-                return FenceReply::NoStore { reason };
+                return FenceReply::StoreUnavailable { reason };
             }
             StoreResponse::Row(row) => (row, false),
             StoreResponse::Refused(row) => (Some(row), true),
@@ -340,7 +340,7 @@ impl FencedResource {
                     let reason = OUTCOME_UNKNOWN.to_owned();
                     let kind = TraceKind::StoreFailed { reason: reason.clone() };
                     events.push((kind, decided!("store")));
-                    return FenceReply::NoStore { reason };
+                    return FenceReply::StoreUnavailable { reason };
                 };
                 // The first attempt succeeded, but its response was lost.
                 let write = Write { token, ..write };

@@ -180,7 +180,8 @@ pub enum FenceReply {
     },
     /// The external store was unavailable or did not report the outcome. The write may or may not
     /// have been applied.
-    NoStore {
+    #[serde(rename = "no_store")]
+    StoreUnavailable {
         /// The cause and the next step.
         reason: String,
     },

@@ -93,7 +93,7 @@ impl<M: ObjectType> Host<M> {
         how: &str,
         turn: &mut Turn<M>,
     ) {
-        if envelope.is_silent {
+        if envelope.is_untraced {
             let (operation, how) = (operation.to_owned(), how.to_owned());
             let kind = TraceKind::CallDisturbed { operation, is_reply, how };
             self.push(now_ms, envelope.request.as_ref(), kind, None, turn);

@@ -29,10 +29,11 @@ pub struct Envelope {
     /// The sender is a transparent proxy: its client must get the same response as from a direct
     /// call.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub is_handed_on: bool,
+    #[serde(rename = "is_handed_on")]
+    pub is_proxied: bool,
     /// The sender logs no events, so the object logs any fault that hits the call.
     #[serde(skip)]
-    pub is_silent: bool,
+    pub is_untraced: bool,
     /// No lease authority recognizes the grant in the request.
     #[serde(skip)]
     pub has_unknown_grant: bool,

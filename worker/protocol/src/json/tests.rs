@@ -4,8 +4,8 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::from_value;
-use crate::event::TraceKind;
 use crate::ids::{FencingToken, Label};
+use crate::trace::TraceKind;
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 enum Shape {

@@ -10,8 +10,8 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use super::{Events, Op, ShardCoordinator, ShardReply};
-use crate::event::{TraceKind, decided};
 use crate::ids::{Label, OperationCount, OperationMs};
+use crate::trace::{TraceKind, decided};
 
 /// The maximum number of jobs in the queue.
 pub const JOBS_MAX: usize = 16;

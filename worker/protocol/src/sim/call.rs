@@ -161,7 +161,7 @@ impl World {
         Envelope {
             request: id.try_into().ok(),
             from: Takeover::CLIENT.try_into().ok(),
-            is_silent: true,
+            is_untraced: true,
             ..Envelope::default()
         }
     }

@@ -39,7 +39,7 @@ pub struct DecidedBy {
 /// Builds a [`DecidedBy`] from the call site, so that it cannot drift from the source.
 macro_rules! decided {
     ($rule:literal) => {
-        Some($crate::event::DecidedBy {
+        Some($crate::trace::DecidedBy {
             rule: $rule.to_owned(),
             file: file!().replace('\\', "/"),
             line: line!(),

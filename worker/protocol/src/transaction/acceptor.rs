@@ -10,12 +10,12 @@ use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
 use super::message::{Accepted, Message, Vote, Votes};
-use crate::event::{TraceKind, decided};
 use crate::idempotency::MapArchive;
 use crate::ids::{Name, NodeId, ObjectKind};
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::machine::{Effect, Effects, Machine};
 use crate::rules::switches;
+use crate::trace::{TraceKind, decided};
 
 mod record;
 #[cfg(test)]

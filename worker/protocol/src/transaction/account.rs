@@ -12,13 +12,13 @@
 
 use std::collections::BTreeMap;
 
-use super::message::{Answer, Message, NoReason, Vote};
+use super::message::{Answer, Message, NoVoteReason, Vote};
 use super::{Decision, Grant, Reason, Termination, TwoPhaseRules, backoff_ms};
-use crate::event::{DecidedBy, TraceKind, decided};
 use crate::fence::SCOPES_MAX;
 use crate::idempotency::MapArchive;
 use crate::ids::{MAX_SAFE_INTEGER, Name, NodeId, ObjectKind, Value};
 use crate::machine::{Effect, Effects, Machine};
+use crate::trace::{DecidedBy, TraceKind, decided};
 
 mod alone;
 mod by_hand;
@@ -140,7 +140,7 @@ impl Machine for Account {
             // FORGET does not apply to archived holds, so skip the lookup.
             AccountInput::Received(_, Message::Forget) => return None,
             AccountInput::Received(transaction, _) => transaction.clone(),
-            AccountInput::Heard(from, message) => message.transaction(from)?,
+            AccountInput::Message(from, message) => message.transaction(from)?,
             AccountInput::Resolve(resolve) => resolve.transaction.clone(),
             _ => return None,
         };
@@ -162,12 +162,12 @@ impl Machine for Account {
     fn received(from: &NodeId, message: Message) -> Option<AccountInput> {
         match (from, message) {
             (_, message @ Message::StateRequest { .. }) => {
-                Some(AccountInput::Heard(from.clone(), message))
+                Some(AccountInput::Message(from.clone(), message))
             }
             (NodeId::Object(ObjectKind::Transaction, name), message) => {
                 Some(AccountInput::Received(name.clone(), message))
             }
-            (NodeId::Object(..), message) => Some(AccountInput::Heard(from.clone(), message)),
+            (NodeId::Object(..), message) => Some(AccountInput::Message(from.clone(), message)),
             _ => None,
         }
     }
@@ -190,7 +190,7 @@ impl Machine for Account {
             AccountInput::Received(txn, message) => {
                 self.handle_coordinator_message(now_ms, txn, message, &mut out)
             }
-            AccountInput::Heard(from, message) => self.handle_message(from, message, &mut out),
+            AccountInput::Message(from, message) => self.handle_message(from, message, &mut out),
             AccountInput::Undelivered(txn) => {
                 if let Some(hold) = self.record.holds.get_mut(&txn) {
                     hold.last_error = Some("the coordinator could not be reached".to_owned());
@@ -359,17 +359,17 @@ impl Account {
         fence: u64,
     ) -> (Vote, Option<DecidedBy>) {
         if fence < hold.fence {
-            return (Vote::No(NoReason::StaleCoordinator), decided!("fence"));
+            return (Vote::No(NoVoteReason::StaleCoordinator), decided!("fence"));
         }
         if hold.state == HoldState::Aborted {
-            return (Vote::No(NoReason::AlreadyAborted), decided!("tombstone"));
+            return (Vote::No(NoVoteReason::AlreadyAborted), decided!("tombstone"));
         }
         if self.rules.compare_legs {
             if terms != (hold.leg, hold.delta) {
-                return (Vote::No(NoReason::OtherLeg), decided!("compare_legs"));
+                return (Vote::No(NoVoteReason::OtherLeg), decided!("compare_legs"));
             }
             if hold.state == HoldState::Committed {
-                return (Vote::No(NoReason::AlreadyCommitted), decided!("compare_legs"));
+                return (Vote::No(NoVoteReason::AlreadyCommitted), decided!("compare_legs"));
             }
         }
         self.raise_fence(txn, fence);
@@ -386,10 +386,10 @@ impl Account {
     ) -> (Vote, Option<DecidedBy>) {
         let (leg, delta) = terms;
         if self.record.balance.is_none() {
-            return (Vote::No(NoReason::NotOpened), decided!("opened"));
+            return (Vote::No(NoVoteReason::NotOpened), decided!("opened"));
         }
         if self.is_full() || !self.fits_safe_range(delta) {
-            return (Vote::No(NoReason::Full), decided!("safe_range"));
+            return (Vote::No(NoVoteReason::Full), decided!("safe_range"));
         }
         let available = self.available();
         // The account may have been overdrawn before the rule was turned on. Accept credits anyway,
@@ -417,7 +417,7 @@ impl Account {
         }
         let is_reserved = self.record.balance.unwrap_or(0) + delta >= 0;
         let decided_by = if is_reserved { decided!("reserve_holds") } else { decided!("balance") };
-        (Vote::No(NoReason::InsufficientFunds), decided_by)
+        (Vote::No(NoVoteReason::InsufficientFunds), decided_by)
     }
 
     fn is_full(&self) -> bool {

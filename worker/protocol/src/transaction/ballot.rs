@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::message::{Accepted, Message, NoReason, Vote, Votes};
+use super::message::{Accepted, Message, NoVoteReason, Vote, Votes};
 use super::{Decision, LEGS_MAX, Termination};
 use crate::ids::Name;
 
@@ -95,7 +95,7 @@ impl Ballot {
         };
         let votes = termination.accounts.iter().map(|account| {
             // If no acceptor in this majority has the vote, it was not chosen, so no is safe.
-            (account.clone(), latest(account).unwrap_or(Vote::No(NoReason::VoteDeadline)))
+            (account.clone(), latest(account).unwrap_or(Vote::No(NoVoteReason::VoteDeadline)))
         });
         self.proposed = Some(votes.collect());
         self.proposed.clone()
@@ -155,7 +155,7 @@ mod tests {
     fn vote_from_the_highest_ballot_is_proposed_again() {
         let (config, mut ballot) = (termination(), Ballot::new(18));
         let yes = |ballot| Accepted { ballot, vote: Vote::Yes };
-        let no = |ballot| Accepted { ballot, vote: Vote::No(NoReason::VoteDeadline) };
+        let no = |ballot| Accepted { ballot, vote: Vote::No(NoVoteReason::VoteDeadline) };
         let first = BTreeMap::from([(name("alice"), yes(0)), (name("bob"), no(17))]);
         assert_eq!(ballot.handle_promise(&config, name("north"), 18, first), None);
         let second = BTreeMap::from([(name("bob"), yes(0))]);
@@ -163,7 +163,7 @@ mod tests {
         assert_eq!(votes[&name("alice")], Vote::Yes);
         assert_eq!(
             votes[&name("bob")],
-            Vote::No(NoReason::VoteDeadline),
+            Vote::No(NoVoteReason::VoteDeadline),
             "the vote from the higher ballot wins"
         );
         assert_eq!(ballot.handle_accepted(&config, name("north"), 18), None);

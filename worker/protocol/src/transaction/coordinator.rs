@@ -15,11 +15,11 @@
 
 use std::collections::BTreeMap;
 
-use super::message::{Answer, Message, NoReason, Vote};
+use super::message::{Answer, Message, NoVoteReason, Vote};
 use super::{Decision, Grant, Legs, Termination, TwoPhaseRules, VOTE_WITHIN_MS, backoff_ms};
-use crate::event::{DecidedBy, TraceKind, decided};
 use crate::ids::{Name, NodeId, ObjectKind, VoteWithinMs};
 use crate::machine::{Effect, Effects, Machine};
+use crate::trace::{DecidedBy, TraceKind, decided};
 
 mod acceptors;
 mod by_hand;
@@ -137,7 +137,7 @@ impl Machine for TxnCoordinator {
                 Some(TxnInput::Received(name.clone(), message))
             }
             NodeId::Object(ObjectKind::Acceptor, name) => {
-                Some(TxnInput::Heard(name.clone(), message))
+                Some(TxnInput::Message(name.clone(), message))
             }
             _ => None,
         }
@@ -198,7 +198,7 @@ impl TxnCoordinator {
             TxnInput::Received(account, message) => {
                 self.handle_participant_message(now_ms, account, message, out)
             }
-            TxnInput::Heard(acceptor, message) => {
+            TxnInput::Message(acceptor, message) => {
                 self.handle_acceptor_message(now_ms, acceptor, message, out)
             }
             TxnInput::Undelivered(account, message) => {

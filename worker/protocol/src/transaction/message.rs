@@ -21,7 +21,7 @@ use crate::json::{DeserializeTagged, macro_rules_derive};
 #[derive(EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum NoReason {
+pub enum NoVoteReason {
     /// The debit exceeds the available balance.
     InsufficientFunds,
     /// The account was never opened (P7).
@@ -47,7 +47,7 @@ pub enum NoReason {
     VoteDeadline,
 }
 
-impl NoReason {
+impl NoVoteReason {
     /// The code used in responses, such as `insufficient_funds`.
     pub fn as_str(self) -> &'static str {
         self.into()
@@ -62,7 +62,7 @@ pub enum Vote {
     /// The participant can commit, and will if told to.
     Yes,
     /// The participant cannot commit.
-    No(NoReason),
+    No(NoVoteReason),
 }
 
 /// Votes by account name.

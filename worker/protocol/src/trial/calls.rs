@@ -5,8 +5,8 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use super::{ClientLifecycle, Task};
-use crate::event::sender_of;
 use crate::ids::NodeId;
+use crate::trace::sender_of;
 use crate::trace::{MessageId, TraceEvent, TraceKind};
 
 /// The result of a request, as its sender saw it.

@@ -9,7 +9,7 @@ use super::outcome::{Effect, Outcome};
 use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::diagram::sequence::{self, Part, Row};
 use crate::playback::rejection::rejection_outcome;
-use crate::playback::verdict::{Finding, Promise, Verdict};
+use crate::playback::verdict::{ExperimentKind, Finding, Verdict};
 use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
 
@@ -31,8 +31,10 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
             let caption = headline
                 .map(|finding| damage::sentences(log, names, finding))
                 .or_else(|| Some(of_event(log, names, main_event(log, events.start..end)?)))?;
-            let promise = log.experiment_at(end).and_then(|(span, _)| span.promise);
-            match promise.is_some_and(|promise| promise != Promise::Program) {
+            let experiment_kind = log.experiment_at(end).and_then(|(span, _)| span.experiment_kind);
+            match experiment_kind
+                .is_some_and(|experiment_kind| experiment_kind != ExperimentKind::Program)
+            {
                 true => caption + " The experiment has not reached its result.",
                 false => caption,
             }
@@ -93,7 +95,7 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
             }
         }
         Effect::Response(index) => {
-            let describe = if outcome.promise.has_retries() { of_retry } else { of_event };
+            let describe = if outcome.experiment_kind.has_retries() { of_retry } else { of_event };
             sentences
                 .extend(Some(*index).filter(is_untold).map(|index| describe(log, names, index)));
         }
@@ -112,15 +114,15 @@ fn companions(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<St
     let events = log.slice(outcome.verdict.events.clone());
     let alike = events.filter(|it| it.kind.tag() == first.kind.tag() && it.node != first.node);
     let others: Vec<_> = alike.map(|event| names.phrase(&event.node)).collect();
-    (matches!(outcome.promise, Promise::Crash | Promise::Restart) && !others.is_empty()).then(
-        || {
-            format!(
-                "The {} also affects {}.",
-                if outcome.promise == Promise::Crash { "crash" } else { "restart" },
-                others.join(" and ")
-            )
-        },
-    )
+    (matches!(outcome.experiment_kind, ExperimentKind::Crash | ExperimentKind::Restart)
+        && !others.is_empty())
+    .then(|| {
+        format!(
+            "The {} also affects {}.",
+            if outcome.experiment_kind == ExperimentKind::Crash { "crash" } else { "restart" },
+            others.join(" and ")
+        )
+    })
 }
 
 /// The event's sentence from the transcript. For a late write, also why it was accepted.
@@ -176,7 +178,7 @@ fn with_earlier_damage(
 /// The fault, and how its transfer moved on.
 fn opening(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<String> {
     // The takeover's sentences say that the holder is paused.
-    if outcome.promise == Promise::Pause {
+    if outcome.experiment_kind == ExperimentKind::Pause {
         return None;
     }
     Some(match (fault_clause(log, names, outcome), transfer::turn(log, names, outcome)) {
@@ -191,19 +193,23 @@ fn fault_clause(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Option<
     let node = outcome.subject(log)?;
     let (name, object) = (capitalize(node.name()), names.phrase(node));
     let subject = capitalize(&object);
-    Some(match (outcome.promise, &log.at(outcome.fault).kind) {
-        (Promise::DeleteLease, _) => "The Lease is deleted".to_owned(),
-        (Promise::LostResponse, _) => {
+    Some(match (outcome.experiment_kind, &log.at(outcome.fault).kind) {
+        (ExperimentKind::DeleteLease, _) => "The Lease is deleted".to_owned(),
+        (ExperimentKind::LostResponse, _) => {
             format!("The write lands, but its response is lost, so {} retries", node.name())
         }
-        (Promise::LostLock, TraceKind::ClockSet { .. }) => {
+        (ExperimentKind::LostLock, TraceKind::ClockSet { .. }) => {
             format!("The clock of {object} jumps, and its lock expires early")
         }
-        (Promise::LostLock, _) => format!("{subject} crashes, and loses its lock"),
-        (Promise::Partition | Promise::NewPartition, _) => format!("A partition cuts {name} off"),
-        (Promise::Heal, _) => format!("Messages reach {object} again"),
-        (Promise::Timeout, _) => format!("{name} times out"),
-        (Promise::Restart, _) => format!("{subject} {}", log.restart_phrase(node, outcome.fault)),
+        (ExperimentKind::LostLock, _) => format!("{subject} crashes, and loses its lock"),
+        (ExperimentKind::Partition | ExperimentKind::NewPartition, _) => {
+            format!("A partition cuts {name} off")
+        }
+        (ExperimentKind::Heal, _) => format!("Messages reach {object} again"),
+        (ExperimentKind::Timeout, _) => format!("{name} times out"),
+        (ExperimentKind::Restart, _) => {
+            format!("{subject} {}", log.restart_phrase(node, outcome.fault))
+        }
         // The transcript's sentence says that the participant is in doubt, which it may no longer be.
         (_, TraceKind::Prepared { delta, .. }) => {
             let reason = match transfer::is_overpromised(log, outcome.fault) {

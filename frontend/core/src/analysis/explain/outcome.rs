@@ -8,12 +8,12 @@ use protocol::ids::{Name, NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::playback::transfer::{Progress, open_transfer};
-use crate::playback::verdict::{Promise, Verdict, transaction_of};
+use crate::playback::verdict::{ExperimentKind, Verdict, transaction_of};
 use crate::playback::{Code, Playback, is_partition};
 
 /// An experiment's verdict, with its fault and that fault's effect.
 pub(super) struct Outcome<'a> {
-    pub(super) promise: Promise,
+    pub(super) experiment_kind: ExperimentKind,
     pub(super) verdict: Verdict<'a>,
     /// The index of the promised event.
     pub(super) fault: usize,
@@ -57,61 +57,61 @@ impl Search<'_> {
     }
 
     /// The promised event. `transfer` is the transaction that the experiment is about, if it started one.
-    fn fault(&self, promise: Promise, transfer: Option<&Name>) -> Option<usize> {
+    fn fault(&self, experiment_kind: ExperimentKind, transfer: Option<&Name>) -> Option<usize> {
         use TraceKind::*;
         let is_in_transfer = |event: &TraceEvent| transaction_of(event) == transfer;
         let is_crash = |event: &TraceEvent| matches!(event.kind, Crashed { .. });
-        match promise {
-            Promise::Pause => self.last(|kind| *kind == ClientPaused),
-            Promise::DeleteLease => self.last(|kind| matches!(kind, ElectionDeleted { .. })),
-            Promise::LostResponse => {
+        match experiment_kind {
+            ExperimentKind::Pause => self.last(|kind| *kind == ClientPaused),
+            ExperimentKind::DeleteLease => self.last(|kind| matches!(kind, ElectionDeleted { .. })),
+            ExperimentKind::LostResponse => {
                 let dropped = self.last(|kind| matches!(kind, ReplyDropped { .. }))?;
                 let request = &self.log.at(dropped).request;
                 self.first(|event| event.request == *request && is_applied(&event.kind))?;
                 Some(dropped)
             }
-            Promise::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
-            Promise::StaleWrite => {
+            ExperimentKind::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
+            ExperimentKind::StaleWrite => {
                 // An edited script can have more requests after the write.
                 let resume = self.last(|kind| matches!(kind, ClientResumed { .. }));
                 let write = resume.or(self.last(|kind| matches!(kind, RequestSent { .. })))?;
                 self.from(write).first(|event| is_write_result(&event.kind))
             }
-            Promise::StaleTransfer | Promise::Overspend => {
+            ExperimentKind::StaleTransfer | ExperimentKind::Overspend => {
                 let vote = |matches: fn(&TraceKind) -> bool| {
                     self.first(|event| is_in_transfer(event) && matches(&event.kind))
                 };
                 vote(|kind| matches!(kind, PrepareRefused { .. }))
                     .or_else(|| vote(|kind| matches!(kind, Prepared { delta: ..0, .. })))
             }
-            Promise::Crash => self.first(is_crash),
-            Promise::CoordinatorCrash => {
+            ExperimentKind::Crash => self.first(is_crash),
+            ExperimentKind::CoordinatorCrash => {
                 self.first(|event| is_crash(event) && is_in_transfer(event))
             }
-            Promise::AcceptorCrash => self.first(|event| {
+            ExperimentKind::AcceptorCrash => self.first(|event| {
                 is_crash(event) && event.node.object_kind() == Some(ObjectKind::Acceptor)
             }),
             // The partition is set up in advance, and begins with the message that it stops.
-            Promise::NewPartition => self.first(|event| {
+            ExperimentKind::NewPartition => self.first(|event| {
                 is_in_transfer(event)
                     && matches!(&event.kind, MessageFailed { .. } if Code::of(&event.kind) == Code::Unreachable)
             }),
-            Promise::Partition => self.first(|event| {
+            ExperimentKind::Partition => self.first(|event| {
                 event.kind.faults_in_force().is_some_and(|all| all.iter().any(is_partition))
             }),
-            Promise::Timeout => self.first(|event| event.kind == AlarmFired { forced: true }),
-            Promise::Restart => self.first(|event| matches!(event.kind, Restarted { .. })),
-            Promise::Resume => self.first(|event| matches!(event.kind, ClientResumed { .. })),
-            Promise::Heal => self.first(|event| matches!(event.kind, FaultsSet { .. })),
-Promise::Program => None,
+            ExperimentKind::Timeout => self.first(|event| event.kind == AlarmFired { forced: true }),
+            ExperimentKind::Restart => self.first(|event| matches!(event.kind, Restarted { .. })),
+            ExperimentKind::Resume => self.first(|event| matches!(event.kind, ClientResumed { .. })),
+            ExperimentKind::Heal => self.first(|event| matches!(event.kind, FaultsSet { .. })),
+ExperimentKind::Program => None,
         }
     }
 
     /// The effect of a fault that concerns no transfer. The events start with the fault.
-    fn effect(&self, promise: Promise) -> Option<Effect> {
+    fn effect(&self, experiment_kind: ExperimentKind) -> Option<Effect> {
         use TraceKind::*;
-        Some(match promise {
-            Promise::Pause | Promise::DeleteLease => {
+        Some(match experiment_kind {
+            ExperimentKind::Pause | ExperimentKind::DeleteLease => {
                 let grant = self.last(|kind| match kind {
                     ElectionStored { version, since, .. } => version == since,
                     _ => matches!(kind, LeaseGranted { .. }),
@@ -119,16 +119,16 @@ Promise::Program => None,
                 let write = self.from(grant).last(|kind| matches!(kind, WriteApplied { .. }));
                 Effect::Takeover { grant, write }
             }
-            Promise::LostResponse => {
+            ExperimentKind::LostResponse => {
                 Effect::Response(self.first(|event| is_write_result(&event.kind))?)
             }
-            Promise::LostLock => Effect::Response(
+            ExperimentKind::LostLock => Effect::Response(
                 self.last(|kind| matches!(kind, MajorityGained { .. } | MajorityMissed { .. }))?,
             ),
-            Promise::Crash => self
+            ExperimentKind::Crash => self
                 .last(|kind| matches!(kind, ReplyFailed { .. }))
                 .map_or(Effect::None, Effect::Response),
-            Promise::Resume => self
+            ExperimentKind::Resume => self
                 .last(|kind| {
                     is_write_result(kind)
                         || matches!(
@@ -169,16 +169,16 @@ impl<'a> Outcome<'a> {
     /// before its promised event.
     pub(super) fn of(log: &'a Playback, end: usize) -> Option<Self> {
         let (span, _) = log.experiment_at(end)?;
-        let promise = span.promise?;
+        let experiment_kind = span.experiment_kind?;
         let search = Search { log, events: span.start..end };
         let started = span.transfer_start.and_then(|index| match &log.at(index).kind {
             TraceKind::RequestSent { to: NodeId::Object(_, name), .. } => Some(name.clone()),
             _ => None,
         });
-        if promise.starts_transfer() && started.is_none() {
+        if experiment_kind.starts_transfer() && started.is_none() {
             return None;
         }
-        let fault = search.fault(promise, started.as_ref())?;
+        let fault = search.fault(experiment_kind, started.as_ref())?;
         let transfer = started.or_else(|| match &log.at(fault).node {
             NodeId::Object(ObjectKind::Transaction, name) => Some(name.clone()),
             node => open_transfer(&log.snapshot_at(span.start), node),
@@ -189,14 +189,14 @@ impl<'a> Outcome<'a> {
                 let turn = search.from(start.max(fault)).turn(&name);
                 Effect::Transfer { progress: Progress::of(&log.snapshot_at(end), name), turn }
             }
-            None => search.from(fault).effect(promise)?,
+            None => search.from(fault).effect(experiment_kind)?,
         };
-        let verdict = match promise {
+        let verdict = match experiment_kind {
             // The setup takes the lock, which can itself add a second holder.
-            Promise::LostLock => log.verdict_on(fault..end),
+            ExperimentKind::LostLock => log.verdict_on(fault..end),
             _ => log.verdict(end),
         };
-        Some(Self { promise, verdict, fault, effect })
+        Some(Self { experiment_kind, verdict, fault, effect })
     }
 
     /// The node that suffered the fault.

@@ -99,7 +99,7 @@ pub async fn advice(
 fn without_assertions(script: &Script, variant: &str) -> Script {
     let mut script = script.clone();
     script.variants.clear();
-    script.machines.retain_mut(|machine| std::mem::take(&mut machine.only).includes(variant));
+    script.colocations.retain_mut(|machine| std::mem::take(&mut machine.only).includes(variant));
     script.steps.retain_mut(|step| std::mem::take(&mut step.only).includes(variant));
     let Script { steps, setup, .. } = &mut script;
     for lines in steps.iter_mut().map(|step| &mut step.lines).chain([setup]) {

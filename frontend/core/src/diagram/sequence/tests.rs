@@ -207,7 +207,7 @@ fn a_client_that_logs_nothing_has_arrows() {
     {
         let envelope = Envelope {
             request: Some(label(&format!("A.1.{number}"))),
-            is_silent: true,
+            is_untraced: true,
             ..Envelope::default()
         };
         lab.world.submit(&node(to), &envelope, request);

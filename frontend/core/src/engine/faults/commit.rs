@@ -8,7 +8,7 @@ use super::transfer::{OPENING_BALANCE, Transfer, owner, record};
 use super::{Experiment, Lab};
 use crate::playback::Object;
 use crate::playback::transfer::{awaited_legs, open_transfer};
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::wording::dollars;
 
 /// A transfer that must fail asks for a multiple of this.
@@ -21,7 +21,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     if let Some(transfer) = Transfer::new(lab) {
         let new = in_new_transfer(&transfer).into_iter();
         faults.extend(new.filter(|entry| {
-            !(is_partition_offered && entry.promise == Some(Promise::NewPartition))
+            !(is_partition_offered && entry.experiment_kind == Some(ExperimentKind::NewPartition))
         }));
         faults.extend(vote_no(&transfer));
     }
@@ -56,22 +56,22 @@ fn partition_now(lab: &Lab<'_>) -> Option<Experiment> {
     lab.deliver_held_messages(&mut experiment);
     let (owner, transfer) = (owner(account), coordinator.name());
     let description = format!("{owner} is cut off now, in the middle of transfer `{transfer}`.");
-    Some(experiment.promising(Promise::Partition, format!("Partition {owner}"), description))
+    Some(experiment.promising(ExperimentKind::Partition, format!("Partition {owner}"), description))
 }
 
 fn in_new_transfer(transfer: &Transfer<'_>) -> Vec<Experiment> {
     let (payer, payee) = (owner(transfer.payer), owner(transfer.payee));
     let account = transfer.payee.node.name();
-    let entry = |promise, title: String, text: &str, faults: &[String]| {
+    let entry = |experiment_kind, title: String, text: &str, faults: &[String]| {
         let amount = dollars(transfer.amount);
         let description = format!("In a new transfer, {payer} pays {payee} {amount}. {text}");
-        Some(transfer.with_faults(faults)?.promising(promise, title, description))
+        Some(transfer.with_faults(faults)?.promising(experiment_kind, title, description))
     };
     let crash = |point: &str| format!("crash @ at {point} and stay down");
     // A second crash could cost the majority, and the client would wait for the vote timeout.
     let acceptor = transfer.lab.healthy(ObjectKind::Acceptor).nth(2).and_then(|acceptor| {
         entry(
-            Promise::AcceptorCrash,
+            ExperimentKind::AcceptorCrash,
             format!("Crash {} before a transfer", transfer.lab.name(&acceptor.node)),
             "The acceptor stays down.",
             &[format!("crash {} at now and stay down", acceptor.node.name())],
@@ -80,25 +80,25 @@ fn in_new_transfer(transfer: &Transfer<'_>) -> Vec<Experiment> {
     let entries = [
         acceptor,
         entry(
-            Promise::CoordinatorCrash,
+            ExperimentKind::CoordinatorCrash,
             "Crash the coordinator before it decides".to_owned(),
             "Both vote, and no decision is logged.",
             &[crash("before_decision")],
         ),
         entry(
-            Promise::CoordinatorCrash,
+            ExperimentKind::CoordinatorCrash,
             "Crash the coordinator before it tells anyone".to_owned(),
             "The decision is logged, but not sent.",
             &[crash("after_decision")],
         ),
         entry(
-            Promise::CoordinatorCrash,
+            ExperimentKind::CoordinatorCrash,
             format!("Crash the coordinator before {payee} is told"),
             &format!("Only {payer} gets the COMMIT."),
             &[format!("drop @ commit to={account} times=1"), crash("after_nth_ack n=1")],
         ),
         entry(
-            Promise::NewPartition,
+            ExperimentKind::NewPartition,
             format!("Partition {payee}"),
             &format!("{payee} votes, and is then cut off."),
             &[format!("unreachable {account} commit"), format!("drop {account} inquire")],
@@ -121,7 +121,7 @@ fn vote_no(transfer: &Transfer<'_>) -> Option<Experiment> {
     let description =
         format!("In a new transfer, {name} must pay {other} {}, and can't.", dollars(amount));
     let experiment = Transfer { lab, payer, payee, amount }.with_faults(&[])?;
-    Some(experiment.promising(Promise::Overspend, format!("{name} votes no"), description))
+    Some(experiment.promising(ExperimentKind::Overspend, format!("{name} votes no"), description))
 }
 
 /// Tries to spend the money that `account` has voted to pay.
@@ -134,5 +134,5 @@ pub(super) fn spend_reserved(lab: &Lab<'_>, account: &Object) -> Option<Experime
     let title = format!("Try to spend {}'s {held} {}", owner(account), dollars(record.reserved()));
     let description = format!("A new transfer asks for the whole balance of {}.", dollars(amount));
     let experiment = Transfer { lab, payer: account, payee, amount }.with_faults(&[])?;
-    Some(experiment.promising(Promise::Overspend, title, description))
+    Some(experiment.promising(ExperimentKind::Overspend, title, description))
 }

@@ -8,7 +8,7 @@ use super::ledger::DEBIT;
 use super::protected::Protected;
 use super::{Experiment, Lab};
 use crate::playback::Client;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     plan(lab).unwrap_or_default()
@@ -56,7 +56,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
             "{old} leads with a {short_s}-second Lease and pauses. {new} takes over{work}."
         );
         let title = format!("Pause leader {old} until it is replaced");
-        faults.push(take_over(pause)?.promising(Promise::Pause, title, description));
+        faults.push(take_over(pause)?.promising(ExperimentKind::Pause, title, description));
     }
 
     if let Some(protected) = &protected
@@ -71,7 +71,7 @@ fn plan(lab: &Lab<'_>) -> Option<Vec<Experiment>> {
     let description = format!("{new} deletes it, then takes over{work}. {old} is not told.");
     if !is_paused || record.is_some_and(|record| !record.leases.is_empty()) {
         let delete = take_over(delete)?;
-        faults.push(delete.promising(Promise::DeleteLease, "Delete the Lease", description));
+        faults.push(delete.promising(ExperimentKind::DeleteLease, "Delete the Lease", description));
     }
     Some(faults)
 }

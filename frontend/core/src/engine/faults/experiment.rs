@@ -10,7 +10,7 @@ use script::runner::{RunError, Runner};
 use super::schedule::{CallId, Schedule, Turn};
 use crate::engine::command;
 use crate::engine::program::Call;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::wording::{list, plain};
 
 /// A fault with its setup.
@@ -22,7 +22,7 @@ pub struct Experiment {
     /// Whether it only resumes, crashes or restarts a node, which a card has a button for.
     pub is_on_card: bool,
     /// `None` if the commands inject no fault.
-    pub(super) promise: Option<Promise>,
+    pub(super) experiment_kind: Option<ExperimentKind>,
     pub(super) schedule: Schedule,
     /// An idempotency key that no earlier experiment has used.
     pub(super) key: String,
@@ -147,14 +147,14 @@ impl Experiment {
     /// Names the outcome that the commands lead to, and the entry's text.
     pub(super) fn promising(
         self,
-        promise: Promise,
+        experiment_kind: ExperimentKind,
         title: impl Into<String>,
         description: impl Into<String>,
     ) -> Self {
         let clauses: Vec<_> = self.side_effects.iter().map(SideEffect::clause).collect();
         let first = (!clauses.is_empty()).then(|| format!("First, {}. ", list(&clauses)));
         let description = first.unwrap_or_default() + &description.into();
-        Self { promise: Some(promise), title: title.into(), description, ..self }
+        Self { experiment_kind: Some(experiment_kind), title: title.into(), description, ..self }
     }
 
     pub(super) fn on_card(self) -> Self {
@@ -182,7 +182,9 @@ impl Experiment {
                 command::parse(&declarations, &text).map_err(|problem| parsed = Err(problem));
             Some((command.ok()?, expected))
         };
-        runner.run_experiment(self.promise.map(Into::into), &plain(&self.title), &mut next).await?;
+        runner
+            .run_experiment(self.experiment_kind.map(Into::into), &plain(&self.title), &mut next)
+            .await?;
         parsed.map_err(failed)
     }
 }

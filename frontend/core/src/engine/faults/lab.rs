@@ -5,12 +5,12 @@ use std::sync::Arc;
 use lessons::lesson::{Lesson, Map, Picture, StepFocus};
 use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{DeliveryMode, TraceKind};
-use script::{ClientCommand, Command, Machine, Script};
+use script::{ClientCommand, Colocation, Command, Script};
 
 use super::experiment::{SideEffect, is_declared};
 use super::{Experiment, WAIT_MAX_MS};
 use crate::engine::program::{Line, Program, Response, TTL_MS};
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Activity, Client, Code, Object, Playback, Snapshot};
 
 /// A lab after its latest event.
@@ -108,8 +108,8 @@ impl<'a> Lab<'a> {
             && !(resumes && self.is_lesson())
     }
 
-    fn shared_node(&self, object: &NodeId) -> Option<&Machine> {
-        let mut all = self.script.machines.iter().filter(|it| it.only.includes(self.variant));
+    fn shared_node(&self, object: &NodeId) -> Option<&Colocation> {
+        let mut all = self.script.colocations.iter().filter(|it| it.only.includes(self.variant));
         all.find(|machine| self.is_lesson() && machine.objects.contains(object))
     }
 
@@ -293,7 +293,7 @@ impl<'a> Lab<'a> {
         }
         let title = format!("Crash {name}");
         experiment
-            .promising(Promise::Crash, title, "It keeps its storage and loses its memory.")
+            .promising(ExperimentKind::Crash, title, "It keeps its storage and loses its memory.")
             .on_card()
     }
 }

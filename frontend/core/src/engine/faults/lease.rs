@@ -8,7 +8,7 @@ use super::ledger::{DEBIT, DEPOSIT, Ledger};
 use super::protected::{Protected, acquire};
 use super::{Experiment, Lab, WAIT_MAX_MS};
 use crate::engine::program::Line;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Client, Lease, Object, State};
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
@@ -139,7 +139,7 @@ impl<'a> Situation<'a> {
     fn pause(&self) -> Option<Experiment> {
         let (experiment, description) = self.takeover().filter(|_| !self.holder_is_paused())?;
         Some(experiment.promising(
-            Promise::Pause,
+            ExperimentKind::Pause,
             format!("Pause {} until it is replaced", self.holder.name()),
             description,
         ))
@@ -181,7 +181,7 @@ impl<'a> Situation<'a> {
         let call = ledger.begin(&mut experiment, writer, call);
         let retry = experiment.lose_response(writer, call);
         let description = format!("{} writes, gets no response, and {retry}.", writer.name());
-        Some(experiment.promising(Promise::LostResponse, "Lose a response", description))
+        Some(experiment.promising(ExperimentKind::LostResponse, "Lose a response", description))
     }
 }
 

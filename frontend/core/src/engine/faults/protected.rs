@@ -8,7 +8,7 @@ use super::schedule::{CallId, Turn};
 use super::transfer::Transfer;
 use super::{Experiment, Lab};
 use crate::engine::program::{Call, Line, Options, Program, Target};
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 
 /// What a lease protects.
 pub(super) enum Protected<'a> {
@@ -104,13 +104,17 @@ impl<'a> Protected<'a> {
                     true => ("Write with a stale token", "with its old token"),
                     false => ("Write after the lease expires", "from its old read"),
                 };
-                experiment.promising(Promise::StaleWrite, title, format!("{subject} writes {how}."))
+                experiment.promising(
+                    ExperimentKind::StaleWrite,
+                    title,
+                    format!("{subject} writes {how}."),
+                )
             }
             Self::Accounts(transfer, lease) => {
                 transfer.run_under(&mut experiment, client, lease)?;
                 let description = format!("{subject} runs a new transfer with its old token.");
                 experiment.promising(
-                    Promise::StaleTransfer,
+                    ExperimentKind::StaleTransfer,
                     "Transfer with a stale token",
                     description,
                 )

@@ -8,7 +8,7 @@ use super::ledger::Ledger;
 use super::transfer::{coordinator_of, owner, record};
 use super::{Experiment, Lab};
 use crate::engine::program::Line;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Client, Object, State};
 
 /// An alarm that is due later than this is fired early, so that the learner does not wait for it.
@@ -42,7 +42,7 @@ pub(super) fn resume(lab: &Lab<'_>, client: &Client) -> Experiment {
         work = " its update";
     }
     let description = format!("{name} continues{work}, unaware that time has passed.");
-    experiment.promising(Promise::Resume, format!("Resume {name}"), description).on_card()
+    experiment.promising(ExperimentKind::Resume, format!("Resume {name}"), description).on_card()
 }
 
 /// The ledger that `client` was about to update under a lock, and its next line.
@@ -77,7 +77,7 @@ pub(super) fn restart(lab: &Lab<'_>, object: &Object) -> Experiment {
         experiment.settle();
         description += " Recovery runs on its alarm, if it has one.";
     }
-    experiment.promising(Promise::Restart, format!("Restart {name}"), description).on_card()
+    experiment.promising(ExperimentKind::Restart, format!("Restart {name}"), description).on_card()
 }
 
 fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
@@ -89,7 +89,7 @@ fn heal(lab: &Lab<'_>, object: &Object) -> Experiment {
     }
     let fault = if object.host.is_partitioned() { "partition" } else { "network" };
     experiment.promising(
-        Promise::Heal,
+        ExperimentKind::Heal,
         format!("Heal the {fault} at {}", lab.name(&object.node)),
         "Messages get through again.",
     )
@@ -118,5 +118,5 @@ fn time_out(lab: &Lab<'_>, account: &Object) -> Option<Experiment> {
         experiment.settle();
     }
     let description = format!("{name} tries to finish the transfer without the coordinator.");
-    Some(experiment.promising(Promise::Timeout, format!("Let {name} time out"), description))
+    Some(experiment.promising(ExperimentKind::Timeout, format!("Let {name} time out"), description))
 }

@@ -8,7 +8,7 @@ use super::experiment::SideEffect;
 use super::lab::is_healthy;
 use super::{Experiment, Lab};
 use crate::playback::Object;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 
 /// Longer than any TTL.
 const CLOCK_JUMP_MS: i64 = 2 * 3_600_000;
@@ -26,7 +26,7 @@ fn plan(lab: &Lab<'_>) -> Option<[Experiment; 2]> {
         experiment.send(&contender, request(lab));
         let (holder, contender) = (holder.name(), contender.name());
         experiment.promising(
-            Promise::LostLock,
+            ExperimentKind::LostLock,
             title,
             format!("{holder}'s lock there {effect}. Then {contender} requests the lock."),
         )

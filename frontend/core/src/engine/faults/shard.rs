@@ -6,7 +6,7 @@ use super::schedule::Turn;
 use super::{Experiment, Lab};
 use crate::engine::program::{Call, Line, Options, Program, Target};
 use crate::playback::State;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 
 pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let serving = lab.healthy(ObjectKind::Shard).filter_map(|object| match &object.state {
@@ -44,7 +44,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
         retry = format!(" {sender} {}.", crash.retry(&client, interrupted));
     }
     let crash = crash.promising(
-        Promise::Crash,
+        ExperimentKind::Crash,
         format!("Crash {subject} during a write"),
         format!("{sender} adds 1, and the Durable Object crashes before that is durable.{retry}"),
     );
@@ -52,7 +52,7 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
         ready.push(format!("crash {name} at now"));
         return vec![
             ready.promising(
-                Promise::Crash,
+                ExperimentKind::Crash,
                 format!("Crash {subject}"),
                 lab.crash(object).description,
             ),
@@ -63,5 +63,5 @@ pub(super) fn faults(lab: &Lab<'_>) -> Vec<Experiment> {
     let retry = ready.lose_response(&client, retried);
     let description = format!("{sender} adds 1, gets no response, and {retry}.");
     let title = format!("Lose a response from {subject}");
-    vec![ready.promising(Promise::LostResponse, title, description), crash]
+    vec![ready.promising(ExperimentKind::LostResponse, title, description), crash]
 }

@@ -15,7 +15,7 @@ mod latency;
 mod network;
 mod oracle;
 mod programs;
-mod promises;
+mod outcomes;
 mod reasons;
 mod run;
 mod unavailable;

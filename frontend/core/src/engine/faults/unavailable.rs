@@ -5,7 +5,7 @@ use protocol::ids::NodeId;
 use super::lab::has_lasting_fault;
 use super::{ENTRIES_MAX, Experiment, Lab, new_faults};
 use crate::engine::subset;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::wording::{capitalize, list};
 
 /// An entry that the list would have if some faults ended.
@@ -28,7 +28,7 @@ struct Obstacle<'a> {
 /// Identifies an entry across lists, in which it may have another node as its target.
 #[derive(Clone, Copy)]
 struct Place {
-    promise: Option<Promise>,
+    experiment_kind: Option<ExperimentKind>,
     /// Its position among the entries with that promise.
     nth: usize,
 }
@@ -55,14 +55,17 @@ pub fn unavailable(lab: &Lab<'_>, listed: &[Experiment]) -> Vec<Unavailable> {
     };
     let places =
         healthy.iter().enumerate().filter(|(_, it)| !it.is_on_card).map(|(index, entry)| {
-            let nth = healthy[..index].iter().filter(|it| it.promise == entry.promise).count();
-            Place { promise: entry.promise, nth }
+            let nth = healthy[..index]
+                .iter()
+                .filter(|it| it.experiment_kind == entry.experiment_kind)
+                .count();
+            Place { experiment_kind: entry.experiment_kind, nth }
         });
     places.filter(|place| find(listed, *place).is_none()).filter_map(explain).collect()
 }
 
-fn find(entries: &[Experiment], Place { promise, nth }: Place) -> Option<&Experiment> {
-    entries.iter().filter(|it| it.promise == promise).nth(nth)
+fn find(entries: &[Experiment], Place { experiment_kind, nth }: Place) -> Option<&Experiment> {
+    entries.iter().filter(|it| it.experiment_kind == experiment_kind).nth(nth)
 }
 
 fn obstacles<'a>(lab: &'a Lab<'_>) -> Vec<Obstacle<'a>> {

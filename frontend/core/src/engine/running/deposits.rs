@@ -182,7 +182,7 @@ impl Deposits {
     }
 
     /// Whether the client has had its update answered since `before`, or has only had to release.
-    pub(super) fn has_gone_on(&self, before: &Self, actor: Actor) -> bool {
+    pub(super) fn has_progressed(&self, before: &Self, actor: Actor) -> bool {
         let is_blocked =
             matches!(self.stop_reason, Some(StopReason::Blocked(it, _)) if it == actor);
         let has_released = self.client(actor).n_finished > before.client(actor).n_finished

@@ -28,7 +28,7 @@ pub struct SystemView {
     /// What is going on, for as long as the run does not stop at a verdict.
     pub(super) activity: Report,
     /// It is set while no fault has been injected.
-    pub(super) dare: Option<Dare>,
+    pub(super) prompt_choices: Option<PromptChoices>,
     /// Whether the gaps' ratings apply to this run. They are about a pause, and no other fault.
     pub shows_ratings: bool,
     pub verdict: Option<Report>,
@@ -38,7 +38,7 @@ pub struct SystemView {
 
 /// The two answers to a tab's question.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Dare {
+pub(super) struct PromptChoices {
     /// Where the tab's obvious fault strikes. The learner makes the moves that follow it.
     gap: Gap,
     show_me: Press,
@@ -80,18 +80,18 @@ impl SystemView {
             return verdict.clone();
         }
         let mut report = self.activity.clone();
-        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), &self.dare) {
-            (_, dare) if player.is_replaying() => {
+        match (self.gaps.iter().find(|gap| player.is_pending(&gap.press)), &self.prompt_choices) {
+            (_, prompt_choices) if player.is_replaying() => {
                 report.offers.clear();
-                if dare.is_some() {
+                if prompt_choices.is_some() {
                     report.causes =
                         vec!["Watch the diagram: this run injects its own faults.".to_owned()];
                 }
             }
             (Some(gap), Some(_)) => report.causes = vec![format!("Coming up: {}.", gap.label)],
-            (None, Some(Dare { gap, show_me })) => {
+            (None, Some(PromptChoices { gap, show_me })) => {
                 let topic = Topic::of(self.design);
-                report.headline = topic.dare().to_owned();
+                report.headline = topic.prompt_choices().to_owned();
                 report.offers = vec![
                     Control::new(topic.fault(), Press::Toggle(*gap)).primary_if(true),
                     Control::new("Show me", show_me.clone()),
@@ -106,7 +106,7 @@ impl SystemView {
     pub(super) fn notes(&self, player: &Player) -> String {
         let restart = "This is a new run from the opening balance. Undo returns to the last one.";
         let restart = player.has_started_over().then(|| restart.to_owned());
-        let is_announced = self.dare.is_some() && self.verdict.is_none();
+        let is_announced = self.prompt_choices.is_some() && self.verdict.is_none();
         let gaps = self.gaps.iter().filter(|gap| !is_announced && player.is_pending(&gap.press));
         let gaps =
             gaps.map(|gap| format!("Coming up, when the run next gets there: {}.", gap.label));

@@ -114,7 +114,7 @@ impl System {
         presses: impl IntoIterator<Item = Press>,
     ) -> bool {
         self.try_presses(player, presses)
-            .is_some_and(|[before, after]| after.has_gone_on(&before, stuck))
+            .is_some_and(|[before, after]| after.has_progressed(&before, stuck))
     }
 
     /// Whether a replay does no damage, neither where it stops nor once its faults have ended.

@@ -95,10 +95,10 @@ impl System {
 
     /// Whether one of the `stuck` clients has got to a result since `before`, or all of the `stuck`
     /// participants have.
-    pub(super) fn has_gone_on(&self, before: &Self, stuck: &[Actor]) -> bool {
+    pub(super) fn has_progressed(&self, before: &Self, stuck: &[Actor]) -> bool {
         let has_finished = match (&self.state, &before.state) {
             (State::Deposits(now), State::Deposits(before)) => {
-                stuck.iter().any(|it| now.has_gone_on(before, *it))
+                stuck.iter().any(|it| now.has_progressed(before, *it))
             }
             (State::Transfers(now), State::Transfers(before)) => {
                 let is_free = |it: &Actor| now.transfer.leg(*it) != Leg::InDoubt;

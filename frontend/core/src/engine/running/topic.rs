@@ -57,7 +57,7 @@ impl Topic {
         }
     }
 
-    pub(super) fn dare(self) -> &'static str {
+    pub(super) fn prompt_choices(self) -> &'static str {
         match self {
             Self::Lease => "Can you make a deposit disappear?",
             Self::Fencing => "Can you sneak in a stale token?",

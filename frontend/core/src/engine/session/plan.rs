@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lessons::catalogue::short::is_short;
+use lessons::catalog::short::is_short;
 use lessons::former_names;
 use lessons::lesson::{Goal, Lesson, Skipped, adapt_for_learner};
 use protocol::control::OutboxAction;

@@ -6,7 +6,7 @@ use strum::{EnumString, IntoStaticStr};
 /// keywords, such as `stale_write`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
-pub enum Promise {
+pub enum ExperimentKind {
     /// A holder pauses, and another client takes over.
     Pause,
     /// A candidate deletes a Kubernetes Lease, and takes over.
@@ -40,7 +40,7 @@ pub enum Promise {
     Program,
 }
 
-impl Promise {
+impl ExperimentKind {
     /// Whether each client retries its operation until it receives a successful response.
     pub(crate) fn has_retries(self) -> bool {
         matches!(self, Self::LostResponse | Self::Program)
@@ -48,7 +48,7 @@ impl Promise {
 
     /// Whether the experiment is about the last transfer that it starts.
     pub(crate) fn starts_transfer(self) -> bool {
-        use Promise::*;
+        use ExperimentKind::*;
         matches!(self, StaleTransfer | CoordinatorCrash | AcceptorCrash | NewPartition | Overspend)
     }
 }

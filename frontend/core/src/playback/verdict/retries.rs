@@ -9,7 +9,7 @@ use protocol::ids::NodeId;
 use protocol::invariant::{Invariant, Violation};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 
-use super::Promise;
+use super::ExperimentKind;
 use crate::playback::{Code, is_storage_loss};
 
 #[derive(Clone, Debug, Default)]
@@ -25,11 +25,13 @@ impl Retries {
         &mut self,
         index: usize,
         event: &TraceEvent,
-        promise: Option<Promise>,
+        experiment_kind: Option<ExperimentKind>,
     ) -> Option<usize> {
         let node = &event.node;
         match &event.kind {
-            kind if is_unkeyed(kind) && promise.is_some_and(Promise::has_retries) => {
+            kind if is_unkeyed(kind)
+                && experiment_kind.is_some_and(ExperimentKind::has_retries) =>
+            {
                 let client = NodeId::Client(sender_of(event.request.as_ref()?)?);
                 let first = *self.unacknowledged.entry((client, node.clone())).or_insert(index);
                 return (first != index).then_some(first);

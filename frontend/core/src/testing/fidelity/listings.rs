@@ -4,7 +4,7 @@
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::lesson::StepFocus;
 use protocol::trace::TraceKind;
 use serde_json::{Value, json};

@@ -1,12 +1,12 @@
 //! Finds the lesson, challenge or article that a line refers to by its slug, URL, title or number.
 
-use lessons::catalogue::Entry;
-use lessons::catalogue::short::{Version, full_slug};
+use lessons::catalog::Entry;
+use lessons::catalog::short::{Version, full_slug};
 use lessons::former_names;
 use room::plan::{Stop, TITLE_CHARS_MAX};
 
 use super::quote;
-use crate::catalog;
+use crate::workshop::stops;
 
 /// A page of the course.
 struct Candidate {
@@ -17,16 +17,16 @@ struct Candidate {
 
 impl Candidate {
     fn kind(&self) -> &'static str {
-        catalog::kind(&self.stop.content)
+        stops::kind(&self.stop.content)
     }
 
     /// The slug, the title, the title without its subtitle and any former title, in normalized form.
     fn names(&self) -> Vec<String> {
         let title = self.stop.title.as_str();
         let mut names =
-            vec![self.slug.clone(), title.to_owned(), catalog::without_subtitle(title).to_owned()];
+            vec![self.slug.clone(), title.to_owned(), stops::without_subtitle(title).to_owned()];
         for former in former_names::former_titles(full_slug(&self.slug)) {
-            let short = Version::of(&self.slug).map(|it| catalog::short_title(former, it));
+            let short = Version::of(&self.slug).map(|it| stops::short_title(former, it));
             names.push(short.unwrap_or_else(|| former.to_owned()));
         }
         names.iter().map(|name| normalize(name)).collect()
@@ -87,11 +87,11 @@ fn candidates(course: &[Entry]) -> impl Iterator<Item = Candidate> {
         Some(Candidate {
             slug: entry.slug.clone(),
             number: challenge.map(|index| index + 1).or(number),
-            stop: catalog::lesson(course, &entry.slug)?,
+            stop: stops::lesson(course, &entry.slug)?,
         })
     });
-    lessons.chain(catalog::ARTICLES.iter().filter_map(|(slug, _)| {
-        Some(Candidate { slug: (*slug).to_owned(), number: None, stop: catalog::article(slug)? })
+    lessons.chain(stops::ARTICLES.iter().filter_map(|(slug, _)| {
+        Some(Candidate { slug: (*slug).to_owned(), number: None, stop: stops::article(slug)? })
     }))
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a line is read only if it can mean one thing. Any other line is an error.
 
-use lessons::catalogue::Entry;
+use lessons::catalog::Entry;
 use room::plan::{Choices, Content, Plan, STOPS_MAX, Stop};
 
 use super::answers::Form;

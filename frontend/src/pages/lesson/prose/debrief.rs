@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use lessons::catalogue::short::is_short;
+use lessons::catalog::short::is_short;
 use lessons::lesson::{Lesson, SecondHalf};
 use lessons::papers::case::Case;
 use lessons::papers::citation::by_paper;

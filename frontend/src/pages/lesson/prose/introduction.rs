@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use frontend_core::catalog::without_subtitle;
+use frontend_core::stops::without_subtitle;
 use leptos::prelude::*;
-use lessons::catalogue::PATH_START;
+use lessons::catalog::PATH_START;
 use lessons::lesson::Lesson;
 
 use super::{is_attendee, selectable_variants};

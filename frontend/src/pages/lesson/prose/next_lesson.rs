@@ -1,9 +1,9 @@
 //! The links below the takeaways, the first of which Continue opens.
 
 use leptos::prelude::*;
-use lessons::catalogue::path;
-use lessons::catalogue::track;
-use lessons::catalogue::{self, Entry};
+use lessons::catalog::path;
+use lessons::catalog::track;
+use lessons::catalog::{self, Entry};
 use lessons::challenge::ChallengeSummary;
 
 use super::offers::{self, Offer};
@@ -78,7 +78,7 @@ fn links(
     is_done: impl Fn(&str) -> bool,
     room: Option<InRoom>,
 ) -> AnyView {
-    let with_entry = |offer: Offer| Some((offer, catalogue::find(course, offer.lesson())?));
+    let with_entry = |offer: Offer| Some((offer, catalog::find(course, offer.lesson())?));
     let offers: Vec<_> = offers::after(slug, &is_done).into_iter().filter_map(with_entry).collect();
     let Some((_, primary)) = offers.first() else {
         let (url, title) = match room {

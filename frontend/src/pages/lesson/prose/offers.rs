@@ -1,7 +1,7 @@
 //! Chooses what to offer after a lesson.
 
-use lessons::catalogue::path;
-use lessons::catalogue::track::{self, Place, Track};
+use lessons::catalog::path;
+use lessons::catalog::track::{self, Place, Track};
 use lessons::manifest;
 
 /// A lesson's slug, and the reason to offer it.
@@ -51,7 +51,7 @@ pub(super) fn after(slug: &str, is_done: impl Fn(&str) -> bool) -> Vec<Offer> {
 
 #[cfg(test)]
 mod tests {
-    use lessons::catalogue::PATH_START;
+    use lessons::catalog::PATH_START;
     use lessons::manifest::TRACKS;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! The questions in an attendee's notes, each with its premise, their vote and the answer.
 
-use frontend_core::catalog::without_subtitle;
+use frontend_core::stops::without_subtitle;
 use frontend_core::wording::plain;
 use leptos::prelude::*;
-use lessons::catalogue::short::{full_slug, is_short};
+use lessons::catalog::short::{full_slug, is_short};
 use lessons::html::escape_text;
 use lessons::lesson::{Lesson, StepFocus};
 use room::{Round, Topic};

@@ -2,7 +2,7 @@
 
 use frontend_core::wording::count;
 use leptos::prelude::*;
-use lessons::catalogue::short::full_slug;
+use lessons::catalog::short::full_slug;
 use lessons::challenge::Challenge;
 use lessons::lesson::Lesson;
 use room::plan::{Content, Stop};

@@ -10,7 +10,7 @@ use crate::table::{
     ColumnType::{Integer, Text},
     Rows, TableSchema, Tabled,
 };
-use crate::transaction::message::{Accepted, NoReason, Vote};
+use crate::transaction::message::{Accepted, NoVoteReason, Vote};
 
 /// An acceptor's state for one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -84,7 +84,7 @@ fn parse_vote(row: &[Cell]) -> Option<(Name, Name, Accepted)> {
     let (txn, account) = leg.as_text()?.split_once('/')?;
     let vote = match vote_text.as_text()? {
         "yes" => Vote::Yes,
-        reason => Vote::No(reason.parse::<NoReason>().ok()?),
+        reason => Vote::No(reason.parse::<NoVoteReason>().ok()?),
     };
     let accepted = Accepted { ballot: ballot.as_u64(), vote };
     Some((Name::try_from(txn).ok()?, Name::try_from(account).ok()?, accepted))

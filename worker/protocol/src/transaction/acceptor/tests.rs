@@ -1,7 +1,7 @@
 use super::*;
 use crate::rules::Rules as _;
 use crate::table::Tabled as _;
-use crate::transaction::message::NoReason;
+use crate::transaction::message::NoVoteReason;
 
 fn name(text: &str) -> Name {
     text.try_into().expect("a name")
@@ -70,7 +70,7 @@ fn lower_ballots_are_rejected_unless_the_rule_is_off() {
 fn record_round_trips_and_archived_promises_still_hold() {
     let mut harness = Harness::new(AcceptorRules::repaired());
     let account = node(ObjectKind::Account, "a");
-    harness.deliver(&account, accept("t", 0, Vote::No(NoReason::InsufficientFunds)));
+    harness.deliver(&account, accept("t", 0, Vote::No(NoVoteReason::InsufficientFunds)));
     harness.deliver(&account, ballot("t", 18));
     for n in 1..2 * TRANSACTIONS_MAX {
         assert_eq!(harness.deliver(&account, accept(&format!("t{n}"), 0, Vote::Yes)).len(), 1);

@@ -4,7 +4,7 @@
 //! vote. Transactions that are already prepared stay prepared until their coordinator decides.
 
 use super::{
-    Account, AccountRecord, AccountReply, DecidedBy, Grant, Name, NoReason, Output, SCOPES_MAX,
+    Account, AccountRecord, AccountReply, DecidedBy, Grant, Name, NoVoteReason, Output, SCOPES_MAX,
     TraceKind, decided,
 };
 use crate::fence::Claim;
@@ -21,15 +21,18 @@ enum Rejection {
 
 impl Account {
     /// Checks a PREPARE's fencing token. Returns the reason to vote no, if any.
-    pub(super) fn check_grant(&mut self, grant: Grant) -> Option<(NoReason, Option<DecidedBy>)> {
+    pub(super) fn check_grant(
+        &mut self,
+        grant: Grant,
+    ) -> Option<(NoVoteReason, Option<DecidedBy>)> {
         if !self.rules.fence_leases {
             return None;
         }
         let Grant { lease, token } = grant;
         Some(match self.admit(&lease, token, None).err()? {
-            Rejection::Fenced(_) => (NoReason::Fenced, decided!("fence_leases")),
-            Rejection::StorageLost => (NoReason::StorageLost, decided!("notice_lost_storage")),
-            Rejection::Full => (NoReason::Full, decided!("fence_leases")),
+            Rejection::Fenced(_) => (NoVoteReason::Fenced, decided!("fence_leases")),
+            Rejection::StorageLost => (NoVoteReason::StorageLost, decided!("notice_lost_storage")),
+            Rejection::Full => (NoVoteReason::Full, decided!("fence_leases")),
         })
     }
 

@@ -45,7 +45,7 @@ pub enum AccountInput {
     /// A message from the named transaction's coordinator.
     Received(Name, Message),
     /// A termination protocol message from a participant, an acceptor or a recovering coordinator.
-    Heard(NodeId, Message),
+    Message(NodeId, Message),
     /// An inquiry did not reach this transaction's coordinator.
     Undelivered(Name),
     /// The alarm fired.

@@ -144,7 +144,7 @@ fn response_to_a_decision_depends_on_hold_state_and_epoch() {
 
 #[test]
 fn abort_of_an_unknown_transaction_leaves_a_tombstone() {
-    for (on, vote) in [(true, Vote::No(NoReason::AlreadyAborted)), (false, Vote::Yes)] {
+    for (on, vote) in [(true, Vote::No(NoVoteReason::AlreadyAborted)), (false, Vote::Yes)] {
         let mut harness = Harness::new(TwoPhaseRules { abort_tombstone: on, ..repaired() }, 100);
         assert_eq!(harness.decide(Abort, 1), Unknown);
         assert_eq!(harness.prepare(-30, 1), vote);
@@ -157,10 +157,10 @@ fn retried_prepare_must_match_the_original() {
     assert_eq!(harness.prepare(-50, 1), Vote::Yes);
     assert_eq!(harness.prepare(-50, 1), Vote::Yes, "a duplicate is idempotent");
     assert_eq!(harness.account.record().reserved(), 50);
-    assert_eq!(harness.prepare(-90, 1), Vote::No(NoReason::OtherLeg));
-    assert_eq!(harness.prepare_leg(1, -50, 1), Vote::No(NoReason::OtherLeg));
+    assert_eq!(harness.prepare(-90, 1), Vote::No(NoVoteReason::OtherLeg));
+    assert_eq!(harness.prepare_leg(1, -50, 1), Vote::No(NoVoteReason::OtherLeg));
     harness.decide(Commit, 1);
-    assert_eq!(harness.prepare(-50, 2), Vote::No(NoReason::AlreadyCommitted));
+    assert_eq!(harness.prepare(-50, 2), Vote::No(NoVoteReason::AlreadyCommitted));
 
     let mut harness = Harness::new(published(), 100);
     assert_eq!(harness.prepare(-50, 1), Vote::Yes);
@@ -181,22 +181,22 @@ fn stored_epoch_rises_with_each_prepare() {
         harness.prepare(-50, 2);
         assert_eq!(harness.hold().fence, fence);
         assert_eq!(harness.decide(Abort, 1), answer, "P2: an ABORT from the first epoch");
-        assert_eq!(harness.prepare(-50, 0), Vote::No(NoReason::StaleCoordinator));
+        assert_eq!(harness.prepare(-50, 0), Vote::No(NoVoteReason::StaleCoordinator));
     }
 }
 
 #[test]
 fn votes_no_on_overdraft_overflow_or_unopened_account() {
     let mut harness = Harness::new(repaired(), 100);
-    assert_eq!(harness.prepare(-101, 1), Vote::No(NoReason::InsufficientFunds));
+    assert_eq!(harness.prepare(-101, 1), Vote::No(NoVoteReason::InsufficientFunds));
     assert_eq!(harness.hold().state, HoldState::Aborted, "a no vote is final");
-    assert_eq!(harness.prepare(-101, 2), Vote::No(NoReason::AlreadyAborted));
+    assert_eq!(harness.prepare(-101, 2), Vote::No(NoVoteReason::AlreadyAborted));
     let mut harness = Harness::new(repaired(), 100);
     assert_eq!(harness.prepare(-100, 1), Vote::Yes);
     let mut harness = Harness::new(repaired(), MAX_SAFE_INTEGER as i64);
-    assert_eq!(harness.prepare(1, 1), Vote::No(NoReason::Full), "the balance would overflow");
+    assert_eq!(harness.prepare(1, 1), Vote::No(NoVoteReason::Full), "the balance would overflow");
     let mut harness = Harness { account: Account::restore(None, repaired()), now_ms: 0 };
-    assert_eq!(harness.prepare(1, 1), Vote::No(NoReason::NotOpened));
+    assert_eq!(harness.prepare(1, 1), Vote::No(NoVoteReason::NotOpened));
     assert_eq!(*harness.account.record(), AccountRecord::default(), "nothing was written");
 }
 
@@ -204,7 +204,7 @@ fn votes_no_on_overdraft_overflow_or_unopened_account() {
 fn overdrawn_account_accepts_credits_but_not_debits() {
     // The account was overdrawn under the paper's rules (P1), which were then repaired.
     let mut harness = Harness::new(repaired(), -60);
-    assert_eq!(harness.prepare(-1, 1), Vote::No(NoReason::InsufficientFunds));
+    assert_eq!(harness.prepare(-1, 1), Vote::No(NoVoteReason::InsufficientFunds));
     let mut harness = Harness::new(repaired(), -60);
     assert_eq!(harness.prepare(20, 1), Vote::Yes);
 }
@@ -222,7 +222,7 @@ fn in_doubt_holds_are_bounded() {
     for n in 0..HOLDS_MAX {
         harness.step(prepare(n));
     }
-    assert_eq!(harness.prepare(-1, 1), Vote::No(NoReason::Full));
+    assert_eq!(harness.prepare(-1, 1), Vote::No(NoVoteReason::Full));
 }
 
 #[test]
@@ -256,7 +256,7 @@ fn archived_holds_still_deduplicate_messages() {
     assert_eq!(harness.account.record().holds.len(), COMPLETED_MAX);
     // Duplicates find the archived hold, so the debit is not applied twice.
     let vote = deliver(&mut harness, prepare(3));
-    let expected = Vote::No(NoReason::AlreadyCommitted);
+    let expected = Vote::No(NoVoteReason::AlreadyCommitted);
     assert!(matches!(vote, Some(Message::Vote { vote, .. }) if vote == expected), "{vote:?}");
     let ack = deliver(&mut harness, commit(3));
     assert!(matches!(ack, Some(Message::Ack { answer: Already, .. })), "{ack:?}");
@@ -399,7 +399,7 @@ fn fc31_claim_fences_off_older_grants() {
     let mut harness = Harness::new(TwoPhaseRules::repaired(), 100);
     let two: crate::ids::FencingToken = 2.try_into().expect("a token");
     assert_eq!(reply(harness.step(claim(2, None))), AccountReply::Claimed { token: two });
-    assert_eq!(vote_under(&mut harness, 1), Vote::No(NoReason::Fenced));
+    assert_eq!(vote_under(&mut harness, 1), Vote::No(NoVoteReason::Fenced));
     assert!(matches!(reply(harness.step(claim(1, None))), AccountReply::Fenced { .. }));
     assert_eq!(vote_under(&mut harness, 2), Vote::Yes);
 }
@@ -411,13 +411,13 @@ fn fc28_storage_loss_withholds_state_reports_and_requires_a_claim() {
     let mut harness = Harness { account: Account::restore(Some(record), rules), now_ms: 1_000 };
     let request = Message::StateRequest { transaction: Some(txn()) };
     let other = NodeId::Object(ObjectKind::Account, "b".try_into().expect("a name"));
-    let effects = harness.step(AccountInput::Heard(other, request));
+    let effects = harness.step(AccountInput::Message(other, request));
     assert!(!effects.iter().any(|effect| matches!(effect, Effect::Send { .. })), "{effects:?}");
     // The high-water marks are lost too.
-    assert_eq!(vote_under(&mut harness, 3), Vote::No(NoReason::StorageLost));
+    assert_eq!(vote_under(&mut harness, 3), Vote::No(NoVoteReason::StorageLost));
     assert_eq!(reply(harness.step(claim(3, None))), AccountReply::StorageLost { n_losses: 1 });
     assert!(matches!(reply(harness.step(claim(4, Some(1)))), AccountReply::Claimed { .. }));
-    assert_eq!(vote_under(&mut harness, 3), Vote::No(NoReason::Fenced));
+    assert_eq!(vote_under(&mut harness, 3), Vote::No(NoVoteReason::Fenced));
     let record = harness.account.record();
     assert_eq!(AccountRecord::from_rows(&record.to_rows()).as_ref(), Some(record));
 }

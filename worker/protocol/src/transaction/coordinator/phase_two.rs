@@ -1,7 +1,7 @@
 //! Phase two: broadcasts the decision, and retries with backoff until all participants ACK.
 
 use super::{
-    Answer, Decision, Finishing, Flight, Message, Name, NoReason, Output, Phase, TraceKind,
+    Answer, Decision, Finishing, Flight, Message, Name, NoVoteReason, Output, Phase, TraceKind,
     TxnCoordinator, TxnInput, TxnLeg, Vote, backoff_ms, decided,
 };
 
@@ -52,7 +52,7 @@ impl TxnCoordinator {
                 self.handle_precommitted(now_ms, account, *attempt, out);
             }
             Message::Prepare { leg, attempt, .. } => {
-                let vote = Vote::No(NoReason::Unreachable);
+                let vote = Vote::No(NoVoteReason::Unreachable);
                 self.handle_vote(now_ms, account, (*attempt, *leg), vote, out);
             }
             Message::Commit { attempt, .. } | Message::Abort { attempt, .. } => {
@@ -129,7 +129,7 @@ impl TxnCoordinator {
             None if self.has_acceptors() => self.lead_ballot(out),
             None if phase == Phase::Precommit => self.resume_precommit(now_ms, out),
             None if self.rules.alarm_records_abort_first => {
-                self.record.reason = Some(NoReason::VoteDeadline.as_str().to_owned());
+                self.record.reason = Some(NoVoteReason::VoteDeadline.as_str().to_owned());
                 self.record_decision(now_ms, attempt, Decision::Abort, out);
             }
             None => self.send_decision(now_ms, attempt, Decision::Abort, out),

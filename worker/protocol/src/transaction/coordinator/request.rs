@@ -116,7 +116,7 @@ pub enum TxnInput {
     /// A message from the named participant.
     Received(Name, Message),
     /// A message from the named acceptor.
-    Heard(Name, Message),
+    Message(Name, Message),
     /// A message could not be delivered to the named participant.
     Undelivered(Name, Message),
     /// Sets the alarm and broadcasts the decision. A separate step only with

@@ -138,7 +138,7 @@ fn no_vote_or_undelivered_prepare_aborts() {
     for rules in [published(), repaired()] {
         let mut harness = Harness::new(rules);
         harness.run();
-        harness.vote("a", 1, Vote::No(NoReason::InsufficientFunds));
+        harness.vote("a", 1, Vote::No(NoVoteReason::InsufficientFunds));
         harness.vote("b", 1, Vote::Yes);
         let reason = "insufficient_funds: a".to_owned();
         assert_eq!(harness.replies, [TxnReply::Aborted { reason, mixed: vec![] }]);
@@ -262,7 +262,7 @@ fn conflicting_heuristic_decision_is_reported_as_mixed_immediately() {
         harness.step(TxnInput::Received(name("b"), message));
     };
     let a_votes_no = |harness: &mut Harness| {
-        harness.vote("a", 1, Vote::No(NoReason::InsufficientFunds));
+        harness.vote("a", 1, Vote::No(NoVoteReason::InsufficientFunds));
         harness.vote("b", 1, Vote::Yes);
     };
     let reason = "insufficient_funds: a".to_owned();

@@ -7,7 +7,7 @@ use protocol::transaction::Decision;
 use crate::analysis::explain::outcome::{Effect, Outcome};
 use crate::playback::transfer::{Progress, coordinator};
 use crate::playback::trip::Fate;
-use crate::playback::verdict::Promise;
+use crate::playback::verdict::ExperimentKind;
 use crate::playback::{Code, Names, Playback, Snapshot, State, Transaction};
 use crate::wording::{capitalize, decision_name, dollars};
 
@@ -21,7 +21,8 @@ pub(super) fn turn(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Opti
         true => format!("delivers the {} in its log", decision_name(decision)),
         false => format!("sends {} without logging it", decision_name(decision)),
     };
-    let is_recovery = matches!(outcome.promise, Promise::Restart | Promise::Heal);
+    let is_recovery =
+        matches!(outcome.experiment_kind, ExperimentKind::Restart | ExperimentKind::Heal);
     let sender = log.trip(*index).and_then(|trip| trip.message.from.as_ref());
     let is_delivery = is_recovery && sender == Some(&coordinator);
     let (actor, action) = match event.kind {
@@ -35,7 +36,7 @@ pub(super) fn turn(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Opti
             (&event.node, format!("decides {decision} alone, knowing of {known} PRECOMMIT"))
         }
         TraceKind::DecisionRecorded { decision: Decision::Abort, .. }
-            if outcome.promise == Promise::Restart
+            if outcome.experiment_kind == ExperimentKind::Restart
                 && log.at(outcome.fault).node == coordinator
                 && logged.is_none() =>
         {
@@ -43,7 +44,7 @@ pub(super) fn turn(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Opti
         }
         // After a vote, the transfer's result says the same.
         TraceKind::DecisionRecorded { decision, .. }
-            if is_recovery || outcome.promise == Promise::Partition =>
+            if is_recovery || outcome.experiment_kind == ExperimentKind::Partition =>
         {
             (&coordinator, format!("logs {}", decision_name(decision)))
         }
@@ -53,8 +54,9 @@ pub(super) fn turn(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> Opti
         TraceKind::HoldAborted { .. } if is_delivery => (&coordinator, delivers(Decision::Abort)),
         _ => return None,
     };
-    let is_subject = matches!(outcome.promise, Promise::Restart | Promise::Timeout)
-        && outcome.subject(log) == Some(actor);
+    let is_subject =
+        matches!(outcome.experiment_kind, ExperimentKind::Restart | ExperimentKind::Timeout)
+            && outcome.subject(log) == Some(actor);
     Some(if is_subject { action } else { format!("{} {action}", names.phrase(actor)) })
 }
 
@@ -73,7 +75,10 @@ pub(super) fn result(log: &Playback, outcome: &Outcome<'_>, progress: &Progress)
         progress.in_doubt.iter().map(|account| capitalize(account.name())).collect();
     let (is, names) = (if names.len() == 1 { "is" } else { "are" }, names.join(" and "));
     // Any other fault is itself the reason for the doubt.
-    let is_remedy = matches!(outcome.promise, Promise::Restart | Promise::Heal | Promise::Timeout);
+    let is_remedy = matches!(
+        outcome.experiment_kind,
+        ExperimentKind::Restart | ExperimentKind::Heal | ExperimentKind::Timeout
+    );
     Some(match obstacle(&snapshot, progress).filter(|_| is_remedy) {
         Some(obstacle) => format!("{names} {is} still in doubt, because {obstacle}."),
         None if progress.can_terminate => format!("{names} voted yes, and {is} in doubt."),

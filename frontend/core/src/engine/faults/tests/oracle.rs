@@ -13,7 +13,7 @@ use test_support::sweep;
 
 use super::books::{Books, stores_money};
 use super::captions;
-use super::promises::is_transfer;
+use super::outcomes::is_transfer;
 use super::run::{Run, Screen};
 use crate::diagram::layout::grid::tests::all_rows;
 use crate::engine::faults::Experiment;

@@ -10,7 +10,7 @@ use script::runner::experiment;
 use script::sim_driver::{SimDriver, block_on};
 use script::{Script, parse_command};
 
-use super::promises;
+use super::outcomes;
 use crate::analysis::explain::{self, caption};
 use crate::diagram::layout::grid::tests::{assert_in_order, check, visible_rows};
 use crate::engine::faults::{Experiment, FaultList, Lab, WAIT_MAX_MS, list};
@@ -90,7 +90,7 @@ impl Run {
         if self.driver.now_ms() - began_ms > WAIT_MAX_MS {
             return Err(problem("too slow"));
         }
-        promises::check(entry, self.log.names(), self.driver.world().log(), start)
+        outcomes::check(entry, self.log.names(), self.driver.world().log(), start)
             .map_err(problem)?;
         let screen = self.screen(&Lesson::default(), None).ok_or(problem("nothing to draw"))?;
         check(&self.log, &screen.snapshot, &entry.title);

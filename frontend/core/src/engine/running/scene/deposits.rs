@@ -7,7 +7,7 @@ mod report;
 use crate::engine::program::{Line, Program};
 use crate::engine::running::deposits::{CLIENTS, Deposits};
 use crate::engine::running::model::Model as _;
-use crate::engine::running::scene::{Control, Dare, Report, SystemView};
+use crate::engine::running::scene::{Control, PromptChoices, Report, SystemView};
 use crate::engine::running::{Actor, Fault, Gap, Guard, Move, Press, System};
 use crate::engine::stage::{self, Change, Listing, Marker};
 use crate::playback::Tone;
@@ -27,7 +27,7 @@ impl Deposits {
             gaps: CLIENTS.into_iter().flat_map(gaps).collect(),
             cards: CLIENTS.iter().chain(self.services()).flat_map(card).collect(),
             activity: self.activity(),
-            dare: self.story.faults.is_empty().then(|| Dare {
+            prompt_choices: self.story.faults.is_empty().then(|| PromptChoices {
                 gap: Gap { actor: Actor::A, before: self.update_position() },
                 show_me: Press::Replay(self.trial(Fault::Pause)),
             }),

@@ -3,7 +3,7 @@
 mod facts;
 mod report;
 
-use crate::engine::running::scene::{Control, Dare, Report, SystemView};
+use crate::engine::running::scene::{Control, PromptChoices, Report, SystemView};
 use crate::engine::running::transfers::progress::Message;
 use crate::engine::running::transfers::{AMOUNT, Action, Line, Transfers};
 use crate::engine::running::{Actor, Design, Entry, Gap, Move, Outcome, System};
@@ -51,7 +51,7 @@ impl Transfers {
             ]
             .concat(),
             activity: self.activity(system),
-            dare: is_healthy.then(|| Dare {
+            prompt_choices: is_healthy.then(|| PromptChoices {
                 gap: Gap { actor: Actor::Coordinator, before: Line::TellAlice as usize },
                 show_me: Entry::Outcome(Outcome::InDoubt).press(system.record.settings),
             }),

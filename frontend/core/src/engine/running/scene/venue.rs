@@ -111,7 +111,7 @@ impl System {
             fold_away(&mut controls);
         }
         // Once the run is healthy again, it has nothing to compare.
-        let is_comparable = view.dare.is_none() || player.is_replaying();
+        let is_comparable = view.prompt_choices.is_none() || player.is_replaying();
         stage::Scene {
             listings: vec![view.listing.clone()],
             report: stage::Report {
@@ -175,7 +175,7 @@ impl SystemView {
     fn how_to_continue(&self) -> String {
         let is_paused = self.cards.iter().any(|it| it.act == Some(Act::Resume));
         let resume = if is_paused { ", or Resume to end the pause" } else { "" };
-        match self.dare {
+        match self.prompt_choices {
             None => format!("Press Run or Step to continue{resume}."),
             Some(_) => String::new(),
         }

@@ -2,7 +2,7 @@
 
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
-use protocol::transaction::message::{NoReason, Vote};
+use protocol::transaction::message::{NoVoteReason, Vote};
 use script::runner::delivery::{HeldMessage, held_messages};
 
 use super::{AMOUNT, PARTICIPANTS, TOTAL};
@@ -44,10 +44,10 @@ pub(in crate::engine::running) struct Progress {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::engine::running) enum Leg {
     #[default]
-    Unasked,
+    NotPrepared,
     InDoubt,
     /// It has carried out the coordinator's decision.
-    Told,
+    Decided,
     GaveUp,
 }
 
@@ -158,7 +158,7 @@ impl Progress {
                 let voter = PARTICIPANTS.into_iter().find(|it| it.id() == account.as_str());
                 match vote {
                     Vote::Yes => self.voters.extend(voter),
-                    Vote::No(NoReason::Unreachable) => self.unreached = voter,
+                    Vote::No(NoVoteReason::Unreachable) => self.unreached = voter,
                     Vote::No(_) => {}
                 }
             }
@@ -172,9 +172,9 @@ impl Progress {
             TransactionDone { .. } => self.is_done = true,
             Prepared { .. } => *leg = Leg::InDoubt,
             HoldResolved { .. } => *leg = Leg::GaveUp,
-            HoldAborted { .. } if *leg == Leg::InDoubt => *leg = Leg::Told,
+            HoldAborted { .. } if *leg == Leg::InDoubt => *leg = Leg::Decided,
             HoldCommitted { balance, .. } => {
-                (*leg, self.balances[actor.index()]) = (Leg::Told, *balance);
+                (*leg, self.balances[actor.index()]) = (Leg::Decided, *balance);
             }
             DecisionInquired { .. } => self.has_inquiry = true,
             MessageDropped { .. } => {

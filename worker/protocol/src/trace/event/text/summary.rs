@@ -3,8 +3,8 @@
 //! A vote or an epoch exists only in its message's `summary`, so that wording is a stored format. A
 //! round-trip test keeps each decoder in step with the code that writes the text.
 
-use crate::event::TraceKind;
 use crate::ids::{FencingToken, Label, Name};
+use crate::trace::TraceKind;
 use crate::transaction::Decision;
 use crate::transaction::message::{Answer, Vote};
 use crate::transaction::three_phase::ParticipantState;

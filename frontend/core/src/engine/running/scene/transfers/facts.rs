@@ -9,11 +9,11 @@ use crate::wording::dollars;
 
 /// What a participant knows about the transfer.
 enum Knowledge {
-    Unasked,
+    NotPrepared,
     InDoubt {
         has_vote_arrived: bool,
     },
-    Told(Decision),
+    Decided(Decision),
     /// An operator has decided for it.
     Forced,
 }
@@ -81,8 +81,8 @@ impl Transfers {
                 has_vote_arrived: transfer.has_vote_arrived[participant.index()],
             },
             (Leg::GaveUp, _) => Knowledge::Forced,
-            (Leg::Told, Some(decision)) => Knowledge::Told(decision),
-            (Leg::Told | Leg::Unasked, _) => Knowledge::Unasked,
+            (Leg::Decided, Some(decision)) => Knowledge::Decided(decision),
+            (Leg::Decided | Leg::NotPrepared, _) => Knowledge::NotPrepared,
         }
     }
 
@@ -101,18 +101,18 @@ impl Transfers {
             false => " without an ACK getting through",
         };
         match self.knowledge(participant) {
-            Knowledge::Unasked => "never voted".to_owned(),
+            Knowledge::NotPrepared => "never voted".to_owned(),
             Knowledge::InDoubt { has_vote_arrived: true } => {
                 "voted yes but got no decision".to_owned()
             }
             Knowledge::InDoubt { has_vote_arrived: false } => {
                 format!("stored {vote} that never arrived, and got no decision")
             }
-            Knowledge::Told(Decision::Commit) => format!("committed{ack}"),
-            Knowledge::Told(Decision::Abort) if participant == self.transfer.payer() => {
+            Knowledge::Decided(Decision::Commit) => format!("committed{ack}"),
+            Knowledge::Decided(Decision::Abort) if participant == self.transfer.payer() => {
                 format!("aborted and freed the {}{ack}", dollars(AMOUNT))
             }
-            Knowledge::Told(Decision::Abort) => format!("aborted{ack}"),
+            Knowledge::Decided(Decision::Abort) => format!("aborted{ack}"),
             Knowledge::Forced if is_commit => format!("{was} forced to abort, against the log"),
             Knowledge::Forced => format!("{was} forced to abort, on a guess"),
         }

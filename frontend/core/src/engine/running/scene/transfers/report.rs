@@ -114,7 +114,7 @@ impl Transfers {
             return Report::new(Tone::Fault, headline).noting([way_out]);
         };
         let other = stuck.peer();
-        let aside = (transfer.leg(other) == Leg::Told).then(|| {
+        let aside = (transfer.leg(other) == Leg::Decided).then(|| {
             format!("In this version of the protocol, {stuck} can't ask {other} for the decision.")
         });
         Report { link: Some(CONSENSUS), ..Report::new(Tone::Warning, headline) }
