@@ -78,7 +78,7 @@ pub struct Lesson {
     /// The runs of the repairs that the learner can choose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Attempts>,
-    /// What a step with [`Replacement::Designs`](crate::lesson::Replacement::Designs) compares.
+    /// What a step with [`Replacement::Designs`] compares.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub designs: Option<Designs>,
     /// The questions that a presenter can answer with one of the attempts.

@@ -1,6 +1,6 @@
 //! A workshop room's Durable Object: connections, storage and broadcasts. The rules are in
-//! [`protocol::room`], where an `AttendeeId` identifies an attendee and `driver` means presenter. An
-//! attendee who has shown the room's key is a host.
+//! the `room` crate, where an `AttendeeId` identifies an attendee. An attendee who has shown the
+//! room's key is a host.
 //!
 //! Invariant: attendees, votes and the presenter's position are persisted before they are
 //! broadcast. After hibernation, the socket attachments tell who is connected.
