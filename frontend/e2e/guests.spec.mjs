@@ -52,7 +52,8 @@ test(
       await own.getByText("This guest lab is full").waitFor();
       await own.reload();
       await own.getByRole("link", { name: "Create a lab" }).waitFor();
-      await own.getByText(/^Event (\d{3}) of \1$/).waitFor();
+      const { last_seq } = await (await holder.server.fetch(labs[0])).json();
+      await own.getByText(`Event ${last_seq} of ${last_seq}`, { exact: true }).waitFor();
       await own.close();
       await until(async () => (await (await holder.server.fetch("/api/usage")).json()).guest_available === 0);
 

@@ -12,8 +12,6 @@ use crate::client::lab_view::LabView;
 
 /// A full lab logs nothing more, so the page checks once the log has been quiet for this long.
 const QUIET_MS: u32 = 3_000;
-/// A check uses some of the limit too, so it waits until the new events might have used the rest.
-const USAGE_PER_EVENT: u64 = 20;
 
 pub(super) fn notice(lab_view: LabView, status: RwSignal<Option<LabInfo>>) -> AnyView {
     let n_events = Memo::new(move |_| lab_view.playback.with(Playback::len) as u64);
@@ -29,7 +27,8 @@ pub(super) fn notice(lab_view: LabView, status: RwSignal<Option<LabInfo>>) -> An
                 }
             });
         };
-        let may_be_full = n_events.saturating_sub(last_seq) * USAGE_PER_EVENT > guest_usage_left?;
+        // A lab also stops early if it cannot reserve more of the guest budget, so any event may be its last.
+        let may_be_full = guest_usage_left.is_some() && n_events > last_seq;
         timer.set_value(may_be_full.then(|| Timeout::new(QUIET_MS, check)));
         Some(())
     });
