@@ -28,8 +28,8 @@ mod view;
 
 pub use attempt::{Attempt, fixes, verdict};
 pub use error::Error;
-pub use request::{Query, Request, Response, respond};
-pub use view::{Actor, Advice, Choice, CodeLine, FixVerdict, Miss, MoveKind, Tone, View};
+pub use request::{Request, Response, respond};
+pub use view::{Actor, Advice, Choice, CodeLine, FixVerdict, Miss, MoveKind, View};
 
 /// The challenges, in order: five on leases and fencing, then five on two-phase commit.
 pub const SLUGS: [&str; 10] = [

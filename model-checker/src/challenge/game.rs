@@ -44,7 +44,7 @@ pub(super) trait Game {
         false
     }
 
-    /// Describes an offered move. The caller assigns its slot, which depends on the earlier moves.
+    /// Describes an offered move.
     fn choice(&self, state: &Self::State, offered: Self::Move) -> Choice;
 
     /// The actors after `moves`.

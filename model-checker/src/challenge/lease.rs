@@ -232,7 +232,9 @@ impl Game for LeaseGame {
             Move::Run(client) => {
                 let name = CLIENTS[client];
                 let has_ended = self.next_line(state, client).is_none();
-                let note = has_ended.then(|| actors::status(self, state, client).0.to_owned());
+                let end =
+                    if state.clients[client].position.is_some() { "finished" } else { "gave up" };
+                let note = has_ended.then(|| end.to_owned());
                 (format!("Run {name}'s next line"), Some(name.to_owned()), note)
             }
             Move::DropResponse(client) => {
@@ -244,12 +246,6 @@ impl Game for LeaseGame {
             }
         };
         let is_enabled = self.is_enabled(state, offered);
-        let line = match offered {
-            Move::Run(client) => self
-                .next_line(state, client)
-                .map(|line| actors::text(self, &self.programs[client], line)),
-            Move::DropResponse(_) | Move::Expire => None,
-        };
         let kind = match offered {
             Move::Run(client) => MoveKind::Step {
                 client: CLIENTS[client].to_owned(),
@@ -258,7 +254,7 @@ impl Game for LeaseGame {
             Move::Expire => MoveKind::Pause(state.holder().map(|it| CLIENTS[it].to_owned())),
             Move::DropResponse(_) => MoveKind::Other,
         };
-        Choice { id: offered.to_string(), label, actor, is_enabled, note, line, slot: 0, kind }
+        Choice { id: offered.to_string(), label, actor, is_enabled, note, kind }
     }
 
     fn actors(&self, moves: &[Move]) -> Vec<Actor> {

@@ -1,7 +1,5 @@
 //! Plays move IDs in any [`Game`], and hides its state and move types.
 
-use std::collections::BTreeMap;
-
 use super::game::Game;
 use super::solver::solve;
 use super::{Advice, Error, FixVerdict, MOVES_MAX, Miss, View};
@@ -51,10 +49,6 @@ impl<G: Game + Send + Sync> Playable for G {
         let is_won = self.is_won(state);
         let offered = if is_won { Vec::new() } else { self.offered(state) };
         let mut choices: Vec<_> = offered.iter().map(|next| self.choice(state, *next)).collect();
-        let slots = history.slots();
-        for choice in &mut choices {
-            choice.slot = slots[&choice.id];
-        }
         if ids.len() == MOVES_MAX {
             for choice in &mut choices {
                 choice.is_enabled = false;
@@ -96,13 +90,7 @@ impl<G: Game + Send + Sync> Playable for G {
                 Some(lengths.partition_point(|n_moves| win_after(*n_moves).is_some()))
             }
         };
-        let next = win.as_ref().and_then(|win| win.first());
-        Advice {
-            fewest_moves,
-            next_label: next.map(|next| self.choice(history.state(), *next).label),
-            win: win.as_deref().map(move_ids),
-            last_winnable,
-        }
+        Advice { fewest_moves, win: win.as_deref().map(move_ids), last_winnable }
     }
 
     fn miss(&self, ids: &[String]) -> Option<Miss> {
@@ -168,21 +156,6 @@ impl<'a, G: Game> History<'a, G> {
         }
         let mut offered = game.offered(state).into_iter();
         offered.find(|next| next.to_string() == id && game.is_enabled(state, *next))
-    }
-
-    /// The slot of each move on offer, by ID. A new move takes the first free slot.
-    fn slots(&self) -> BTreeMap<String, usize> {
-        let mut slots = BTreeMap::new();
-        for state in &self.states {
-            let offered = move_ids(&self.game.offered(state));
-            slots.retain(|id, _| offered.contains(id));
-            for id in offered {
-                let is_taken = |slot: &usize| slots.values().any(|taken| taken == slot);
-                let free = (0..slots.len()).take_while(is_taken).count();
-                slots.entry(id).or_insert(free);
-            }
-        }
-        slots
     }
 
     fn push(&mut self, next: G::Move) {

@@ -5,14 +5,13 @@ use serde::{Deserialize, Serialize};
 use crate::replay::Replay;
 
 /// An attempt after its last move.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct View {
     /// The IDs of the moves played so far.
     pub moves: Vec<String>,
     /// The actors whose code is shown.
     pub actors: Vec<Actor>,
     /// The code of the services that the actors call. They have no moves.
-    #[serde(default)]
     pub services: Vec<Actor>,
     /// The moves on offer, in a stable order. Empty after a win.
     pub choices: Vec<Choice>,
@@ -27,7 +26,6 @@ pub struct View {
     /// Whether the coordinator's epoch is part of the challenge.
     pub has_epochs: bool,
     /// Whether the clients write without their fencing tokens.
-    #[serde(default)]
     pub is_unfenced: bool,
     /// The script that draws this attempt, with one step per move. A win has further steps, which
     /// show the damage. The script for a prefix of the moves is a prefix of this text.
@@ -35,33 +33,18 @@ pub struct View {
 }
 
 /// A client, a coordinator or a participant.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Actor {
     /// The actor's name in the script: `A`.
     pub id: String,
     /// The display name: "Client A".
     pub name: String,
-    /// The actor's state in a few words: "holds the lease". May be empty.
-    pub status: String,
-    /// How to style the status.
-    pub tone: Tone,
     /// The code that the actor runs.
     pub code: Vec<CodeLine>,
 }
 
-/// The style of a status.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Tone {
-    /// The actor hasn't started, or has finished.
-    Neutral,
-    /// The actor is working normally.
-    Active,
-    /// The actor is stale, in doubt or down.
-    Warning,
-}
-
 /// A line of an actor's code.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodeLine {
     /// Pseudocode, which may be indented.
     pub text: String,
@@ -78,7 +61,7 @@ impl CodeLine {
 }
 
 /// A move on offer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
     /// The ID for links: lowercase letters, digits and hyphens.
     pub id: String,
@@ -90,20 +73,12 @@ pub struct Choice {
     pub is_enabled: bool,
     /// The move's budget ("0 of 1 left"), or why it is disabled.
     pub note: Option<String>,
-    /// The line of the actor's code that the move runs.
-    #[serde(default)]
-    pub line: Option<String>,
-    /// The button's position, from 0. A move keeps it for as long as it is on offer, so the slots of
-    /// a view can have gaps.
-    #[serde(default)]
-    pub slot: usize,
     /// What the move does, and to which actor or message.
-    #[serde(default)]
     pub kind: MoveKind,
 }
 
 /// What a move does. Actors are named by their [`Actor::id`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoveKind {
     /// A client runs its next line.
     Step {
@@ -136,7 +111,6 @@ pub enum MoveKind {
         fails: bool,
     },
     /// Only the label describes the move.
-    #[default]
     Other,
 }
 
@@ -156,8 +130,6 @@ pub struct Advice {
     pub fewest_moves: Option<usize>,
     /// A shortest win from the current state: empty after a win, and `None` if no win is left.
     pub win: Option<Vec<String>>,
-    /// The label of that win's first move.
-    pub next_label: Option<String>,
     /// The length of the longest prefix of the moves that still has a win.
     pub last_winnable: Option<usize>,
 }

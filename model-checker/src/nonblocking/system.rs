@@ -10,7 +10,7 @@ use protocol::transaction::account::{Account, AccountInput, AccountRecord, HoldS
 use protocol::transaction::coordinator::{Phase, TxnCoordinator, TxnInput};
 use protocol::transaction::message::Message;
 
-use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, Protocol, TRANSACTION, name};
+use super::{ACCOUNTS, NonblockingBounds, NonblockingModel, TRANSACTION, name};
 use crate::hashed_arc::HashedArc;
 use crate::model::Model;
 use crate::model::Property as _;
@@ -429,15 +429,5 @@ impl NonblockingModel {
         }
         state.check_properties();
         Some(state)
-    }
-}
-
-impl Protocol {
-    /// The display name.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::ThreePhase => "three-phase commit",
-            Self::Paxos => "Paxos Commit",
-        }
     }
 }

@@ -105,13 +105,6 @@ impl TransferState {
         self.property_bits
     }
 
-    /// Whether the last step violated an invariant.
-    pub fn is_broken(&self) -> bool {
-        TransferProperty::ALL
-            .iter()
-            .any(|property| property.is_always() && self.is_flagged(*property))
-    }
-
     /// The messages in flight, sorted.
     pub fn network(&self) -> &[InFlight] {
         &self.network

@@ -4,9 +4,7 @@
 
 use leptos::prelude::*;
 use lessons::challenge::{Challenge, Fix};
-use model_checker::challenge::{
-    Advice, Attempt, Error, FixVerdict, Query, Request, Response, View,
-};
+use model_checker::challenge::{Advice, Attempt, Error, FixVerdict, Request, Response, View};
 
 use super::checker::Checker;
 use super::lab::Lab;
@@ -189,10 +187,11 @@ impl Game {
     /// one, so the advice for an earlier move answers while the model checker is still searching.
     pub(super) fn last_winnable(self) -> Option<usize> {
         let place = self.place.read();
-        self.checker.responses.read().iter().find_map(|(request, response)| match response {
-            Response::Advice(Advice { win: None, last_winnable, .. }) => {
-                last_winnable.filter(|_| place.attack.starts_with(&request.moves))
-            }
+        self.checker.responses.read().iter().find_map(|exchange| match exchange {
+            (
+                Request::Advice { moves, .. },
+                Response::Advice(Advice { win: None, last_winnable, .. }),
+            ) => last_winnable.filter(|_| place.attack.starts_with(moves)),
             _ => None,
         })
     }
@@ -318,14 +317,16 @@ impl Game {
 
 fn request_for(slug: &str, place: &Place) -> Option<Request> {
     match &place.screen {
-        Screen::Attack => Some(Request::new(slug, None, &place.attack, Query::Advice)),
+        Screen::Attack => {
+            Some(Request::Advice { challenge: slug.to_owned(), moves: place.attack.clone() })
+        }
         Screen::Verdict(fix) => Some(verdict_request(slug, fix)),
         Screen::Fixes | Screen::Retry(_) => None,
     }
 }
 
 fn verdict_request(slug: &str, fix: &str) -> Request {
-    Request::new(slug, Some(fix), &[], Query::Verdict)
+    Request::Verdict { challenge: slug.to_owned(), fix: fix.to_owned() }
 }
 
 /// The fix and the moves that the diagram shows, given the model checker's response for `place`.

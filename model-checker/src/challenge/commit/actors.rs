@@ -1,8 +1,7 @@
-//! The code of the app, the coordinators and the participants, with their results and status.
+//! The code of the app, the coordinators and the participants, with their results.
 
 use protocol::trace::TraceKind;
 use protocol::transaction::Decision;
-use protocol::transaction::account::HoldState;
 use protocol::transaction::coordinator::Phase;
 use protocol::transaction::message::{Answer, Message, Vote};
 
@@ -12,7 +11,7 @@ use super::moves::{APP, Move};
 use super::system::Event;
 use super::{ACCOUNTS, CommitGame, Handler, NAMES, State, TRANSACTIONS};
 use crate::challenge::game::{Game as _, dollars};
-use crate::challenge::{Actor, CodeLine, Tone};
+use crate::challenge::{Actor, CodeLine};
 
 pub(super) fn describe(game: &CommitGame, moves: &[Move]) -> Vec<Actor> {
     let opening = game.opening();
@@ -33,18 +32,6 @@ pub(super) fn describe(game: &CommitGame, moves: &[Move]) -> Vec<Actor> {
     let accounts = game.controlled_accounts().iter();
     actors.extend(accounts.map(|account| participant(game, &state, &events, *account)));
     actors
-}
-
-/// The line that a move runs. `None` for a fault.
-pub(super) fn line_of(game: &CommitGame, offered: Move) -> Option<String> {
-    let handler = match offered {
-        Move::Deliver(message) => handler_of(message.route.kind)?,
-        Move::Timeout(_) => Handler::Timeout,
-        Move::Retry => return Some(retry_line(game)),
-        Move::Fail(_) | Move::VoteTimeout | Move::Crash | Move::Restart => return None,
-    };
-    let mut lines = game.participant_code.iter().chain(&game.coordinator_code);
-    lines.find(|(other, _)| *other == handler).map(|(_, text)| text.trim().to_owned())
 }
 
 fn handler_of(kind: Kind) -> Option<Handler> {
@@ -82,22 +69,16 @@ fn app(game: &CommitGame, state: &State) -> Actor {
         let comment = (!is_current).then(|| "sent".to_owned());
         code.push(CodeLine { text: retry_line(game), comment, is_current });
     }
-    Actor {
-        id: APP.to_owned(),
-        name: APP.to_owned(),
-        status: String::new(),
-        tone: Tone::Neutral,
-        code,
-    }
+    Actor { id: APP.to_owned(), name: APP.to_owned(), code }
 }
 
 fn coordinator(game: &CommitGame, state: &State, events: &[Event]) -> Actor {
     let record = state.coordinator(0);
-    let (status, tone, current) = match record.phase {
-        _ if state.is_down => ("down", Tone::Warning, None),
-        Phase::Commit | Phase::Abort => ("has decided", Tone::Active, Some(Handler::Acks)),
-        Phase::DoneCommit | Phase::DoneAbort => ("finished", Tone::Neutral, None),
-        _ => ("collecting votes", Tone::Active, Some(Handler::Votes)),
+    let current = match record.phase {
+        _ if state.is_down => None,
+        Phase::Commit | Phase::Abort => Some(Handler::Acks),
+        Phase::DoneCommit | Phase::DoneAbort => None,
+        _ => Some(Handler::Votes),
     };
     let n_votes = events.iter().rev().find_map(|event| match event {
         Event::Logged(_, TraceKind::VoteReceived { n_votes, .. }) => Some(*n_votes),
@@ -119,21 +100,11 @@ fn coordinator(game: &CommitGame, state: &State, events: &[Event]) -> Actor {
     Actor {
         id: TRANSACTIONS[0].to_owned(),
         name: "Coordinator".to_owned(),
-        status: status.to_owned(),
-        tone,
         code: code(&game.coordinator_code, current, comment),
     }
 }
 
 fn participant(game: &CommitGame, state: &State, events: &[Event], account: usize) -> Actor {
-    let balance = dollars(state.balance(account));
-    let is_in_doubt = state.account(account).in_doubt().next().is_some();
-    let (status, tone) = match state.hold(0, account).filter(|_| game.has_one_transaction()) {
-        _ if is_in_doubt => (format!("{balance}, in doubt"), Tone::Warning),
-        Some(HoldState::Committed) => (format!("{balance}, committed"), Tone::Neutral),
-        Some(HoldState::Aborted) => (format!("{balance}, aborted"), Tone::Neutral),
-        _ => (balance, Tone::Neutral),
-    };
     // Any pending message can arrive next. The marker goes to the handler of the first one.
     let mut routes = state.in_flight().map(|message| message.route);
     let next = routes.find(|route| route.account == account && route.kind.is_from_coordinator());
@@ -148,8 +119,6 @@ fn participant(game: &CommitGame, state: &State, events: &[Event], account: usiz
     Actor {
         id: ACCOUNTS[account].to_owned(),
         name: NAMES[account].to_owned(),
-        status,
-        tone,
         code: code(&game.participant_code, current, comment),
     }
 }

@@ -5,7 +5,7 @@ use protocol::transaction::account::HoldState;
 use protocol::transaction::coordinator::Phase;
 
 use super::moves::{APP, Kind, MessageId, Move, Route};
-use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS, actors};
+use super::{ACCOUNTS, ALICE, BOB, CommitGame, NAMES, OnTimeout, State, TRANSACTIONS};
 use crate::challenge::game::{Game as _, budget_note};
 use crate::challenge::{Choice, MoveKind};
 
@@ -97,8 +97,6 @@ pub(super) fn choice(game: &CommitGame, state: &State, offered: Move) -> Choice 
         actor: actor.map(str::to_owned),
         is_enabled: is_enabled(game, state, offered),
         note,
-        line: actors::line_of(game, offered),
-        slot: 0,
         kind: move_kind(state, offered),
     }
 }

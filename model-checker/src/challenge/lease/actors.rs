@@ -1,4 +1,4 @@
-//! Each client's code, with its results so far and its status.
+//! Each client's code, with its results so far.
 
 use protocol::fence::{FenceReply, Guard};
 use protocol::lease::LeaseReply;
@@ -6,7 +6,7 @@ use protocol::lease::LeaseReply;
 use super::system::{Execution, Outcome, State};
 use super::{CLIENTS, LeaseGame, Line, Move, Program, WriteOption};
 use crate::challenge::game::dollars;
-use crate::challenge::{Actor, CodeLine, Tone};
+use crate::challenge::{Actor, CodeLine};
 
 /// The handlers below the write of a client that retries.
 const RETRY_HANDLERS: [&str; 2] = ["  on timeout: send it again", "  on rejection: start over"];
@@ -24,15 +24,10 @@ pub(super) fn describe(game: &LeaseGame, moves: &[Move]) -> Vec<Actor> {
             comments[client][position] = Some(comment(&outcome, &state));
         }
     }
-    let actor = |(client, comments): (usize, Vec<Option<String>>)| {
-        let (status, tone) = status(game, &state, client);
-        Actor {
-            id: CLIENTS[client].to_owned(),
-            name: format!("Client {}", CLIENTS[client]),
-            status: status.to_owned(),
-            tone,
-            code: code(game, &game.programs[client], state.clients[client].position, comments),
-        }
+    let actor = |(client, comments): (usize, Vec<Option<String>>)| Actor {
+        id: CLIENTS[client].to_owned(),
+        name: format!("Client {}", CLIENTS[client]),
+        code: code(game, &game.programs[client], state.clients[client].position, comments),
     };
     comments.into_iter().enumerate().map(actor).collect()
 }
@@ -54,7 +49,7 @@ fn code(
     code
 }
 
-pub(super) fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
+fn text(game: &LeaseGame, program: &Program, line: Line) -> String {
     let text = match line {
         Line::Acquire => "token = lock.acquire(TTL)",
         Line::Claim => "ledger.claim(token)",
@@ -96,17 +91,4 @@ fn comment(outcome: &Outcome, after: &State) -> String {
         Outcome::Clock { is_valid: false } => "expired",
     };
     word.to_owned()
-}
-
-pub(super) fn status(game: &LeaseGame, state: &State, client: usize) -> (&'static str, Tone) {
-    let local = &state.clients[client];
-    match local.position {
-        None => ("gave up", Tone::Neutral),
-        Some(_) if game.next_line(state, client).is_none() => ("finished", Tone::Neutral),
-        Some(0) if local.token == 0 => ("", Tone::Neutral),
-        Some(0) => ("starting over", Tone::Warning),
-        Some(_) if state.holder() == Some(client) => ("holds the lease", Tone::Active),
-        Some(_) if state.has_expired(client) => ("its lease has expired", Tone::Warning),
-        Some(_) => ("another client released its lease", Tone::Warning),
-    }
 }

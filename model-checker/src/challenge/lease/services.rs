@@ -3,7 +3,7 @@
 use protocol::fence::Guard;
 
 use super::{LEASE, LeaseGame};
-use crate::challenge::{Actor, CodeLine, Tone};
+use crate::challenge::{Actor, CodeLine};
 
 pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
     let services = [(LEASE, "Lock service", authority(game)), ("ledger", "Ledger", ledger(game))];
@@ -11,8 +11,6 @@ pub(super) fn describe(game: &LeaseGame) -> Vec<Actor> {
     let actor = |(id, name, code): (&str, &str, Vec<&str>)| Actor {
         id: id.to_owned(),
         name: name.to_owned(),
-        status: String::new(),
-        tone: Tone::Neutral,
         code: code.into_iter().map(CodeLine::plain).collect(),
     };
     shown.map(actor).collect()

@@ -1,7 +1,7 @@
 //! Views, hints and errors of individual attempts.
 
 use model_checker::challenge::{
-    Attempt, Error, MOVES_MAX, Query, Request, Response, SLUGS, Tone, respond, verdict,
+    Attempt, Error, MOVES_MAX, Request, Response, SLUGS, respond, verdict,
 };
 
 use super::support::{attempt, ids, shortest_win};
@@ -18,8 +18,6 @@ fn a_view_shows_results_the_current_line_and_spent_budgets() {
         ("lock.release(token)", None, false),
     ];
     assert_eq!(lines.collect::<Vec<_>>(), expected);
-    assert_eq!((&*a.status, a.tone), ("its lease has expired", Tone::Warning));
-    assert_eq!(view.actors[1].status, "holds the lease");
     let expire = view.choices.last().unwrap();
     assert_eq!((expire.is_enabled, expire.note.as_deref()), (false, Some("no pauses left")));
 }
@@ -57,8 +55,9 @@ fn following_the_hints_wins_in_the_fewest_moves() {
             let current = attempt(slug, None, &moves);
             let (advice, choices) = (current.advice(), current.view().choices);
             assert_eq!(advice.last_winnable, Some(moves.len()));
-            let is_hinted = |label: &String| Some(label) == advice.next_label.as_ref();
-            moves.push(choices.into_iter().find(|choice| is_hinted(&choice.label)).unwrap().id);
+            let next = advice.win.unwrap().remove(0);
+            assert!(choices.iter().any(|choice| choice.is_enabled && choice.id == next));
+            moves.push(next);
         }
         assert_eq!(moves.len(), shortest_win(slug).len(), "{slug}");
         assert_eq!(attempt(slug, None, &moves).advice().win, Some(Vec::new()));
@@ -74,7 +73,7 @@ fn a_dead_end_reports_the_last_winnable_prefix() {
         ("freeze-the-money", "crash", 0),
     ] {
         let advice = attempt(slug, None, &ids(moves)).advice();
-        assert_eq!((advice.win, advice.next_label), (None, None), "{moves}");
+        assert_eq!(advice.win, None, "{moves}");
         assert_eq!(advice.last_winnable, Some(n_winnable), "{moves}");
     }
 }
@@ -84,7 +83,7 @@ fn an_adapted_attack_runs_the_lines_that_the_fix_added() {
     let attack = ids("a.a.expire.b.b.a.b");
     let view = Attempt::adapted("get-past-the-fence", "claim", &attack).unwrap().view();
     assert_eq!(view.moves, ids("a.a.a.expire.b.b.b.a.b"));
-    assert_eq!(view.actors[0].status, "gave up");
+    assert_eq!(view.choices[0].note.as_deref(), Some("gave up"));
 }
 
 #[test]
@@ -117,18 +116,13 @@ fn invalid_input_is_rejected_with_the_cause() {
 #[test]
 fn requests_and_responses_round_trip_as_json() {
     let (slug, attack) = ("lose-an-update", shortest_win("lose-an-update"));
-    let ask = |fix, query| {
-        let request = serde_json::to_string(&Request::new(slug, fix, &attack, query)).unwrap();
-        let response = respond(&serde_json::from_str(&request).unwrap());
-        serde_json::from_str::<Response>(&serde_json::to_string(&response).unwrap()).unwrap()
+    let ask = |request: Request| {
+        let response = respond(&serde_json::from_value(serde_json::json!(request)).unwrap());
+        serde_json::from_value::<Response>(serde_json::json!(response)).unwrap()
     };
-    let (won, adapted) = (attempt(slug, None, &attack), Attempt::adapted(slug, "fence", &attack));
-    assert_eq!(ask(None, Query::View), Response::View(won.view()));
-    assert_eq!(ask(None, Query::Advice), Response::Advice(won.advice()));
-    assert_eq!(ask(Some("fence"), Query::Adapt), Response::View(adapted.unwrap().view()));
-    assert_eq!(
-        ask(Some("fence"), Query::Verdict),
-        Response::Verdict(verdict(slug, "fence").unwrap())
-    );
-    assert!(matches!(ask(None, Query::Verdict), Response::Error(Error::UnknownFix(_))));
+    let advice = Response::Advice(attempt(slug, None, &attack).advice());
+    assert_eq!(ask(Request::Advice { challenge: slug.to_owned(), moves: attack }), advice);
+    let judge = |fix: &str| ask(Request::Verdict { challenge: slug.into(), fix: fix.into() });
+    assert_eq!(judge("fence"), Response::Verdict(verdict(slug, "fence").unwrap()));
+    assert!(matches!(judge("none"), Response::Error(Error::UnknownFix(_))));
 }

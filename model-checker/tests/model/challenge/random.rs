@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use model_checker::challenge::{Actor, SLUGS, View};
+use model_checker::challenge::{SLUGS, View};
 use protocol::invariant::{self, Invariant};
 use script::runner::delivery::held_messages;
 
@@ -82,30 +82,8 @@ fn choices_are_distinct_and_belong_to_visible_actors() {
             assert_eq!([ids.len(), labels.len()], [view.choices.len(); 2], "{:?}", view.choices);
             let is_url_safe = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
             assert!(ids.iter().all(|id| id.chars().all(is_url_safe)), "{ids:?}");
-            for choice in view.choices.iter().filter(|choice| choice.is_enabled) {
-                let actor =
-                    view.actors.iter().find(|actor| Some(&actor.id) == choice.actor.as_ref());
-                let has_line = |actor: &Actor| {
-                    actor.code.iter().any(|line| Some(line.text.trim()) == choice.line.as_deref())
-                };
-                assert!(actor.is_none_or(has_line), "{slug}: {choice:?}");
-            }
             for id in view.choices.iter().filter_map(|choice| choice.actor.as_ref()) {
                 assert!(view.actors.iter().any(|actor| actor.id == *id), "{slug}: {id}");
-            }
-        }
-    });
-}
-
-#[test]
-fn a_move_keeps_its_own_slot_while_it_is_on_offer() {
-    for_random_attempts(|slug, views| {
-        for (before, after) in views.iter().zip(&views[1..]) {
-            let slots: BTreeSet<_> = after.choices.iter().map(|choice| choice.slot).collect();
-            assert_eq!(slots.len(), after.choices.len(), "{slug} {:?}", after.moves);
-            for new in &after.choices {
-                let old = before.choices.iter().find(|old| old.id == new.id);
-                assert!(old.is_none_or(|old| old.slot == new.slot), "{slug} {:?}", after.moves);
             }
         }
     });

@@ -1,6 +1,10 @@
 //! The model checker's results for each challenge and each fix.
 
 use model_checker::challenge::{Attempt, FixVerdict, SLUGS, fixes, verdict};
+use protocol::trace::TraceKind;
+use script::runner::Runner;
+use script::sim_driver::{SimDriver, block_on};
+use std::rc::Rc;
 
 use super::support::{attempt, shortest_win, simulate};
 
@@ -77,15 +81,23 @@ fn the_right_fix_completes_its_work_without_faults() {
             let moves = [view.moves.clone(), vec![next.id.clone()]].concat();
             view = attempt(slug, Some(right_fix), &moves).view();
         }
-        let is_done = |status: &str| status == "finished" || status.ends_with("committed");
-        match slug {
+        let script = script::parse(&view.replay.script).unwrap();
+        let driver = Rc::new(SimDriver::new(0, script.preset("")));
+        block_on(Runner::new(script, "", Rc::clone(&driver)).run_to_end()).unwrap();
+        let is_work = |kind: &TraceKind| {
+            matches!(kind, TraceKind::WriteApplied { token, .. } if token.get() > 0)
+                || matches!(kind, TraceKind::HoldCommitted { .. })
+        };
+        let n_done = driver.world().log().iter().filter(|event| is_work(&event.kind)).count();
+        let code = view.actors.iter().flat_map(|actor| &actor.code);
+        let n_writes = code.filter(|line| line.text.starts_with("ledger.write")).count();
+        let n_expected = match slug {
             // Alice receives $80 and pays $60, which leaves too little for the last transfer.
-            "overdraw-alice" => assert_eq!(view.actors[1].status, "$40"),
-            _ => {
-                let mut actors = view.actors.iter().filter(|actor| actor.id != "App");
-                assert!(actors.all(|actor| is_done(&actor.status)), "{slug}: {:?}", view.actors);
-            }
-        }
+            "overdraw-alice" => 4,
+            _ if n_writes > 0 => n_writes,
+            _ => 2,
+        };
+        assert_eq!(n_done, n_expected, "{slug}");
     }
 }
 

@@ -4,7 +4,7 @@ use frontend_core::playback::Names;
 use frontend_core::what_if::simulate;
 use leptos::prelude::*;
 use lessons::challenge::Challenge;
-use model_checker::challenge::{Attempt, Query, Request, Response, View};
+use model_checker::challenge::{Attempt, Request, Response, View};
 
 use crate::components::inline_code::with_code;
 use crate::components::stage;
@@ -33,7 +33,7 @@ impl Solution {
     pub(in crate::pages::room) fn new(slug: &str, played: Signal<Vec<String>>) -> Self {
         let slug = StoredValue::new(slug.to_owned());
         let request = Memo::new(move |_| {
-            Some(Request::new(&slug.read_value(), None, &played.read(), Query::Advice))
+            Some(Request::Advice { challenge: slug.get_value(), moves: played.get() })
         });
         let checker = Checker::new(request);
         let found = Memo::new(move |earlier: Option<&Option<(View, usize)>>| {
