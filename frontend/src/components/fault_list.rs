@@ -24,7 +24,7 @@ pub(crate) struct Faults {
 impl Faults {
     pub(crate) fn new(session: Session) -> Self {
         // A queued experiment can outlive this list.
-        let lesson = Arc::new(use_context::<Lesson>().unwrap_or_default());
+        let lesson = use_context::<Arc<Lesson>>().unwrap_or_default();
         let plan = move || session.plan(&lesson, faults::list);
         let is_busy = Memo::new(move |_| session.is_busy());
         let replan = Trigger::new();
@@ -76,7 +76,7 @@ pub(crate) fn fault_list(session: Session, on_run: Callback<()>) -> AnyView {
             on_run.run(());
         }
     });
-    let lesson = use_context::<Lesson>().unwrap_or_default();
+    let lesson = use_context::<Arc<Lesson>>().unwrap_or_default();
     let has_cards = !lesson.shows_anatomy;
     let unavailable = Memo::new(move |shown: Option<&Vec<Unavailable>>| match shown {
         Some(shown) if session.is_busy() => shown.clone(),

@@ -6,6 +6,7 @@ mod progress_bar;
 use frontend_core::session::machine::Press;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
+use std::sync::Arc;
 
 use super::diagram::selection;
 use super::icon::Icon;
@@ -78,7 +79,7 @@ pub(crate) fn PlaybackBar(
             || press.get() == Press::ShowAttack && !offers_script()
     };
     let can_submit = move || awaits_answer() && session.picked.read().is_some();
-    let lesson = StoredValue::new(use_context::<Lesson>().unwrap_or_default());
+    let lesson = StoredValue::new(use_context::<Arc<Lesson>>().unwrap_or_default());
     let action = move || {
         if can_submit() {
             let step =

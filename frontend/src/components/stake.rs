@@ -5,6 +5,7 @@ use frontend_core::explain::stake::{Standing, featured, stake, standings};
 use frontend_core::playback::{Playback, Snapshot, Tone};
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
+use std::sync::Arc;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::Rows;
@@ -48,7 +49,8 @@ pub fn Stake(
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
-    let keywords = use_context::<Lesson>().map(|lesson| lesson.invariants).unwrap_or_default();
+    let keywords =
+        use_context::<Arc<Lesson>>().map(|lesson| lesson.invariants.clone()).unwrap_or_default();
     let featured = StoredValue::new(featured(&keywords));
     let standings =
         Memo::new(move |_| standings(&playback.read(), &snapshot.read(), &featured.read_value()));

@@ -3,13 +3,14 @@
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use protocol::trace::{TraceEvent, TraceKind};
+use std::sync::Arc;
 
 use crate::components::anatomy::{Anatomy, AnatomyDiagram};
 use crate::session::Session;
 
 /// Whether the context's [`Lesson`] selects this diagram.
 pub(super) fn is_selected() -> bool {
-    use_context::<Lesson>().is_some_and(|lesson| lesson.shows_anatomy)
+    use_context::<Arc<Lesson>>().is_some_and(|lesson| lesson.shows_anatomy)
 }
 
 /// The diagram at the session's cursor. A goal opens on its `prompt`.

@@ -4,13 +4,14 @@ use frontend_core::program::markers::marked;
 use frontend_core::stage::Listing;
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
+use std::sync::Arc;
 
 use crate::session::Session;
 
 /// `has_failed` is whether the step has ended in damage, despite the changes in its code.
 pub(crate) fn listings(
     session: Session,
-    lesson: Lesson,
+    lesson: Arc<Lesson>,
     has_failed: Memo<bool>,
 ) -> Memo<Vec<Listing>> {
     Memo::new(move |_| {

@@ -7,6 +7,7 @@ use frontend_core::stage::{Control, Report, Scene};
 use leptos::prelude::*;
 use lessons::lesson::Lesson;
 use protocol::ids::NodeId;
+use std::sync::Arc;
 
 use super::listings::listings;
 use crate::components::stage::Stage;
@@ -46,7 +47,7 @@ impl SessionStage {
         has_clicker: Signal<bool>,
     ) -> Self {
         let (selected, last_press) = (RwSignal::new(Vec::new()), RwSignal::new(None));
-        let lesson = use_context::<Lesson>().unwrap_or_default();
+        let lesson = use_context::<Arc<Lesson>>().unwrap_or_default();
         let staged = staged(session, session.step.into(), session.cursor.into());
         let has_failed = Memo::new(move |_| {
             staged.result.read().is_some() && staged.snapshot.read().emphasis.has_harm()
@@ -105,7 +106,7 @@ impl SessionStage {
 }
 
 /// Whether Deliver would compete with an open question, or with the step that follows one node's view.
-fn has_other_action(session: Session, lesson: Lesson) -> Memo<bool> {
+fn has_other_action(session: Session, lesson: Arc<Lesson>) -> Memo<bool> {
     Memo::new(move |_| {
         let step = session.step.get();
         let keeps_view =

@@ -159,7 +159,8 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         }
         None => Plan::with_goals(script, &mut lesson),
     };
-    provide_context(lesson.clone());
+    let lesson = Arc::new(lesson);
+    provide_context(Arc::clone(&lesson));
     let session = Session::for_lesson(role, plan, &lesson);
     let claim = history::query().and_then(|query| query.get("claim"));
     match room {
@@ -187,7 +188,6 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
     let compare_open = RwSignal::new(false);
     provide_context(CompareOpen(compare_open));
     let can_compare = lesson.variants.len() > 1;
-    let lesson = Arc::new(lesson);
     paging::open_pages_at_top(session);
     let on_next = Callback::new(move |()| {
         if may_advance() && !next::submit_picked(session) {
@@ -268,13 +268,13 @@ pub(crate) fn LessonPlayer(lesson: Lesson, slug: String) -> impl IntoView {
         (!lesson.paper.is_empty()).then(|| Callback::new(move |()| paper::citations(&cited)));
     let drawn = Arc::clone(&lesson);
     let figure = move || {
-        let (aside, lesson) = (aside.get(), Lesson::clone(&drawn));
+        let (aside, lesson) = (aside.get(), Arc::clone(&drawn));
         // A repair's run replaces this context, which outlives its view.
         provide_context(lesson.clone());
         code.repair.set(Scene::of_controls(Vec::new()));
         untrack(|| match aside {
             Some(aside) => {
-                lazy_view!(panels, |aside: Aside, session: Session, lesson: Lesson| aside
+                lazy_view!(panels, |aside: Aside, session: Session, lesson: Arc<Lesson>| aside
                     .view(session, lesson))
             }
             None => view! { <Figure session stage pane sources /> }.into_any(),

@@ -12,6 +12,7 @@ use lessons::lesson::Lesson;
 use protocol::ids::{Label, Name, NodeId};
 use room::{Bookmark, ClientMessage, PresenterPosition, Press, Question, Target};
 use script::{Command, parse_command};
+use std::sync::Arc;
 use wasm_bindgen_futures::spawn_local;
 
 use super::advance::Advance;
@@ -41,7 +42,7 @@ impl InRoom {
         };
         let pages = paging::follow(self, track_text, None);
         provide_context(pages);
-        let lesson = use_context::<Lesson>().unwrap_or_default();
+        let lesson = use_context::<Arc<Lesson>>().unwrap_or_default();
         let next = move || {
             let (label, effect) = next_press::describe(self, session);
             cue(

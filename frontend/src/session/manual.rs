@@ -4,6 +4,7 @@
 //! slow download therefore cannot reorder two presses.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use frontend_core::faults::{self, Experiment, Lab};
 use frontend_core::session::machine::{Action, Input, Phase, Press, Runtime};
@@ -30,7 +31,7 @@ const EXPERIMENT_PACE: f64 = 0.1;
 const LOAD_FAILED: &str = "Part of this page failed to load. Check your connection and try again.";
 
 /// The node whose card has the pressed button, and the lesson.
-type Card = (NodeId, Lesson);
+type Card = (NodeId, Arc<Lesson>);
 type Running<'a> = LocalBoxFuture<'a, Result<(), RunError>>;
 
 impl Session {
@@ -72,7 +73,7 @@ impl Session {
 
     /// Runs the button on a node's card. Where the lab has more to do than that `command`, such as a
     /// resumed client's write, it runs as an experiment.
-    pub(crate) fn run_card(self, node: NodeId, command: String, lesson: Lesson) {
+    pub(crate) fn run_card(self, node: NodeId, command: String, lesson: Arc<Lesson>) {
         match parse_command(&self.declarations(), &command) {
             Ok(command) if !untrack(|| self.is_acting()) => {
                 self.queue_command(command, Some((node, lesson)))
@@ -147,8 +148,9 @@ impl Session {
     }
 
     fn execute(self, runner: &mut LabRunner, command: Command, card: Option<Card>) -> Running<'_> {
-        let plan =
-            |(node, lesson)| untrack(|| self.plan(&lesson, |lab| faults::on_card(lab, &node)));
+        let plan = |(node, lesson): Card| {
+            untrack(|| self.plan(&lesson, |lab| faults::on_card(lab, &node)))
+        };
         if let Some(experiment) = card.and_then(plan) {
             return Box::pin(self.play_experiment(runner, experiment));
         }

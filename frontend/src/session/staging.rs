@@ -1,6 +1,7 @@
 //! Decides what a session's diagram shows: the open step's focus, and its picture at rest.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use frontend_core::explain::caption;
 use frontend_core::goal::Standing;
@@ -39,7 +40,7 @@ struct Finished {
 
 /// Stages the one-based `step` at `cursor`, with the context's [`Lesson`] if there is one.
 pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize>) -> Staged {
-    let lesson = StoredValue::new(use_context::<Lesson>().unwrap_or_default());
+    let lesson = StoredValue::new(use_context::<Arc<Lesson>>().unwrap_or_default());
     let scripted = move || lesson.read_value().focus_of(&session.variant.read());
     // While a question is open, its step has not run, and the cursor is still in the previous one.
     let step_at_cursor = Memo::new(move |_| session.step_at(cursor.get()));

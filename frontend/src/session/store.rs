@@ -10,7 +10,6 @@ use frontend_core::session::record::{NO_GUESS, Position, Record};
 use frontend_core::session::saved;
 use frontend_core::session::saved::upgrade::StoredPlace;
 use leptos::prelude::*;
-use protocol::hash::fnv1a_32;
 
 use super::Session;
 use crate::browser::storage::{self, Progress};
@@ -96,13 +95,7 @@ impl Session {
     /// Opens the record that is saved under `slug`, and keeps it saved. `script` is the lesson's
     /// script as published.
     pub(crate) fn open_saved(self, slug: &str, script: &str) {
-        // Goals and skips change the steps, but not the published script.
-        let Plan { goals, skipped, .. } = self.machine.read_untracked().plan.clone();
-        let changed =
-            goals.iter().flat_map(|goal| &goal.steps).chain(skipped.iter().map(|it| &it.0.step));
-        // A lab resumes on the time that its log records, so that declaration is not part of the digest.
-        let script = script.replacen("time held\n", "", 1);
-        let digest = fnv1a_32(script.bytes().chain(changed.flat_map(|id| id.bytes())));
+        let digest = saved::digest(script, &self.machine.read_untracked().plan);
         let mut store = Store { slug: slug.to_owned(), digest, seen: None };
         let record = store.initial_record(&self.machine.read_untracked().plan);
         self.shell.write_value().store = Some(store);

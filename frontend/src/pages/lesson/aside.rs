@@ -81,14 +81,14 @@ impl Aside {
         !matches!(self, Self::Repaired(_))
     }
 
-    pub(super) fn view(self, session: Session, lesson: Lesson) -> AnyView {
+    pub(super) fn view(self, session: Session, lesson: Arc<Lesson>) -> AnyView {
         match self {
             Self::Repair(variant) => attempt::repair(lesson, &variant).into_any(),
             Self::Attack(question, option) => attack::figure(session, lesson, question, option),
             Self::PauseSlider => pause_slider::figure(),
             Self::Repaired(step) => repaired::figure(session, &lesson, step),
             Self::CrashMaps => crash_maps::figure((*session.script()).clone(), lesson),
-            Self::Designs => lesson.designs.map(crash_maps::scripted).into_any(),
+            Self::Designs => lesson.designs.clone().map(crash_maps::scripted).into_any(),
             Self::WhatIf(shown) => what_if::screen(lesson, shown).into_any(),
             Self::Comparison(runs, heading) => {
                 takeaway::figure(runs, heading, (*session.script()).clone(), lesson)

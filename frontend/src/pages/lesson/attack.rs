@@ -4,6 +4,7 @@ use frontend_core::goal::attack::{Attack, Input, Repair, Run};
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, Prediction};
+use std::sync::Arc;
 
 use super::code::Code;
 use super::{attempt, preview};
@@ -15,12 +16,12 @@ const MOVE_MS: u32 = 550;
 
 pub(super) fn figure(
     session: Session,
-    lesson: Lesson,
+    lesson: Arc<Lesson>,
     question: Prediction,
     option: usize,
 ) -> AnyView {
     let content = lazy_view!(simulator, |session: Session,
-                                         lesson: Lesson,
+                                         lesson: Arc<Lesson>,
                                          question: Prediction,
                                          option: usize| {
         play(session, lesson, &question, option)
@@ -28,7 +29,12 @@ pub(super) fn figure(
     attempt::frame(content, false.into(), None)
 }
 
-fn play(session: Session, lesson: Lesson, question: &Prediction, option: usize) -> Option<AnyView> {
+fn play(
+    session: Session,
+    lesson: Arc<Lesson>,
+    question: &Prediction,
+    option: usize,
+) -> Option<AnyView> {
     let code = use_context::<Code>()?;
     let repair = Repair::new(&lesson, question, option, session.working_repair().is_some())?;
     let id = repair.id.clone();
@@ -56,7 +62,7 @@ fn play(session: Session, lesson: Lesson, question: &Prediction, option: usize) 
 
 /// The run of the attack with this ID. Its scripted moves are `move_ms` apart.
 pub(super) fn simulate(
-    lesson: Lesson,
+    lesson: Arc<Lesson>,
     id: String,
     attack: Signal<Attack>,
     send: Callback<Input>,

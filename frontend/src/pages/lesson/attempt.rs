@@ -6,6 +6,7 @@ use frontend_core::stage::Listing;
 use leptos::prelude::*;
 use lessons::lesson::{Attempts, Lesson};
 use script::parse;
+use std::sync::Arc;
 
 use super::code::Code;
 use crate::client::lab_view::open::SIMULATOR_FAILED;
@@ -25,7 +26,7 @@ pub(super) fn variant(lesson: &Lesson, question: &str, option: usize) -> Option<
     lesson.attempts.as_ref()?.steps.iter().any(|step| step.variant == variant).then_some(variant)
 }
 
-pub(super) fn repair(lesson: Lesson, variant: &str) -> Option<AnyView> {
+pub(super) fn repair(lesson: Arc<Lesson>, variant: &str) -> Option<AnyView> {
     let (code, run) = (use_context::<Code>()?, Run::start(lesson, variant, REPAIR_PACE)?);
     let listings = run.listings;
     Effect::new(move |_| code.repair.write().listings = listings.get());
@@ -41,10 +42,12 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn start(mut lesson: Lesson, variant: &str, pace: f64) -> Option<Self> {
+    pub(super) fn start(lesson: Arc<Lesson>, variant: &str, pace: f64) -> Option<Self> {
+        let mut lesson = Arc::unwrap_or_clone(lesson);
         let attempts = lesson.attempts.take()?;
         let script = parse(&attempts.script).ok()?;
         lesson.focus = attempts.steps;
+        let lesson = Arc::new(lesson);
         provide_context(lesson.clone());
         let session = Session::new(Role::Learner, script);
         session.open(Record::after(variant, 1), Runtime::Simulator, Intent::Look);

@@ -60,7 +60,7 @@ pub(super) fn CompareDialog(
     let content = move || {
         let lesson = Arc::clone(&lesson);
         if is_after_both_parts(session) {
-            provide_context(Lesson::clone(&lesson));
+            provide_context(Arc::clone(&lesson));
             return lazy_view!(panels, |session: Session, lesson: Arc<Lesson>| {
                 both_parts(session, lesson)
             });
@@ -88,7 +88,7 @@ fn both_parts(session: Session, lesson: Arc<Lesson>) -> AnyView {
         None => first.open(Record::after("", outline.n_first), Runtime::Simulator, Intent::Look),
     }
     let shared = session.step_ids().into_iter().take(outline.n_shared).collect();
-    let conclusion = use_context::<Lesson>().and_then(|lesson| lesson.comparison);
+    let conclusion = use_context::<Arc<Lesson>>().and_then(|lesson| lesson.comparison.clone());
     let conclusion = move || {
         let is_as_scripted = [first, session].iter().all(|run| run.divergence.read().is_none());
         let text = conclusion.as_ref().filter(|_| is_as_scripted)?;
@@ -138,7 +138,8 @@ fn comparison(
         let is_ready = runs.iter().all(|run| !run.stepping.get() && run.n_run.get() > 0);
         is_ready.then(|| runs.map(|run| outcomes_by_step(run, &skipped)))
     });
-    let scripted = use_context::<Lesson>().map(|lesson| lesson.focus).unwrap_or_default();
+    let scripted =
+        use_context::<Arc<Lesson>>().map(|lesson| lesson.focus.clone()).unwrap_or_default();
     let key_steps = Memo::new(move |_| Some(key_steps(runs, &outcomes.get()?, &scripted)));
     let note = move || match other.lab_error.get() {
         Some(LabError::Failed(problem) | LabError::Unavailable(problem)) => {

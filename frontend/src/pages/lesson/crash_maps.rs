@@ -10,6 +10,7 @@ use leptos::prelude::*;
 use lessons::lesson::{Designs, Lesson, Map, Picture};
 use protocol::ids::NodeId;
 use script::{Script, Variant, parse};
+use std::sync::Arc;
 
 use crate::chunks::lazy_view;
 use crate::components::diagram::observe::frame_of;
@@ -47,8 +48,8 @@ fn scripted_sides(designs: &Designs) -> Option<AnyView> {
 }
 
 /// A node that the learner crashes is down in every variant of the lesson.
-pub(super) fn figure(script: Script, lesson: Lesson) -> AnyView {
-    frame(lazy_view!(simulator, |script: Script, lesson: Lesson| content(&script, &lesson)))
+pub(super) fn figure(script: Script, lesson: Arc<Lesson>) -> AnyView {
+    frame(lazy_view!(simulator, |script: Script, lesson: Arc<Lesson>| content(&script, &lesson)))
 }
 
 fn frame(sides: AnyView) -> AnyView {

@@ -192,7 +192,7 @@ fn question_card(
     narrow: RwSignal<bool>,
 ) -> AnyView {
     let chosen = Memo::new(move |_| session.answer_at(step));
-    let lesson = use_context::<Lesson>().unwrap_or_default();
+    let lesson = use_context::<Arc<Lesson>>().unwrap_or_default();
     let open = lesson.focus_at(&session.variant.read(), step).cloned();
     let (action, pull_request) = open.map(|it| (it.action, it.pull_request)).unwrap_or_default();
     let has_run = |option: &usize| {

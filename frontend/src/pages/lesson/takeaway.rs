@@ -5,6 +5,7 @@ use frontend_core::two_runs::Run;
 use leptos::prelude::*;
 use lessons::lesson::{Comparison, Lesson};
 use script::Script;
+use std::sync::Arc;
 
 use super::two_runs::shade;
 use crate::chunks::lazy_view;
@@ -12,7 +13,12 @@ use crate::components::diagram::Diagram;
 use crate::components::picture;
 use crate::components::stake::punchline;
 
-pub(super) fn figure(runs: Comparison, heading: String, script: Script, lesson: Lesson) -> AnyView {
+pub(super) fn figure(
+    runs: Comparison,
+    heading: String,
+    script: Script,
+    lesson: Arc<Lesson>,
+) -> AnyView {
     view! {
         <section class="figure takeaway" id="stage" aria-label="Two simulated runs">
             <h2 class="presented serif">{heading}</h2>
@@ -22,8 +28,8 @@ pub(super) fn figure(runs: Comparison, heading: String, script: Script, lesson: 
     .into_any()
 }
 
-pub(in crate::pages) fn sides(runs: Comparison, script: Script, lesson: Lesson) -> AnyView {
-    lazy_view!(simulator, |runs: Comparison, script: Script, lesson: Lesson| simulate(
+pub(in crate::pages) fn sides(runs: Comparison, script: Script, lesson: Arc<Lesson>) -> AnyView {
+    lazy_view!(simulator, |runs: Comparison, script: Script, lesson: Arc<Lesson>| simulate(
         &runs, &script, &lesson
     ))
 }

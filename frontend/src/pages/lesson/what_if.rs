@@ -3,6 +3,7 @@
 use frontend_core::goal::attack::{Attack, Input, Moves};
 use leptos::prelude::*;
 use lessons::lesson::{Lesson, WhatIf};
+use std::sync::Arc;
 
 use super::{attack, attempt, code, preview};
 use crate::chunks::lazy_view;
@@ -19,14 +20,17 @@ pub(super) fn shown(room: InRoom, lesson: &Lesson) -> Option<WhatIf> {
 
 /// Takes the place of the lesson's text, diagram and code.
 pub(in crate::pages) fn screen(
-    lesson: Lesson,
+    lesson: Arc<Lesson>,
     WhatIf { id, question, .. }: WhatIf,
 ) -> Option<AnyView> {
     let room = use_context::<InRoom>()?;
     let heading = question.clone();
     let run = match lesson.attack(&id) {
         Some(_) => {
-            lazy_view!(simulator, |room: InRoom, lesson: Lesson, id: String, question: String| {
+            lazy_view!(simulator, |room: InRoom,
+                                   lesson: Arc<Lesson>,
+                                   id: String,
+                                   question: String| {
                 scripted_attack(room, lesson, id, question)
             })
         }
@@ -44,7 +48,7 @@ pub(in crate::pages) fn screen(
     Some(view.into_any())
 }
 
-fn scripted_attack(room: InRoom, lesson: Lesson, id: String, question: String) -> AnyView {
+fn scripted_attack(room: InRoom, lesson: Arc<Lesson>, id: String, question: String) -> AnyView {
     let state = RwSignal::new(Attack::new(Moves::Scripted(1)));
     let send = Callback::new(move |input| state.write().handle(input));
     let run = attack::simulate(lesson, id, state.into(), send, MOVE_MS);

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use lessons::lesson::{Closing, Lesson, WhatIf};
 use lessons::plan::PresenterGuide;
 use room::plan::Plan;
+use std::sync::Arc;
 
 use super::advice::{AT_WORK, advice, code, of_lessons};
 use super::course::with_course;
@@ -63,8 +64,9 @@ pub(super) fn screen(room: InRoom) -> AnyView {
     let presented = Presented::load(room.connection);
     let shown = Memo::new(move |_| {
         let id = room.connection.replay().filter(|_| shows_slide(room))?;
-        presented
-            .with(|all| all.what_if(id.as_str()).map(|(lesson, it)| (lesson.clone(), it.clone())))
+        presented.with(|all| {
+            all.what_if(id.as_str()).map(|(lesson, it)| (Arc::new(lesson.clone()), it.clone()))
+        })
     });
     (move || match shown.get() {
         Some((lesson, shown)) => untrack(|| replay(room, lesson, shown)),
@@ -78,7 +80,7 @@ fn shows_slide(room: InRoom) -> bool {
     room.is_projector && untrack(|| room.connection.is_host())
 }
 
-fn replay(room: InRoom, lesson: Lesson, shown: WhatIf) -> AnyView {
+fn replay(room: InRoom, lesson: Arc<Lesson>, shown: WhatIf) -> AnyView {
     let presents = present_mode();
     room.project(None, Signal::default());
     on_press(room, presents, Callback::new(move |press| _ = room.press_in_replay(press)));

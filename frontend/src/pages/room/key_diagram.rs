@@ -7,6 +7,7 @@ use frontend_core::session::record::{Record, Run};
 use leptos::prelude::*;
 use lessons::lesson::{Comparison, Lesson, Replacement};
 use script::Script;
+use std::sync::Arc;
 
 use super::screens::Screen;
 use crate::components::diagram::Diagram;
@@ -29,7 +30,7 @@ pub(super) fn key_diagram(script: &Script, lesson: &Lesson, screen: &Screen) -> 
     match runs {
         Some(runs) => {
             provide_context(PRINTED);
-            Some(view! { <div class="key-diagram">{takeaway::sides(runs, script.clone(), lesson.clone())}</div> }.into_any())
+            Some(view! { <div class="key-diagram">{takeaway::sides(runs, script.clone(), Arc::new(lesson.clone()))}</div> }.into_any())
         }
         None => screen.has_key_diagram.then(|| diagram_after(script, lesson, screen)),
     }
@@ -37,12 +38,12 @@ pub(super) fn key_diagram(script: &Script, lesson: &Lesson, screen: &Screen) -> 
 
 fn diagram_after(script: &Script, lesson: &Lesson, screen: &Screen) -> AnyView {
     let (script, lesson, variant, step) =
-        (script.clone(), lesson.clone(), screen.variant.clone(), screen.step);
+        (script.clone(), Arc::new(lesson.clone()), screen.variant.clone(), screen.step);
     view! { <Simulated script lesson variant step /> }.into_any()
 }
 
 #[component]
-fn Simulated(script: Script, lesson: Lesson, variant: String, step: usize) -> impl IntoView {
+fn Simulated(script: Script, lesson: Arc<Lesson>, variant: String, step: usize) -> impl IntoView {
     provide_context(lesson);
     let session = Session::new(Role::Learner, script);
     // The later steps run too, so that this one has the responses that arrive after its last command.

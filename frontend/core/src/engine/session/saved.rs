@@ -4,6 +4,7 @@
 mod tests;
 pub mod upgrade;
 
+use protocol::hash::fnv1a_32;
 use serde::Serialize;
 
 use super::plan::Plan;
@@ -28,6 +29,15 @@ pub struct Place {
     /// The other variants that the learner has opened. Their `step` is unused.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     others: Vec<Self>,
+}
+
+/// Identifies what a lesson runs: its published `script`, and the steps that `plan` replaces or skips.
+pub fn digest(script: &str, plan: &Plan) -> u32 {
+    let replaced = plan.goals.iter().flat_map(|goal| &goal.steps);
+    let changed = replaced.chain(plan.skipped.iter().map(|it| &it.0.step));
+    // A lab resumes on the time that its log records, so that declaration makes no difference.
+    let script = script.replacen("time held\n", "", 1);
+    fnv1a_32(script.bytes().chain(changed.flat_map(|id| id.bytes())))
 }
 
 /// `digest` identifies the lesson's script.

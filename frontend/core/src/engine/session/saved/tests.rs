@@ -148,3 +148,10 @@ fn imported_progress_opens_at_the_step_that_it_names() {
         assert_eq!(plan.numbering(&variant, step).0, number);
     }
 }
+
+#[test]
+fn a_digest_ignores_the_declaration_of_held_time() {
+    let plan = Plan::of_scenario(script::parse("clients A").unwrap());
+    assert_eq!(digest("time held\nclients A\n", &plan), digest("clients A\n", &plan));
+    assert_ne!(digest("clients B\n", &plan), digest("clients A\n", &plan));
+}
