@@ -192,8 +192,6 @@ pub struct VariantProse {
     pub title: String,
     /// Explains which rule differs and what to watch for.
     pub html: String,
-    /// The seconds that a live run waits, rounded up.
-    pub live_seconds: u32,
 }
 
 /// The prose of one step.

@@ -266,7 +266,7 @@ pub fn lesson(source: &Source) -> Result<Lesson, Vec<String>> {
     let cases = cases().map_err(|problems| problems.0)?;
     lesson.cases = cases::look_up(&cases, &page.front_matter.cases, &mut problems);
     problems.extend(check::structure(&script, &page));
-    problems.extend(check::behavior(&script, &mut lesson));
+    problems.extend(check::behavior(&script, &lesson));
     problems.extend(
         lesson.measure.iter().flat_map(|measure| simulate::problems("measure", parse(measure))),
     );
@@ -302,7 +302,7 @@ fn assemble(source: &Source, script: &Script, page: &Page, renderer: &mut Render
 fn variant_prose(script: &Script, page: &Page, renderer: &mut Renderer) -> Vec<VariantProse> {
     let prose = |Variant { id, title }| {
         let html = renderer.text_html(page.variants.get(&id).map_or("", String::as_str));
-        VariantProse { id, title, html, live_seconds: 0 }
+        VariantProse { id, title, html }
     };
     script.variants.iter().cloned().map(prose).collect()
 }

@@ -371,11 +371,6 @@ impl Playback {
         &self.intervals
     }
 
-    /// Whether `node` is a client that emits no events.
-    pub fn is_untraced(&self, node: &NodeId) -> bool {
-        self.latest.client(node).is_some_and(|client| client.is_untraced)
-    }
-
     /// All invariant violations, in log order.
     pub fn violations(&self) -> &[Violation] {
         &self.violations

@@ -47,7 +47,7 @@ pub(super) async fn run(lab: String, log: Rc<EventLog>, channel: Channel) -> Clo
         }
         let wait_ms = if is_viewer && is_current { WAIT_MS } else { 0 };
         let text = read_page(&lab, log.last_seq(), wait_ms).await?;
-        let Ok(EventsPage { events, more, .. }) = serde_json::from_str(&text) else {
+        let Ok(EventsPage { events, more, .. }) = serde_json::from_str::<EventsPage>(&text) else {
             // JSON comes from a newer release, which the endpoint reports. Anything else comes
             // from the network, such as a captive portal's login page.
             if text.starts_with('{') {

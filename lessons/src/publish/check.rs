@@ -6,7 +6,6 @@ use super::page::Page;
 use super::question::Question;
 use super::simulate::START_MS;
 use crate::lesson::{Lesson, SecondHalf, Skipped};
-use script::driver::Driver as _;
 use script::runner::{Runner, StepReport};
 use script::sim_driver::{SimDriver, block_on};
 use script::{Predict, Script, Step};
@@ -121,9 +120,8 @@ fn questions(step: &Step, questions: &[Question], errors: &mut Errors) {
     }
 }
 
-/// Checks the script's assertions and the correct answers in the simulator. Also records how long
-/// each variant waits.
-pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
+/// Checks the script's assertions and the correct answers in the simulator.
+pub(super) fn behavior(script: &Script, lesson: &Lesson) -> Vec<String> {
     let mut errors = Errors::default();
     for variant in &script.variants {
         let driver = Rc::new(SimDriver::new(START_MS, script.preset(&variant.id)));
@@ -135,11 +133,6 @@ pub(super) fn behavior(script: &Script, lesson: &mut Lesson) -> Vec<String> {
                 }
             }
             Err(error) => errors.0.push(format!("[{}] {error}", variant.id)),
-        }
-        let waited_ms = driver.now_ms() - START_MS;
-        let prose = lesson.variants.iter_mut().find(|prose| prose.id == variant.id);
-        if let Some(prose) = prose {
-            prose.live_seconds = u32::try_from(waited_ms.div_ceil(1_000)).unwrap_or(u32::MAX);
         }
     }
     errors.0

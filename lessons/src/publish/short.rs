@@ -47,7 +47,7 @@ pub(super) fn read(text: &Section, page: &Page, full: &Lesson) -> Result<Lesson,
     lesson.script = script.to_string();
 
     let mut problems = renderer.problems;
-    problems.extend(check::behavior(&script, &mut lesson));
+    problems.extend(check::behavior(&script, &lesson));
     let texts = [&lesson.intro_html, &lesson.debrief_html];
     if texts.iter().any(|html| estimates::pages(html).n_screens > 1) {
         problems.push("shorten the introduction and the takeaways to one page each".to_owned());

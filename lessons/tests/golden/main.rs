@@ -9,7 +9,7 @@ mod transcript;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::rc::Rc;
 
 use protocol::rules::Preset;
@@ -18,16 +18,9 @@ use script::driver::Driver;
 use script::runner::{Runner, StepReport};
 use script::sim_driver::{SimDriver, block_on};
 use script::{Command, Script, parse};
-use test_support::sweep;
+use test_support::{script_folders, sweep};
 
 const START_MS: u64 = 1_700_000_000_000;
-
-/// The folders of the lessons, and of the test scripts for object kinds that no lesson covers.
-fn folders() -> impl Iterator<Item = (String, PathBuf)> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let below = |parent| test_support::folders_with(root.join(parent), "script.txt");
-    ["course", "tests/scripts"].into_iter().flat_map(below)
-}
 
 fn script_in(folder: &Path) -> Script {
     let text = fs::read_to_string(folder.join("script.txt")).unwrap();
@@ -35,7 +28,7 @@ fn script_in(folder: &Path) -> Script {
 }
 
 fn scripts() -> Vec<(String, Script)> {
-    folders().map(|(name, folder)| (name, script_in(&folder))).collect()
+    script_folders().map(|(name, folder)| (name, script_in(&folder))).collect()
 }
 
 fn variants(script: &Script) -> Vec<String> {
@@ -109,7 +102,7 @@ fn every_event_round_trips_through_json() {
 fn scripts_pass_and_match_their_golden_transcripts() {
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut problems = Vec::new();
-    for (name, folder) in folders() {
+    for (name, folder) in script_folders() {
         let (script, mut text) = (script_in(&folder), String::new());
         for variant in variants(&script) {
             match play(&script, &variant, 0) {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
-use crate::ids::{Label, NodeId, ObjectKind};
+use crate::ids::{Label, NodeId};
 use crate::trace::{ObjectRecord, Storage, TraceEvent, TraceKind};
 use crate::transaction::Grant;
 
@@ -222,7 +222,6 @@ pub struct Violation {
 pub struct Checkers {
     violations: Vec<Violation>,
     relevant: BTreeSet<Invariant>,
-    unchecked_kinds: &'static [ObjectKind],
     leases: BTreeMap<NodeId, Lease>,
     /// The highest token that has written each key.
     write_tokens: BTreeMap<(NodeId, Label), u64>,
@@ -316,10 +315,6 @@ impl Checkers {
             }
             TraceKind::OperationApplied { .. } => self.observe_operation(event),
             TraceKind::WorkDone { key, .. } => self.check_shard_of_key(event, key),
-            TraceKind::Locked { .. } => self.unchecked_kinds = &[ObjectKind::Server],
-            TraceKind::MajorityGained { .. } | TraceKind::MajorityMissed { .. } => {
-                self.unchecked_kinds = &[];
-            }
             _ => {}
         }
         if let Some(sentence) = self.updates.observe(event) {

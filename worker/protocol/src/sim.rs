@@ -16,7 +16,6 @@ use crate::host::{ControlRefused, Envelope, Outgoing, Unavailable};
 use crate::ids::{NodeId, ObjectKind};
 use crate::object::{Reply, Request, with_machine};
 use crate::rules::Preset;
-use crate::table::{Rows, TableSchema};
 use crate::trace::{DeliveryMode, ObjectRecord, TraceEvent, TraceKind};
 
 mod call;
@@ -278,11 +277,6 @@ impl World {
     /// The object's in-flight state, which a crash discards.
     pub fn memory(&self, node: &NodeId) -> serde_json::Value {
         self.objects.get(node).map(|object| object.memory()).unwrap_or_default()
-    }
-
-    /// The object's tables as they are on disk.
-    pub fn tables(&self, node: &NodeId) -> Vec<(&'static TableSchema, Rows)> {
-        self.objects.get(node).map(|object| object.tables()).unwrap_or_default()
     }
 
     fn log_lab_event(&mut self, at_ms: u64, kind: TraceKind) {

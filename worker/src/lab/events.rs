@@ -2,7 +2,7 @@
 
 use protocol::api::{EventsPage, EventsRecorded};
 use protocol::trace::TraceEvent;
-use serde_json::value::to_raw_value;
+use serde_json::value::{RawValue, to_raw_value};
 
 use crate::http::response::ApiResponse;
 use crate::lab::instance::LabObject;
@@ -120,9 +120,9 @@ impl LabObject {
             };
             let more = next_after < stored.log.last_seq;
             let detail = stored.past_end_hint(after);
-            let page = EventsPage { events: Vec::new(), next_after, more, detail };
-            // The events are JSON already, and parsing them would cost CPU time, so splice them in.
-            Ok(ApiResponse::ok(serde_json::to_string(&page)?.replacen("[]", &events, 1)))
+            // The events are JSON already, and decoding them would cost CPU time.
+            let events = RawValue::from_string(events)?;
+            Ok(ApiResponse::json(&EventsPage { events, next_after, more, detail }))
         })
     }
 

@@ -39,6 +39,13 @@ pub fn folders_with(parent: impl AsRef<Path>, file: &str) -> Vec<(String, PathBu
     folders
 }
 
+/// The folders of the lessons, and of the test scripts for object kinds that no lesson covers.
+pub fn script_folders() -> impl Iterator<Item = (String, PathBuf)> {
+    let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
+    let below = move |parent| folders_with(lessons.join(parent), "script.txt");
+    ["course", "tests/scripts"].into_iter().flat_map(below)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

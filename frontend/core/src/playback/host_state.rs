@@ -44,8 +44,6 @@ pub struct HostState {
 /// A crash from which the object has not restarted yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Crash {
-    /// The Unix time of the crash.
-    pub since_ms: u64,
     /// Whether the object needs an explicit restart. Otherwise the next call restarts it.
     pub stays_down: bool,
 }
@@ -119,7 +117,7 @@ impl HostState {
             TraceKind::Crashed { stays_down, .. } => {
                 self.will_crash = false;
                 self.has_lost_storage |= is_storage_loss(&event.kind);
-                self.crashed = Some(Crash { since_ms: event.at_ms, stays_down: *stays_down });
+                self.crashed = Some(Crash { stays_down: *stays_down });
             }
             TraceKind::Restarted { incarnation } => {
                 self.crashed = None;

@@ -6,7 +6,6 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use lessons::lesson::{Lesson, StepFocus};
@@ -27,6 +26,7 @@ use protocol::transaction::coordinator::Run;
 use protocol::transaction::{Leg, Legs};
 use script::Script;
 use script::parse;
+use test_support::script_folders;
 
 use crate::engine::goal::attack::{self, Attack};
 use crate::engine::session::plan::Plan;
@@ -460,12 +460,6 @@ pub fn random(seed: u64) -> impl Fn() -> u64 {
         count.set(count.get() + 1);
         fnv1a_64(count.get().to_le_bytes().into_iter().chain(seed.to_le_bytes())) >> 32
     }
-}
-
-fn script_folders() -> impl Iterator<Item = (String, PathBuf)> {
-    let lessons = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons");
-    let folders = move |parent| test_support::folders_with(lessons.join(parent), "script.txt");
-    ["course", "tests/scripts"].into_iter().flat_map(folders)
 }
 
 /// Runs a variant of a script to its end in the simulator.

@@ -7,10 +7,10 @@ use crate::trace::TraceEvent;
 // A WebSocket frame parses as a page too, but has no `next_after` or `more`.
 /// A page of the event log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct EventsPage {
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "EventsPage"))]
+pub struct EventsPage<Events = Vec<TraceEvent>> {
     /// The events, in log order.
-    pub events: Vec<TraceEvent>,
+    pub events: Events,
     /// The value of `after` for the next page.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(!default))]

@@ -56,10 +56,4 @@ impl Checkers {
     pub fn has_checked(&self, invariant: Invariant) -> bool {
         self.relevant.contains(&invariant)
     }
-
-    /// The kinds of object that have granted a lock which no checker reads: lock servers, until a
-    /// client logs whether it has a majority.
-    pub fn unchecked_kinds(&self) -> &[ObjectKind] {
-        self.unchecked_kinds
-    }
 }

@@ -18,7 +18,6 @@ use crate::ids::NodeId;
 use crate::machine::Machine;
 use crate::object::{ObjectType, Request};
 use crate::rules::{Preset, Rules};
-use crate::table::{Rows, TableSchema, Tabled};
 use crate::trace::{CrashPoint, DeliveryMode, MessageId, ObjectRecord, TraceEvent};
 
 /// The output of a turn, for the world to apply.
@@ -84,7 +83,6 @@ pub(super) trait SimObject {
     fn alarm_at_ms(&self) -> Option<u64>;
     fn memory(&self) -> serde_json::Value;
     fn record(&self) -> ObjectRecord;
-    fn tables(&self) -> Vec<(&'static TableSchema, Rows)>;
 }
 
 /// An object's durable state and its running host.
@@ -369,10 +367,5 @@ impl<M: ObjectType> SimObject for Sim<M> {
 
     fn record(&self) -> ObjectRecord {
         M::to_object_record(self.host.machine().record())
-    }
-
-    fn tables(&self) -> Vec<(&'static TableSchema, Rows)> {
-        let rows = self.disk.1.as_ref().map(Tabled::to_rows).unwrap_or_default();
-        M::Record::SCHEMA.iter().zip(rows).collect()
     }
 }

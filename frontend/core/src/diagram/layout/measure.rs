@@ -8,11 +8,6 @@ pub fn sans(text: &str, size: f64) -> f64 {
     text.chars().map(em).sum::<f64>() * size
 }
 
-/// The width in pixels of `text` in the monospace font at `size`.
-pub fn mono(text: &str, size: f64) -> f64 {
-    text.chars().count() as f64 * 0.602 * size
-}
-
 fn em(ch: char) -> f64 {
     match ch {
         'i' | 'j' | 'l' | '.' | ',' | ':' | ';' | '\'' | '’' | '|' | '!' | ' ' => 0.285,
