@@ -47,7 +47,7 @@ pub use host_state::HostState;
 pub(crate) use host_state::{is_partition, is_storage_loss};
 pub use money::Money;
 pub use names::{Badge, Names};
-pub use object::{Fence, Lease, Object, Resource, State, Transaction};
+pub use object::{Lease, Object, Resource, State, Transaction};
 pub use snapshot::Snapshot;
 pub use status::Status;
 pub use steps::{EDITED_ID_PREFIX, RESENDER};

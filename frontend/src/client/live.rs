@@ -171,7 +171,7 @@ impl Driver for LabDriver {
         Ok(self.log().after(seq))
     }
 
-    async fn news_after(&self, seq: u64, within_ms: u64) -> bool {
+    async fn wait_for_events(&self, seq: u64, within_ms: u64) -> bool {
         let log = self.log();
         if log.is_streaming() && !self.is_fast_forwarding() {
             log.wait_until(|log| log.last_seq() > seq || !log.is_streaming(), within_ms).await;

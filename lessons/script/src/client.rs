@@ -369,7 +369,7 @@ impl Client {
             request: Some(message.clone()),
             from: Some(self.name.clone()),
             lamport: self.lamport,
-            events: self.to_report(),
+            events: self.unreported.clone(),
             ..Envelope::default()
         };
         Outgoing { message, to, request, envelope, fault, sent_at_ms: now_ms }
@@ -406,11 +406,6 @@ impl Client {
     /// The events not yet in the lab's log. They remain until [`Client::reported`] is called.
     pub fn unreported(&self) -> &[TraceEvent] {
         &self.unreported
-    }
-
-    /// Returns a copy of [`Client::unreported`] to send.
-    pub fn to_report(&self) -> Vec<TraceEvent> {
-        self.unreported.clone()
     }
 
     /// Marks this client's events up to and including `local_seq` as logged.

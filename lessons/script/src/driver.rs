@@ -56,7 +56,7 @@ pub trait Driver {
 
     /// Waits up to `within_ms` for events after `seq`. Returns `false` immediately if the driver
     /// has no event stream, in which case the caller must poll the log.
-    async fn news_after(&self, _seq: u64, _within_ms: u64) -> bool {
+    async fn wait_for_events(&self, _seq: u64, _within_ms: u64) -> bool {
         false
     }
 

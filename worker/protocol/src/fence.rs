@@ -485,7 +485,7 @@ impl FencedResource {
         FenceReply::Applied { version }
     }
 
-    /// Stores a write under its idempotency key. `over` is the version being overwritten in an
+    /// Stores a write under its idempotency key. `overwrites` is the version being overwritten in an
     /// external store, while the outcome is unknown.
     fn remember(&mut self, write_id: Label, write: &Write, version: u64, overwrites: Option<u64>) {
         let ordinal = self.record.writes.last().map_or(0, |last| last.ordinal) + 1;

@@ -283,7 +283,7 @@ impl<M: ObjectType> Host<M> {
                 Effect::Defer(input) => turn.deferred = Some((STORE_DELAY_MS, input)),
                 Effect::DeferFor(ms, input) => turn.deferred = Some((ms, input)),
                 Effect::Send { to, message } => sends.push((to, message)),
-                Effect::Archive { key, entry } => turn.kept.push((key, entry)),
+                Effect::Archive { key, entry } => turn.archived.push((key, entry)),
                 Effect::Withdraw => self.withdraw(now_ms, turn),
                 Effect::Await(key) => {
                     self.n_tickets += 1;
@@ -494,7 +494,7 @@ impl<M: ObjectType> Host<M> {
             crashed.record = Some(M::to_object_record(&wiped));
         }
         turn.record = Some(wiped);
-        turn.kept.clear();
+        turn.archived.clear();
         turn.loses_storage = true;
     }
 

@@ -36,7 +36,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
         let ordinal = self.with_stored(|stored| Ok(stored.unsent.last_ordinal()))?;
         self.report_to_lab(ordinal).await?;
         if point == CrashPoint::AfterSend {
-            self.send_before_crash(&turn.parting).await?;
+            self.send_before_crash(&turn.sent_before_crash).await?;
             abort_after_reply(self.state.as_raw(), INJECTED);
             return Ok(());
         }

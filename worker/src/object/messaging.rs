@@ -107,10 +107,13 @@ impl<M: ObjectType + 'static> MachineObject<M> {
     }
 
     /// Sends a turn's messages just before an `after_send` crash, and ignores the results.
-    pub(super) async fn send_before_crash(&self, parting: &[Outgoing]) -> Result<(), Problem> {
+    pub(super) async fn send_before_crash(
+        &self,
+        sent_before_crash: &[Outgoing],
+    ) -> Result<(), Problem> {
         let (lab, from) =
             self.with_stored(|stored| Ok((stored.lab.clone(), stored.host.node().clone())))?;
-        for message in parting {
+        for message in sent_before_crash {
             _ = self.transmit(&lab, &from, message, false).await?;
         }
         Ok(())

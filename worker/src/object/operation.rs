@@ -63,7 +63,7 @@ impl<M: ObjectType + 'static> MachineObject<M> {
             let archived = stored.read_known_id(&self.state, key)?;
             stored.touch(&self.state)?;
             let (operation, archived) = (request.operation(), archived.as_deref());
-            let reply = stored.host.replay_input(now_ms(), operation, input.clone(), archived);
+            let reply = stored.host.replay(now_ms(), operation, input.clone(), archived);
             reply.map(Some).ok_or(limit)
         })
     }

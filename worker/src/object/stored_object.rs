@@ -391,11 +391,11 @@ impl<M: ObjectType> StoredObject<M> {
             writes.add(DROP_KNOWN_IDS, Vec::new());
             self.has_known = Some(false);
         }
-        if !turn.kept.is_empty() {
+        if !turn.archived.is_empty() {
             writes.add(CREATE_KNOWN_IDS, Vec::new());
             self.has_known = Some(true);
         }
-        for (key, entry) in &turn.kept {
+        for (key, entry) in &turn.archived {
             writes.add(PUT_KNOWN_ID, vec![key.as_str().into(), entry.as_str().into()]);
         }
     }

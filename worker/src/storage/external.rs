@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
+use protocol::fence::Stored;
 use protocol::fence::outside::{
-    CREATE, DELETE, Row, SELECT, Statement, StoreOperation, StoreResponse, content, parse_row,
-    store_sql,
+    CREATE, DELETE, SELECT, Statement, StoreOperation, StoreResponse, content, parse_row, store_sql,
 };
 use protocol::fence::{Read, Store, Write};
 use wasm_bindgen::JsValue;
@@ -87,11 +87,15 @@ async fn in_table(env: &Env, owner: &str, statement: &Statement) -> Result<Store
 
 /// Runs a query and returns its first row, creating the table if needed. The SQL is shared with
 /// PostgreSQL, so its `$1` parameters are rewritten to D1's `?1`.
-async fn query(tables: &D1Database, sql: &str, values: &[JsValue]) -> Result<Option<Row>, String> {
+async fn query(
+    tables: &D1Database,
+    sql: &str,
+    values: &[JsValue],
+) -> Result<Option<Stored>, String> {
     let run = async || {
         let prepared = tables.prepare(sql.replace('$', "?")).bind(values)?;
         let results = tables.batch(vec![tables.prepare(CREATE), prepared]).await?;
-        results.last().map_or_else(|| Ok(Vec::new()), |result| result.results::<Row>())
+        results.last().map_or_else(|| Ok(Vec::new()), |result| result.results::<Stored>())
     };
     let rows = run().await.map_err(|error| {
         let why = if let Error::D1(error) = &error { error.cause() } else { error.to_string() };
@@ -172,7 +176,7 @@ async fn put_with_retry(
     }
 }
 
-async fn read(files: &Bucket, path: &str) -> Result<Option<(Row, String)>, String> {
+async fn read(files: &Bucket, path: &str) -> Result<Option<(Stored, String)>, String> {
     let Some(file) = files.get(path).execute().await.map_err(bucket_failed)? else {
         return Ok(None);
     };

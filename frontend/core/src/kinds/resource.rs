@@ -86,7 +86,7 @@ pub(super) fn describe_state(object: &Object, snapshot: &Snapshot) -> String {
     if values.is_empty() {
         values.push(NOTHING_STORED.to_owned());
     }
-    let marks = resource.fences.iter().filter(|_| !snapshot.emphasis.hides_tokens);
+    let marks = resource.marks.values().filter(|_| !snapshot.emphasis.hides_tokens);
     let marks = marks.map(|fence| format!("high-water mark {}", fence.high_water_mark));
     values.into_iter().chain(marks).collect::<Vec<_>>().join(", ")
 }

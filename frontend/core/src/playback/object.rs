@@ -20,7 +20,7 @@ mod transaction;
 
 pub(crate) use acceptor::Acceptor;
 pub use lease::Lease;
-pub use resource::{Fence, Resource};
+pub use resource::Resource;
 use server::Server;
 pub(crate) use shard::Shard;
 pub use transaction::Transaction;

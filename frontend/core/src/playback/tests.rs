@@ -67,7 +67,10 @@ fn paused_holder_keeps_a_stale_belief() {
     assert!(snapshot.is_belief_true(&other.node, &other.beliefs[0], snapshot.at_ms));
     let ledger = snapshot.object(&node("resource/ledger")).expect("a resource");
     let State::Resource(resource) = &ledger.state else { panic!("a resource") };
-    assert_eq!((resource.values["balance"].value, resource.fences[0].high_water_mark), (120, 2));
+    assert_eq!(
+        (resource.values["balance"].value, resource.marks["lease/orders"].high_water_mark),
+        (120, 2)
+    );
 }
 
 #[test]

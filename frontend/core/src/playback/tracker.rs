@@ -168,7 +168,7 @@ fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest
     match result.map(|first| (first, &log[first].event.kind)) {
         // A write that is not atomic is one row, unless something happens while it waits.
         Some((first, TraceKind::WriteAdmitted { .. } | TraceKind::OperationNumbered { .. }))
-            if is_second_half(&event.kind) =>
+            if event.kind.is_update() =>
         {
             let is_own = |other: &Entry| other.event.request == event.request;
             if log[first..].iter().all(is_own) {
@@ -198,10 +198,6 @@ fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest
     };
     (copies[position].fate, copies[position].result) = (Fate::Arrived(index), Some(index));
     position
-}
-
-fn is_second_half(kind: &TraceKind) -> bool {
-    matches!(kind, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
 }
 
 /// Whether each event of this kind stands for one request. Others can follow a request's first result.

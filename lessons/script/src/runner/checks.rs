@@ -147,7 +147,7 @@ impl<D: Driver + 'static> Runner<D> {
         let last_seq = self.log.last().map_or(0, |event| event.seq);
         let within_ms = deadline_ms.saturating_sub(self.driver.now_ms());
         let driver = Rc::clone(&self.driver);
-        if !self.while_polling(driver.news_after(last_seq, within_ms)).await {
+        if !self.while_polling(driver.wait_for_events(last_seq, within_ms)).await {
             self.sleep(poll_ms).await;
         }
     }

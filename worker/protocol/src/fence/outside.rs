@@ -96,31 +96,20 @@ pub enum StoreOperation {
     Write(Write),
 }
 
-/// A value in a store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Row {
-    /// The value.
-    pub value: i64,
-    /// The fencing token of the last write; 0 if the file contains none.
-    pub token: u64,
-    /// For a table, the write count. For a file, its content hash as a number.
-    pub version: u64,
-}
-
 /// The error for a retried write whose original outcome can no longer be determined.
 const OUTCOME_UNKNOWN: &str =
     "The outcome of the first attempt is unknown, and the store rejected the retry.";
 
 /// The placeholder row for a key that was never written.
-pub const NOTHING: Row = Row { value: 0, token: 0, version: 0 };
+pub const NOTHING: Stored = Stored { value: 0, token: 0, version: 0 };
 
 /// A response from an external store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum StoreResponse {
     /// The row that was written or read; `None` if the key was never written.
-    Row(Option<Row>),
+    Row(Option<Stored>),
     /// The write's condition failed. Contains the current row.
-    Refused(Row),
+    Refused(Stored),
     /// The request failed. Contains the cause and the next step.
     Failed(String),
 }
@@ -131,9 +120,9 @@ pub fn content(value: i64, token: u64, has_fence: bool) -> String {
 }
 
 /// Parses a file's content into a row.
-pub fn parse_row(content: &str, version: u64) -> Option<Row> {
+pub fn parse_row(content: &str, version: u64) -> Option<Stored> {
     let (value, token) = content.split_once(" token ").unwrap_or((content, "0"));
-    Some(Row { value: value.parse().ok()?, token: token.parse().ok()?, version })
+    Some(Stored { value: value.parse().ok()?, token: token.parse().ok()?, version })
 }
 
 impl FencedResource {
@@ -208,7 +197,7 @@ impl FencedResource {
     }
 
     /// Records the result under the write ID, or frees the ID if the store rejected the write.
-    fn record_result(&mut self, write: &Write, stored: Option<Row>) {
+    fn record_result(&mut self, write: &Write, stored: Option<Stored>) {
         let write_id = write.write_id.as_ref().filter(|_| self.rules.remember_write_ids);
         let Some(write_id) = write_id else { return };
         self.record
@@ -228,7 +217,7 @@ impl FencedResource {
 
     /// Builds the event for a write that the store applied. Attempts at the same key whose outcome
     /// is unknown note its version, so that their retries do not log this row again.
-    fn applied_event(&mut self, write: Write, row: Row) -> TraceKind {
+    fn applied_event(&mut self, write: Write, row: Stored) -> TraceKind {
         self.record_result(&write, Some(row));
         for entry in &mut self.record.writes {
             if entry.overwrites.is_some() && entry.key == write.key {
@@ -247,7 +236,7 @@ impl FencedResource {
 
     /// Whether the write that stored `row` is already in the log, as far as the entry of `write`
     /// shows: either a retry has found it, or another write stored it.
-    fn is_logged(&self, write: &Write, row: Row) -> bool {
+    fn is_logged(&self, write: &Write, row: Stored) -> bool {
         self.find_write(write).is_some_and(|entry| entry.first.version == row.version)
     }
 
@@ -270,7 +259,7 @@ impl FencedResource {
 
     /// If an earlier attempt at `write` stored `row`, returns that attempt's fencing token. The
     /// attempt may have run under an earlier grant.
-    fn earlier_attempt_token(&self, write: &Write, row: Row) -> Option<FencingToken> {
+    fn earlier_attempt_token(&self, write: &Write, row: Stored) -> Option<FencingToken> {
         let first = self.find_write(write).map_or(write.token, |original| original.first.token);
         // A file without a token does not identify its writer, so a matching value is enough.
         let writer =
@@ -308,8 +297,7 @@ impl FencedResource {
             StoreResponse::Refused(row) => (Some(row), true),
         };
         match row {
-            Some(Row { value, token, version }) if version > 0 => {
-                let stored = Stored { value, token, version };
+            Some(stored) if stored.version > 0 => {
                 self.record.values.insert(key.as_str().to_owned(), stored);
             }
             _ => drop(self.record.values.remove(key.as_str())),
@@ -394,7 +382,7 @@ impl FencedResource {
 /// An in-memory simulation of the external table and bucket.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    rows: BTreeMap<(Store, String, String), Row>,
+    rows: BTreeMap<(Store, String, String), Stored>,
 }
 
 impl Memory {
@@ -410,14 +398,14 @@ impl Memory {
         let StoreOperation::Write(write) = operation else { return StoreResponse::Row(current) };
         let (value, token) = (write.value.get(), write.token.get());
         let row = if *store == Store::Table {
-            let is_allowed = |row: &Row| {
+            let is_allowed = |row: &Stored| {
                 let version_matches = write.if_version.is_none_or(|read| read.get() == row.version);
                 version_matches && !(*has_fence && row.token > token)
             };
             if let Some(row) = current.filter(|row| !is_allowed(row)) {
                 return StoreResponse::Refused(row);
             }
-            Row { value, token, version: current.map_or(0, |row| row.version) + 1 }
+            Stored { value, token, version: current.map_or(0, |row| row.version) + 1 }
         } else {
             let version = current.map_or(0, |row| row.version);
             if let (Some(expected), Some(row)) = (write.if_version, current)

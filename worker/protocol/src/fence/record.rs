@@ -28,14 +28,14 @@ pub struct Mark {
 }
 
 /// A stored value.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Stored {
     /// The value.
     pub value: i64,
     /// The fencing token of the last write.
     pub token: u64,
-    /// The key's version, incremented on each write.
+    /// The key's version, incremented on each write. In a bucket, it is the file's content hash.
     pub version: u64,
 }
 

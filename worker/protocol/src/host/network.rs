@@ -163,7 +163,7 @@ impl<M: ObjectType> Host<M> {
         let is_due = |message: &mut Outgoing| {
             !message.held && message.due_ms <= now_ms && turn.sent.contains(&message.id)
         };
-        turn.parting = self.record.outbox.extract_if(.., is_due).collect();
+        turn.sent_before_crash = self.record.outbox.extract_if(.., is_due).collect();
     }
 
     /// Handles a piggybacked response, and removes its request from the outbox in the same turn.
@@ -483,7 +483,7 @@ mod tests {
         let crash = Crash::new(CrashPoint::AfterSend, true);
         control(&mut account, Control::Crash(crash));
         let turn = account.receive(2, prepare.arrival(txn.node()));
-        let [vote] = &turn.parting[..] else { panic!("{:?}", turn.parting) };
+        let [vote] = &turn.sent_before_crash[..] else { panic!("{:?}", turn.sent_before_crash) };
         assert_eq!((vote.body.summary().as_str(), &vote.to), ("YES", txn.node()));
         assert_eq!(account.record().outbox, [], "the vote is not resent");
     }

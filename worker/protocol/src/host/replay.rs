@@ -33,14 +33,9 @@ impl<M: ObjectType> Host<M> {
         machine
     }
 
-    /// The response to `request` if its work is already done, found by stepping a copy of the state
+    /// The response to `input` if its work is already done, found by stepping a copy of the state
     /// machine. `archived` is the entry that [`Host::replay_archive_key`] names.
-    pub fn replay(&self, now_ms: u64, request: &Request, archived: Option<&str>) -> Option<Reply> {
-        self.replay_input(now_ms, request.operation(), M::input(request.clone())?, archived)
-    }
-
-    /// Like [`Host::replay`], for a request that is already converted to an input.
-    pub fn replay_input(
+    pub fn replay(
         &self,
         now_ms: u64,
         operation: Operation,

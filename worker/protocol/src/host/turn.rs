@@ -84,11 +84,11 @@ pub struct Turn<M: Machine> {
     /// The state machine's record to persist, if it changed.
     pub record: Option<M::Record>,
     /// Entries to archive by key, in the same write as the record.
-    pub kept: Vec<(String, String)>,
+    pub archived: Vec<(String, String)>,
     /// Whether to simulate storage loss, leaving only `record`.
     pub loses_storage: bool,
     /// Messages to send before the crash. They will not be resent.
-    pub parting: Vec<Outgoing>,
+    pub sent_before_crash: Vec<Outgoing>,
     /// Whether the host's record changed and must be persisted too.
     pub host_changed: bool,
     /// Events to persist with the records, then send to the lab.
@@ -128,12 +128,12 @@ impl<M: Machine> Turn<M> {
     pub(super) fn empty() -> Self {
         Self {
             record: None,
-            kept: Vec::new(),
+            archived: Vec::new(),
             loses_storage: false,
             loses_reply: false,
             reply_delay_ms: 0,
             then: None,
-            parting: Vec::new(),
+            sent_before_crash: Vec::new(),
             host_changed: false,
             events: Vec::new(),
             crash: None,

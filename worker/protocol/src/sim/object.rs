@@ -151,12 +151,12 @@ impl<M: ObjectType> Sim<M> {
         if turn.crash != Some(CrashPoint::BeforePersist) {
             self.disk.1 = turn.record.or(self.disk.1.take());
             self.fingerprints = self.host.machine().fingerprints().cloned().unwrap_or_default();
-            self.archive.extend(turn.kept);
+            self.archive.extend(turn.archived);
         }
         let mut result = TurnResult {
             events: turn.events,
             crashed: turn.crash.is_some(),
-            sent_before_crash: turn.parting,
+            sent_before_crash: turn.sent_before_crash,
             faults: ResponseFaults {
                 then: turn.then,
                 delay_ms: turn.reply_delay_ms,

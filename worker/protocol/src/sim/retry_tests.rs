@@ -12,6 +12,9 @@ use crate::ids::NodeId;
 use crate::invariant::{self, Invariant};
 use crate::machine::scripted::restore_and_step;
 use crate::machine::{Effect, Machine as _};
+use crate::object::ObjectType;
+use crate::object::Reply;
+use crate::object::Request;
 use crate::object::{ObjectType as _, Operation};
 use crate::rules::{Preset, Rules as _};
 use crate::shard::{ShardCoordinator, ShardRules};
@@ -312,14 +315,18 @@ fn only_completed_work_is_replayed() {
         None,
     );
     let request = Operation::Apply.deserialize(add()).unwrap();
-    assert_eq!(host.replay(0, &request, None), None);
+    assert_eq!(replay(&host, &request), None);
     host.request(
         0,
         &Envelope::default(),
         "apply",
         ShardCoordinator::input(request.clone()).unwrap(),
     );
-    assert_eq!(host.replay(0, &request, None).unwrap().outcome(), "duplicate");
+    assert_eq!(replay(&host, &request).unwrap().outcome(), "duplicate");
     let other = Operation::Apply.deserialize(with(add(), json!({ "client": "A", "seq": 1 })));
-    assert_eq!(host.replay(0, &other.unwrap(), None), None);
+    assert_eq!(replay(&host, &other.unwrap()), None);
+}
+
+fn replay<M: ObjectType>(host: &Host<M>, request: &Request) -> Option<Reply> {
+    host.replay(0, request.operation(), M::input(request.clone())?, None)
 }

@@ -12,7 +12,8 @@ use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use protocol::fence::outside::{Row, SELECT, Statement, StoreOperation, StoreResponse, store_sql};
+use protocol::fence::Stored;
+use protocol::fence::outside::{SELECT, Statement, StoreOperation, StoreResponse, store_sql};
 use protocol::fence::{Read, Write};
 
 use crate::session::Session;
@@ -115,15 +116,15 @@ impl Postgres {
         }
     }
 
-    fn row(&self, owner: &str, key: &str) -> Option<Row> {
+    fn row(&self, owner: &str, key: &str) -> Option<Stored> {
         self.execute(SELECT, &format!("'{owner}', '{key}'"))
     }
 
-    fn execute(&self, sql: &str, values: &str) -> Option<Row> {
+    fn execute(&self, sql: &str, values: &str) -> Option<Stored> {
         let output = self.query(&format!("PREPARE it AS {sql}; EXECUTE it ({values});"));
         let mut columns = output.trim().split('|');
         let mut next = || columns.next().filter(|column| !column.is_empty());
-        Some(Row {
+        Some(Stored {
             value: next()?.parse().expect("a value"),
             token: next()?.parse().expect("a token"),
             version: next()?.parse().expect("a version"),

@@ -67,7 +67,7 @@ impl Search<'_> {
             ExperimentKind::LostResponse => {
                 let dropped = self.last(|kind| matches!(kind, ReplyDropped { .. }))?;
                 let request = &self.log.at(dropped).request;
-                self.first(|event| event.request == *request && is_applied(&event.kind))?;
+                self.first(|event| event.request == *request && event.kind.is_update())?;
                 Some(dropped)
             }
             ExperimentKind::LostLock => self.last(|kind| matches!(kind, ClockSet { .. } | Crashed { .. })),
@@ -153,14 +153,9 @@ ExperimentKind::Program => None,
     }
 }
 
-/// Whether a resource or a shard applied a write.
-fn is_applied(kind: &TraceKind) -> bool {
-    matches!(kind, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
-}
-
 fn is_write_result(kind: &TraceKind) -> bool {
     use TraceKind::*;
-    is_applied(kind)
+    kind.is_update()
         || matches!(kind, WriteRefused { .. } | WriteRepeated { .. } | OperationRepeated { .. })
 }
 

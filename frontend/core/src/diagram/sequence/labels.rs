@@ -328,7 +328,7 @@ fn object_message(call: &Call<'_>, params: &MessageParams, snapshot: &Snapshot) 
 
 fn has_several_fences(node: &NodeId, snapshot: &Snapshot) -> bool {
     let state = snapshot.object(node).map(|object| &object.state);
-    matches!(state, Some(State::Resource(resource)) if resource.fences.len() > 1)
+    matches!(state, Some(State::Resource(resource)) if resource.marks.len() > 1)
 }
 
 fn note_label(nodes: &[NodeId], note: &Note<'_>, snapshot: &Snapshot) -> String {

@@ -64,7 +64,7 @@ impl<'a> Ledger<'a> {
     pub(super) fn admits(&self, token: u64) -> bool {
         let Some((object, state)) = self.object else { return true };
         let scopes = [format!("lease/{}", self.lease.name()), format!("key/{}", self.key)];
-        let mut fences = state.fences.iter().filter(|fence| scopes.contains(&fence.scope));
+        let mut fences = scopes.iter().filter_map(|scope| state.marks.get(scope));
         fences.all(|fence| match state.guard {
             Guard::None if !object.is_on("fence_reads") => true,
             Guard::Strict => token > fence.high_water_mark,

@@ -1,12 +1,13 @@
 //! A resource's labels and card in the diagram.
 
+use protocol::fence::Mark;
 use protocol::fence::{Guard, Store};
 use protocol::trace::TraceKind;
 
 use super::rejected_write::{self, fenced};
 use crate::kinds::Place::{self, Note, Request, Response};
 use crate::kinds::card::{Card, Icon, Moment};
-use crate::playback::{Code, Fence, Object, Resource, State, Tone};
+use crate::playback::{Code, Object, Resource, State, Tone};
 use crate::wording::{keyed_value, short_token};
 
 pub(in crate::kinds) fn label(place: Place, event: &TraceKind) -> Option<String> {
@@ -89,8 +90,8 @@ fn add_fences(card: &mut Card, resource: &Resource) {
         Guard::Claimed => '=',
         Guard::AtLeast | Guard::None => '≥',
     };
-    let check = |fence: &Fence| format!("{sign} {}", short_token(fence.high_water_mark));
-    match resource.fences.as_slice() {
+    let check = |fence: &Mark| format!("{sign} {}", short_token(fence.high_water_mark));
+    match Vec::from_iter(resource.marks.values()).as_slice() {
         // Token 0 means that the writer had none.
         fences if fences.iter().all(|fence| fence.high_water_mark == 0) => {
             card.add_either("fence: no token yet", "no token yet", Tone::Held)
@@ -107,10 +108,9 @@ fn add_fences(card: &mut Card, resource: &Resource) {
             let check = check(only);
             card.add_either(format!("fence: token {check}"), format!("fence {check}"), Tone::Held);
         }
-        several => {
-            for fence in several {
-                let (name, check) =
-                    (fence.scope.rsplit('/').next().unwrap_or_default(), check(fence));
+        _ => {
+            for (scope, fence) in &resource.marks {
+                let (name, check) = (scope.rsplit('/').next().unwrap_or_default(), check(fence));
                 card.add_either(
                     format!("{name}: token {check}"),
                     format!("{name} {check}"),

@@ -34,7 +34,7 @@ pub(crate) fn facts(object: &Object, event: &TraceKind) -> Option<(Fact, Fact)> 
 fn claiming_token(object: &Object, lease: &Label) -> String {
     let State::Resource(resource) = &object.state else { return String::new() };
     let scope = format!("lease/{lease}");
-    let fence = resource.fences.iter().find(|fence| fence.scope == scope && fence.claimed > 0);
+    let fence = resource.marks.get(&scope).filter(|fence| fence.claimed > 0);
     fence.map_or("none".to_owned(), |fence| fence.claimed.to_string())
 }
 

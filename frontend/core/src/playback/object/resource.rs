@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::fence::Stored;
-use protocol::fence::{FenceRecord, Guard, Store};
+use protocol::fence::{FenceRecord, Guard, Mark, Store, Stored};
 use protocol::rules::RuleValue;
 use protocol::trace::{MessageId, TraceEvent, TraceKind};
 
@@ -14,24 +13,13 @@ pub struct Resource {
     pub guard: Guard,
     /// Where the values are stored.
     pub store: Store,
-    /// One per scope.
-    pub fences: Vec<Fence>,
+    /// By scope: `lease/orders` or `key/balance`.
+    pub marks: BTreeMap<String, Mark>,
     pub values: BTreeMap<String, Stored>,
     /// The most recently written key, and the index of that event.
     pub last_write: Option<(String, usize)>,
     /// Writes that passed the token check but are not stored yet.
     pub admitted: Vec<MessageId>,
-}
-
-/// The fencing state of one scope.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fence {
-    /// `lease/orders` or `key/balance`.
-    pub scope: String,
-    /// The token of the latest claim, or 0.
-    pub claimed: u64,
-    /// The highest token admitted.
-    pub high_water_mark: u64,
 }
 
 impl Resource {
@@ -40,7 +28,7 @@ impl Resource {
         Self {
             guard: guard(rules),
             store: store(rules),
-            fences: Vec::new(),
+            marks: BTreeMap::new(),
             values: BTreeMap::new(),
             last_write: None,
             admitted: Vec::new(),
@@ -64,12 +52,7 @@ impl Resource {
     }
 
     pub(super) fn restore(&mut self, record: &FenceRecord) {
-        let fences = record.marks.iter().map(|(scope, mark)| Fence {
-            scope: scope.clone(),
-            claimed: mark.claimed,
-            high_water_mark: mark.high_water_mark,
-        });
-        self.fences = fences.collect();
+        self.marks.clone_from(&record.marks);
         self.values.clone_from(&record.values);
     }
 }

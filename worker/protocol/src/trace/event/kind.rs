@@ -702,4 +702,9 @@ impl TraceKind {
     pub fn tag(&self) -> &'static str {
         self.into()
     }
+
+    /// Whether a resource or a shard changed a value.
+    pub fn is_update(&self) -> bool {
+        matches!(self, Self::WriteApplied { .. } | Self::OperationApplied { .. })
+    }
 }

@@ -88,7 +88,7 @@ impl<'a> History<'a> {
     pub(super) fn own_change_before(self, change: usize) -> Option<usize> {
         let own = self.log.at(change);
         self.last(change, |event| {
-            event.node == own.node && is_change(&event.kind) && sender(event) == sender(own)
+            event.node == own.node && event.kind.is_update() && sender(event) == sender(own)
         })
     }
 
@@ -133,9 +133,4 @@ pub(super) fn is_yes_vote(event: &TraceKind) -> bool {
 
 pub(super) fn is_decision(event: &TraceKind) -> bool {
     matches!(event, TraceKind::DecisionRecorded { .. })
-}
-
-/// Whether a resource or a shard applied a change.
-pub(super) fn is_change(event: &TraceKind) -> bool {
-    matches!(event, TraceKind::WriteApplied { .. } | TraceKind::OperationApplied { .. })
 }

@@ -5,7 +5,7 @@ use protocol::trace::TraceKind::*;
 use protocol::transaction::Decision;
 
 use super::Answer;
-use super::history::{History, is_change, is_decision, is_yes_vote};
+use super::history::{History, is_decision, is_yes_vote};
 use crate::analysis::narration::explain_late_write;
 use crate::playback::{Code, is_storage_loss};
 use crate::wording::{capitalize, decision_name, keyed_value};
@@ -35,7 +35,7 @@ fn of_event(history: History<'_>, index: usize) -> Option<Answer> {
         }
         ReplyDropped { from } => {
             let request = &history.log.at(index).request;
-            let applied = history.last(index, |it| it.request == *request && is_change(&it.kind));
+            let applied = history.last(index, |it| it.request == *request && it.kind.is_update());
             let sentence = format!(
                 "the response from {} was lost. To {node}, that looks the same as a request \
                  that never arrived.",

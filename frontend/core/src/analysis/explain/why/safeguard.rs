@@ -4,7 +4,7 @@ use protocol::ids::{Label, NodeId};
 use protocol::trace::TraceKind::{self, *};
 
 use super::Answer;
-use super::history::{History, is_change};
+use super::history::History;
 use crate::analysis::explain::missing_safeguard::newer_access;
 use crate::analysis::narration::sentence_with_code;
 use crate::playback::Code;
@@ -59,7 +59,7 @@ fn cause(history: History<'_>, index: usize) -> Option<Answer> {
             "{client}'s write was conditional on a version that is not the current one, so \
              {object} rejected it."
         ))
-        .citing(history.previous(index, is_change)),
+        .citing(history.previous(index, TraceKind::is_update)),
         (WriteRefused { .. }, Code::Fenced) | (ClaimRefused { .. } | ReadRefused { .. }, _) => {
             fenced(history, index)?
         }

@@ -4,17 +4,17 @@
 
 use protocol::ids::NodeId;
 use protocol::shard::Op;
-use protocol::trace::TraceKind::*;
+use protocol::trace::TraceKind::{self, *};
 
 use super::Answer;
-use super::history::{History, is_change};
+use super::history::History;
 use crate::playback::Tone;
 use crate::wording::{capitalize, keyed_value};
 
 pub(super) fn explain(history: History<'_>) -> Option<Answer> {
     let mut labels = history.snapshot.emphasis.shown();
     let node = &labels.find(|it| it.tone == Tone::Harm && it.since.is_none())?.node;
-    let change = history.last(history.end(), |event| event.node == *node && is_change(&event.kind));
+    let change = history.last(history.end(), |event| event.node == *node && event.kind.is_update());
     second_payment(history, node)
         .or_else(|| retry(history, change?))
         .or_else(|| failed_request(history, change))
@@ -59,8 +59,8 @@ fn failed_request(history: History<'_>, change: Option<usize>) -> Option<Answer>
     let (client, object) = (history.node(failure), history.name(target));
     let request = &history.log.at(failure).request;
     let applied =
-        history.last(failure, |event| event.request == *request && is_change(&event.kind));
-    let other = history.last(failure, |event| event.node != *target && is_change(&event.kind));
+        history.last(failure, |event| event.request == *request && event.kind.is_update());
+    let other = history.last(failure, |event| event.node != *target && event.kind.is_update());
     let answer = match (applied, other) {
         (Some(applied), _) => Answer::new(format!(
             "{object} applied the request, but the response was lost. {} can't tell that from \
@@ -92,7 +92,7 @@ fn last_change(history: History<'_>, index: usize) -> Option<Answer> {
         ));
         return Some(answer.citing([index]));
     }
-    let previous = history.previous(index, is_change)?;
+    let previous = history.previous(index, TraceKind::is_update)?;
     let other = history.client(previous);
     let answer = match history.kind(history.log.trip(index)?.message.sent).request_params()?.op? {
         Op::Put { .. } => Answer::new(format!(
