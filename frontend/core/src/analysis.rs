@@ -1,6 +1,7 @@
 //! Says what a run means: captions, the transcript, the request list, and what would have happened
 //! with another rule.
 
+pub(crate) mod cause;
 pub mod explain;
 pub mod narration;
 pub mod requests;

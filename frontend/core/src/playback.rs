@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use protocol::ids::{Label, NodeId, ObjectKind};
-use protocol::invariant::{Checkers, Invariant, Violation};
+use protocol::invariant::{Checkers, Invariant, RuleHistory, Violation};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind};
 use script::{ClientCommand, Command, Script};
@@ -251,8 +251,8 @@ impl Playback {
         self.checks.observe(position, event);
         let n_earlier = self.violations.len();
         let write = self.check_invariants(position, event);
-        self.findings.observe(position, event, &self.violations[n_earlier..], write, &self.latest);
         let violations = &self.violations[n_earlier..];
+        self.findings.observe(position, event, violations, &self.checkers, write, &self.latest);
         self.consequences.observe(position, event, self.findings.all(), &self.latest);
         let violated = violations.iter().map(|violation| violation.invariant);
         for invariant in violated.chain(self.checkers.relevant()).chain(self.checks.suspects()) {
@@ -285,9 +285,10 @@ impl Playback {
                 )
         });
         self.violations.extend(found.cloned());
-        // Any other violation says more about the same write.
-        if self.violations.len() > n_shown + 1 {
-            self.violations.pop_if(|it| it.invariant == Invariant::NoReorderedWrite);
+        // Any other invariant says more about the same write.
+        if self.violations[n_shown..].iter().filter(|it| it.breach.is_none()).count() > 1 {
+            let is_reordered = |it: &mut Violation| it.invariant == Invariant::NoReorderedWrite;
+            self.violations.extract_if(n_shown.., is_reordered).for_each(drop);
         }
         write
     }
@@ -374,6 +375,11 @@ impl Playback {
     /// All invariant violations, in log order.
     pub fn violations(&self) -> &[Violation] {
         &self.violations
+    }
+
+    /// The rules that the run's script has stated.
+    pub(crate) fn stated_rules(&self) -> &[RuleHistory] {
+        self.checkers.stated_rules()
     }
 
     /// Whether the event with sequence number `seq` violated an invariant.

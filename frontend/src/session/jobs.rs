@@ -17,7 +17,7 @@ use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, selec
 use leptos::prelude::*;
 use protocol::trace::TraceEvent;
 use script::driver::Driver as _;
-use script::runner::{Check, RunError, Runner};
+use script::runner::{Check, RunError, Runner, StepReport};
 use wasm_bindgen_futures::spawn_local;
 
 use super::goal::Playing;
@@ -145,10 +145,11 @@ impl Session {
             show();
         }
         driver.set_fast_forward(true);
-        let mut result = runner.ensure_set_up().await.map_err(|error| problem(0, error));
+        let mut result = runner.ensure_set_up().await.map_err(|error| self.problem(0, error));
         for step in 1..=n_steps {
             if result.is_ok() {
-                result = self.run_step(&mut runner, driver).await.map_err(|it| problem(step, it));
+                result =
+                    self.run_step(&mut runner, driver).await.map_err(|it| self.problem(step, it));
             }
         }
         let (mut game, moves) = (None, self.machine.read_untracked().moves().0.to_vec());
@@ -203,7 +204,7 @@ impl Session {
                     let result = self.run_step(&mut runner, driver).await;
                     end_job(driver).await?;
                     self.shell.write_value().last_step_end = self.playback.read_untracked().len();
-                    self.finish_job(driver, result.err().map(|error| problem(step, error)));
+                    self.finish_job(driver, result.err().map(|error| self.problem(step, error)));
                 }
                 Job::Move { choice, is_first } => {
                     game.take_if(|_| is_first);
@@ -270,7 +271,11 @@ impl Session {
         };
         if let Some(reason) = mismatch {
             if self.machine.read_untracked().plan.lesson.is_none() {
-                self.lab_error.set(Some(LabError::Unexpected(reason)));
+                let mut checks = result.iter().flatten().flat_map(StepReport::checks);
+                let failed = checks.find(|check| !check.met).map(|check| check.line);
+                let line = failed.or(result.as_ref().err().map(|error| error.line));
+                self.lab_error
+                    .set(Some(LabError::Unexpected(self.at_line(line.unwrap_or(0), reason))));
             } else if driver.log().after(0).iter().all(|event| divergence::reason(event).is_none())
             {
                 divergence::record(runner, &reason).await;
@@ -282,10 +287,17 @@ impl Session {
         }
         Ok(())
     }
-}
 
-fn problem(step: usize, error: RunError) -> Problem {
-    Problem { step, message: error.problem }
+    fn problem(self, step: usize, error: RunError) -> Problem {
+        Problem { step, message: self.at_line(error.line, error.problem) }
+    }
+
+    /// Names the line of a user's own script. A lesson's script is not on screen, and a recorded
+    /// command has the line 0.
+    fn at_line(self, line: usize, message: String) -> String {
+        let is_own = self.machine.read_untracked().plan.lesson.is_none();
+        if is_own && line > 0 { format!("Line {line}: {message}") } else { message }
+    }
 }
 
 /// Waits for the events of the job's requests.

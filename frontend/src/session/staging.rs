@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use frontend_core::explain::caption;
+use frontend_core::explain::{caption, stake};
 use frontend_core::goal::Standing;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::prelude::*;
@@ -77,6 +77,12 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
     let result = Memo::new(move |_| {
         at_rest.get().filter(|_| step_at_cursor.get() == step.get())?.scripted?.result
     });
+    let is_scenario = use_context::<Arc<Lesson>>().is_none();
+    let purpose = Memo::new(move |_| {
+        let variant = session.variant.get();
+        session.n_steps();
+        is_scenario.then(|| stake::purpose(&session.script(), &variant))
+    });
     let snapshot = Memo::new(move |_| {
         let at_rest = at_rest.read();
         let as_scripted =
@@ -86,6 +92,7 @@ pub(crate) fn staged(session: Session, step: Signal<usize>, cursor: Signal<usize
             log.snapshot_at(as_scripted.map_or(cursor.get(), |(rests_at, _)| rests_at));
         let scripted = scripted();
         log.stage(&mut snapshot, session.step_id(step.get()).as_deref(), &scripted);
+        snapshot.emphasis.purpose = purpose.get();
         let n_matched =
             (1..=scripted.len()).take_while(|step| !session.has_diverged_by(*step)).count();
         log.reword(&mut snapshot, &scripted[..n_matched]);
@@ -186,6 +193,8 @@ fn finish(session: Session, step: usize, scripted: &[StepFocus]) -> Finished {
     let position = step.checked_sub(1).filter(is_as_scripted);
     let events = match position {
         Some(position) => start..log.scripted_end(events, &scripted[position]),
+        // A user's own step is judged as a whole, and a manual command by itself.
+        None if scripted.is_empty() && !log.ends_in_user_action(events.end) => events,
         None => log.latest_action(events.end).start.max(start)..events.end,
     };
     let scripted = position.map(|position| scripted[position].clone());

@@ -7,7 +7,7 @@ use protocol::ids::{NodeId, ObjectKind};
 use protocol::trace::{TraceEvent, TraceKind};
 
 use crate::Predict;
-use crate::fact::record_field_text;
+use protocol::trace::field::record_field;
 
 /// Returns the value of the field that the question names, or else the last outcome that a client
 /// observed in the step. `newest_first` is the log in reverse, starting at the end of the step.
@@ -19,7 +19,7 @@ pub fn answer<'a>(
     if let Some((object, field)) = &predict.by {
         let mut events = log.filter(|event| event.node == *object);
         let record = events.find_map(|event| event.record.as_ref());
-        return record.map(|record| record_field_text(record, field));
+        return record.map(|record| record_field(record, field).to_string());
     }
     log.take_while(|event| event.kind.step().is_none()).find_map(observed_outcome)
 }

@@ -10,6 +10,7 @@ mod parse;
 mod print;
 mod normalize;
 mod reference;
+mod rule;
 mod value;
 mod tokens;
 #[cfg(test)]
@@ -18,7 +19,7 @@ mod tests;
 use core::fmt;
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
-use protocol::invariant::Invariant;
+use protocol::invariant::{Invariant, StatedRule};
 use protocol::rules::{Preset, RulesUpdate};
 use protocol::trace::DeliveryMode;
 
@@ -28,6 +29,7 @@ pub use normalize::lines;
 pub use object_command::ObjectCommand;
 pub use parse::{parse, parse_command};
 pub use reference::REFERENCE;
+pub use rule::rule_formula;
 pub use value::{Term, Value, duration_text, parse_duration};
 
 /// A parsed script.
@@ -44,6 +46,8 @@ pub struct Script {
     pub declarations: Declarations,
     /// Groups of objects that share a host, and so crash together.
     pub colocations: Vec<Colocation>,
+    /// What must be true of the stored values: `rule "No overdraft" ledger.balance >= 0`.
+    pub rules: Vec<StatedRule>,
     /// The commands that run before the first step.
     pub setup: Vec<Line>,
     /// The steps, in order.

@@ -36,7 +36,6 @@ pub mod runner;
 pub mod sim_driver;
 
 mod answer;
-mod fact;
 mod language;
 
 pub use answer::answer;

@@ -23,6 +23,7 @@ pub mod recording;
 mod checks;
 pub mod delivery;
 mod elector;
+mod ending;
 pub mod experiment;
 mod expiry;
 mod flight;
@@ -227,13 +228,11 @@ impl<D: Driver + 'static> Runner<D> {
             self.next_step = this_step;
         }
         let commands = performed?;
+        let failed = |problem| RunError { line: step.number, command: step.id.clone(), problem };
+        self.log_end().await.map_err(failed)?;
         let mut report = StepReport { step: step.id.clone(), commands, answer: None };
         if let Some(predict) = step.prediction(&self.variant) {
-            self.read_log().await.map_err(|problem| RunError {
-                line: step.number,
-                command: step.id.clone(),
-                problem,
-            })?;
+            self.read_log().await.map_err(failed)?;
             report.answer = answer(predict, self.log.iter().rev());
         }
         Ok(Some(report))
@@ -285,6 +284,9 @@ impl<D: Driver + 'static> Runner<D> {
             return Ok(());
         }
         self.queue_lab_event(TraceKind::variant_chosen(&self.variant));
+        for rule in self.script.rules.clone() {
+            self.queue_lab_event(TraceKind::RuleStated { rule });
+        }
         let mut setup = self.script.setup.clone();
         // Skip rules that equal the preset: each would cost two requests and two rows per object.
         let preset_rules = ObjectCommand::Rules(self.script.preset(&self.variant).into());

@@ -18,10 +18,12 @@ mod coverage;
 mod holders;
 mod order;
 mod register;
+mod stated;
 mod transactions;
 mod updates;
 
 pub use register::Lineage;
+pub use stated::{Breach, Comparison, Field, RULES_MAX, RuleHistory, RuleTerm, StatedRule};
 
 /// A property checked against the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -29,6 +31,8 @@ pub use register::Lineage;
 #[derive(EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum Invariant {
+    /// Every [`StatedRule`] of the script holds.
+    StatedRules,
     /// Each grant has a higher fencing token than the previous one.
     TokensRise,
     /// A lock has at most one holder whose grant has not expired.
@@ -79,6 +83,7 @@ impl Invariant {
     /// The label shown in the UI.
     pub fn label(self) -> &'static str {
         match self {
+            Self::StatedRules => "the script's rules",
             Self::TokensRise => "monotonic tokens",
             Self::OneHolder => "mutual exclusion",
             Self::EffectsInTokenOrder => "writes in token order",
@@ -103,6 +108,7 @@ impl Invariant {
     /// A one-sentence definition.
     pub fn explanation(self) -> &'static str {
         match self {
+            Self::StatedRules => "The stored values satisfy every rule that the script states.",
             Self::TokensRise => "Each grant has a higher fencing token than all earlier grants.",
             Self::OneHolder => {
                 "At most one client holds a lock that has not expired. A lease expires by its \
@@ -162,6 +168,7 @@ impl Invariant {
     /// Whether this event makes the invariant relevant.
     fn is_relevant_to(self, kind: &TraceKind) -> bool {
         match self {
+            Self::StatedRules => matches!(kind, TraceKind::RuleStated { .. }),
             Self::TokensRise => matches!(kind, TraceKind::LeaseGranted { .. }),
             Self::OneHolder => matches!(
                 kind,
@@ -215,6 +222,16 @@ pub struct Violation {
     pub seq: u64,
     /// What happened, in one sentence.
     pub sentence: String,
+    /// For [`Invariant::StatedRules`], the rule and its values.
+    pub breach: Option<Breach>,
+}
+
+impl Violation {
+    /// Whether it still counts after `n_events`. A rule for the end of a run is judged again if the
+    /// run goes on.
+    pub fn stands_after(&self, n_events: usize) -> bool {
+        self.breach.as_ref().and_then(|it| it.outdated_at).is_none_or(|at| at >= n_events)
+    }
 }
 
 /// Checks all invariants incrementally.
@@ -235,6 +252,8 @@ pub struct Checkers {
     sealed: BTreeSet<NodeId>,
     holders: holders::Holders,
     order: order::Order,
+    stated: stated::StatedRules,
+    n_events: usize,
     transactions: transactions::Transactions,
     updates: updates::Updates,
 }
@@ -266,6 +285,16 @@ impl Checkers {
     /// The lineage of the write that the latest event applied, if it applied one.
     pub fn lineage(&self) -> Option<&Lineage> {
         self.updates.lineage.as_ref()
+    }
+
+    /// The rules that the script has stated.
+    pub fn stated_rules(&self) -> &[RuleHistory] {
+        &self.stated.all
+    }
+
+    /// The positions of the at-end rules whose last result the latest event has outdated.
+    pub fn outdated_rules(&self) -> &[usize] {
+        &self.stated.outdated
     }
 
     /// Checks the next event.
@@ -323,11 +352,34 @@ impl Checkers {
         if let Some(sentence) = self.order.observe(event) {
             self.report(Invariant::NoReorderedWrite, event, sentence);
         }
+        self.check_stated_rules(event);
+        self.n_events += 1;
+    }
+
+    fn check_stated_rules(&mut self, event: &TraceEvent) {
+        let breaches = self.stated.observe(self.n_events, event);
+        for position in &self.stated.outdated {
+            let mut earlier = self.violations.iter_mut().filter_map(|it| it.breach.as_mut());
+            if let Some(last) = earlier.rfind(|it| it.position == *position) {
+                last.outdated_at.get_or_insert(self.n_events);
+            }
+        }
+        for breach in breaches {
+            let title = &self.stated.all[breach.position].rule.title;
+            let (invariant, sentence) =
+                (Invariant::StatedRules, format!("The rule “{title}” is broken."));
+            self.violations.push(Violation {
+                invariant,
+                seq: event.seq,
+                sentence,
+                breach: Some(breach),
+            });
+        }
     }
 
     fn report(&mut self, invariant: Invariant, event: &TraceEvent, sentence: String) {
         self.relevant.insert(invariant);
-        self.violations.push(Violation { invariant, seq: event.seq, sentence });
+        self.violations.push(Violation { invariant, seq: event.seq, sentence, breach: None });
     }
 
     /// Handles storage loss. Earlier responses still bind the object: it must not reuse a number or

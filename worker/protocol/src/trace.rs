@@ -15,6 +15,7 @@
 //! - within a node, the order of `local_seq`.
 
 mod event;
+pub mod field;
 mod records;
 
 use serde::{Deserialize, Deserializer, Serialize};

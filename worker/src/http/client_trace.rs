@@ -70,9 +70,10 @@ fn check_events(events: &mut [TraceEvent]) -> Result<(), String> {
 
 fn check_event(event: &TraceEvent) -> Result<(), String> {
     let is_note = matches!(event.kind, TraceKind::Noted { .. });
+    let is_script_event = matches!(event.kind, TraceKind::RuleStated { .. } | TraceKind::RunEnded);
     match event.node {
         NodeId::Client(_) if is_note || is_client_event(&event.kind) => {}
-        NodeId::Lab if is_note => {}
+        NodeId::Lab if is_note || is_script_event => {}
         _ => {
             return Err(format!(
                 "a client cannot report this kind of event at node `{}`: report client events at \
@@ -88,6 +89,7 @@ fn check_event(event: &TraceEvent) -> Result<(), String> {
         return Err("a client event cannot have a `record`: remove the field.".to_owned());
     }
     match &event.kind {
+        TraceKind::RuleStated { rule } => rule.problem().map_or(Ok(()), Err),
         TraceKind::Noted { text, .. } if text.chars().count() > NOTE_LENGTH_MAX => {
             let length = text.chars().count();
             Err(format!("`text` has {length} characters: use at most {NOTE_LENGTH_MAX}."))

@@ -6,6 +6,7 @@
 
 use protocol::ids::{Label, NodeId, ObjectKind};
 use protocol::trace::{Annotation, TraceEvent, TraceKind, sender_of};
+use script::rule_formula;
 use script::runner::experiment::is_experiment;
 
 use crate::kinds;
@@ -72,6 +73,10 @@ fn specific_sentence(event: &TraceEvent, names: &Names) -> Option<String> {
 fn lab_sentence(kind: &TraceKind) -> Option<String> {
     let text = match kind {
         TraceKind::LabCreated => "The lab is created.".to_owned(),
+        TraceKind::RuleStated { rule } => {
+            format!("Rule “{}”: `{}`.", literal(&rule.title), rule_formula(rule))
+        }
+        TraceKind::RunEnded => "The run ends.".to_owned(),
         TraceKind::ObjectAdded { object_kind, name } => {
             let kind = object_kind.as_str();
             let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "An" } else { "A" };

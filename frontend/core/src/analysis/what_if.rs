@@ -1,8 +1,11 @@
-//! Answers "what if?" by simulation: [`rules`] finds the rules to turn on or off in a script.
+//! Answers "what if?" by simulation: [`rules`] finds the safeguards that would change a script's
+//! outcome, and `ablation` the faults.
 //!
 //! Invariant: no outcome is hard-coded. Each comes from the log of a simulated run of an
 //! ordinary script.
 
+mod ablation;
+mod advice;
 pub mod rules;
 #[cfg(test)]
 mod tests;
@@ -11,6 +14,7 @@ use script::{Command, Script};
 
 use crate::engine::simulation::Simulation;
 use crate::playback::{Playback, Tone};
+pub use advice::{advice, outcome};
 use rules::Replay;
 
 /// Runs are compared by their request IDs, which contain the start time.
@@ -24,23 +28,15 @@ pub struct Outcome {
 }
 
 /// What a run shows, and what to try next.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Advice {
     pub text: String,
-    /// The URL of the recipe for a sound design.
+    /// The URL of the recipe for a fix that is offered.
     pub recipe: Option<&'static str>,
     /// Each change, with its button's label.
     pub offers: Vec<(String, Replay)>,
-}
-
-impl Advice {
-    fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), recipe: None, offers: Vec::new() }
-    }
-
-    fn fixes(offers: Vec<(String, Replay)>) -> Self {
-        Self { offers, ..Self::new("Replay this run with a fix:") }
-    }
+    /// A line that would state the purpose of a script that has none.
+    pub rule: Option<String>,
 }
 
 /// The log of the script's default variant. `None` if a command or an assertion fails.
@@ -48,13 +44,6 @@ pub fn simulate(script: &Script) -> Option<Playback> {
     let mut simulation = Simulation::new(script.clone(), START_MS);
     let steps = simulation.run_to_end().ok()?;
     steps.iter().all(|step| step.is_as_expected()).then(|| simulation.playback())
-}
-
-/// The label of the worst damage in `log`.
-fn damage(log: &Playback) -> Option<String> {
-    let finding = log.verdict_on(0..log.len()).headline()?;
-    let mut labels = log.damage_at(finding.index).into_iter();
-    labels.find(|(other, _)| other.node == finding.node).map(|(_, shown)| shown.label)
 }
 
 /// The commands of a script's setup and steps.

@@ -155,7 +155,8 @@ impl Card {
             None => self.add_either(label, *short_label, *tone),
         }
         if let Some(amount) = erased {
-            self.add(format!("{} lost", dollars(amount.abs())), Tone::Harm);
+            let noun = if *amount < 0 { " debit" } else { "" };
+            self.add(format!("{}{noun} lost", dollars(amount.abs())), Tone::Harm);
             self.mark(Mark::Lost);
         }
         self.details.extend(own);

@@ -102,7 +102,10 @@ impl Consequences {
         snapshot: &Snapshot,
     ) {
         let mut now = self.history.last().map(|(_, last)| last.clone()).unwrap_or_default();
-        now.findings.retain(|position| !ends_damage(event, &findings[*position]));
+        now.findings.retain(|position| {
+            let finding = &findings[*position];
+            finding.stands_after(index + 1) && !ends_damage(event, finding)
+        });
         now.protections.retain(|shown| !ends_protection(event, shown));
         let mut damaged = now.findings.iter().map(|position| &findings[*position].node);
         // Repeating a decision protects nothing if one of its participants is damaged.

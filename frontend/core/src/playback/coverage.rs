@@ -106,7 +106,10 @@ impl Checks {
             WriteApplied { .. } | WriteRefused { .. } if has_rival => {
                 &[NoOlderEffect, EffectsInTokenOrder]
             }
-            OperationApplied { .. } => &[OneOperationPerNumber, OneShardPerKey],
+            OperationApplied { .. } if is_repeat(&event.node) => {
+                &[OneOperationPerNumber, OneShardPerKey]
+            }
+            OperationApplied { .. } => &[OneShardPerKey],
             WorkDone { .. } => &[OneShardPerKey],
             Prepared { .. } if has_rival => &[NobodyStuck, NoOlderEffect],
             Prepared { .. } => &[NobodyStuck],

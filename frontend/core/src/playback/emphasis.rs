@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use lessons::lesson::{Picture, RowLabel, StepFocus};
 use protocol::ids::{Name, NodeId};
+use protocol::invariant::Invariant;
 
 use super::Names;
 
@@ -35,8 +36,6 @@ pub struct Emphasis {
     pub(crate) paced_end: usize,
     /// The only node whose messages and state are drawn.
     pub seen_by: Option<NodeId>,
-    /// Whether a heuristic decision stands for a participant's own code, as in a challenge's fix.
-    pub has_no_operator: bool,
     /// Whether coordinator epochs are hidden.
     pub hides_epochs: bool,
     /// Whether fencing tokens and fences are hidden, because the lesson has yet to introduce them.
@@ -50,6 +49,8 @@ pub struct Emphasis {
     pub scenario_start: usize,
     /// The index of the first event that the verdict covers. Damage before it is marked as earlier.
     pub verdict_start: usize,
+    /// For a user's script, the invariants that it asks about. No other gets a tick.
+    pub purpose: Option<Vec<Invariant>>,
     /// Whether the scenario has begun a step whose damage only the lesson names.
     pub has_scripted_damage: bool,
     /// Such damage from before an experiment, if its object now has another label.

@@ -13,6 +13,9 @@ use crate::wording::{capitalize, named};
 const STOCK_IDS: &str = "orders lock job-lock ledger-lock jobs redis ledger database wallet \
     alice bob carol dave payer payee tx t u north south west";
 
+/// The stock IDs that take no article.
+const PEOPLE: [&str; 4] = ["alice", "bob", "carol", "dave"];
+
 /// Identifies a client wherever its name does not fit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Badge {
@@ -34,6 +37,8 @@ pub struct Names {
     /// Whether a script has declared its nodes, of which there may be none.
     has_script: bool,
     uses_roles: bool,
+    /// Whether a heuristic decision stands for a participant's own code, as in a challenge's fix.
+    pub has_no_operator: bool,
     /// What an author calls some objects, in mid-sentence form.
     story: Vec<(NodeId, String)>,
     badges: Arc<Vec<(NodeId, Badge)>>,
@@ -122,6 +127,7 @@ impl Names {
             ObjectKind::Apiserver => numbered("API server"),
             ObjectKind::Transaction => numbered("coordinator"),
             ObjectKind::Account | ObjectKind::Acceptor => capitalize(id),
+            _ if PEOPLE.contains(&id) => capitalize(id),
             ObjectKind::Resource | ObjectKind::Shard if id.contains('-') => id.to_owned(),
             ObjectKind::Resource | ObjectKind::Shard => format!("the {id}"),
         })

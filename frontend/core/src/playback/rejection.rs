@@ -114,5 +114,12 @@ pub fn rejection_outcome(kind: &TraceKind) -> Option<&str> {
         TraceKind::StoreFailed { .. } => None,
         TraceKind::CallDisturbed { .. } => None,
         TraceKind::LabCreated | TraceKind::ObjectAdded { .. } | TraceKind::Noted { .. } => None,
+        TraceKind::RuleStated { .. } | TraceKind::RunEnded => None,
     }
+}
+
+/// Whether a safeguard rejected or deduplicated a request.
+pub(crate) fn is_stopped(kind: &TraceKind) -> bool {
+    rejection_outcome(kind).is_some()
+        || matches!(kind, TraceKind::WriteRepeated { .. } | TraceKind::OperationRepeated { .. })
 }

@@ -5,7 +5,8 @@
 
 use std::ops::Range;
 
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::{Invariant, RuleHistory, Violation};
+use protocol::trace::TraceKind;
 
 use super::Playback;
 use super::intervals::IntervalKind;
@@ -49,11 +50,31 @@ impl Playback {
         within.filter_map(|violation| Some((self.index_of_seq(violation.seq)?, violation)))
     }
 
+    /// Whether the first `cursor` events could have broken the rule.
+    pub(crate) fn has_tested(&self, history: &RuleHistory, cursor: usize) -> bool {
+        if !history.rule.is_at_end {
+            return history.tested_at.is_some_and(|index| index < cursor);
+        }
+        let last_step = self.steps_before(cursor).last().map_or(cursor, |span| span.start);
+        self.slice(last_step..cursor).any(|event| event.kind == TraceKind::RunEnded)
+    }
+
+    /// Whether the script has stated rules, and the first `cursor` events have tested and kept each.
+    pub(crate) fn keeps_stated_rules(&self, cursor: usize) -> bool {
+        self.status(Invariant::StatedRules, cursor) == Status::Holds
+            && self.stated_rules().iter().all(|history| self.has_tested(history, cursor))
+    }
+
     /// The status of `invariant` after the first `cursor` events.
     pub fn status(&self, invariant: Invariant, cursor: usize) -> Status {
         let mut relevant = self.relevant_invariants.iter();
         if !relevant.any(|(other, index)| *other == invariant && *index < cursor) {
             return Status::NotChecked;
+        }
+        if invariant == Invariant::StatedRules {
+            let verdict = self.verdict_on(0..cursor);
+            let is_broken = verdict.findings().any(|it| it.invariant == invariant);
+            return if is_broken { Status::Violated } else { Status::Holds };
         }
         let mut violations = self.violations_before(invariant, cursor);
         if invariant != Invariant::NobodyStuck {

@@ -123,6 +123,11 @@ impl Playback {
         &self.steps[..self.steps.partition_point(|span| span.start < cursor)]
     }
 
+    /// Whether the latest step before `cursor` is an experiment or a manual command.
+    pub fn ends_in_user_action(&self, cursor: usize) -> bool {
+        self.steps_before(cursor).last().is_some_and(StepSpan::is_user_action)
+    }
+
     /// Where the latest step before `cursor` starts. Outside a script, each action counts as a step.
     pub fn latest_step_start(&self, cursor: usize) -> usize {
         match self.steps_before(cursor).last() {

@@ -32,6 +32,7 @@ pub struct Verdict<'a> {
     pub events: Range<usize>,
     /// The findings up to the end of `events`, in log order.
     all: &'a [Finding],
+    log: &'a Playback,
 }
 
 impl<'a> Verdict<'a> {
@@ -43,11 +44,13 @@ impl<'a> Verdict<'a> {
     /// The findings of these events.
     pub fn findings(&self) -> impl Iterator<Item = &'a Finding> {
         let first = self.all.partition_point(|finding| finding.index < self.events.start);
-        self.all[first..].iter().filter(|finding| !self.is_earlier(finding))
+        self.all[first..]
+            .iter()
+            .filter(|it| !self.is_earlier(it) && it.stands_after(self.events.end))
     }
 
     pub fn earlier(&self) -> impl Iterator<Item = &'a Finding> {
-        self.all.iter().filter(|finding| self.is_earlier(finding))
+        self.all.iter().filter(|it| self.is_earlier(it) && it.stands_after(self.events.end))
     }
 
     /// The updates that these events erased, oldest first.
@@ -62,10 +65,16 @@ impl<'a> Verdict<'a> {
         self.findings().any(|it| matches!(it.invariant, OneEffectPerWriteId | OneEffectPerOpId))
     }
 
+    /// Whether a finding has left its value as it was, in a run that keeps its script's rules.
+    pub(crate) fn overrules(&self, finding: &Finding) -> bool {
+        finding.is_harmless() && self.log.keeps_stated_rules(self.events.end)
+    }
+
     /// The most concrete damage, and the latest of several.
     pub fn headline(&self) -> Option<&'a Finding> {
-        let is_harmless = |finding: &Finding| finding.write().is_some_and(WriteEffect::is_harmless);
-        self.findings().max_by_key(|finding| (!is_harmless(finding), finding.severity()))
+        self.findings()
+            .filter(|it| !self.overrules(it))
+            .max_by_key(|finding| (!finding.is_harmless(), finding.severity()))
     }
 }
 
@@ -73,7 +82,11 @@ impl Playback {
     /// The verdict on a range of events.
     pub fn verdict_on(&self, events: Range<usize>) -> Verdict<'_> {
         let all = self.findings.all();
-        Verdict { all: &all[..all.partition_point(|finding| finding.index < events.end)], events }
+        Verdict {
+            all: &all[..all.partition_point(|finding| finding.index < events.end)],
+            events,
+            log: self,
+        }
     }
 
     /// The verdict after `cursor` events. It covers the user's latest action, without the transfers
@@ -84,6 +97,13 @@ impl Playback {
             span.transfer_start.filter(|start| *start < cursor).unwrap_or(span.start)
         });
         self.verdict_on(start..cursor)
+    }
+
+    /// Whether no earlier event has broken the same rule.
+    pub(crate) fn is_first_breach(&self, finding: &Finding) -> bool {
+        let position = |it: &Finding| it.broken_rule().map(|(_, breach)| breach.position);
+        let mut earlier = self.verdict_on(0..finding.index).all.iter();
+        !earlier.any(|other| position(other) == position(finding))
     }
 
     /// Each resource whose balance is wrong after `cursor` events, with the money that it has too

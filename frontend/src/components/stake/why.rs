@@ -24,6 +24,7 @@ pub(super) fn content(
     open: RwSignal<bool>,
 ) -> AnyView {
     let answer = explain::why::answer(&playback.read_untracked(), &snapshot.read_untracked());
+    let text = answer.text();
     Effect::new(move |_| untrack(|| rows.mark(answer.events.clone())));
     show(Subject::Run);
     let marked =
@@ -49,7 +50,7 @@ pub(super) fn content(
         move || standings.get().into_iter().map(|it| invariant(it, go_to)).collect_view();
     view! {
         <div class="why">
-            <p class="why-answer">{with_code(&answer.sentence)}</p>
+            <p class="why-answer">{with_code(&text)}</p>
             <ol class="why-rows" aria-label="Marked rows">{marked}</ol>
             {move || rejected.get().into_iter().map(card).collect_view()}
             <h3>"Invariants"</h3>
@@ -61,7 +62,7 @@ pub(super) fn content(
     .into_any()
 }
 
-/// The index of the first rejection of each kind, and how many the same rule made.
+/// The index of the last rejection of each kind, which the answer is about,, and how many the same rule made.
 fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usize)> {
     let kind_at = |index: usize| {
         let event = log.event(index)?;
@@ -69,8 +70,8 @@ fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usiz
     };
     let mut cards: Vec<(usize, usize)> = Vec::new();
     for index in events.filter(|index| kind_at(*index).is_some()) {
-        match cards.iter_mut().find(|(first, _)| kind_at(*first) == kind_at(index)) {
-            Some((_, n_alike)) => *n_alike += 1,
+        match cards.iter_mut().find(|(other, _)| kind_at(*other) == kind_at(index)) {
+            Some(card) => *card = (index, card.1 + 1),
             None => cards.push((index, 1)),
         }
     }
@@ -80,6 +81,7 @@ fn distinct_rejections(log: &Playback, events: Range<usize>) -> Vec<(usize, usiz
 /// An invariant's status, which opens to what it means. A violation starts open.
 fn invariant(standing: Standing, go_to: impl Fn(usize) + Send + 'static) -> AnyView {
     let (tone, line) = standing.list_line();
+    let explanation = standing.explanation();
     let violation = standing.violation.filter(|_| standing.status == Status::Violated);
     let is_open = violation.is_some() && standing.is_current;
     let violation = violation.map(|(index, sentence)| {
@@ -94,7 +96,7 @@ fn invariant(standing: Standing, go_to: impl Fn(usize) + Send + 'static) -> AnyV
         <li>
             <details open=is_open>
                 <summary class="stake" data-tone=tone.class()>{line}</summary>
-                <p>{standing.invariant.explanation()}</p>
+                <p>{with_code(&explanation)}</p>
                 {violation}
             </details>
         </li>

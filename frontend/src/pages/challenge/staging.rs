@@ -21,7 +21,7 @@ pub(crate) fn stage(
     staged.hide_timers();
     staged.emphasis.hides_epochs = !view.has_epochs;
     staged.emphasis.hides_tokens = view.is_unfenced;
-    staged.emphasis.has_no_operator = true;
+    staged.emphasis.names.has_no_operator = true;
     let decisions = (0..log.len()).filter_map(|index| unilateral_decision(log, index));
     log.reword(&mut staged, &decisions.collect::<Vec<_>>());
     // The model found this damage, but the event log's invariants cannot detect it.
@@ -75,7 +75,7 @@ mod tests {
         let staged = stage(&log, log.snapshot_at(log.len()), &view, Some(step));
         let rows = sequence::rows(&log, &staged, 0);
         let all = (0..rows.len()).map(|row| labels::label(&rows, row, &staged)).collect();
-        (all, why::answer(&log, &staged).sentence)
+        (all, why::answer(&log, &staged).text())
     }
 
     #[test]

@@ -26,6 +26,20 @@ pub(super) fn Editor(sandbox: SandboxState) -> impl IntoView {
         }
     });
     let frame = NodeRef::<Div>::new();
+    Effect::watch(
+        move || sandbox.line_added.track(),
+        move |(), _, _| {
+            after_paint(move || {
+                if let (Some(field), Some(frame)) =
+                    (field.try_get_untracked().flatten(), frame.try_get_untracked().flatten())
+                {
+                    select_line(&field, field.value().trim_end().lines().count());
+                    frame.set_scroll_top(frame.scroll_height());
+                }
+            });
+        },
+        false,
+    );
     // The page is mounted behind its prerendered text, where the frame has no size and can't scroll.
     let is_shown = RwSignal::new(false);
     Effect::new(move |_| {
@@ -139,7 +153,7 @@ fn highlighted(line: &str) -> AnyView {
     let words: Vec<_> = line.split_whitespace().collect();
     let class = match words.first().copied().unwrap_or_default() {
         "step" => "script-step",
-        "->" | "expect" => "script-assertion",
+        "->" | "expect" | "rule" => "script-assertion",
         word if word.starts_with('#') => "soft",
         _ => "",
     };

@@ -3,7 +3,7 @@
 use frontend_core::playback::Tone;
 use frontend_core::session::machine::Intent;
 use frontend_core::session::record::Record;
-use frontend_core::what_if::rules::{self, Replay};
+use frontend_core::what_if::{self, rules::Replay};
 use futures_util::future::{AbortHandle, abortable};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -11,7 +11,7 @@ use script::amend;
 use wasm_bindgen_futures::spawn_local;
 
 use super::SandboxState;
-use super::advice::{self, Ending};
+use super::advice::{self, Choice, Ending};
 use super::state::Run;
 use crate::sharing::initial_scenario::InitialScenario;
 
@@ -35,7 +35,7 @@ fn replays(sandbox: SandboxState) -> AnyView {
         found.set(None);
         let (script, variant) = (sandbox.script.get(), session.variant.get());
         let (search, handle) = abortable(async move {
-            let advice = rules::advice(&script, &variant, async || TimeoutFuture::new(0).await);
+            let advice = what_if::advice(&script, &variant, async || TimeoutFuture::new(0).await);
             found.try_set(advice.await);
         });
         // An error only means that the script has changed again.
@@ -47,12 +47,16 @@ fn replays(sandbox: SandboxState) -> AnyView {
             return Ending { before: None, outcome: None, advice: None };
         }
         let before = sandbox.run.read().before.clone();
-        let outcome = Some(rules::outcome(&session.playback.read()))
+        let outcome = Some(what_if::outcome(&session.playback.read()))
             .filter(|it| before.is_some() || it.tone != Tone::Protection);
         Ending { before, outcome, advice: found.get() }
     });
-    let replay = move |Replay { script, before }| {
-        sandbox.replay(Run { scenario: InitialScenario::at_end(script), before: Some(before) });
+    let replay = move |choice| match choice {
+        Choice::Replay(replay) => {
+            let Replay { script, before } = *replay;
+            sandbox.replay(Run { scenario: InitialScenario::at_end(script), before: Some(before) });
+        }
+        Choice::AddRule(line) => sandbox.add_line(&line),
     };
     advice::card(report, Callback::new(replay))
 }

@@ -61,6 +61,8 @@ pub(super) struct SandboxState {
     pub(super) has_changes: Memo<bool>,
     /// Why the text was rejected.
     pub(super) problem: RwSignal<Option<ScriptError>>,
+    /// Notifies when a line has been added for the user to edit.
+    pub(super) line_added: Trigger,
     /// Notifies when the user opens another scenario.
     pub(super) opened: Trigger,
     /// The command line's text.
@@ -94,6 +96,7 @@ impl SandboxState {
             has_changes,
             problem: RwSignal::new(problem),
             opened: Trigger::new(),
+            line_added: Trigger::new(),
             command: RwSignal::default(),
             example: StoredValue::default(),
             history: RwSignal::new(earlier_versions(&document.state.read_untracked())),
@@ -170,6 +173,16 @@ impl SandboxState {
             self.edit(None, input)
         }
         self.is_typing.set_value(is_typing);
+    }
+
+    /// Appends a line to the editor's text, without running it.
+    pub(super) fn add_line(self, line: &str) {
+        let text = self.document.text.get_untracked();
+        self.is_typing.set_value(false);
+        if !text.lines().any(|other| other == line) {
+            self.input(format!("{}\n{line}\n", text.trim_end()));
+        }
+        self.line_added.notify();
     }
 
     /// Returns the editor to the script that is running.

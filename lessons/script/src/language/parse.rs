@@ -10,7 +10,7 @@ mod names;
 mod object_commands;
 
 use protocol::ids::{Label, Name, NodeId, ObjectKind};
-use protocol::invariant::Invariant;
+use protocol::invariant::{Invariant, RULES_MAX};
 use protocol::trace::DeliveryMode;
 
 use super::normalize;
@@ -25,7 +25,8 @@ use lookup::{find_client, find_ignoring_case, find_object, is_name};
 use name_errors::{
     CLIENT, closest_match, describe, example_declaration, unresolved, with_later_declarations,
 };
-use names::{client, declared, declared_client, declared_object, is_client, object};
+pub(super) use names::declared_object;
+use names::{client, declared, declared_client, is_client, object};
 use object_commands::{accepting_kinds, parse_object_command, parse_offset};
 
 type Parsed<T> = Result<T, ScriptError>;
@@ -79,7 +80,8 @@ fn is_declaration(word: &str) -> bool {
 fn is_keyword(word: &str) -> bool {
     is_declaration(word)
         || COMMANDS.contains(&word)
-        || ["title", "variant", "machine", "step", "predict", "note", "wake"].contains(&word)
+        || ["title", "rule", "variant", "machine", "step", "predict", "note", "wake"]
+            .contains(&word)
 }
 
 /// Adds one line to the script. On error, the script is unchanged.
@@ -104,6 +106,9 @@ fn parse_line(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
         }
         Some("time") if !is_client(&script.declarations, tokens) => {
             return parse_time(script, &only, tokens);
+        }
+        Some("rule") if !is_request(&script.declarations, tokens) => {
+            return parse_rule(script, &only, tokens);
         }
         Some("machine") => return parse_colocation(script, only, tokens),
         Some("step") => return parse_step(script, only, tokens),
@@ -156,6 +161,29 @@ fn parse_time(script: &mut Script, only: &VariantFilter, tokens: &mut Tokens<'_>
     }
     script.holds_time = true;
     Ok(())
+}
+
+/// Whether the line is the request of a client that has a keyword's name.
+fn is_request(declarations: &Declarations, tokens: &Tokens<'_>) -> bool {
+    is_client(declarations, tokens)
+        && parse_command_tokens(declarations, &mut tokens.clone()).is_ok()
+}
+
+/// A rule can stand anywhere, and applies to the whole run.
+fn parse_rule(script: &mut Script, only: &VariantFilter, tokens: &mut Tokens<'_>) -> Parsed<()> {
+    tokens.next("rule")?;
+    let rule = super::rule::parse(&script.declarations, tokens)?;
+    let problem = if !only.0.is_empty() {
+        "a rule applies to all variants: remove the prefix".to_owned()
+    } else if script.rules.iter().any(|other| other.title == rule.title) {
+        format!("rule {:?} already exists: choose another title", rule.title)
+    } else if script.rules.len() == RULES_MAX {
+        format!("a script can have at most {RULES_MAX} rules: remove one")
+    } else {
+        script.rules.push(rule);
+        return Ok(());
+    };
+    Err(tokens.error(problem))
 }
 
 fn parse_variant(script: &mut Script, tokens: &mut Tokens<'_>) -> Parsed<()> {
@@ -324,7 +352,7 @@ fn parse_command_tokens(declarations: &Declarations, tokens: &mut Tokens<'_>) ->
             let action = parse_client_command(declarations, &client, tokens)?;
             Command::Client { client, action, start: false }
         }
-        "time" => return Err(tokens.error(MISPLACED_DECLARATION)),
+        "time" | "rule" => return Err(tokens.error(MISPLACED_DECLARATION)),
         other => return Err(unknown_command(declarations, other, tokens)),
     })
 }

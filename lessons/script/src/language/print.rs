@@ -36,6 +36,7 @@ impl Display for Script {
             let names: Vec<_> = objects.iter().map(NodeId::name).collect();
             writeln!(f, "{only}machine {}", names.join(" "))?;
         }
+        self.rules.iter().try_for_each(|rule| super::rule::print(f, rule))?;
         self.setup.iter().try_for_each(|line| line.fmt(f))?;
         self.steps.iter().try_for_each(|step| write!(f, "\n{step}"))
     }
@@ -66,7 +67,7 @@ fn fmt_line(f: &mut Formatter<'_>, indent: &str, line: &Line) -> fmt::Result {
     line.replies.iter().try_for_each(|reply| writeln!(f, "{indent}  {reply}"))
 }
 
-fn quoted(text: &str) -> String {
+pub(super) fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('"', "\"\""))
 }
 

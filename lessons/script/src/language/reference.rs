@@ -132,6 +132,15 @@ pub const REFERENCE: [(&str, &[(&str, &str)]); 7] = [
                 "Checks that an invariant is violated. The opposites are expect holds and \
                  expect all invariants hold.",
             ),
+            (
+                "rule \"One charge\" ledger.charged <= $49",
+                "States your own rule, which must hold after every event. A broken rule is the \
+                 run's verdict.",
+            ),
+            (
+                "rule \"No money is lost\" alice.balance + bob.balance = 200 at end",
+                "States a rule that must hold at the end of the run.",
+            ),
             ("note \"B takes over\"", "Adds a note to the event log."),
         ],
     ),

@@ -6,14 +6,14 @@ use std::rc::Rc;
 use protocol::ids::NodeId;
 use protocol::invariant::{Checkers, Invariant, Violation};
 use protocol::object::Reply;
-use protocol::trace::ObjectRecord;
+use protocol::trace::{ObjectRecord, TraceEvent, TraceKind};
 use serde_json::{Map, Value as Json};
 
 use super::Runner;
 use crate::client::Outcome;
 use crate::driver::Driver;
-use crate::fact::{FieldValue, count, record_field};
 use crate::{Expectation, FieldExpected, ReplyExpected, Value};
+use protocol::trace::field::{FieldValue, count, record_field};
 
 /// How long to wait for an assertion about the log to pass. Alarm and crash events reach the log
 /// slightly after the reply.
@@ -167,9 +167,13 @@ impl<D: Driver + 'static> Runner<D> {
     pub(super) fn compare(&self, expectation: &Expectation) -> (bool, String) {
         let mut checkers = Checkers::new();
         self.log.iter().for_each(|event| checkers.observe(event));
-        let violations = checkers.violations();
+        // An assertion in the last step comes before the logged end.
+        if let Some(last) = self.log.last().filter(|_| self.is_due_to_end()) {
+            checkers.observe(&TraceEvent { kind: TraceKind::RunEnded, ..last.clone() });
+        }
+        let violations = checkers.violations().iter().filter(|it| it.stands_after(usize::MAX));
         let broken =
-            |wanted: Invariant| violations.iter().find(|violation| violation.invariant == wanted);
+            |wanted: Invariant| violations.clone().find(|violation| violation.invariant == wanted);
         let describe =
             |violation: &Violation| format!("event {}: {}", violation.seq, violation.sentence);
         match expectation {
@@ -187,7 +191,7 @@ impl<D: Driver + 'static> Runner<D> {
                     ),
                 }
             }
-            Expectation::AllHold => match violations.iter().find(|it| !it.invariant.is_opt_in()) {
+            Expectation::AllHold => match violations.clone().find(|it| !it.invariant.is_opt_in()) {
                 Some(violation) => (false, describe(violation)),
                 None if checkers.relevant().next().is_none() => {
                     (false, "nothing is checked: no invariant applies to this run".to_owned())

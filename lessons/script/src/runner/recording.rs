@@ -21,8 +21,8 @@ use super::step_id::{MANUAL_PREFIX, step_marker};
 use super::step_title::step_title;
 use crate::client::Client;
 use crate::driver::Driver;
-use crate::fact::record_field;
 use crate::{Command, FieldExpected, Line, ObjectCommand, ReplyExpected, Step};
+use protocol::trace::field::record_field;
 
 /// Recorded waits are rounded up to a multiple of this, for readability.
 const WAIT_STEP_MS: u64 = 500;
@@ -145,6 +145,7 @@ impl<D: Driver + 'static> Runner<D> {
         let step = &mut self.script.steps[self.next_step - 1];
         step.title = title;
         step.lines.extend(waits.into_iter().map(line).chain(done));
+        self.log_end().await.map_err(|problem| RunError::at(&line(first.clone()), problem))?;
         self.read_log_for(&first).await?;
         if let Some(recording) = &mut self.recording {
             recording.at_ms = self.driver.now_ms();

@@ -2,7 +2,7 @@
 
 use super::Host;
 use crate::machine::{Effect, Effects};
-use crate::object::{ObjectType, Operation, Reply, Request};
+use crate::object::{ObjectType, Operation, Reply};
 
 /// The outcomes that confirm earlier work, provided that the step changed nothing.
 const CONFIRMATIONS: [&str; 12] = [

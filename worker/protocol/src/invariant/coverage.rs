@@ -9,6 +9,7 @@ impl Invariant {
     /// The kinds of object whose events the checker reads. It says nothing about any other kind.
     pub fn checked_kinds(self) -> &'static [ObjectKind] {
         match self {
+            Self::StatedRules => &[Resource, Shard, Account],
             Self::TokensRise => &[Lease],
             Self::OneHolder => &[Lease, Server, Apiserver],
             Self::EffectsInTokenOrder | Self::NoLostUpdate | Self::OneEffectPerWriteId => {
@@ -30,6 +31,7 @@ impl Invariant {
     /// The events that the checker needs, as a noun phrase: `a grant by a lease authority`.
     pub fn checked_from(self) -> &'static str {
         match self {
+            Self::StatedRules => "a `rule` line",
             Self::TokensRise => "a grant by a lock service",
             Self::OneHolder => "a grant by a lock service, a Redlock majority or an election",
             Self::EffectsInTokenOrder | Self::NoLostUpdate => "a read or write at a resource",

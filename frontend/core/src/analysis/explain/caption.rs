@@ -3,17 +3,19 @@
 use std::ops::Range;
 
 use protocol::ids::NodeId;
-use protocol::trace::TraceKind;
+use protocol::trace::field::record_field;
+use protocol::trace::{TraceEvent, TraceKind};
 
 use super::outcome::{Effect, Outcome};
+use crate::analysis::cause::Cause;
 use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::diagram::sequence::{self, Part, Row};
-use crate::playback::rejection::rejection_outcome;
+use crate::playback::rejection::is_stopped;
 use crate::playback::verdict::{ExperimentKind, Finding, Verdict};
 use crate::playback::{Code, Emphasis, Names, Playback, Snapshot, Tone};
 use crate::wording::{capitalize, earlier_imbalance, keyed_value, signed_dollars};
 
-mod damage;
+pub(super) mod damage;
 mod transfer;
 
 /// What came of `events`, with names in backticks: an experiment's outcome, or else the worst damage,
@@ -28,9 +30,12 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
     let caption = match outcome {
         Some(outcome) => of_outcome(log, names, &outcome),
         None => {
-            let caption = headline
-                .map(|finding| damage::sentences(log, names, finding))
-                .or_else(|| Some(of_event(log, names, main_event(log, events.start..end)?)))?;
+            let caption =
+                headline.map(|finding| of_finding(log, names, finding)).or_else(|| {
+                    let index = main_event(log, events.start..end)?;
+                    let cause = Cause::of_event(log, index, 0).sentence(log, names);
+                    Some(after(cause, of_event(log, names, index) + &new_value(log.at(index))))
+                })?;
             let experiment_kind = log.experiment_at(end).and_then(|(span, _)| span.experiment_kind);
             match experiment_kind
                 .is_some_and(|experiment_kind| experiment_kind != ExperimentKind::Program)
@@ -43,6 +48,25 @@ pub fn of_events(log: &Playback, names: &Names, events: Range<usize>) -> Option<
     Some(with_earlier_damage(log, &log.verdict(end), headline, caption))
 }
 
+/// What led to a finding, and what it did.
+pub(crate) fn of_finding(log: &Playback, names: &Names, finding: &Finding) -> String {
+    let cause = Cause::of_finding(log, finding, 0).sentence(log, names);
+    after(cause, damage::sentences(log, names, finding))
+}
+
+/// The value after a shard's operation, whose event names only the change. Empty for any other event.
+fn new_value(event: &TraceEvent) -> String {
+    let (TraceKind::OperationApplied { key, .. }, Some(record)) = (&event.kind, &event.record)
+    else {
+        return String::new();
+    };
+    format!(" `{key}` is now {}.", record_field(record, key.as_str()))
+}
+
+fn after(cause: Option<String>, result: String) -> String {
+    cause.into_iter().chain([result]).collect::<Vec<_>>().join(" ")
+}
+
 /// Like [`of_events`], and adds the lesson's earlier damage if a newer label has taken its place.
 pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> Option<String> {
     let caption = of_events(log, &emphasis.names, events)?;
@@ -52,24 +76,29 @@ pub fn of_staged(log: &Playback, emphasis: &Emphasis, events: Range<usize>) -> O
     })
 }
 
-/// The last rejection that its sender did not overcome, or else the last event that changed something.
+/// The last rejection or duplicate that its sender did not overcome, or else the last event that changed something.
 fn main_event(log: &Playback, events: Range<usize>) -> Option<usize> {
     let snapshot = log.snapshot_at(events.end);
     let mut rows =
         sequence::rows(log, &snapshot, events.start.max(sequence::window_start(log, &snapshot, 1)));
     rows.retain(|row| row.index >= events.start && !row.events.is_empty());
     let rejection = rows.iter().rev().find_map(|row| {
-        let index = row
-            .events
-            .iter()
-            .copied()
-            .find(|index| rejection_outcome(&log.at(*index).kind).is_some())?;
+        let index = row.events.iter().copied().find(|index| is_stopped(&log.at(*index).kind))?;
         let retries =
             |later: &Row<'_>| later.index > index && later.nodes() == row.nodes() && later.is_news;
         let is_overcome = row.nodes()[0].is_client() && rows.iter().any(retries);
         (row.arrow()?.part == Part::Request && !is_overcome).then_some(index)
     });
-    let last = rows.iter().rfind(|row| row.is_news).or(rows.last())?;
+    // A job ends with its release, which says less than the work before it.
+    let is_release = |row: &Row<'_>| {
+        let mut kinds = row.events.iter().map(|index| &log.at(*index).kind);
+        row.arrow().is_some()
+            && kinds.any(|it| {
+                matches!(it, TraceKind::LeaseReleased { .. } | TraceKind::Unlocked { .. })
+            })
+    };
+    let news = || rows.iter().filter(|row| row.is_news);
+    let last = news().rfind(|row| !is_release(row)).or(news().next_back()).or(rows.last())?;
     // A message between objects does its work after it has arrived.
     let result = last
         .arrow()

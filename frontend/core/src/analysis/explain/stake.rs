@@ -4,12 +4,15 @@
 //! that the run has no damage of any kind.
 
 use std::cmp::Reverse;
+use std::slice::from_ref;
 
 use protocol::ids::ObjectKind;
-use protocol::invariant::Invariant;
+use protocol::invariant::{Invariant, RuleHistory, StatedRule};
 use protocol::transaction::account::{Account, HoldState};
+use script::{Command, Expectation, Script, rule_formula};
 
 use crate::playback::coverage::Coverage;
+use crate::playback::verdict::Finding;
 use crate::playback::{Consequence, Money, Playback, Snapshot, Status, Tone};
 use crate::wording::{dollars, lost_or_created, signed_dollars};
 
@@ -34,9 +37,16 @@ pub struct Standing {
     pub violation: Option<(usize, String)>,
     /// Whether the verdict has a violation of it. Otherwise any violation is an earlier one.
     pub is_current: bool,
+    /// For [`Invariant::StatedRules`], the one rule that this is about.
+    rule: Option<StatedRule>,
     coverage: Coverage,
-    /// Whether the run has damage, which a tick would seem to deny.
-    is_beside_damage: bool,
+    /// Whether a tick would mislead, because the run has damage or its script asks about something
+    /// else.
+    withholds_tick: bool,
+    /// Whether nothing else settles if the run did damage.
+    is_open_to_doubt: bool,
+    /// Whether each violation has rewritten an equal value, which is harmless unless it was a sum.
+    is_ambiguous: bool,
     /// Whether a crash or a partition may keep a participant in doubt.
     is_obstructed: bool,
 }
@@ -55,12 +65,32 @@ impl Standing {
 
     /// Whether a run that looks undamaged may have violated it unnoticed.
     fn is_suspect(&self) -> bool {
-        self.coverage == Coverage::PossibleRetry && !self.is_beside_damage
+        (self.coverage == Coverage::PossibleRetry || self.is_ambiguous) && self.is_open_to_doubt
+    }
+
+    /// What it means, with code in backticks.
+    pub fn explanation(&self) -> String {
+        let Some(rule) = &self.rule else { return self.invariant.explanation().to_owned() };
+        let when = if rule.is_at_end { "At the end of the run" } else { "After every event" };
+        format!("{when}, `{}`.", rule_formula(rule))
     }
 
     /// Its color, and its name with its status.
     fn line(&self) -> (Tone, String) {
+        let label = self.rule.as_ref().map_or(self.invariant.label(), |rule| &rule.title);
         let (tone, icon, status) = match self.status {
+            _ if self.is_ambiguous => {
+                let tone = if self.is_suspect() { Tone::Warning } else { Tone::Plain };
+                let damage = damage_name(self.invariant).unwrap_or("violation");
+                return (tone, format!("possible {damage}: same value written twice"));
+            }
+            Status::Violated if self.rule.is_some() => return (Tone::Harm, format!("✕ {label}")),
+            Status::NotChecked if self.rule.as_ref().is_some_and(|it| it.is_at_end) => {
+                (Tone::Plain, "", "checked at the end")
+            }
+            Status::NotChecked if self.rule.is_some() => {
+                (Tone::Plain, "", "no value has changed yet")
+            }
             _ if self.is_suspect() => {
                 return (Tone::Warning, "possible duplicate: no idempotency key".to_owned());
             }
@@ -76,9 +106,9 @@ impl Standing {
                     Coverage::Untested | Coverage::Tested => "not checked yet",
                 },
             ),
-            Status::Holds if self.is_beside_damage => (Tone::Plain, "", "no violation found"),
-            Status::Resolved if self.is_beside_damage => (Tone::Plain, "", "resolved"),
-            Status::Holds => return (Tone::Protection, format!("✓ {}", self.invariant.label())),
+            Status::Holds if self.withholds_tick => (Tone::Plain, "", "no violation found"),
+            Status::Resolved if self.withholds_tick => (Tone::Plain, "", "resolved"),
+            Status::Holds => return (Tone::Protection, format!("✓ {label}")),
             Status::Blocked if !self.is_obstructed => (Tone::Plain, "", "pending"),
             Status::Blocked => (Tone::Warning, "", "blocked"),
             Status::Resolved => (Tone::Protection, "✓ ", "resolved"),
@@ -94,7 +124,7 @@ impl Standing {
             }
             Status::Violated => (Tone::Harm, "✕ ", "violated"),
         };
-        (tone, format!("{icon}{}: {status}", self.invariant.label()))
+        (tone, format!("{icon}{label}: {status}"))
     }
 }
 
@@ -120,13 +150,28 @@ pub fn featured(keywords: &[String]) -> Vec<Invariant> {
     }
 }
 
+/// The invariants that a script asks about with its rules and assertions.
+pub fn purpose(script: &Script, variant: &str) -> Vec<Invariant> {
+    let lines = script.steps_of(variant).flat_map(|step| &step.lines);
+    let lines = lines.filter(|line| line.only.includes(variant));
+    let named = lines.flat_map(|line| match &line.command {
+        Command::Expect(Expectation::Holds(one) | Expectation::Broken(one)) => from_ref(one),
+        Command::Expect(Expectation::AllHold) => &DEFAULTS,
+        _ => &[],
+    });
+    let stated = (!script.rules.is_empty()).then_some(Invariant::StatedRules);
+    stated.into_iter().chain(named.copied()).collect()
+}
+
 /// Whether the run has done damage, in this step or an earlier one.
 fn has_damage(log: &Playback, snapshot: &Snapshot) -> bool {
     let emphasis = &snapshot.emphasis;
     emphasis.has_scripted_damage
         || emphasis.shown().any(|shown| matches!(shown.tone, Tone::Harm | Tone::Earlier))
         || snapshot.money().is_some_and(|money| money.surplus() != 0)
-        || Invariant::ALL.iter().any(|it| log.status(*it, snapshot.cursor) == Status::Violated)
+        || log.verdict_on(0..snapshot.cursor).findings().any(|it| {
+            !it.is_ambiguous() && log.status(it.invariant, snapshot.cursor) == Status::Violated
+        })
 }
 
 /// The invariants that apply to the log: those that are violated, latest first, then the featured ones.
@@ -136,25 +181,48 @@ pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) ->
     let is_obstructed =
         snapshot.objects.iter().any(|it| it.host.crashed.is_some() || it.host.is_partitioned())
             || snapshot.emphasis.consequences.iter().any(Consequence::is_stuck);
-    let standing = |(invariant, _): (Invariant, usize)| {
-        let current = verdict.findings().find(|one| one.invariant == invariant);
-        let earlier = verdict.earlier().find(|one| one.invariant == invariant);
-        let coverage = log.coverage(invariant, snapshot.emphasis.scenario_start..snapshot.cursor);
-        let status = match log.status(invariant, snapshot.cursor) {
-            Status::Holds | Status::Resolved if coverage != Coverage::Tested => Status::NotChecked,
+    let (cursor, purpose) = (snapshot.cursor, snapshot.emphasis.purpose.as_ref());
+    let is_open_to_doubt = !is_beside_damage && !log.keeps_stated_rules(cursor);
+    let standing = |invariant: Invariant, history: Option<&RuleHistory>| {
+        let rule = history.map(|it| &it.rule);
+        let is_own =
+            |it: &&Finding| it.invariant == invariant && it.broken_rule().map(|it| &it.0) == rule;
+        let (current, earlier) = (verdict.findings().find(is_own), verdict.earlier().find(is_own));
+        let coverage = match history {
+            Some(history) if log.has_tested(history, cursor) => Coverage::Tested,
+            _ => log.coverage(invariant, snapshot.emphasis.scenario_start..cursor),
+        };
+        let status = match log.status(invariant, cursor) {
+            Status::Violated if rule.is_some() && current.or(earlier).is_none() => Status::Holds,
             status => status,
         };
+        let mut own = verdict.earlier().chain(verdict.findings()).filter(is_own);
         Standing {
             invariant,
-            status,
+            status: match status {
+                Status::Holds | Status::Resolved if coverage != Coverage::Tested => {
+                    Status::NotChecked
+                }
+                status => status,
+            },
             violation: current.or(earlier).map(|one| (one.violated_at, one.sentence.clone())),
             is_current: current.is_some(),
+            rule: rule.cloned(),
             coverage,
-            is_beside_damage,
+            withholds_tick: is_beside_damage || purpose.is_some_and(|it| !it.contains(&invariant)),
+            is_open_to_doubt,
+            is_ambiguous: status == Status::Violated && own.all(Finding::is_ambiguous),
             is_obstructed,
         }
     };
-    let mut all: Vec<_> = log.relevant_invariants().into_iter().map(standing).collect();
+    let rules = log.stated_rules().iter().map(|it| standing(Invariant::StatedRules, Some(it)));
+    let built_in = log.relevant_invariants().into_iter().map(|(invariant, _)| invariant);
+    let built_in = built_in.filter(|it| *it != Invariant::StatedRules).map(|it| standing(it, None));
+    let mut all: Vec<_> = rules.chain(built_in).collect();
+    // A rewritten value may be harmless, so no invariant gets a tick beside it unless a rule decides.
+    if all.iter().any(|it| it.is_ambiguous) {
+        all.iter_mut().for_each(|it| it.withholds_tick |= it.rule.is_none());
+    }
     if snapshot.emphasis.hides_tokens {
         all.retain(|it| {
             !matches!(it.invariant, Invariant::TokensRise | Invariant::EffectsInTokenOrder)
@@ -175,7 +243,8 @@ pub fn standings(log: &Playback, snapshot: &Snapshot, featured: &[Invariant]) ->
         let is_violated = it.status == Status::Violated;
         let place = featured.iter().position(|other| *other == it.invariant);
         let current = it.violation.as_ref().filter(|_| is_violated && it.is_current);
-        (Reverse(current.map(|(index, _)| *index)), !is_violated, place.unwrap_or(usize::MAX))
+        let news = (Reverse(current.map(|(index, _)| *index)), !is_violated);
+        (it.rule.is_none(), it.is_ambiguous, news, place.unwrap_or(usize::MAX))
     });
     all
 }
@@ -195,7 +264,20 @@ pub fn stake(
     let has_ledger = snapshot.objects.iter().any(|it| it.kind == ObjectKind::Resource);
     let label = if has_ledger { "Accounts total" } else { "Total" };
     let money = snapshot.money().map(|money| money_line(label, &money));
-    let is_featured = |standing: &&Standing| featured.contains(&standing.invariant);
+    let purpose = snapshot.emphasis.purpose.as_deref().unwrap_or_default();
+    let is_featured =
+        |it: &&Standing| featured.contains(&it.invariant) || purpose.contains(&it.invariant);
+    let rules = || standings.iter().filter(|it| it.rule.is_some()).map(Standing::line);
+    if let Some(broken) = rules().find(|(tone, _)| *tone == Tone::Harm) {
+        return Some(broken);
+    }
+    let kept = || {
+        let n_rules = rules().count();
+        match rules().find(|(tone, _)| *tone != Tone::Protection) {
+            None if n_rules > 1 => Some((Tone::Protection, format!("✓ all {n_rules} rules hold"))),
+            untested => untested.or_else(|| rules().next()),
+        }
+    };
     let worst = |tone: Tone| {
         let own = money.clone().filter(|(other, _)| *other == tone);
         let shown = standings
@@ -217,6 +299,7 @@ pub fn stake(
     [Tone::Harm, Tone::Warning, Tone::Earlier]
         .into_iter()
         .find_map(worst)
+        .or_else(kept)
         .or_else(total)
         .or_else(holding)
 }

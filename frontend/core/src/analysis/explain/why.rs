@@ -1,8 +1,10 @@
-//! Answers "Why?" in a sentence or two, and lists the events that show it.
+//! Answers "Why?" with what led to the result and a sentence or two, and lists the events
+//! that show it.
 //!
 //! It explains the worst news on screen: damage, or else a safeguard that acted, or else a participant
 //! in doubt. Without any of those, it explains the latest result.
 
+use crate::analysis::cause::Cause;
 use crate::playback::{Playback, Snapshot};
 use crate::wording::capitalize;
 
@@ -18,6 +20,8 @@ use history::History;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
+    /// The faults that led to the result, if any.
+    pub cause: Option<String>,
     /// One or two sentences, with code in backticks.
     pub sentence: String,
     /// The indexes of the evidence, in log order. All are before the snapshot's cursor.
@@ -26,7 +30,18 @@ pub struct Answer {
 
 impl Answer {
     fn new(sentence: String) -> Self {
-        Self { sentence: capitalize(&sentence), events: Vec::new() }
+        Self { cause: None, sentence: capitalize(&sentence), events: Vec::new() }
+    }
+
+    /// The cause, and then the sentences.
+    pub fn text(&self) -> String {
+        self.cause.as_ref().map_or(self.sentence.clone(), |it| format!("{it} {}", self.sentence))
+    }
+
+    /// Opens the answer with what led to its result.
+    fn after(self, cause: &Cause, history: History<'_>) -> Self {
+        let opening = cause.sentence(history.log, &history.snapshot.emphasis.names);
+        Self { cause: opening, ..self }.citing(cause.events())
     }
 
     fn citing(mut self, events: impl IntoIterator<Item = usize>) -> Self {
@@ -45,7 +60,7 @@ pub fn answer(log: &Playback, snapshot: &Snapshot) -> Answer {
         |answer: &Answer| answer.events.last().is_some_and(|last| *last >= history.start);
     // After the user's own fault, its doubt is still the subject if no card shows anything else.
     let shown = || snapshot.emphasis.shown();
-    let has_acted = log.steps_before(snapshot.cursor).last().is_some_and(|it| it.is_user_action());
+    let has_acted = log.ends_in_user_action(snapshot.cursor);
     let is_only_label = has_acted && shown().next().is_some() && shown().all(|it| it.is_stuck());
     undetected::explain(history)
         .or_else(|| damage::current(history))

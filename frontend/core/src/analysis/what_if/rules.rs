@@ -1,4 +1,4 @@
-//! Replays any script with one rule turned on or off. The clients stay as they are.
+//! Replays any script with one safeguard turned on or off.
 
 use std::collections::BTreeSet;
 
@@ -8,15 +8,16 @@ use protocol::rules::{Preset, RuleValue, RulesUpdate};
 use protocol::trace::{TraceEvent, TraceKind, sender_of};
 use script::{ClientCommand, Command, Line, ObjectCommand, Script};
 
-use super::{Advice, Outcome, commands, damage, simulate};
-use crate::engine::recipe::Recipe;
+use super::advice::worst;
+use super::{Outcome, commands, outcome, simulate};
 use crate::kinds::rule_info;
-use crate::playback::rejection::rejection_outcome;
+use crate::playback::rejection::{is_stopped, rejection_outcome};
 use crate::playback::verdict::{Damage, transaction_of};
 use crate::playback::{Code, Playback, Tone};
 use crate::wording::capitalize;
 
 mod adapt;
+mod clients;
 #[cfg(test)]
 mod tests;
 
@@ -47,56 +48,13 @@ enum Start {
 }
 
 /// The run that a change is compared with.
-struct Baseline {
-    script: Script,
-    log: Playback,
-}
-
-/// The fixes for a variant's damage, or else the reverse of its last rejection. `None` if there is
-/// neither. Awaits `between_runs` before each simulation, so that a long script cannot freeze a page.
-pub async fn advice(
-    script: &Script,
-    variant: &str,
-    between_runs: impl AsyncFn(),
-) -> Option<Advice> {
-    between_runs().await;
-    let script = without_assertions(script, variant);
-    let baseline = Baseline { log: simulate(&script)?, script };
-    if outcome(&baseline.log).tone == Tone::Warning {
-        let recipe = Recipe::IdempotencyKeys;
-        let text = format!(
-            "A client wrote again after a lost response, without an idempotency key. If that was a \
-             retry, its update has counted twice. {}",
-            recipe.suggestion()
-        );
-        return Some(Advice { recipe: Some(recipe.url()), ..Advice::new(text) });
-    }
-    if baseline.log.violations().is_empty() {
-        between_runs().await;
-        let text = "A safeguard has stopped a request. What would happen without it?";
-        return Some(Advice { offers: vec![baseline.reverse()?], ..Advice::new(text) });
-    }
-    let mut offers = Vec::new();
-    for change in baseline.disabled_rules() {
-        if offers.len() < OFFERS_MAX {
-            between_runs().await;
-            let starts = [Start::Setup, Start::Story];
-            offers.extend(starts.into_iter().find_map(|start| baseline.fix(&change, start)));
-        }
-    }
-    if !offers.is_empty() {
-        return Some(Advice::fixes(offers));
-    }
-    let recipe = Recipe::for_damage(&baseline.log)?;
-    let text = format!(
-        "No single rule removes this damage and still accepts the valid requests. {}",
-        recipe.suggestion()
-    );
-    Some(Advice { recipe: Some(recipe.url()), ..Advice::new(text) })
+pub(super) struct Baseline {
+    pub(super) script: Script,
+    pub(super) log: Playback,
 }
 
 /// One variant as a script of its own. Its assertions describe the old outcome, so they go.
-fn without_assertions(script: &Script, variant: &str) -> Script {
+pub(super) fn without_assertions(script: &Script, variant: &str) -> Script {
     let mut script = script.clone();
     script.variants.clear();
     script.colocations.retain_mut(|machine| std::mem::take(&mut machine.only).includes(variant));
@@ -111,15 +69,6 @@ fn without_assertions(script: &Script, variant: &str) -> Script {
     }
     script.steps.iter_mut().for_each(|step| step.predicts.clear());
     script
-}
-
-pub fn outcome(log: &Playback) -> Outcome {
-    let (tone, text) = match damage(log) {
-        Some(label) => (Tone::Harm, capitalize(&label)),
-        None if log.has_possible_retry() => (Tone::Warning, "Possible duplicate".to_owned()),
-        None => (Tone::Protection, "No damage in this run".to_owned()),
-    };
-    Outcome { tone, text }
 }
 
 impl Change {
@@ -181,6 +130,42 @@ fn rules_of<'a>(object: &NodeId, line: &'a mut Line) -> Option<&'a mut RulesUpda
 }
 
 impl Baseline {
+    /// The changes that remove the damage, and the recipe if the change is to the clients.
+    pub(super) async fn fixes(
+        &self,
+        between_runs: impl AsyncFn(),
+    ) -> (Vec<(String, Replay)>, Option<&'static str>) {
+        let (mut offers, mut recipe) = (Vec::new(), None);
+        let disabled = self.disabled_rules();
+        for change in &disabled {
+            if offers.len() < OFFERS_MAX {
+                between_runs().await;
+                let starts = [Start::Setup, Start::Story];
+                offers.extend(starts.into_iter().find_map(|start| self.fix(change, start)));
+            }
+        }
+        // A change to the objects alone is the smaller one.
+        let client_fixes = if offers.is_empty() { &clients::FIXES[..] } else { &[] };
+        for fix in client_fixes {
+            between_runs().await;
+            let mut script = self.script.clone();
+            (fix.apply)(&mut script);
+            if script == self.script {
+                continue;
+            }
+            let changes =
+                Vec::from_iter(disabled.iter().filter(|it| fix.rules.contains(&it.rule)).cloned());
+            if let Some((replay, log)) = self.replay(script, &changes, Start::Setup)
+                && self.is_fixed_by(&log)
+            {
+                offers.push((fix.label.to_owned(), replay));
+                recipe = Some(fix.recipe.url());
+                break;
+            }
+        }
+        (offers, recipe)
+    }
+
     /// Each way to turn on a rule that the script may have off.
     fn disabled_rules(&self) -> Vec<Change> {
         let updates = || {
@@ -214,8 +199,12 @@ impl Baseline {
     }
 
     /// The changed script, and the log to judge it by.
-    fn replay(&self, changes: &[Change], start: Start) -> Option<(Replay, Playback)> {
-        let mut script = self.script.clone();
+    fn replay(
+        &self,
+        mut script: Script,
+        changes: &[Change],
+        start: Start,
+    ) -> Option<(Replay, Playback)> {
         changes.iter().for_each(|change| change.apply(&mut script, start));
         let log = simulate(&script).or_else(|| {
             adapt::skip_impossible_commands(&mut script)?;
@@ -234,14 +223,23 @@ impl Baseline {
         {
             return None;
         }
-        let (replay, log) = self.replay(std::slice::from_ref(change), start)?;
+        let (replay, log) =
+            self.replay(self.script.clone(), std::slice::from_ref(change), start)?;
+        self.is_fixed_by(&log).then(|| (capitalize(change.name()), replay))
+    }
+
+    /// Whether a changed run has no damage, and still accepts the valid requests.
+    fn is_fixed_by(&self, log: &Playback) -> bool {
         let known: BTreeSet<_> = self.log.events().filter_map(rejected_request).collect();
         let rejects_valid_request = log.events().enumerate().any(|(index, event)| {
             rejected_request(event).is_some_and(|request| !known.contains(&request))
-                && self.is_valid_request(&log, index)
+                && self.is_valid_request(log, index)
         });
-        (log.violations().is_empty() && !rejects_valid_request)
-            .then(|| (capitalize(change.name()), replay))
+        // A key can also hide a possible duplicate, by giving it another key.
+        let is_suspect = worst(&self.log).is_none();
+        outcome(log).tone == Tone::Protection
+            && !rejects_valid_request
+            && (!is_suspect || n_stopped(log) > n_stopped(&self.log))
     }
 
     /// Whether the request that a changed run rejects at `index` did no damage in the original run,
@@ -264,13 +262,17 @@ impl Baseline {
         }
         // A client that never claims is rejected whatever it sends.
         let lacks_claim = code == Some(Code::NotClaimed);
+        // A conditional write fails only if it was based on an outdated read.
+        if code == Some(Code::Changed) {
+            return false;
+        }
         let did_damage =
             violations.any(|finding| self.log.at(finding.violated_at).request == event.request);
         !is_from_former_holder(log, index) && (lacks_claim || !did_damage)
     }
 
     /// Turns off the rule behind the last step's last rejection, if that lets the request through.
-    fn reverse(&self) -> Option<(String, Replay)> {
+    pub(super) fn reverse(&self) -> Option<(String, Replay)> {
         let step = self.log.steps().last().map_or(0, |span| span.start)..self.log.len();
         let event = self.log.slice(step).rfind(|event| is_stopped(&event.kind))?;
         let (kind, decided_by) = (event.node.object_kind()?, event.decided_by.as_ref()?);
@@ -289,9 +291,7 @@ impl Baseline {
             RuleValue::Switch(_) => vec![off(rule)],
             RuleValue::Choice(_) => return None,
         };
-        let (replay, log) = self.replay(&changes, Start::Setup)?;
-        let n_stopped =
-            |log: &Playback| log.events().filter(|event| is_stopped(&event.kind)).count();
+        let (replay, log) = self.replay(self.script.clone(), &changes, Start::Setup)?;
         let label = format!("Replay without {}", Change { kind, rule, value: on }.name());
         (n_stopped(&log) < n_stopped(&self.log)).then_some((label, replay))
     }
@@ -316,10 +316,8 @@ fn is_from_former_holder(log: &Playback, index: usize) -> bool {
     holders.position(|holder| holder == sender.as_str()).is_some_and(|n_later| n_later > 0)
 }
 
-/// Whether a safeguard rejected or deduplicated a request.
-fn is_stopped(kind: &TraceKind) -> bool {
-    rejection_outcome(kind).is_some()
-        || matches!(kind, TraceKind::WriteRepeated { .. } | TraceKind::OperationRepeated { .. })
+fn n_stopped(log: &Playback) -> usize {
+    log.events().filter(|event| is_stopped(&event.kind)).count()
 }
 
 /// Identifies a rejected request across runs: a client's by its ID, and a PREPARE by its transaction.

@@ -16,7 +16,7 @@ use crate::links::READY_LOCK;
 use crate::testing::test_logs::COURSE;
 
 fn advice_for(script: &Script, variant: &str) -> Option<Advice> {
-    block_on(rules::advice(script, variant, async || {}))
+    block_on(advice(script, variant, async || {}))
 }
 
 fn lost_update() -> Script {
@@ -43,32 +43,25 @@ fn a_rule_that_rejects_valid_requests_is_not_offered() {
 
     let reverse = advice_for(&parse(&fixed.script.to_string()).unwrap(), "").unwrap();
     assert_eq!(labels(&reverse), ["Replay without fencing tokens"]);
-    assert_eq!(rules::outcome(&simulate(&reverse.offers[0].1.script).unwrap()), fixed.before);
+    assert_eq!(outcome(&simulate(&reverse.offers[0].1.script).unwrap()), fixed.before);
 }
 
 #[test]
-fn no_rule_helps_clients_that_send_no_tokens() {
+fn clients_that_send_no_tokens_are_offered_compare_and_swap() {
     let advice = advice_for(&lost_update(), "").unwrap();
-    assert!(advice.offers.is_empty() && advice.text.starts_with("No single rule"), "{advice:?}");
+    assert_eq!(labels(&advice), ["Compare-and-swap"]);
+    assert_eq!(advice.recipe, Some(Recipe::CompareAndSwap.url()));
+    let fixed = simulate(&parse(&advice.offers[0].1.script.to_string()).unwrap()).unwrap();
+    assert!(fixed.violations().is_empty());
 }
 
 #[test]
-fn damage_that_no_rule_fixes_gets_the_fitting_recipe() {
-    let lost_update = lost_update().to_string();
+fn damage_that_no_replay_removes_gets_no_advice() {
     let two_holders = "clients A B\nserver redis\nstep s \"S\"\nA redlock ttl=30s\n\
         crash redis and lose storage\nrestart redis\nB redlock ttl=30s";
-    let duplicate = "clients A\nshard s\nresource r\nrules s remember_op_ids=off check_map_epoch=off\n\
-        rules r guard=none remember_write_ids=off\nstep s \"S\"\nA apply s n+=1 id=a\n\
-        A apply s n+=1 id=a\nA write r n=1 token=none id=b\nA write r n=1 token=none id=b";
-    for (script, fix, recipe) in [
-        (&*lost_update, "compare-and-swap", Recipe::CompareAndSwap),
-        (duplicate, "idempotency keys", Recipe::IdempotencyKeys),
-        (two_holders, "fencing tokens", Recipe::FencedRedisLock),
-    ] {
-        let advice = advice_for(&parse(script).unwrap(), "").expect(script);
-        assert!(advice.text.contains(fix), "{advice:?}");
-        assert_eq!(advice.recipe, Some(recipe.url()));
-    }
+    let advice = advice_for(&parse(two_holders).unwrap(), "").unwrap();
+    assert!(advice.offers.is_empty() && advice.recipe.is_none(), "{advice:?}");
+    assert!(advice.text.contains("without `crash redis"), "{advice:?}");
 }
 
 #[test]
@@ -148,7 +141,12 @@ fn a_keyless_write_after_a_lost_response_gets_a_warning_instead_of_a_tick() {
             stake(&standings(&log, &snapshot, &featured), &snapshot, &featured).unwrap();
         assert_eq!(tone == Tone::Warning && line.contains("idempotency key"), is_suspect, "{text}");
         let recipe = advice_for(&script, "").and_then(|advice| advice.recipe);
-        assert_eq!(recipe, is_suspect.then(|| Recipe::IdempotencyKeys.url()), "{text}");
+        // A key stops only a retry that repeats the same request.
+        assert_eq!(
+            recipe,
+            (is_suspect && first == second).then(|| Recipe::IdempotencyKeys.url()),
+            "{text}"
+        );
     }
 }
 

@@ -54,7 +54,9 @@ pub(super) fn rows<'a>(
         };
         let rise = log.intervals().fence_rise_at(index).map(|mark| Note::FenceRises(mark, key));
         rows.extend(rise.map(|rise| note(index, node, rise, Tone::Held)));
-        for (finding, mut shown) in log.damage_at(index) {
+        let standing =
+            log.damage_at(index).into_iter().filter(|(it, _)| it.stands_after(events.end));
+        for (finding, mut shown) in standing {
             if verdict.is_earlier(finding) {
                 shown.tone = Tone::Earlier;
             }

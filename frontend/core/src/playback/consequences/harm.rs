@@ -44,6 +44,9 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
     let text = |label: &str| Some(label.to_owned());
     let amount = |delta: &i64, rest: &str| Some(format!("{} {rest}", dollars(delta.abs())));
     match damage {
+        Damage::BrokenRule(broken) => {
+            (Some(format!("rule broken: {}", broken.0.title)), "rule broken")
+        }
         Damage::TokenReused(token) => (Some(format!("token {token} issued again")), "token reused"),
         Damage::TwoHolders => (None, "two holders"),
         Damage::TwoLeaders => (None, "two leaders"),
@@ -76,6 +79,9 @@ fn labels(damage: &Damage) -> (Option<String>, &'static str) {
 fn write_labels(write: &WriteEffect) -> (Option<String>, &'static str) {
     let surplus = write.books.map(|books| books.surplus);
     match (write.lost_updates(), write.original, surplus) {
+        (Some(_), _, None) if write.is_harmless() => {
+            (Some("same value written twice".to_owned()), "written twice")
+        }
         (Some(_), ..) if write.is_harmless() => (None, "update overwritten"),
         (Some(lost), ..) => (Some(lost), "update lost"),
         (None, Some(_), _) if write.is_harmless() => {

@@ -23,6 +23,7 @@ impl Playback {
                 events.extend(write.basis.filter(|_| !write.lost.is_empty()));
                 events.extend(write.original);
             }
+            Damage::BrokenRule(broken) => events.extend(&broken.1.changes),
             Damage::RepeatedLeg(_) | Damage::OverdrawnBy(_) => {
                 events.extend(self.payments(&finding.node, earlier).next());
             }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use protocol::ids::{FencingToken, Name, NodeId, ObjectKind};
-use protocol::invariant::{Invariant, Violation};
+use protocol::invariant::{Breach, Checkers, Invariant, StatedRule, Violation};
 use protocol::trace::{TraceEvent, TraceKind};
 use protocol::transaction::Decision;
 use protocol::transaction::account::{Account, HoldState};
@@ -11,6 +11,7 @@ use protocol::transaction::account::{Account, HoldState};
 use super::ledger::WriteEffect;
 use crate::playback::transfer::coordinator;
 use crate::playback::{Snapshot, State};
+use crate::wording::literal;
 
 /// What a violation did to one object.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +31,8 @@ pub struct Finding {
 /// A kind of damage. Amounts are in dollars, and a leg's debit is negative.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Damage {
+    /// One of the script's own rules is false.
+    BrokenRule(Box<(StatedRule, Breach)>),
     TokenReused(FencingToken),
     TwoHolders,
     TwoLeaders,
@@ -67,12 +70,35 @@ impl Finding {
         }
     }
 
+    /// The script's own rule, if that is what is broken.
+    pub(crate) fn broken_rule(&self) -> Option<&(StatedRule, Breach)> {
+        if let Damage::BrokenRule(broken) = &self.damage { Some(broken) } else { None }
+    }
+
+    /// See [`Violation::stands_after`].
+    pub(crate) fn stands_after(&self, n_events: usize) -> bool {
+        self.broken_rule().and_then(|(_, it)| it.outdated_at).is_none_or(|at| at >= n_events)
+    }
+
+    /// Whether a write has violated an invariant, and left its value no worse than it was.
+    pub(crate) fn is_harmless(&self) -> bool {
+        self.write().is_some_and(WriteEffect::is_harmless)
+    }
+
+    /// Whether a write has replaced an equal value of a key that is no balance. The log doesn't show
+    /// if that value is a flag, which is then right, or a counter.
+    pub(crate) fn is_ambiguous(&self) -> bool {
+        self.write()
+            .is_some_and(|it| it.keeps_value() && it.books.is_none() && it.original.is_none())
+    }
+
     /// One event can violate several invariants. The most concrete damage is the most severe.
     pub(crate) fn severity(&self) -> u8 {
         use Invariant::*;
         match self.invariant {
             NoOlderEffect | Agreement | OneShardPerKey => 1,
             MoneyConserved | Stability => 3,
+            StatedRules => 4,
             _ => 2,
         }
     }
@@ -98,11 +124,28 @@ impl Findings {
         index: usize,
         event: &TraceEvent,
         violations: &[Violation],
+        checkers: &Checkers,
         write: Option<WriteEffect>,
         snapshot: &Snapshot,
     ) {
-        for Violation { invariant, sentence, .. } in violations {
+        for position in checkers.outdated_rules() {
+            let mut breaches = self.all.iter_mut().filter_map(|it| match &mut it.damage {
+                Damage::BrokenRule(broken) => Some(&mut broken.1),
+                _ => None,
+            });
+            if let Some(last) = breaches.rfind(|it| it.position == *position) {
+                last.outdated_at.get_or_insert(index);
+            }
+        }
+        for Violation { invariant, sentence, breach, .. } in violations {
             let mut damaged = match &write {
+                _ if let Some(breach) = breach => {
+                    let rule = &checkers.stated_rules()[breach.position].rule;
+                    let own = rule.fields().into_iter().map(|(object, _)| object);
+                    let object = own.min_by_key(|it| **it != event.node).unwrap_or(&event.node);
+                    let broken = Box::new((rule.clone(), breach.clone()));
+                    vec![(object.clone(), Damage::BrokenRule(broken))]
+                }
                 Some(write) if *invariant != Invariant::NoReorderedWrite => {
                     vec![(event.node.clone(), Damage::Write(Box::new(write.clone())))]
                 }
@@ -115,7 +158,7 @@ impl Findings {
                 node,
                 invariant: *invariant,
                 damage,
-                sentence: sentence.clone(),
+                sentence: if breach.is_some() { literal(sentence) } else { sentence.clone() },
             }));
             if let (Invariant::NoOlderEffect, TraceKind::Prepared { transaction, .. }) =
                 (invariant, &event.kind)
@@ -183,7 +226,7 @@ fn damage(invariant: Invariant, event: &TraceEvent, snapshot: &Snapshot) -> (Nod
         (NothingLeftPrepared, _) => Damage::LeftReservation,
         (NobodyStuck, _) => Damage::NoRecovery,
         (NoOverdraft, TraceKind::HoldCommitted { balance, .. }) => Damage::OverdrawnBy(-balance),
-        (NoOverdraft | MoneyConserved, _) => match unmatched_leg(event, snapshot) {
+        (NoOverdraft | MoneyConserved | StatedRules, _) => match unmatched_leg(event, snapshot) {
             Some(unmatched) => return unmatched,
             None => Damage::TotalChanged,
         },

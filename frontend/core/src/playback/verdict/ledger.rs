@@ -62,7 +62,7 @@ impl WriteEffect {
     pub(crate) fn is_harmless(&self) -> bool {
         match self.books {
             Some(books) => books.surplus == 0,
-            None => self.keeps_value() && self.original.is_some() && self.lost.is_empty(),
+            None => self.keeps_value(),
         }
     }
 

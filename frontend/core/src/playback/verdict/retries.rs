@@ -62,5 +62,5 @@ pub(crate) fn repeated_by(retry: &TraceEvent) -> Violation {
         _ => (Invariant::OneEffectPerOpId, "operation"),
     };
     let sentence = format!("A retried {noun} was applied twice.");
-    Violation { invariant, seq: retry.seq, sentence }
+    Violation { invariant, seq: retry.seq, sentence, breach: None }
 }

@@ -31,7 +31,7 @@ pub(super) fn object(declarations: &Declarations, tokens: &mut Tokens<'_>) -> Pa
     declared_object(declarations, &name, tokens)
 }
 
-pub(super) fn declared_object(
+pub(in crate::language) fn declared_object(
     declarations: &Declarations,
     name: &str,
     tokens: &Tokens<'_>,

@@ -10,6 +10,7 @@ use super::client_lifecycle::ClientLifecycle;
 use super::{CrashPoint, DeliveryMode, GrantedBy, MessageId, RequestParams, Storage};
 use crate::control::Fault;
 use crate::ids::{FencingToken, Label, Name, NodeId, ObjectKind};
+use crate::invariant::StatedRule;
 use crate::json::{DeserializeTagged, macro_rules_derive};
 use crate::rules::RuleValue;
 use crate::transaction::message::{Answer, Vote, Votes};
@@ -678,6 +679,12 @@ pub enum TraceKind {
         object_kind: ObjectKind,
         name: String,
     },
+    /// The script states a rule about its stored values.
+    RuleStated {
+        rule: StatedRule,
+    },
+    /// The script's last step has finished. It is logged only if a rule applies at the end.
+    RunEnded,
     /// An annotation, such as a comment or the start of a lesson step.
     Noted {
         text: String,

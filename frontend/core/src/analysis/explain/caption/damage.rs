@@ -2,20 +2,29 @@
 //!
 //! The amounts add up: the balance that should be, plus the damage that is named, is the stored one.
 
-use protocol::invariant::Invariant;
+use protocol::invariant::{Breach, Field, Invariant, StatedRule};
+use protocol::trace::sender_of;
 
 use crate::analysis::explain::missing_safeguard;
 use crate::playback::transfer::Progress;
 use crate::playback::verdict::{Damage, Finding, WriteEffect, transaction_of};
 use crate::playback::{Names, Playback};
-use crate::wording::{capitalize, dollars, earlier_imbalance, keyed_value, signed_dollars};
+use crate::wording::{
+    capitalize, dollars, earlier_imbalance, keyed_value, list, literal, signed_dollars,
+    stored_value,
+};
 
-pub(super) fn sentences(log: &Playback, names: &Names, finding: &Finding) -> String {
+pub(in crate::analysis::explain) fn sentences(
+    log: &Playback,
+    names: &Names,
+    finding: &Finding,
+) -> String {
     let (violation, name) = (&finding.sentence, capitalize(finding.node.name()));
     let cause = missing_safeguard::of(log, finding)
         .map(|cause| format!("{} {cause}", capitalize(&names.phrase(&finding.node))));
     let twice = |delta: i64| if delta > 0 { "paid twice" } else { "charged twice" };
     match (&finding.damage, cause) {
+        (Damage::BrokenRule(broken), _) => of_rule(log, names, finding, &broken.0, &broken.1),
         (Damage::Write(write), cause) => of_write(finding, write, cause),
         (Damage::RepeatedOperation, Some(cause)) => {
             format!("{cause}, so it applies the operation twice.")
@@ -39,6 +48,43 @@ pub(super) fn sentences(log: &Playback, names: &Names, finding: &Finding) -> Str
     }
 }
 
+/// The values that make the rule false, after any other damage of the updates that stored them.
+fn of_rule(
+    log: &Playback,
+    names: &Names,
+    finding: &Finding,
+    rule: &StatedRule,
+    breach: &Breach,
+) -> String {
+    let value = |((object, key), value): (&Field, &Option<i64>)| {
+        let value = value.map(|value| match rule.is_money {
+            true => dollars(value),
+            false => stored_value(key.as_str(), value),
+        });
+        let state = value.map_or("has no value".to_owned(), |value| format!("is {value}"));
+        format!("`{}.{key}` {state}", object.name())
+    };
+    let values = list(&Vec::from_iter(rule.fields().into_iter().zip(&breach.values).map(value)));
+    let (title, event) = (literal(&rule.title), log.at(finding.index));
+    let client = event.request.as_ref().and_then(sender_of).filter(|_| event.kind.is_update());
+    let result = match client {
+        _ if rule.is_at_end => format!("The run ends with “{title}” broken: {values}."),
+        _ if breach.changes.is_empty() => format!("“{title}” is broken from the start: {values}."),
+        Some(client) if log.is_first_breach(finding) => {
+            format!("The update from {client} breaks “{title}”: {values}.")
+        }
+        _ => format!("“{title}” is broken: {values}."),
+    };
+    let verdict = log.verdict_on(breach.changes.first().map_or(0, |it| *it)..finding.index + 1);
+    let others = verdict.findings().filter(|it| {
+        it.broken_rule().is_none() && !it.is_harmless() && breach.changes.contains(&it.index)
+    });
+    match others.max_by_key(|it| it.severity()) {
+        Some(other) => format!("{} {result}", sentences(log, names, other)),
+        None => result,
+    }
+}
+
 fn no_recovery(log: &Playback, names: &Names, finding: &Finding) -> Option<String> {
     let event = log.at(finding.index);
     let progress = Progress::of(&log.snapshot_at(finding.index), transaction_of(event)?.clone());
@@ -54,6 +100,15 @@ fn no_recovery(log: &Playback, names: &Names, finding: &Finding) -> Option<Strin
 fn of_write(finding: &Finding, write: &WriteEffect, cause: Option<String>) -> String {
     let clause = write_clause(finding, write, cause);
     let what = clause.as_ref().map_or(finding.sentence.clone(), |clause| format!("{clause}."));
+    if finding.is_ambiguous() {
+        let value = keyed_value(write.key.as_str(), write.write.value);
+        let writer =
+            write.write.writer.as_ref().map_or("A client".to_owned(), |it| format!("Client {it}"));
+        return format!(
+            "{writer} writes {value}, which another client has written too. That loses an update \
+             only if each write was meant to add to the value."
+        );
+    }
     let Some(books) = write.books else { return what };
     let (expected, earlier) = (dollars(books.expected), earlier_imbalance(books.earlier_surplus));
     let balance = match (books.surplus, books.earlier_surplus) {

@@ -5,6 +5,8 @@ use protocol::transaction::Decision;
 
 use super::history::{History, is_decision, is_yes_vote};
 use super::{Answer, write};
+use crate::analysis::cause::Cause;
+use crate::analysis::explain::caption;
 use crate::analysis::explain::missing_safeguard::{lost_recovery, newer_access};
 use crate::playback::transfer::coordinator;
 use crate::playback::verdict::{Damage, Finding, is_unkeyed, transaction_of};
@@ -18,25 +20,34 @@ pub(super) fn current(history: History<'_>) -> Option<Answer> {
 
 /// The damage from before the user's latest action.
 pub(super) fn earlier(history: History<'_>) -> Option<Answer> {
-    let answer = worst_since(history, history.start)?;
-    Some(Answer { sentence: format!("Earlier damage: {}", answer.sentence), ..answer })
+    let mut answer = worst_since(history, history.start)?;
+    answer.cause.as_mut().unwrap_or(&mut answer.sentence).insert_str(0, "Earlier damage: ");
+    Some(answer)
 }
 
 /// Explains the worst finding of the last step that has one.
 fn worst_since(history: History<'_>, start: usize) -> Option<Answer> {
     let (log, end) = (history.log, history.end());
     let verdict = log.verdict_on(start..end);
-    let standing =
-        verdict.findings().filter(|it| log.status(it.invariant, end) == Status::Violated);
+    let standing = verdict
+        .findings()
+        .filter(|it| !verdict.overrules(it) && log.status(it.invariant, end) == Status::Violated);
     let finding = standing.max_by_key(|it| (log.step_position(it.index), it.severity()))?;
-    let answer = cause(history, finding).unwrap_or_else(|| Answer::new(finding.sentence.clone()));
-    Some(answer.citing(log.evidence_of(finding, history.start)))
+    let answer =
+        mechanism(history, finding).unwrap_or_else(|| Answer::new(finding.sentence.clone()));
+    let cause = Cause::of_finding(log, finding, history.start);
+    Some(answer.citing(log.evidence_of(finding, history.start)).after(&cause, history))
 }
 
-/// `None` if the log shows no more than the checker has said.
-fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
+/// How the object let it happen. `None` if the log shows no more than the checker has said.
+fn mechanism(history: History<'_>, finding: &Finding) -> Option<Answer> {
     let (index, object) = (finding.violated_at, history.name(&finding.node));
     Some(match &finding.damage {
+        Damage::BrokenRule(_) => Answer::new(caption::damage::sentences(
+            history.log,
+            &history.snapshot.emphasis.names,
+            finding,
+        )),
         Damage::Write(effect) => write::explain(history, effect),
         Damage::TokenReused(token) => {
             let first = history.previous(
@@ -52,7 +63,10 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
             ))
             .citing(first.into_iter().chain(reset))
         }
-        Damage::TwoHolders | Damage::TwoLeaders => second_holder(history, index)?,
+        Damage::TwoHolders | Damage::TwoLeaders => {
+            Answer::new(format!("{} Nothing told the first holder.", finding.sentence))
+                .citing(history.last(index, |event| event.kind.tag() == history.kind(index).tag()))
+        }
         Damage::StaleTransfer | Damage::RepeatedLeg(_) => Answer::new(format!(
             "{object} voted yes on a former lease holder's transfer, even after seeing a \
              newer token. Two-phase commit makes a transfer atomic, but doesn't check who may \
@@ -129,47 +143,15 @@ fn cause(history: History<'_>, finding: &Finding) -> Option<Answer> {
     })
 }
 
-/// The fault that ended the first holder's lock early.
-fn second_holder(history: History<'_>, index: usize) -> Option<Answer> {
-    let first = history.last(index, |event| event.kind.tag() == history.kind(index).tag())?;
-    let is_lock_holder = |at: usize| {
-        let mut intervals = history.log.intervals().before(at).iter();
-        intervals.any(|it| it.node == history.log.at(at).node && it.tenure().is_some())
-    };
-    (first..index).rev().find_map(|at| {
-        let cause = match history.kind(at) {
-            ClockSet { .. } => format!("the clock of {} jumped", history.node(at)),
-            Crashed { .. } if is_lock_holder(at) => format!("{} crashed", history.node(at)),
-            ElectionDeleted { .. } => "the Lease was deleted".to_owned(),
-            _ => return None,
-        };
-        let sentence = format!(
-            "{cause}, so the lock looked free before its TTL was over. A second client took \
-             it, and nothing told the first."
-        );
-        Some(Answer::new(sentence).citing([first, at]))
-    })
-}
-
 /// Why a transaction has both outcomes.
 fn split_decision(history: History<'_>, index: usize) -> Option<Answer> {
     let coordinator = history.name(&coordinator(transaction_of(history.log.at(index))?));
     let alone =
         history.in_transaction(index, |it| matches!(it, HoldResolved { .. } | DecidedAlone { .. }));
-    if let Some(&at) = alone.last() {
-        let (cause, decision) = match history.kind(at) {
-            HoldResolved { decision, .. } if history.snapshot.emphasis.has_no_operator => {
-                ("the added code", decision)
-            }
-            HoldResolved { decision, .. } => ("an operator", decision),
-            DecidedAlone { decision, .. } => ("a timeout", decision),
-            _ => return None,
-        };
+    if !alone.is_empty() {
         return Some(Answer::new(format!(
-            "{cause} made {} {} without the decision of {coordinator}. That was a guess, and \
-             another node reached the opposite outcome.",
-            history.node(at),
-            decision.as_str()
+            "Without the decision of {coordinator}, that was a guess, and another node reached the \
+             opposite outcome."
         )));
     }
     let logged = |wanted: Decision| {

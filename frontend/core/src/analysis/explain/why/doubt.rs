@@ -29,7 +29,7 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
         .min_by_key(|((doubt, _), obstacle)| (obstacle.is_none(), doubt.start < scenario_start))?;
     let decision =
         history.last(history.end(), |event| event.node == *coordinator && is_decision(&event.kind));
-    let Answer { sentence: wait, events } = obstacle.unwrap_or_else(|| {
+    let Answer { sentence: wait, events, .. } = obstacle.unwrap_or_else(|| {
         let state = match decision {
             Some(_) => "has decided, but its message has not arrived",
             None => "has not logged a decision yet",

@@ -5,6 +5,7 @@ use protocol::trace::TraceKind::{self, *};
 
 use super::Answer;
 use super::history::History;
+use crate::analysis::cause::Cause;
 use crate::analysis::explain::missing_safeguard::newer_access;
 use crate::analysis::narration::sentence_with_code;
 use crate::playback::Code;
@@ -26,14 +27,16 @@ pub(super) fn explain(history: History<'_>) -> Option<Answer> {
         kind => rejection_outcome(kind).is_some(),
     })?;
     // The transcript's sentence gives the state that the object checked.
-    let answer = cause(history, index).unwrap_or_else(|| {
+    let answer = check(history, index).unwrap_or_else(|| {
         Answer::new(sentence_with_code(history.log.at(index), &history.snapshot.emphasis.names))
     });
     let evidence = history.log.evidence_of_result(index..index + 1, history.start);
-    Some(answer.citing([index]).citing(evidence).citing(history.read_before(index)))
+    let answer = answer.citing([index]).citing(evidence).citing(history.read_before(index));
+    Some(answer.after(&Cause::of_event(history.log, index, history.start), history))
 }
 
-fn cause(history: History<'_>, index: usize) -> Option<Answer> {
+/// The check that stopped the request.
+fn check(history: History<'_>, index: usize) -> Option<Answer> {
     let (client, object, kind) = (history.client(index), history.node(index), history.kind(index));
     let lease = history.lease(index);
     let original = |id| history.previous(index, |earlier| idempotency_key(earlier) == Some(id));
@@ -45,7 +48,6 @@ fn cause(history: History<'_>, index: usize) -> Option<Answer> {
                 literal(id.as_str())
             ))
             .citing(original(id))
-            .citing(original(id).and_then(|first| history.lost_response(first)))
         }
         (WriteConflicted { write_id: id, .. } | OperationConflicted { op_id: id }, _) => {
             Answer::new(format!(

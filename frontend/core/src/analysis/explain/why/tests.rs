@@ -11,7 +11,8 @@ use crate::testing::test_logs::{
 
 /// Checks what holds for every answer.
 pub(crate) fn check(log: &Playback, snapshot: &Snapshot, place: &str) {
-    let Answer { sentence, events } = answer(log, snapshot);
+    let Answer { cause, sentence, events } = answer(log, snapshot);
+    assert!(cause.iter().all(|it| it.ends_with('.') && !it.contains(". ")), "{place}: {cause:?}");
     let place = format!("{place}: {sentence}");
     assert!(sentence.ends_with('.') && sentence.matches(". ").count() < 2, "{place}");
     assert!(sentence.matches('`').count().is_multiple_of(2), "{place}");
@@ -70,19 +71,19 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
             "the-paused-holder unguarded",
             "wakes",
             "$95 was based on a value from before",
-            "value_read lease_expired write_applied write_applied",
+            "value_read client_paused lease_expired lease_granted write_applied write_applied",
         ),
         (
             "the-paused-holder strict",
             "wakes",
             "had already seen token 3",
-            "lease_granted value_read lease_expired write_applied write_refused",
+            "lease_granted value_read client_paused lease_expired lease_granted write_applied write_refused",
         ),
         (
             "before-the-first-write strict",
             "lands",
             "applied that former holder's write",
-            "lease_expired value_read write_applied write_applied",
+            "client_paused lease_expired lease_granted value_read write_applied write_applied",
         ),
         (
             "lost-replies published",
@@ -117,7 +118,7 @@ fn an_answer_gives_the_cause_and_cites_its_events() {
     ] {
         let lesson = lessons.iter().find(|lesson| lesson.name == name).unwrap();
         let position = lesson.steps.iter().position(|it| it.step == step).unwrap();
-        let Answer { sentence, events } = answer(&lesson.log, &lesson.snapshots()[position]);
+        let Answer { sentence, events, .. } = answer(&lesson.log, &lesson.snapshots()[position]);
         let cited: Vec<_> = events.iter().map(|index| lesson.log.at(*index).kind.tag()).collect();
         assert!(sentence.contains(cause), "{name} {step}: {sentence}");
         assert_eq!(cited.join(" "), tags, "{name} {step}");

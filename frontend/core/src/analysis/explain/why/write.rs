@@ -18,8 +18,7 @@ pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
         return Answer::new(format!(
             "{resource} got the same write twice. It had no record of the idempotency key, so \
              it applied the duplicate too."
-        ))
-        .citing(history.lost_response(original));
+        ));
     }
     let own = value(effect.write.value);
     let cause = match effect.lost.last() {
@@ -51,20 +50,15 @@ pub(super) fn explain(history: History<'_>, effect: &WriteEffect) -> Answer {
         false => gap_in_fence(history.log, stale)
             .unwrap_or(("had not raised the fence that it checked", None)),
     };
-    let lock = history.lock_of(stale).filter(|lock| !lock.has_expired_silently);
-    let lock_end = lock.and_then(|lock| lock.end).filter(|end| *end < stale);
     Answer::new(format!("{cause} {} applied {subject}, because it {gap}.", capitalize(&resource)))
-        .citing([newer, shown_by, lock_end].into_iter().flatten())
+        .citing([newer, shown_by].into_iter().flatten())
 }
 
 /// Explains why a retry without an idempotency key was applied as well as the `first` attempt.
 pub(super) fn unrecognized_retry(history: History<'_>, first: usize, retry: usize) -> Answer {
     Answer::new(format!(
-        "{}'s write was applied, but the response was lost, so it tried again. Nothing marked \
-         the retry as a duplicate, so {} applied it too.",
-        history.client(retry),
+        "Nothing marked the retry as a duplicate of a write that had landed, so {} applied it too.",
         history.node(retry)
     ))
     .citing([first])
-    .citing(history.lost_response(first))
 }

@@ -4,6 +4,7 @@ use script::parse;
 use script::sim_driver::block_on;
 
 use super::*;
+use crate::analysis::what_if::advice;
 
 /// Recovery aborts Alice without logging it, and then Bob's late vote commits.
 const LATE_VOTE: &str = "clients A\naccount alice bob\ntransaction tx-1\n\
@@ -74,8 +75,9 @@ fn a_safeguard_can_be_turned_off_although_the_script_awaits_its_effect() {
 #[test]
 fn an_adapted_replay_is_judged_after_its_held_messages_arrive() {
     let script = parse(&LATE_VOTE.replace("deliver bob vote", "deliver bob ack")).unwrap();
-    let (replay, judged) =
-        Baseline { script, log: Playback::default() }.replay(&[], Start::Setup).unwrap();
+    let (replay, judged) = Baseline { script: script.clone(), log: Playback::default() }
+        .replay(script, &[], Start::Setup)
+        .unwrap();
     assert!(simulate(&replay.script).unwrap().violations().is_empty());
     assert!(!judged.violations().is_empty());
 }

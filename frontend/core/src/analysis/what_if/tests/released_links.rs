@@ -6,7 +6,7 @@ use protocol::ids::NodeId;
 use protocol::trace::ObjectRecord;
 use script::{Script, parse};
 
-use crate::analysis::what_if::{rules, simulate};
+use crate::analysis::what_if::{outcome, simulate};
 use crate::links::upgrade;
 use crate::playback::{Playback, Tone};
 
@@ -36,7 +36,7 @@ fn a_released_link_keeps_its_title_its_balances_and_its_damage() {
         let (summary, link) = entry.trim().split_once('\n').unwrap();
         let script = upgrade::script(script_in(link));
         let log = simulate(&script).unwrap_or_else(|| panic!("an assertion fails:\n{script}"));
-        let state = if rules::outcome(&log).tone == Tone::Harm { "damaged" } else { "intact" };
+        let state = if outcome(&log).tone == Tone::Harm { "damaged" } else { "intact" };
         let ending = format!(", balances {:?}, {state}", balances(&script, &log));
         assert!(summary.starts_with(&format!("{}: ", script.title)), "{summary}");
         assert!(summary.ends_with(&ending), "{summary}{ending}");

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use protocol::invariant::Invariant;
+use protocol::trace::TraceEvent;
 use protocol::trace::TraceKind;
 use script::parse;
 use test_support::sweep;
@@ -103,6 +104,10 @@ impl Workload {
         for pattern in ["writes $", "write of $"] {
             claims.check(pattern, |it| it.number(0) == new);
         }
+        claims.check("the response to _ write to the ledger was lost", |it| {
+            let is_own = |event: &TraceEvent| event.node.name().eq_ignore_ascii_case(it.name(0));
+            log.slice(0..index).any(|it| is_own(it) && it.kind.tag() == "reply_dropped")
+        });
         claims.check("loses no money", |_| !is_lost);
         claims.check("should be $", |it| it.number(0) == expected);
         claims.check("$ is correct", |it| (it.number(0), new) == (expected, expected));
@@ -163,7 +168,8 @@ fn a_delayed_write_erases_a_deposit_that_its_client_has_read_since() {
         );
         let log = Run::at(&parse(&script).unwrap(), "", 1, 1).log;
         let expected = format!(
-            "Client A's write of $95 lands late, so {depositor}'s $20 is lost. The balance should be $115."
+            "A's write to the ledger was delayed by 2 s. Client A's write of $95 lands late, so \
+             {depositor}'s $20 is lost. The balance should be $115."
         );
         assert_eq!(caption::of_events(&log, log.names(), 0..log.len()), Some(expected));
     }

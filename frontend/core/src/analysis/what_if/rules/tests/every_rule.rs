@@ -40,7 +40,7 @@ fn shows_damage(script: &Script, kind: ObjectKind, rule: &'static str, on: &Rule
     let baseline = Baseline { script: script.clone(), log: Playback::default() };
     let run = |value: &RuleValue| {
         let change = Change { kind, rule, value: value.clone() };
-        Some(baseline.replay(&[change], Start::Setup)?.1)
+        Some(baseline.replay(baseline.script.clone(), &[change], Start::Setup)?.1)
     };
     let off = match on {
         RuleValue::Switch(_) => RuleValue::Switch(false),

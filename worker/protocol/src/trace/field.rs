@@ -2,13 +2,16 @@
 
 use core::fmt;
 
-use protocol::trace::ObjectRecord;
+use super::ObjectRecord;
 
 /// The value of a field in a reply or a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum FieldValue {
+pub enum FieldValue {
+    /// An integer.
     Number(i64),
+    /// A name or a keyword.
     Word(String),
+    /// The field has no value.
     Nothing,
 }
 
@@ -22,17 +25,13 @@ impl fmt::Display for FieldValue {
     }
 }
 
-pub(crate) fn count(number: u64) -> FieldValue {
+/// A count as a field's value.
+pub fn count(number: u64) -> FieldValue {
     i64::try_from(number).map_or(FieldValue::Nothing, FieldValue::Number)
 }
 
-/// Like [`record_field`], as text. A missing value is `nothing`.
-pub(crate) fn record_field_text(record: &ObjectRecord, field: &str) -> String {
-    record_field(record, field).to_string()
-}
-
 /// Looks up a field of a durable record by its name in scripts.
-pub(crate) fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
+pub fn record_field(record: &ObjectRecord, field: &str) -> FieldValue {
     match record {
         ObjectRecord::Lease(lease) => match field {
             "token" => count(lease.token),

@@ -1,0 +1,377 @@
+//! Finds the faults and the events at a lock service that led to a violation or a rejection.
+//!
+//! A fault counts only if it touched a request, a lock or a transaction that the result depends on.
+
+use protocol::ids::{Name, NodeId, ObjectKind};
+use protocol::trace::{TraceEvent, TraceKind, sender_of};
+
+use crate::playback::intervals::{Interval, IntervalKind};
+use crate::playback::verdict::{Damage, Finding, fenced_by, transaction_of};
+use crate::playback::{Code, Playback, is_storage_loss};
+
+mod wording;
+#[cfg(test)]
+mod tests;
+
+/// What led to a result, in log order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Cause {
+    pub(crate) links: Vec<Link>,
+}
+
+/// One event of a [`Cause`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Link {
+    pub(crate) index: usize,
+    pub(crate) kind: LinkKind,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum LinkKind {
+    Pause,
+    ClockJump,
+    /// The lock of this client ended before its work did.
+    LockLost(String, LockEnd),
+    /// This client acquired a lock that another had lost.
+    Takeover(String),
+    /// The network or the recipient's outage affected a request, a response or a message.
+    Network(Mishap),
+    /// A client sent another update after it got no response to the last one.
+    Resend,
+    Crash,
+    /// An operator or a timeout decided for a participant.
+    Guess,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LockEnd {
+    Expired,
+    Forgotten,
+    Deleted,
+    /// Its holder released it while a request was still on its way.
+    ReleasedEarly,
+    /// Another client released it.
+    Released,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Mishap {
+    Lost,
+    Failed,
+    ResponseLost,
+    Delayed,
+    Duplicated,
+}
+
+/// Collects the links among the events before `end`, from `start` on.
+struct Search<'a> {
+    log: &'a Playback,
+    start: usize,
+    end: usize,
+    links: Vec<Link>,
+}
+
+impl Cause {
+    /// What led to a finding. No event before `start` counts.
+    pub(crate) fn of_finding(log: &Playback, finding: &Finding, start: usize) -> Self {
+        let mut search = Search { log, start, end: finding.index + 1, links: Vec::new() };
+        let at = finding.violated_at;
+        match &finding.damage {
+            Damage::BrokenRule(broken) => {
+                let (rule, breach) = &**broken;
+                let objects = Vec::from_iter(rule.fields().into_iter().map(|(object, _)| object));
+                search.failures_at(&objects);
+                search.updates(&breach.changes);
+            }
+            Damage::Write(write) => {
+                let rivals = write.lost.iter().map(|update| update.index).chain(write.original);
+                search.updates(&Vec::from_iter(rivals.chain([at])));
+            }
+            Damage::RepeatedOperation | Damage::Reordered | Damage::OutOfOrder => {
+                let previous = log.previous(at, |kind| is_rival(kind, &log.at(at).kind));
+                search.updates(&Vec::from_iter(previous.into_iter().chain([at])));
+            }
+            Damage::TwoHolders | Damage::TwoLeaders | Damage::TokenReused(_) => {
+                search.second_holder(at);
+            }
+            // The crash is the finding itself.
+            Damage::NoRecovery => {}
+            _ => search.updates(&[at]),
+        }
+        search.finish()
+    }
+
+    /// What led to the rejection, the recognized duplicate or the shard's update at `index`.
+    pub(crate) fn of_event(log: &Playback, index: usize, start: usize) -> Self {
+        use TraceKind::*;
+        let mut search = Search { log, start, end: index + 1, links: Vec::new() };
+        let event = log.at(index);
+        match &event.kind {
+            WriteRepeated { .. } | OperationRepeated { .. } | OperationApplied { .. } => {
+                let original = log.previous(index, |kind| is_rival(kind, &event.kind));
+                search.updates(&Vec::from_iter(original.into_iter().chain([index])));
+            }
+            RenewalRefused { .. } | ReleaseRefused { .. } | UnlockRefused { .. } => {
+                search.locks(&[index]);
+            }
+            kind if fenced_by(event).is_some() || Code::of(kind) == Code::Changed => {
+                search.request(index);
+                search.locks(&[index]);
+            }
+            _ => {}
+        }
+        search.finish()
+    }
+
+    /// The indexes of its events.
+    pub(crate) fn events(&self) -> impl Iterator<Item = usize> {
+        self.links.iter().map(|link| link.index)
+    }
+}
+
+impl Search<'_> {
+    fn add(&mut self, index: usize, kind: LinkKind) {
+        let link = Link { index, kind };
+        if (self.start..self.end).contains(&index) && !self.links.contains(&link) {
+            self.links.push(link);
+        }
+    }
+
+    fn finish(mut self) -> Cause {
+        self.links.sort_by_key(|link| link.index);
+        Cause { links: self.links }
+    }
+
+    /// Adds what happened to these updates on their way, and to the locks of their clients.
+    fn updates(&mut self, updates: &[usize]) {
+        let log = self.log;
+        for &index in updates {
+            if let Some(transaction) = transaction_of(log.at(index)) {
+                self.transaction(transaction);
+                continue;
+            }
+            self.request(index);
+            let is_unanswered = |first: &usize| {
+                let (first, second) = (log.at(*first), log.at(index));
+                (&first.node, sender(first)) == (&second.node, sender(second))
+                    && first.request != second.request
+                    && self.links.iter().any(|link| {
+                        link.kind == LinkKind::Network(Mishap::ResponseLost)
+                            && log.at(link.index).request == first.request
+                    })
+            };
+            if updates.iter().filter(|first| **first < index).any(is_unanswered) {
+                self.add(index, LinkKind::Resend);
+            }
+        }
+        self.locks(updates);
+    }
+
+    /// Adds the network's faults in the request behind the event at `index`.
+    fn request(&mut self, index: usize) {
+        let Some(trip) = self.log.trip(index) else { return };
+        for at in trip.message.sent..self.end {
+            let is_own = self.log.trip(at).is_some_and(|it| it.message.sent == trip.message.sent);
+            match mishap(&self.log.at(at).kind).filter(|_| is_own) {
+                // The request took effect, so only its response can have failed.
+                Some(Mishap::Failed) if at > index => {
+                    self.add(at, LinkKind::Network(Mishap::ResponseLost));
+                }
+                Some(mishap) => self.add(at, LinkKind::Network(mishap)),
+                None => {}
+            }
+        }
+    }
+
+    /// Adds the updates that never reached these objects, and the objects' losses of storage.
+    fn failures_at(&mut self, objects: &[&NodeId]) {
+        for index in self.start..self.end {
+            let event = self.log.at(index);
+            if is_storage_loss(&event.kind) && objects.contains(&&event.node) {
+                self.add(index, LinkKind::Crash);
+            }
+            let Some(trip) = self.log.trip(index) else { continue };
+            let is_update = matches!(trip.message.operation.as_str(), "write" | "apply");
+            if is_update
+                && trip.result.is_none()
+                && objects.contains(&&trip.message.to)
+                && let Some(mishap @ (Mishap::Lost | Mishap::Failed)) = mishap(&event.kind)
+            {
+                self.add(index, LinkKind::Network(mishap));
+            }
+        }
+    }
+
+    /// Adds how the clients behind these events lost a lock, and who took it.
+    fn locks(&mut self, events: &[usize]) {
+        let log = self.log;
+        let acts_after = |client: &str, index: usize| {
+            events.iter().any(|at| *at >= index && sender(log.at(*at)).as_deref() == Some(client))
+        };
+        for &index in events {
+            let Some(client) = sender(log.at(index)) else { continue };
+            let sent = log.trip(index).map_or(index, |trip| trip.message.sent);
+            let mut seen = Vec::new();
+            for own in tenures(log, sent).rev().filter(|it| holder(it) == client) {
+                if seen.contains(&&own.node) {
+                    continue;
+                }
+                seen.push(&own.node);
+                let mut later = tenures(log, self.end).filter(|it| it.start > own.start);
+                let next = later.find(|it| it.node == own.node && holder(it) != client);
+                let is_contested = next
+                    .is_some_and(|next| next.start < index || acts_after(holder(next), next.start));
+                // A lock service also rejects a client whose lock nobody has taken.
+                if is_contested || log.at(index).node == own.node {
+                    self.handover(own, next);
+                }
+                if let Some((end, next)) = own.end.zip(next)
+                    && is_own_release(log, own)
+                    && (sent..index).contains(&end)
+                    && next.start < index
+                {
+                    self.add(end, LinkKind::LockLost(client.clone(), LockEnd::ReleasedEarly));
+                    self.add(next.start, LinkKind::Takeover(holder(next).to_owned()));
+                }
+            }
+        }
+    }
+
+    /// Adds how the holder before the grant or the majority at `index` lost its lock.
+    fn second_holder(&mut self, index: usize) {
+        let log = self.log;
+        let event = log.at(index);
+        let is_granted = |it: &&Interval| match event.node.is_client() {
+            true => holder(it) == event.node.name() && it.is_open_at(index),
+            false => it.start == index,
+        };
+        for next in tenures(log, self.end).filter(is_granted) {
+            if let Some(previous) = tenures(log, next.start).rfind(|it| it.node == next.node) {
+                self.handover(previous, Some(next));
+            }
+        }
+    }
+
+    /// Adds how `tenure` ended, unless its holder released it.
+    fn handover(&mut self, tenure: &Interval, next: Option<&Interval>) {
+        use TraceKind::*;
+        let (log, client) = (self.log, holder(tenure));
+        let Some(end) = tenure.end.filter(|end| *end < self.end) else { return };
+        let how = match &log.at(end).kind {
+            _ if tenure.has_expired_silently => LockEnd::Expired,
+            LeaseExpired { .. } => LockEnd::Expired,
+            Crashed { .. } => LockEnd::Forgotten,
+            ElectionDeleted { .. } => LockEnd::Deleted,
+            LeaseReleased { .. } | Unlocked { .. } if !is_own_release(log, tenure) => {
+                LockEnd::Released
+            }
+            _ => return,
+        };
+        if how == LockEnd::Expired {
+            let is_pause = |it: &&Interval| {
+                it.kind == IntervalKind::Paused && it.node.name() == client && it.is_open_at(end)
+            };
+            if let Some(pause) = log.intervals().before(end).iter().rfind(is_pause) {
+                self.add(pause.start, LinkKind::Pause);
+            }
+            let is_jump = |at: &usize| {
+                log.at(*at).node == tenure.node
+                    && matches!(log.at(*at).kind, ClockSet { offset_ms: 1.. })
+            };
+            if let Some(jump) = (tenure.start..=end).rfind(is_jump) {
+                self.add(jump, LinkKind::ClockJump);
+            }
+        }
+        self.add(end, LinkKind::LockLost(client.to_owned(), how));
+        if let Some(next) = next {
+            self.add(next.start, LinkKind::Takeover(holder(next).to_owned()));
+        }
+    }
+
+    /// Adds the faults of a transaction's coordinator and messages, and any guess at its outcome.
+    fn transaction(&mut self, name: &Name) {
+        let coordinator = NodeId::Object(ObjectKind::Transaction, name.clone());
+        for index in self.start..self.end {
+            let event = self.log.at(index);
+            let message = self.log.trip(index).map(|trip| &trip.message).filter(|it| {
+                it.is_rpc() && (it.to == coordinator || it.from.as_ref() == Some(&coordinator))
+            });
+            match &event.kind {
+                TraceKind::Crashed { .. } if event.node == coordinator => {
+                    self.add(index, LinkKind::Crash);
+                }
+                TraceKind::HoldResolved { transaction, .. }
+                | TraceKind::DecidedAlone { transaction, .. }
+                    if transaction == name =>
+                {
+                    self.add(index, LinkKind::Guess);
+                }
+                // An inquiry fails only because of an earlier fault.
+                _ if message.is_none_or(|it| it.operation == "inquire") => {}
+                _ if self.log.is_withdrawal(index) => {}
+                kind => {
+                    mishap(kind).into_iter().for_each(|it| self.add(index, LinkKind::Network(it)))
+                }
+            }
+        }
+    }
+}
+
+/// The fault that an event injects into a request or a message.
+fn mishap(event: &TraceKind) -> Option<Mishap> {
+    use TraceKind::*;
+    Some(match (event, Code::of(event)) {
+        (ReplyDropped { .. }, _) | (CallDisturbed { is_reply: true, .. }, Code::Lost) => {
+            Mishap::ResponseLost
+        }
+        (CallDisturbed { is_reply: true, .. }, _) => return None,
+        (RequestDropped { .. } | MessageDropped { .. }, _) | (CallDisturbed { .. }, Code::Lost) => {
+            Mishap::Lost
+        }
+        (RequestDelayed { .. } | MessageDelayed { .. }, _)
+        | (CallDisturbed { .. }, Code::Delayed) => Mishap::Delayed,
+        (RequestDuplicated { .. } | MessageDuplicated { .. }, _)
+        | (CallDisturbed { .. }, Code::Doubled) => Mishap::Duplicated,
+        (ReplyFailed { .. } | MessageFailed { .. } | CallDisturbed { .. }, _) => Mishap::Failed,
+        _ => return None,
+    })
+}
+
+/// Whether `earlier` is the update that `event` repeats or follows: the one with its idempotency key,
+/// or else one of its key.
+fn is_rival(earlier: &TraceKind, event: &TraceKind) -> bool {
+    use TraceKind::*;
+    let (WriteApplied { write_id: first, key, .. } | OperationApplied { op_id: first, key, .. }) =
+        earlier
+    else {
+        return false;
+    };
+    match event {
+        WriteRepeated { write_id: id, .. }
+        | OperationRepeated { op_id: id, .. }
+        | OperationApplied { op_id: Some(id), .. } => first.as_ref() == Some(id),
+        WriteApplied { key: own, .. } | OperationApplied { key: own, .. } => own == key,
+        _ => false,
+    }
+}
+
+/// The tenures of all locks that begin before `end`.
+fn tenures(log: &Playback, end: usize) -> impl DoubleEndedIterator<Item = &Interval> {
+    log.intervals().before(end).iter().filter(|it| it.tenure().is_some())
+}
+
+fn is_own_release(log: &Playback, tenure: &Interval) -> bool {
+    tenure.end.map(|end| log.at(end)).is_some_and(|end| {
+        matches!(end.kind, TraceKind::LeaseReleased { .. } | TraceKind::Unlocked { .. })
+            && !tenure.has_expired_silently
+            && sender(end).is_none_or(|client| client == holder(tenure))
+    })
+}
+
+fn holder(tenure: &Interval) -> &str {
+    tenure.tenure().map_or("", |it| &it.holder)
+}
+
+fn sender(event: &TraceEvent) -> Option<String> {
+    event.request.as_ref().and_then(sender_of).map(String::from)
+}

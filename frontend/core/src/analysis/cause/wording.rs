@@ -1,0 +1,133 @@
+//! Words a cause. Each clause states what the log shows, and none guesses what a client meant.
+
+use protocol::ids::ObjectKind;
+use protocol::trace::TraceKind;
+
+use super::{Cause, Link, LinkKind, LockEnd, Mishap, holder, sender, tenures};
+use crate::playback::rejection::is_stopped;
+use crate::playback::verdict::transaction_of;
+use crate::playback::{Names, Playback, is_storage_loss};
+use crate::wording::{capitalize, decision_name, message_name, round_span};
+
+/// A sentence has the latest clauses of a longer chain.
+const CLAUSES_MAX: usize = 4;
+
+impl Cause {
+    /// The chain as one sentence, with names in backticks. `None` if the log shows no fault.
+    pub(crate) fn sentence(&self, log: &Playback, names: &Names) -> Option<String> {
+        let mut clauses: Vec<String> = Vec::new();
+        let mut previous: Option<&Link> = None;
+        for link in &self.links {
+            let mut clause = link.clause(log, names);
+            if let Some(pause) = previous.replace(link).filter(|it| it.kind == LinkKind::Pause)
+                && let Some(rest) =
+                    clause.strip_prefix(&format!("{}'s ", log.at(pause.index).node.name()))
+            {
+                clause = format!("its {rest}");
+            }
+            // A quorum's servers each have the same event.
+            clauses.retain(|earlier| *earlier != clause);
+            clauses.push(clause);
+        }
+        let (last, others) = clauses[clauses.len().saturating_sub(CLAUSES_MAX)..].split_last()?;
+        let chain = match others {
+            [] => last.clone(),
+            _ => format!("{}, and {last}", others.join(", ")),
+        };
+        // A client's name keeps its case.
+        let starts_with_client =
+            chain.split([' ', '\'']).next().is_some_and(|it| names.badge(it).is_some());
+        Some(if starts_with_client { chain } else { capitalize(&chain) } + ".")
+    }
+}
+
+impl Link {
+    fn clause(&self, log: &Playback, names: &Names) -> String {
+        let event = log.at(self.index);
+        let node = names.phrase(&event.node);
+        let client = || sender(event).unwrap_or_else(|| "a client".to_owned());
+        match &self.kind {
+            LinkKind::Pause => format!("{} paused", event.node.name()),
+            LinkKind::ClockJump => format!("the clock of {node} jumped ahead"),
+            LinkKind::LockLost(holder, how) => {
+                let noun = lock_noun(log, holder, self.index);
+                let lock = format!("{holder}'s {noun}");
+                match how {
+                    LockEnd::Expired => format!("{lock} expired"),
+                    LockEnd::Forgotten => format!("{node} crashed and forgot {lock}"),
+                    LockEnd::Deleted => format!("{lock} was deleted"),
+                    LockEnd::ReleasedEarly => format!("{holder} released its {noun}"),
+                    LockEnd::Released => format!("{} released {lock}", client()),
+                }
+            }
+            LinkKind::Takeover(holder) => {
+                format!("{holder} acquired the {}", lock_noun(log, holder, self.index + 1))
+            }
+            LinkKind::Network(mishap) => network_clause(log, names, self.index, *mishap),
+            LinkKind::Resend if is_stopped(&event.kind) => format!("{} retried", client()),
+            LinkKind::Resend => format!("{} sent another", client()),
+            LinkKind::Crash if is_storage_loss(&event.kind) => {
+                format!("{node} crashed and lost its storage")
+            }
+            LinkKind::Crash => format!("{node} crashed"),
+            LinkKind::Guess => guess_clause(log, names, self.index),
+        }
+    }
+}
+
+fn network_clause(log: &Playback, names: &Names, index: usize, mishap: Mishap) -> String {
+    let request = log.trip(index).map_or("a request".to_owned(), |trip| {
+        let (message, to) = (&trip.message, names.phrase(&trip.message.to));
+        let noun = if message.operation == "apply" { "update" } else { &message.operation };
+        match message.client() {
+            _ if message.is_rpc() => format!("the {} to {to}", message_name(&message.operation)),
+            Some(client) => format!("{}'s {noun} to {to}", client.name()),
+            None => format!("a request to {to}"),
+        }
+    });
+    match (mishap, &log.at(index).kind) {
+        (Mishap::Lost, _) => format!("{request} was lost"),
+        (Mishap::Failed, _) => format!("{request} failed"),
+        (Mishap::ResponseLost, _) => format!("the response to {request} was lost"),
+        (Mishap::Duplicated, _) => format!("the network duplicated {request}"),
+        (
+            _,
+            TraceKind::RequestDelayed { delay_ms, .. } | TraceKind::MessageDelayed { delay_ms, .. },
+        ) => format!("{request} was delayed by {}", round_span(*delay_ms)),
+        (Mishap::Delayed, _) => format!("{request} was delayed"),
+    }
+}
+
+fn guess_clause(log: &Playback, names: &Names, index: usize) -> String {
+    let event = log.at(index);
+    let participant = names.phrase(&event.node);
+    let actor = if names.has_no_operator { "the added code" } else { "an operator" };
+    let (clause, guess) = match &event.kind {
+        TraceKind::HoldResolved { decision, .. } => {
+            (format!("{actor} forced {} at {participant}", decision_name(*decision)), decision)
+        }
+        TraceKind::DecidedAlone { decision, .. } => {
+            (format!("{participant} timed out and chose {}", decision_name(*decision)), decision)
+        }
+        _ => return String::new(),
+    };
+    let own = log.slice(0..index).filter(|other| transaction_of(other) == transaction_of(event));
+    let mut decisions = own.filter_map(|other| match &other.kind {
+        TraceKind::DecisionRecorded { decision, .. } => Some(decision),
+        _ => None,
+    });
+    match decisions.next_back().filter(|logged| *logged != guess) {
+        Some(logged) => format!("{clause} against the logged {}", decision_name(*logged)),
+        None => clause,
+    }
+}
+
+/// What the client's latest lock before `end` is called.
+fn lock_noun(log: &Playback, client: &str, end: usize) -> &'static str {
+    let latest = tenures(log, end).rfind(|it| holder(it) == client);
+    if latest.is_some_and(|it| it.node.object_kind() == Some(ObjectKind::Server)) {
+        "lock"
+    } else {
+        "lease"
+    }
+}

@@ -1,0 +1,244 @@
+//! The rules that a script states about its stored values, such as "One charge per invoice".
+//!
+//! The log carries them ([`TraceKind::RuleStated`]), so that every reader of a run judges it alike.
+//! They are in force from the first step, because the setup stores the opening values one by one.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use strum::{Display, EnumString};
+
+use crate::ids::{Label, NodeId};
+use crate::trace::field::{FieldValue, record_field};
+use crate::trace::{TraceEvent, TraceKind};
+
+/// The most rules that one run can state.
+pub const RULES_MAX: usize = 16;
+const TITLE_LENGTH_MAX: usize = 80;
+const TERMS_MAX: usize = 16;
+
+/// A comparison of two sums of stored values.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct StatedRule {
+    /// The rule in its author's words.
+    pub title: String,
+    /// The sum on the left.
+    pub left: Vec<RuleTerm>,
+    /// How the sums must compare.
+    pub comparison: Comparison,
+    /// The sum on the right.
+    pub right: Vec<RuleTerm>,
+    /// Whether only the end of the run counts. Otherwise the rule must hold after every event.
+    pub is_at_end: bool,
+    /// Whether the author wrote an amount in dollars.
+    pub is_money: bool,
+}
+
+/// A number, or a multiple of a stored value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RuleTerm {
+    /// The number, or the multiple.
+    pub factor: i64,
+    /// The object and its key. A key that has no value counts as 0.
+    pub field: Option<Field>,
+}
+
+/// An object, and a key of its record.
+pub type Field = (NodeId, Label);
+
+/// How the left sum must compare with the right one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[allow(missing_docs, reason = "the names say it")]
+pub enum Comparison {
+    #[strum(to_string = "=", serialize = "==")]
+    Equal,
+    #[strum(to_string = "!=", serialize = "≠")]
+    Unequal,
+    #[strum(to_string = "<")]
+    Less,
+    #[strum(to_string = "<=", serialize = "≤")]
+    AtMost,
+    #[strum(to_string = ">")]
+    Greater,
+    #[strum(to_string = ">=", serialize = "≥")]
+    AtLeast,
+}
+
+impl StatedRule {
+    /// The values that the rule names, each once.
+    pub fn fields(&self) -> Vec<&Field> {
+        let mut fields = Vec::new();
+        for field in self.left.iter().chain(&self.right).filter_map(|term| term.field.as_ref()) {
+            if !fields.contains(&field) {
+                fields.push(field);
+            }
+        }
+        fields
+    }
+
+    /// Why the rule is invalid, if it is.
+    pub fn problem(&self) -> Option<String> {
+        let (length, n_terms) = (self.title.chars().count(), self.left.len() + self.right.len());
+        if self.title.trim().is_empty() || length > TITLE_LENGTH_MAX {
+            Some(format!("the rule's title has {length} characters: use 1 to {TITLE_LENGTH_MAX}"))
+        } else if n_terms > TERMS_MAX {
+            Some(format!("the rule has {n_terms} terms: use at most {TERMS_MAX}"))
+        } else {
+            let problem = "the rule compares only numbers: name a value, as in ledger.balance";
+            self.fields().is_empty().then(|| problem.to_owned())
+        }
+    }
+
+    fn holds(&self, values: &BTreeMap<Field, i64>) -> bool {
+        let value = |term: &RuleTerm| {
+            let stored = term.field.as_ref().map_or(1, |it| values.get(it).copied().unwrap_or(0));
+            i128::from(term.factor) * i128::from(stored)
+        };
+        let sum = |terms: &[RuleTerm]| terms.iter().map(value).fold(0, i128::saturating_add);
+        let (left, right) = (sum(&self.left), sum(&self.right));
+        match self.comparison {
+            Comparison::Equal => left == right,
+            Comparison::Unequal => left != right,
+            Comparison::Less => left < right,
+            Comparison::AtMost => left <= right,
+            Comparison::Greater => left > right,
+            Comparison::AtLeast => left >= right,
+        }
+    }
+}
+
+/// A rule, and what the log has done to it. An index counts the events observed, from 0.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RuleHistory {
+    /// The rule.
+    pub rule: StatedRule,
+    /// The index of the first event that changed one of its values, or was stopped from doing so.
+    pub tested_at: Option<usize>,
+    /// The indexes of the events that have changed its values since the first step.
+    changes: Vec<usize>,
+}
+
+/// How a rule stands at an event at which it is false.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Breach {
+    /// The rule's position among those stated.
+    pub position: usize,
+    /// The value of each of its [`fields`](StatedRule::fields).
+    pub values: Vec<Option<i64>>,
+    /// The indexes of the latest events that changed those values, oldest first.
+    pub changes: Vec<usize>,
+    /// For an at-end rule, the index of the event with which the run went on.
+    pub outdated_at: Option<usize>,
+}
+
+/// Bounds a [`Breach`], so that a long log costs constant time per event.
+const CHANGES_MAX: usize = 4;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Phase {
+    #[default]
+    Setup,
+    Running,
+    /// An alarm or a late message can still change a value, and the rules are then judged again.
+    Ended,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct StatedRules {
+    pub(super) all: Vec<RuleHistory>,
+    values: BTreeMap<Field, i64>,
+    phase: Phase,
+    /// The positions of the at-end rules whose last result the latest event has outdated.
+    pub(super) outdated: Vec<usize>,
+}
+
+impl StatedRules {
+    /// Returns the rules that are false at `event`, if it changed their values or made them due.
+    pub(super) fn observe(&mut self, index: usize, event: &TraceEvent) -> Vec<Breach> {
+        let before = self.phase;
+        match &event.kind {
+            // An interrupted setup runs again.
+            TraceKind::RuleStated { rule }
+                if self.all.len() < RULES_MAX && self.all.iter().all(|it| it.rule != *rule) =>
+            {
+                let rule = rule.clone();
+                self.all.push(RuleHistory { rule, tested_at: None, changes: Vec::new() });
+            }
+            TraceKind::RunEnded => self.phase = Phase::Ended,
+            kind if kind.step().is_some() => self.phase = Phase::Running,
+            _ => {}
+        }
+        let changed = self.update_values(event);
+        self.outdated.clear();
+        let mut breaches = Vec::new();
+        if self.phase == Phase::Setup {
+            return breaches;
+        }
+        for (position, history) in self.all.iter_mut().enumerate() {
+            let fields = history.rule.fields();
+            let has_changed = fields.iter().any(|field| changed.contains(field));
+            if has_changed {
+                history.changes.push(index);
+            }
+            if has_changed || fields.iter().any(|field| is_protected(field, event)) {
+                history.tested_at.get_or_insert(index);
+            }
+            let is_due = if history.rule.is_at_end {
+                let is_new_result = has_changed || self.phase != before;
+                self.outdated.extend((is_new_result && before == Phase::Ended).then_some(position));
+                is_new_result && self.phase == Phase::Ended
+            } else {
+                has_changed || before == Phase::Setup
+            };
+            if is_due && !history.rule.holds(&self.values) {
+                let values = fields.iter().map(|field| self.values.get(field).copied()).collect();
+                let first = history.changes.len().saturating_sub(CHANGES_MAX);
+                let changes = history.changes[first..].to_vec();
+                breaches.push(Breach { position, values, changes, outdated_at: None });
+            }
+        }
+        breaches
+    }
+
+    /// Returns the fields that `event` has changed.
+    fn update_values(&mut self, event: &TraceEvent) -> Vec<Field> {
+        let mut changed = Vec::new();
+        for field in self.all.iter().flat_map(|history| history.rule.fields()) {
+            let Some(stored) = stored_by(event, field) else { continue };
+            let old = match stored {
+                Some(value) => self.values.insert(field.clone(), value),
+                None => self.values.remove(field),
+            };
+            changed.extend((old != stored).then(|| field.clone()));
+        }
+        changed
+    }
+}
+
+/// The value of a field after `event`, if the event shows it. The inner `None` is no value.
+fn stored_by(event: &TraceEvent, (object, key): &Field) -> Option<Option<i64>> {
+    match &event.kind {
+        _ if event.node != *object => None,
+        // The record comes with the step's last event, which is the acknowledgment.
+        TraceKind::HoldCommitted { balance, .. } if key.as_str() == "balance" => {
+            Some(Some(*balance))
+        }
+        _ => match record_field(event.record.as_ref()?, key.as_str()) {
+            FieldValue::Number(value) => Some(Some(value)),
+            FieldValue::Word(_) | FieldValue::Nothing => Some(None),
+        },
+    }
+}
+
+/// Whether `event` rejects an update of the field.
+fn is_protected((object, own): &Field, event: &TraceEvent) -> bool {
+    event.node == *object
+        && match &event.kind {
+            TraceKind::WriteRefused { key, .. } => key == own,
+            kind => matches!(kind, TraceKind::PrepareRefused { .. }),
+        }
+}
