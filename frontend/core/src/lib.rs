@@ -9,6 +9,7 @@
 mod testing;
 
 mod workshop;
+pub mod export;
 mod analysis;
 mod diagram;
 mod engine;

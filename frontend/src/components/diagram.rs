@@ -121,6 +121,9 @@ pub(crate) fn Diagram(
     let (is_still, is_whole) = (still.is_some(), matches!(still, Some(StillSize(_, None))));
     let inspection = Inspection::new(snapshot);
     let shown = Memo::new(move |_| inspection.snapshot().unwrap_or_else(|| snapshot.get()));
+    if lab_view.is_some() {
+        whole::set_on_screen(playback, shown);
+    }
     let has_moves =
         Memo::new(move |_| stage.is_some_and(|it| card::n_buttons_max(&it.controls.read()) > 0));
     let hosting = Memo::new(move |_| {

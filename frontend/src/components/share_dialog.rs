@@ -3,11 +3,9 @@
 mod links;
 mod resent;
 
-use frontend_core::narration;
+use frontend_core::export::{mermaid, transcript};
 use frontend_core::playback::Playback;
 use leptos::prelude::*;
-use protocol::ids::NodeId;
-use protocol::trace::TraceKind;
 use wasm_bindgen_futures::spawn_local;
 
 use super::diagram::whole;
@@ -17,7 +15,7 @@ use crate::browser::storage;
 use crate::chunks::lazy_view;
 use crate::client::lab_view::LabView;
 use crate::sharing::link::Fragment;
-use crate::sharing::{deployment_url, file, image, link, mermaid, recording};
+use crate::sharing::{deployment_url, file, image, link, recording};
 use links::{Embed, Link};
 
 /// A scenario and the position at which a shared link opens it.
@@ -149,7 +147,7 @@ pub(crate) fn SharePanel(
         })
     };
     let on_recording = export_log("json", "application/json", recording_json);
-    let on_transcript = export_log("transcript.txt", "text/plain;charset=utf-8", transcript);
+    let on_transcript = export_log("transcript.txt", "text/plain;charset=utf-8", transcript::text);
     let on_mermaid = export_log("mmd", "text/plain;charset=utf-8", sequence_diagram);
     let on_script = Callback::new(move |()| {
         if let Some(scenario) = scenario {
@@ -203,8 +201,8 @@ pub(crate) fn SharePanel(
                     {file("png", "PNG image", png_description, on_png)}
                     {file("svg", "SVG image", "The same image as a vector graphic.", on_svg)}
                     {file("recording", "Recording", "The event log. Replays on any Fencepost deployment.", on_recording)}
-                    {file("transcript", "Transcript", "One sentence per event, in plain text.", on_transcript)}
-                    {file("mermaid", "Mermaid", "A sequence diagram for Markdown.", on_mermaid)}
+                    {file("transcript", "Transcript", "Every event and any damage, in plain text.", on_transcript)}
+                    {file("mermaid", "Mermaid", "The diagram as text, for Markdown.", on_mermaid)}
                 </ul>
                 <Show when=has_link><Embed url=embed_url title /></Show>
             </details>
@@ -217,18 +215,12 @@ fn recording_json(title: &str, log: &Playback) -> String {
     recording::write(title, log.events())
 }
 
+/// The diagram on screen has its step's names and labels, which the log lacks.
 fn sequence_diagram(_: &str, log: &Playback) -> String {
-    mermaid::diagram(log.events())
-}
-
-fn transcript(title: &str, log: &Playback) -> String {
-    let mut has_started = false;
-    let lines = log.events().enumerate().filter_map(|(index, event)| {
-        has_started |= matches!(event.node, NodeId::Client(_));
-        // Omit the initial rule changes, which the script already lists.
-        let is_included = has_started || !matches!(event.kind, TraceKind::RulesChanged { .. });
-        let elapsed_s = log.elapsed_ms(index) as f64 / 1_000.0;
-        is_included.then(|| format!("{elapsed_s:>9.3} s  {}\n", narration::sentence(event)))
-    });
-    format!("{title}\n\n{}", lines.collect::<String>())
+    match whole::on_screen() {
+        Some((log, snapshot)) => {
+            mermaid::diagram(&log.read_untracked(), &snapshot.read_untracked())
+        }
+        None => mermaid::diagram(log, &log.snapshot_at(log.len())),
+    }
 }

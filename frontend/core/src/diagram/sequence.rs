@@ -204,6 +204,11 @@ impl<'a> Row<'a> {
         self.tone == Tone::Warning && self.arrow().is_some_and(is_write)
     }
 
+    /// Whether the row shows what had already happened when its event revealed it.
+    pub(crate) fn precedes_its_event(&self, log: &Playback) -> bool {
+        order_within_event(log, self) == 0
+    }
+
     /// The number of the held message that the row shows.
     pub fn held(&self) -> Option<u64> {
         if let End::Held(number) = self.arrow()?.legs[0].end { Some(number) } else { None }
@@ -245,6 +250,20 @@ pub fn rows<'a>(log: &'a Playback, snapshot: &Snapshot, start: usize) -> Vec<Row
         rows.retain(|row| row.nodes().contains(&viewer));
     }
     rows
+}
+
+/// The rows that a diagram has if it is `depth` times deeper than by default, and whether its scenario
+/// has earlier events.
+pub(crate) fn drawn<'a>(
+    log: &'a Playback,
+    snapshot: &Snapshot,
+    depth: usize,
+) -> (Vec<Row<'a>>, bool) {
+    let start = window_start(log, snapshot, depth);
+    let mut rows = rows(log, snapshot, start);
+    // A lesson's setup can involve nodes that its scenario leaves out.
+    rows.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
+    (rows, start > snapshot.emphasis.scenario_start)
 }
 
 /// An expiry or a partition has happened before the event that reveals it, unless that event moves the

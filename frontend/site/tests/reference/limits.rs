@@ -130,7 +130,10 @@ pub(crate) fn sandbox() -> String {
         ("Link length without a warning, in characters", sharing("link.rs", "LENGTH_SAFE")),
         ("Imported script, in bytes", sharing("file.rs", "SCRIPT_BYTES_MAX")),
         ("Imported recording or image, in bytes", sharing("file.rs", "SIZE_MAX")),
-        ("Lines in a Mermaid export", sharing("mermaid.rs", "LINES_MAX")),
+        (
+            "Rows in an exported diagram",
+            count(constant("frontend/core/src/diagram/layout/grid.rs", "WHOLE_ROWS_MAX")),
+        ),
         ("`wait until` a field, with no new events", duration(script::WAIT_FIELD_MAX_MS)),
     ])
 }

@@ -1,5 +1,7 @@
 //! A second drawing with every row of the run, which exists only while it is printed or exported.
 
+use std::cell::Cell;
+
 use frontend_core::layout::grid::Grid;
 use frontend_core::playback::{Playback, Snapshot};
 use leptos::ev::{afterprint, beforeprint};
@@ -12,6 +14,17 @@ const WIDTH: f64 = 880.0;
 
 thread_local! {
     static N_EXPORTS: ArcRwSignal<usize> = ArcRwSignal::new(0);
+    static OF_LAB: Cell<Option<(Signal<Playback>, Memo<Snapshot>)>> = const { Cell::new(None) };
+}
+
+/// Tells the text exports what the diagram of the page's lab shows.
+pub(super) fn set_on_screen(playback: Signal<Playback>, snapshot: Memo<Snapshot>) {
+    OF_LAB.set(Some((playback, snapshot)));
+}
+
+/// `None` if the page does not show its lab as a diagram.
+pub(crate) fn on_screen() -> Option<(Signal<Playback>, Memo<Snapshot>)> {
+    OF_LAB.get().filter(|(_, snapshot)| snapshot.try_read_untracked().is_some())
 }
 
 /// Runs `export` while each diagram on the page has its `.stage-whole`.

@@ -133,6 +133,17 @@ fn share(
     }
 }
 
+/// The `drawn` nodes from left to right, each once.
+pub(crate) fn in_order(snapshot: &Snapshot, drawn: &[&NodeId]) -> Vec<NodeId> {
+    let (all, mut nodes) = (ordered(snapshot, drawn, usize::MAX).concat(), Vec::new());
+    for node in all.iter().filter(|node| drawn.contains(node)).chain(drawn.iter().copied()) {
+        if !nodes.contains(node) {
+            nodes.push(node.clone());
+        }
+    }
+    nodes
+}
+
 /// A group for each node, from left to right. Clients are on opposite sides of the objects that they
 /// compete for.
 fn ordered(snapshot: &Snapshot, drawn: &[&NodeId], n_comfortable: usize) -> Vec<Vec<NodeId>> {

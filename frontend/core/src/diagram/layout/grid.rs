@@ -39,9 +39,9 @@ const WALL_DISTANCE: f64 = 16.0;
 /// The most slots that a frame grows to.
 const GROWN_SLOTS_MAX: usize = 24;
 /// The most rows in a diagram of a whole run.
-const WHOLE_ROWS_MAX: usize = 200;
+pub(crate) const WHOLE_ROWS_MAX: usize = 200;
 /// How many times a diagram of a whole run reaches further back for them.
-const WHOLE_EXTENSIONS: usize = 15;
+pub(crate) const WHOLE_EXTENSIONS: usize = 15;
 
 /// A diagram's frame, and what the reader has asked to see in it.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -226,10 +226,7 @@ impl Grid {
         let Reading { n_extensions, marked, .. } = &view.reading;
         let depths = marked.iter().map(|index| sequence::depth_of(snapshot, *index));
         let depth = depths.fold(1, usize::max).min(WHOLE_EXTENSIONS + 1) + n_extensions;
-        let start = sequence::window_start(log, snapshot, depth);
-        let mut all = sequence::rows(log, snapshot, start);
-        // A lesson's setup can involve nodes that its scenario leaves out.
-        all.retain(|row| row.nodes().into_iter().all(|node| snapshot.shows(node)));
+        let (all, is_cut) = sequence::drawn(log, snapshot, depth);
         let mut grid = Self {
             metrics: Metrics::of(view.width),
             view,
@@ -240,7 +237,7 @@ impl Grid {
             resting_slot: 0,
             floor: 0.0,
             blank: 0.0,
-            is_cut: start > snapshot.emphasis.scenario_start,
+            is_cut,
             transfers: Vec::new(),
             ground: Vec::new(),
             bars: Vec::new(),

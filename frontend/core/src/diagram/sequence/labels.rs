@@ -65,6 +65,16 @@ pub(crate) fn with_names(row: &Row<'_>, label: &str, names: &Names) -> String {
     }
 }
 
+/// The class and the text that explain the bar which an arrow begins or ends.
+pub(crate) fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str, String)> {
+    let took_ms = row.took_ms.filter(|_| arrow.part == Part::Request);
+    match (took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
+        (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
+        (Some(took), _) => Some(("duration", format!("held for {took}"))),
+        (None, _) => row.begins_doubt.then(|| ("duration doubt", "in doubt".to_owned())),
+    }
+}
+
 /// The sender and the operation by which an author selects a row. A request that is still on its way
 /// has none, because the author's wording may give its result.
 fn key<'a>(row: &'a Row<'_>) -> Option<(&'a str, &'a str)> {

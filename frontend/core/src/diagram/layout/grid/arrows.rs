@@ -6,10 +6,10 @@ use super::text::{fitted, inside, member_name, pill_width};
 use super::{Entry, Grid, Metrics, Placed, WALL_DISTANCE, held};
 use crate::diagram::layout::measure;
 use crate::diagram::layout::shape::{Group, Rect, circle, fence};
+use crate::diagram::sequence::labels::bar_name;
 use crate::diagram::sequence::{Arrow, End, Loss, Part, Row};
 use crate::playback::Tone;
 use crate::playback::verdict::fenced_by;
-use crate::wording::round_span;
 
 /// An arrow starts and ends this far from a lifeline, which leaves room for a bar.
 const CLEARANCE: f64 = 8.0;
@@ -162,16 +162,6 @@ fn draw_label(
     group.path("backing", Rect::centered(x, baseline - size + 1.0, width, size + 2.0).path(3.0));
     group.text("label", (x, baseline), size, text);
     (x, width)
-}
-
-/// The class and the text that explain the bar which an arrow begins or ends.
-fn bar_name(row: &Row<'_>, arrow: &Arrow<'_>) -> Option<(&'static str, String)> {
-    let took_ms = row.took_ms.filter(|_| arrow.part == Part::Request);
-    match (took_ms.map(round_span), arrow.legs[0].to.object_kind()) {
-        (Some(took), Some(ObjectKind::Account)) => Some(("duration", format!("after {took}"))),
-        (Some(took), _) => Some(("duration", format!("held for {took}"))),
-        (None, _) => row.begins_doubt.then(|| ("duration doubt", "in doubt".to_owned())),
-    }
 }
 
 /// Writes `text` beyond an arrow's target, if it fits between the label and the next lifeline.
