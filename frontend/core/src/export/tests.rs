@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use protocol::host::Envelope;
 use protocol::lease::Release;
 use protocol::object::Request;
-use protocol::rules::Preset;
+use protocol::rules::{Preset, RuleValue};
 use script::parse;
 
 use super::mermaid::{diagram, escape};
@@ -105,8 +105,15 @@ fn mermaid_has_the_requests_of_a_client_that_logs_nothing() {
     let log = untraced(1);
     assert_has_every_row(&log, &at_end(&log), "untraced");
     let source = diagram(&log, &at_end(&log));
-    let arrows = statements(&source).into_iter().filter(|it| it.starts_with("Client A->>"));
-    assert_eq!(arrows.count(), 4, "{source}");
+    let statements = statements(&source);
+    let arrows = statements.iter().filter_map(|it| it.strip_prefix("Client A->>"));
+    let expected = [
+        "orders: acquire: token 1",
+        "ledger: read: no balance",
+        "ledger: write $1 · token 1",
+        "orders: release",
+    ];
+    assert_eq!(arrows.collect::<Vec<_>>(), expected, "{source}");
 }
 
 #[test]
@@ -120,14 +127,16 @@ fn a_long_run_keeps_its_last_rows_and_says_so() {
 
 #[test]
 fn long_labels_do_not_exceed_what_mermaid_renders() {
-    let key = ":".repeat(60);
-    let (mut lab, to) = (TestLab::new(Preset::Repaired), "resource/ledger");
+    let (key, to) = (":".repeat(60), "resource/ledger");
+    let mut lab = TestLab::new(Preset::Repaired);
+    lab.rule(to, "guard", RuleValue::Choice("none".to_owned()));
     for value in 0..200 {
         lab.call("A", to, write(&key, value, 1));
     }
     let log = Playback::from_events(Preset::Repaired, lab.world.log().to_vec());
     let source = diagram(&log, &at_end(&log));
-    assert!((49_000..=50_000).contains(&source.len()) && source.contains("Only the last"));
+    assert!((49_000..=50_000).contains(&source.len()), "{}: {}", source.len(), &source[..400]);
+    assert!(source.contains("Only the last"));
 }
 
 #[test]

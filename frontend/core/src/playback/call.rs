@@ -60,10 +60,6 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
     let with_token =
         |token: &FencingToken| RequestParams { token: Some(*token), ..RequestParams::default() };
     match kind {
-        TraceKind::LeaseGranted { .. }
-        | TraceKind::LeaseRefused { .. }
-        | TraceKind::WaiterQueued { .. }
-        | TraceKind::RequestRepeated { .. } => ("acquire", "acquire".to_owned(), no_params),
         TraceKind::LeaseRenewed { token, .. }
         | TraceKind::RenewalRefused { presented: token, .. } => {
             ("renew", format!("renew token {token}"), with_token(token))
@@ -90,9 +86,6 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
         }
         TraceKind::OperationApplied { summary, .. }
         | TraceKind::OperationNumbered { summary, .. } => ("apply", summary.clone(), no_params),
-        TraceKind::PreparingRecorded { .. } | TraceKind::OutcomeTold { .. } => {
-            ("run", "run".to_owned(), no_params)
-        }
         TraceKind::ElectionStored { lease, .. } | TraceKind::ElectionRefused { lease, .. } => {
             ("put", format!("put {lease}"), no_params)
         }
@@ -100,7 +93,46 @@ pub(crate) fn infer_request(kind: &TraceKind) -> (&str, String, RequestParams) {
         TraceKind::AccountOpened { balance } => {
             ("open", format!("open with ${balance}"), no_params)
         }
-        TraceKind::CallDisturbed { operation, .. } => (operation, operation.clone(), no_params),
-        _ => ("request", "request".to_owned(), no_params),
+        _ => {
+            let name = operation(kind).unwrap_or("request");
+            (name, name.to_owned(), no_params)
+        }
     }
+}
+
+/// The operation behind an event, for a caller that needs none of the request's fields.
+pub(crate) fn operation(kind: &TraceKind) -> Option<&str> {
+    use TraceKind::*;
+    Some(match kind {
+        LeaseGranted { .. }
+        | LeaseRefused { .. }
+        | WaiterQueued { .. }
+        | RequestRepeated { .. }
+        | RequestExpired { .. }
+        | RequestConflicted { .. }
+        | TokensExhausted => "acquire",
+        WaiterLeft { .. } => "leave",
+        WriteConflicted { .. } => "write",
+        OperationNumbered { .. }
+        | OperationApplied { .. }
+        | OperationRepeated { .. }
+        | OperationConflicted { .. }
+        | OperationMisplaced { .. }
+        | OperationRefused { .. } => "apply",
+        WorkBegun { .. } => "work",
+        ShardSealed { .. } => "seal",
+        ShardOpened { .. } => "open",
+        PreparingRecorded { .. } | RunRefused { .. } | OutcomeTold { .. } => "run",
+        HoldResolved { .. } | ResolveSent { .. } => "resolve",
+        WrittenOff { .. } => "write-off",
+        TransactionForgotten | ForgetRefused { .. } => "forget",
+        Locked { .. } | LockRefused { .. } => "lock",
+        Unlocked { .. } | UnlockRefused { .. } => "unlock",
+        ElectionStored { .. } | ElectionRefused { .. } => "put",
+        ElectionDeleted { .. } => "delete",
+        CallDisturbed { operation, .. }
+        | LossNoticed { operation, .. }
+        | MessageDelivered { operation, .. } => operation,
+        _ => return None,
+    })
 }

@@ -180,6 +180,9 @@ fn take_result(log: &[Entry], event: &TraceEvent, copies: &mut Vec<Trip>, latest
         Some((_, TraceKind::Claimed { .. }))
             if matches!(event.kind, TraceKind::ValueRead { .. }) =>
         {
+            if message.is_untraced {
+                Arc::make_mut(&mut copies[latest].message).operation = "read".to_owned();
+            }
             copies[latest].result = Some(index);
             return latest;
         }

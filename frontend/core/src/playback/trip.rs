@@ -11,7 +11,7 @@ use protocol::trace::MessageId;
 use super::Code;
 
 /// What all copies of a message share.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Message {
     pub(crate) id: MessageId,
     /// `None` if the log does not say.

@@ -106,6 +106,10 @@ impl Call {
             }
             // A batch is stored long after its response.
             TraceKind::OperationApplied { .. } if self.operation.as_deref() == Some("work") => {}
+            // A read that raises the fence logs a claim first.
+            kind @ TraceKind::ValueRead { .. } if self.request.is_none() => {
+                (self.operation, self.outcome) = (Some("read".to_owned()), logged::outcome(kind));
+            }
             kind if at_receiver && self.outcome.is_none() => {
                 self.is_rejected = rejection_outcome(kind).is_some();
                 self.outcome = logged::outcome(kind);

@@ -3,6 +3,7 @@
 use protocol::trace::{GrantedBy, TraceKind};
 use serde_json::{Value, json};
 
+use crate::playback::call::operation;
 use crate::playback::rejection::rejection_outcome;
 
 /// The operation that caused the event, and the request fields that the event records.
@@ -58,28 +59,6 @@ pub fn request(kind: &TraceKind) -> Option<(&str, Value)> {
     };
     fields.as_object_mut()?.retain(|_, value| !value.is_null());
     Some((operation, fields))
-}
-
-/// The operation behind an event that records none of the request's fields.
-fn operation(kind: &TraceKind) -> Option<&str> {
-    use TraceKind::*;
-    Some(match kind {
-        WaiterLeft { .. } => "leave",
-        OperationNumbered { .. } | OperationApplied { .. } | OperationMisplaced { .. } => "apply",
-        WorkBegun { .. } => "work",
-        ShardSealed { .. } => "seal",
-        ShardOpened { .. } => "open",
-        RunRefused { .. } | OutcomeTold { .. } => "run",
-        HoldResolved { .. } | ResolveSent { .. } => "resolve",
-        WrittenOff { .. } => "write-off",
-        TransactionForgotten | ForgetRefused { .. } => "forget",
-        ElectionStored { .. } | ElectionRefused { .. } => "put",
-        ElectionDeleted { .. } => "delete",
-        CallDisturbed { operation, .. }
-        | LossNoticed { operation, .. }
-        | MessageDelivered { operation, .. } => operation,
-        _ => return None,
-    })
 }
 
 /// The `outcome` of the response, if the event determines it.

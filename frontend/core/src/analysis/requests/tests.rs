@@ -194,3 +194,32 @@ proptest! {
         prop_assert_eq!(output.stdout, text.into_bytes());
     }
 }
+
+#[test]
+fn a_request_has_its_name_even_if_its_client_logs_nothing() {
+    let retry = "clients A\nlease orders\nstep s \"S\"\n\
+                 A acquire orders ttl=5s request=r\nA acquire orders ttl=5s request=r";
+    let retry = ("a retried acquire".to_owned(), play(script::parse(retry).expect("a script"), ""));
+    for (name, log) in all_lessons().into_iter().chain([retry]) {
+        let log = without_clients(&log);
+        for row in rows_of(&log).iter().filter(|row| row.call.kind == CallKind::Request) {
+            let mut events = row.call.events.iter().map(|index| (log.at(*index), log.trip(*index)));
+            // An object that crashes logs only the crash.
+            let Some((event, Some(trip))) = events.find(|(_, trip)| trip.is_some()) else {
+                continue;
+            };
+            let names = [row.operation(), trip.message.operation.clone()];
+            assert!(!names.contains(&"request".to_owned()), "{name}: {:?}", event.kind);
+        }
+    }
+}
+
+#[test]
+fn a_read_that_raises_the_fence_is_listed_as_a_read() {
+    let script = "clients A\nlease orders\nresource ledger\nrules ledger fence_reads=on\n\
+                  step s \"S\"\nA acquire orders ttl=5s\nA read ledger balance";
+    let log = without_clients(&play(script::parse(script).expect("a script"), ""));
+    assert!(log.events().any(|event| matches!(event.kind, TraceKind::Claimed { .. })));
+    let row = rows_of(&log).pop().expect("a call");
+    assert_eq!((row.operation(), row.outcome()), ("read".into(), Some("value".into())));
+}
