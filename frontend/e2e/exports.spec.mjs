@@ -1,7 +1,7 @@
 // Whatever a page exports can be imported, and has the whole run.
 
 import assert from "node:assert/strict";
-import { statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { test } from "node:test";
 
 import { Lab, until } from "../../worker/tests/support.mjs";
@@ -98,6 +98,36 @@ test("a title with markup and a control character exports images that import", (
       await importFile(page, file);
       await until(async () => (await editor.inputValue()) === text, "the exported script");
     }
+  }));
+
+test("the lab of a client that logs nothing exports its arrows, and images that import", () =>
+  browser.visit({}, async (page) => {
+    const lab = await Lab.create({ fetch: (path, init) => fetch(baseURL + path, init) });
+    const { token } = await lab.ask("leases/orders/acquire", { holder: "worker", ttl_ms: 60_000 });
+    const fence = { lease: "orders", token, key: "balance" };
+    await lab.ask("resources/ledger/read", fence);
+    await lab.ask("resources/ledger/write", { ...fence, value: 1 });
+    await lab.ask("leases/orders/release", { token });
+    const { last_seq: nEvents } = await lab.inspect();
+    await page.goto(`/labs/${lab.id}`);
+    await sees(page, `Event ${nEvents} of ${nEvents}`);
+    const mermaid = readFileSync(await exported(page, "Mermaid"), "utf8");
+    assert.deepEqual(mermaid.match(/(?<=n0->>n\d: )\w+/g), ["acquire", "read", "write", "release"]);
+
+    for (const file of [await exported(page, "PNG image"), await exported(page, "SVG image")]) {
+      await importFile(page, file);
+      await sees(page, `Event ${nEvents} of ${nEvents}`);
+    }
+  }));
+
+test("a lesson's Mermaid export has the names and the labels on screen", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.open("the-paused-holder");
+    await lesson.run();
+    const mermaid = readFileSync(await exported(page, "Mermaid"), "utf8");
+    assert.match(mermaid, /as Lock service\n.*: read: empty, so \$0\n/s);
+    assert.doesNotMatch(mermaid, /token/);
   }));
 
 /** Runs in the page. */

@@ -118,7 +118,11 @@ pub(crate) fn SharePanel(
     let image_error =
         "The image could not be exported. Make sure that the diagram is visible, then try again.";
     let image_fragment = move || async move {
-        Some(scenario?.try_get_untracked()?.into_drawn().fragment().await?.text)
+        let Some(scenario) = scenario else {
+            let write = |log: &Playback| recording_json(&title.get_untracked(), log);
+            return recording::embed(&lab_view.playback.try_with_untracked(write)?).await;
+        };
+        Some(scenario.try_get_untracked()?.into_drawn().fragment().await?.text)
     };
     let on_svg = Callback::new(move |()| {
         spawn_local(async move {
@@ -171,7 +175,7 @@ pub(crate) fn SharePanel(
     let has_scenario = scenario.is_some();
     let png_description = match has_scenario {
         true => "The diagram of the whole run, and its caption. Can be imported into the sandbox.",
-        false => "The diagram of the whole run, and its caption.",
+        false => "The diagram of the whole run, and its caption. Contains the recording.",
     };
     let origin = window().location().origin().unwrap_or_default();
     let saved = storage::deployment_url().filter(|_| deployment_url::is_local(&origin));

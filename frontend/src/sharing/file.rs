@@ -62,14 +62,20 @@ pub(crate) async fn open(file: File) -> Result<ImportedFile, String> {
         );
     }
     let head = file.slice_with_i32_and_i32(0, image::PNG_SIGNATURE.len() as i32);
-    if files::bytes(head.as_ref().unwrap_or(&file)).await? == image::PNG_SIGNATURE {
-        return image::fragment_in_png(&files::bytes(&file).await?).map(ImportedFile::Fragment);
+    let imported = match files::bytes(head.as_ref().unwrap_or(&file)).await? == image::PNG_SIGNATURE {
+        true => ImportedFile::Fragment(image::fragment_in_png(&files::bytes(&file).await?)?),
+        false => read(files::text(&file).await.map_err(|problem| {
+            format!(
+                "{problem} The sandbox opens scripts, recordings and images exported from Fencepost."
+            )
+        })?)?,
+    };
+    if let ImportedFile::Fragment(embedded) = &imported
+        && let Some(recording) = recording::extract(embedded, SIZE_MAX as usize).await
+    {
+        return recording.map(ImportedFile::Recording);
     }
-    read(files::text(&file).await.map_err(|problem| {
-        format!(
-            "{problem} The sandbox opens scripts, recordings and images exported from Fencepost."
-        )
-    })?)
+    Ok(imported)
 }
 
 fn read(text: String) -> Result<ImportedFile, String> {

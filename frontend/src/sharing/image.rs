@@ -1,5 +1,5 @@
 //! Exports the diagram as an SVG or PNG with the scenario embedded. Dropping the image on the
-//! sandbox opens that scenario.
+//! sandbox opens that scenario. A lab that no script drives embeds its recording instead.
 //!
 //! Invariant: computed styles are inlined as attributes, since the file has no stylesheet.
 

@@ -9,6 +9,10 @@ use protocol::trace::{DeltaEncoder, Records, TraceEvent};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
+use super::deflate;
+
+/// Distinguishes a recording in an image from a scenario's link.
+const EMBEDDED_PREFIX: &str = "recording=";
 /// The newest format version that this release can read.
 const FORMAT: u32 = 1;
 /// A record can be a hundred times larger than its change, so a file that has reached this size
@@ -73,6 +77,18 @@ pub(crate) fn read(text: &str) -> Result<Recording, String> {
 /// Serializes a log as a recording, with one event per line, so that recordings can be diffed.
 pub(crate) fn write<'a>(title: &str, events: impl Iterator<Item = &'a TraceEvent>) -> String {
     write_within(FULL_RECORDS_BYTES_MAX, title, events)
+}
+
+/// Compresses a recording for an image. `None` if the browser lacks support.
+pub(crate) async fn embed(recording: &str) -> Option<String> {
+    Some(format!("{EMBEDDED_PREFIX}{}", deflate::compress(recording).await?))
+}
+
+/// Reverses [`embed`]. `None` if the image has a scenario's link instead.
+pub(super) async fn extract(embedded: &str, bytes_max: usize) -> Option<Result<Recording, String>> {
+    let text = deflate::decompress(embedded.strip_prefix(EMBEDDED_PREFIX)?, bytes_max).await;
+    let problem = "The recording in this image is damaged or too large. Export it again.";
+    Some(text.map_err(|_| problem.to_owned()).and_then(|text| read(&text)))
 }
 
 fn write_within<'a>(

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 
-use crate::components::file_button::{JSON, file_button};
+use crate::components::file_button::file_button;
 use crate::sharing::file::{self, ImportedFile};
 use crate::sharing::recording::Recording;
 
@@ -24,7 +24,7 @@ pub(super) fn OpenRecording(on_events: Callback<Recording>) -> impl IntoView {
         });
     };
     view! {
-        {file_button("Open a recording", JSON, open)}
+        {file_button("Open a recording", Some(".json,.png,.svg"), open)}
         {move || problem.get().map(|text| view! { <span role="alert">{text}</span> })}
     }
 }
