@@ -61,6 +61,7 @@ test("a program's mistakes are told where they were made", () =>
     await page.getByText(/^Fault set: /).waitFor();
     const lost = { ...write, value: 2 };
     assert.equal((await ask("resources/ledger/write", lost)).reason, "lost");
+    await page.getByText(/^Fault fired: /).waitFor();
     await ask("leases/job/acquire", { holder: "B", ttl_ms: 60_000 });
     await ask("resources/ledger/claim", { lease: "job", token: 2 });
     assert.equal((await ask("resources/ledger/write", lost)).outcome, "fenced");

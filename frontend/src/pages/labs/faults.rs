@@ -1,11 +1,11 @@
 //! Preset faults that expose clients that are correct only when nothing fails.
 
-use frontend_core::playback::Playback;
+use frontend_core::playback::{Code, Playback};
 use frontend_core::wording::{capitalize, plain_name};
 use leptos::prelude::*;
 use protocol::control::{Control, Crash, Fault, FaultAction, FollowUp};
 use protocol::ids::{NodeId, ObjectKind};
-use protocol::trace::{CrashPoint, Storage};
+use protocol::trace::{CrashPoint, Storage, TraceKind};
 use script::driver::Driver as _;
 use wasm_bindgen_futures::spawn_local;
 
@@ -54,10 +54,41 @@ const APISERVER_FAULTS: [FaultPreset; 3] = [
     }),
 ];
 
+/// The latest preset that the user has chosen.
+struct Injected {
+    label: &'static str,
+    node: NodeId,
+    control: Control,
+    /// The length of the log before the injection.
+    start: usize,
+}
+
+impl Injected {
+    fn status(&self, log: &Playback) -> String {
+        let own = log.events().skip(self.start).filter(|event| event.node == self.node);
+        let n_fired = own.filter(|event| self.causes(&event.kind)).count();
+        let n_times = if let Control::AddFault(fault) = &self.control { fault.times } else { None };
+        let state = if n_fired < n_times.unwrap_or(1) as usize { "set" } else { "fired" };
+        format!("Fault {state}: {}.", self.label)
+    }
+
+    fn causes(&self, kind: &TraceKind) -> bool {
+        match (&self.control, kind) {
+            (Control::AddFault(fault), TraceKind::CallDisturbed { operation, is_reply, .. }) => {
+                let is_duplicate = fault.action == FaultAction::Duplicate;
+                (fault.message.as_str(), fault.reply) == (operation.as_str(), *is_reply)
+                    && is_duplicate == (Code::of(kind) == Code::Doubled)
+            }
+            (Control::Crash(_), TraceKind::Crashed { .. }) => true,
+            _ => false,
+        }
+    }
+}
+
 /// The "Inject faults" tab, with presets for each lease, resource and API server in the lab.
 #[component]
 pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
-    let last_injected = RwSignal::new(None::<&'static str>);
+    let last_injected = RwSignal::new(None::<Injected>);
     let objects = Memo::new(move |_| {
         lab_view.playback.with(|log: &Playback| {
             let snapshot = log.snapshot_at(log.len());
@@ -89,14 +120,14 @@ pub(super) fn Faults(lab_view: LabView) -> impl IntoView {
         </Show>
         {groups}
         <p class="soft" role="status">
-            {move || last_injected.get().map(|label| format!("Fault set: {label}."))}
+            {move || last_injected.read().as_ref().map(|it| it.status(&lab_view.playback.read()))}
         </p>
     }
 }
 
 fn group(
     lab_view: LabView,
-    last_injected: RwSignal<Option<&'static str>>,
+    last_injected: RwSignal<Option<Injected>>,
     node: &NodeId,
     presets: &'static [FaultPreset],
 ) -> AnyView {
@@ -106,8 +137,10 @@ fn group(
         let inject = move |_| {
             let (Some(driver), node) = (lab_view.driver(), node.clone()) else { return };
             spawn_local(async move {
-                match driver.control(&node, &control()).await {
-                    Ok(_) => _ = last_injected.try_set(Some(label)),
+                let start = lab_view.playback.try_with_untracked(Playback::len).unwrap_or(0);
+                let injected = Injected { label, node, control: control(), start };
+                match driver.control(&injected.node, &injected.control).await {
+                    Ok(_) => _ = last_injected.try_set(Some(injected)),
                     Err(error) => _ = lab_view.lab_error.try_set(Some(LabError::Rejected(error.0))),
                 }
             });
