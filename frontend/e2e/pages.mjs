@@ -59,10 +59,10 @@ async function describePage(page) {
  * A browser for the tests of one file. Each `visit` gets a new context.
  *
  * Prefers Chromium's headless shell, because the full browser renders its own toolbar for every context.
- * Set `full` to test a feature that the shell lacks, `optimizeWasm` for tests that compute a lot, and
- * `screenshots` to take any.
+ * Set `full` to test a feature that the shell lacks, `optimizeWasm` for tests that compute a lot,
+ * `screenshots` to take any, and `minimumFontSize` for the browser's setting of that name, in pixels.
  */
-export function browserForTests({ full = false, optimizeWasm = false, screenshots = false } = {}) {
+export function browserForTests({ full = false, optimizeWasm = false, screenshots = false, minimumFontSize } = {}) {
   const holder = {};
   before(async () => {
     const browser = process.env.CHROMIUM ?? BROWSERS.find((path) => existsSync(path));
@@ -79,6 +79,7 @@ export function browserForTests({ full = false, optimizeWasm = false, screenshot
         // With fewer processes, a page load spends less CPU time on IPC. The first two features are Playwright's own.
         "--in-process-gpu",
         "--enable-features=CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies,NetworkServiceInProcess2",
+        ...(minimumFontSize ? [`--blink-settings=minimumFontSize=${minimumFontSize}`] : []),
         // Without memory for tiles, Chromium lays out every frame but rasterizes none.
         ...(screenshots ? [] : ["--force-gpu-mem-available-mb=0"]),
         // A test's page closes before optimized wasm pays off, so optimize only very hot functions.

@@ -15,6 +15,17 @@ try {
   // Nothing can be kept in this browser: the system decides.
 }
 
+// A browser's minimum font size enlarges text, but no length that a stylesheet could query.
+{
+  const probe = document.documentElement.appendChild(document.createElement("div"));
+  probe.textContent = "x";
+  Object.assign(probe.style, { position: "absolute", font: "0.8125rem/1 serif", minHeight: "0.8125rem" });
+  const height = probe.offsetHeight;
+  probe.textContent = "";
+  if (height > probe.offsetHeight) document.documentElement.dataset.largeText = "";
+  probe.remove();
+}
+
 // Safari 16 and other older browsers have no native popovers, which the menus are.
 if (!("popover" in HTMLElement.prototype)) import("/popover.js");
 
