@@ -120,7 +120,7 @@ test("an open page costs nothing, and a run stops without input and in a hidden 
     await system.open("/#run=1.one-object.100");
     await page.clock.runFor(10_000);
     // Requests are reported in order, so any that a timer sent has been reported before this one.
-    await page.evaluate(() => fetch("/glossary.json").then((response) => response.text()));
+    await page.evaluate(() => fetch("/search.json").then((response) => response.text()));
     assert.deepEqual(requests, []);
     await system.button("Run").click();
     await page.waitForURL(/\.A\.B/);

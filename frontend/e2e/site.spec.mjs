@@ -123,7 +123,7 @@ test("search loads on first use, recovers from a failure, and covers lessons, gl
     const source = await dialog.getByRole("link", { name: /^Fenced resource in Rust/ }).innerText();
     assert.equal(source.match(/Fenced resource/g).length, 1, "the excerpt does not repeat the title");
     await input.fill("redlock");
-    await dialog.locator("a[href^='/lessons/redlock']").waitFor();
+    await dialog.locator("a[href^='/lessons/redlock']:not([href*='step='])").waitFor();
     await input.fill('"<b>zebra crossing"');
     await dialog.getByText(/No results for .*<b>zebra/).waitFor();
     await input.fill("deploy");
@@ -139,11 +139,21 @@ test("search shows prose, keeps table cells apart, and puts an exact term first"
       ["stale token", "fence"],
       ["idempotency", "idempotency-key"],
       ["fencing token", "fencing-token"],
+      ["2PC", "two-phase-commit"],
     ]) {
       await page.getByRole("searchbox").fill(query);
       await page.locator(`#search li:first-child a[href='/glossary#${id}']`).waitFor();
       assert.doesNotMatch(await page.locator("#search ol").innerText(), /[{}]|\$1|GuardMeaning/);
     }
+  }));
+
+test("search finds a goal by its title, and opens it", () =>
+  browser.visit({}, async (page) => {
+    await page.goto("/docs");
+    await page.getByRole("button", { name: "Search the site" }).click();
+    await page.getByRole("searchbox").fill("Move the wallet yourself");
+    await page.locator("#search li:first-child a[href$='step=move-wallet']").click();
+    await page.getByRole("heading", { level: 1, name: "Move the wallet yourself" }).waitFor();
   }));
 
 test("the API walkthrough calls the site that serves it", () =>

@@ -19,6 +19,7 @@ pub mod openapi;
 mod pages;
 mod redirects;
 pub mod releases;
+mod search;
 mod service_worker;
 mod take_home;
 
@@ -50,7 +51,7 @@ pub fn generate(root: &Path) -> Result<Vec<(String, String)>> {
     files.extend(deployment::scripts());
     files.extend([
         ("openapi.json".to_owned(), serde_json::to_string_pretty(&openapi::document())?),
-        ("glossary.json".to_owned(), pages::glossary_json(&course.glossary)),
+        ("search.json".to_owned(), search::records(&course)),
         ("_headers".to_owned(), include_str!("../headers.txt").to_owned()),
         ("_redirects".to_owned(), redirects::file(manual.redirects)),
         ("again.js".to_owned(), include_str!("../scripts/again.js").to_owned()),

@@ -9,7 +9,6 @@ use lessons::article::Article;
 use lessons::challenge::{Challenge, ChallengeSummary};
 use lessons::papers::claim::{Claim, Findings, Verdict};
 use lessons::publish::{Course, GlossaryEntry};
-use serde_json::{Value, json};
 
 use crate::layout::{Kind, Page};
 use crate::navigation::{Outline, SECTIONS};
@@ -160,14 +159,6 @@ impl<'a> Glossary<'a> {
         let groups = terms.chunk_by(|a, b| initial(a) == initial(b));
         Self { groups: groups.map(|group| (initial(&group[0]), group)).collect() }
     }
-}
-
-/// The glossary, as input to the search index.
-pub(crate) fn glossary_json(terms: &[GlossaryEntry]) -> String {
-    let records = terms
-        .iter()
-        .map(|term| json!({ "id": term.id, "name": term.name, "definition": term.definition }));
-    records.collect::<Value>().to_string()
 }
 
 /// A prerendered diagram. A new page has none until the test in `frontend/src/prerender.rs` runs.

@@ -7,7 +7,7 @@ const ONLINE_ONLY: &[&str] = &[
     "examples/",
     "pictures/",
     "pagefind/",
-    "glossary.json",
+    "search.json",
     "docs/http-api",
     "_",
     "404.",

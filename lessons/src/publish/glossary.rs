@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use crate::article::anchor;
-use crate::lesson::Lesson;
+use crate::lesson::{Lesson, adapt_for_learner};
 use crate::papers::claim::Place;
 use script::parse;
 
@@ -20,6 +20,9 @@ struct File {
 #[serde(deny_unknown_fields)]
 struct Term {
     name: String,
+    /// Other names that a search for the term may use.
+    #[serde(default)]
+    aliases: Vec<String>,
     definition: String,
     lesson: String,
     /// Absent if the introduction, a variant's text or the debrief teaches the term.
@@ -39,6 +42,8 @@ pub struct GlossaryEntry {
     pub id: String,
     /// The term.
     pub name: String,
+    /// Its abbreviations and other names.
+    pub aliases: Vec<String>,
     /// Its definition, as plain text.
     pub definition: String,
     /// The URL of the lesson step that teaches it.
@@ -77,14 +82,25 @@ fn entry(term: &Term, lessons: &[Lesson]) -> Result<GlossaryEntry, String> {
             (format!("/lessons/{slug}"), title.clone(), html)
         }
         Some(id) => {
-            let script = parse(&lesson.script).map_err(|error| error.to_string())?;
+            // The link opens the lesson as a learner plays it, in which goals replace some steps.
+            let mut script = parse(&lesson.script).map_err(|error| error.to_string())?;
+            let (variant, _) = script.find_step(script.default_variant(), id).unwrap_or_default();
+            if let Some(goal) = lesson.goals.iter().find(|goal| goal.replaces(variant, id)) {
+                return Err(format!("the goal {} replaces step {id}; name that goal", goal.id));
+            }
+            let lesson = &mut lesson.clone();
+            adapt_for_learner(&mut script, lesson);
             let found = script.find_step(script.default_variant(), id).zip(lesson.step(id));
-            let ((variant, _), step) = found.ok_or_else(|| format!("{slug} has no step {id}"))?;
+            let ((variant, _), step) =
+                found.ok_or_else(|| format!("a learner has no step {id} in {slug}"))?;
             let place =
                 Place { lesson: slug.clone(), variant: variant.to_owned(), step: id.clone() };
             let answers = step.predictions.iter().flat_map(|question| &question.options);
             let explanations: String = answers.map(|it| it.explanation_html.as_str()).collect();
-            let html = explanations + &step.html + step.in_variant(variant).unwrap_or_default();
+            let mut html = explanations + &step.html + step.in_variant(variant).unwrap_or_default();
+            html.extend(
+                lesson.goals.iter().filter(|it| it.id == *id).map(|it| it.won_html.as_str()),
+            );
             (place.url(), format!("{title} › {}", step.title), html)
         }
     };
@@ -96,6 +112,7 @@ fn entry(term: &Term, lessons: &[Lesson]) -> Result<GlossaryEntry, String> {
     Ok(GlossaryEntry {
         id: anchor(&term.name),
         name: term.name.clone(),
+        aliases: term.aliases.clone(),
         definition: term.definition.clone(),
         url,
         location,
@@ -138,7 +155,7 @@ fn first_term<'a>(text: &str, terms: &'a [Term]) -> Option<(usize, &'a Term)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::publish::{Source, lesson};
+    use crate::publish::Course;
 
     #[test]
     fn only_the_first_use_of_a_term_is_annotated() {
@@ -158,23 +175,27 @@ mod tests {
 
     #[test]
     fn a_term_must_link_to_a_step_that_uses_it() {
-        let source = Source::read("the-paused-holder").unwrap();
-        let lessons = [lesson(&source).unwrap()];
+        let lessons = Course::load().unwrap().lessons;
         let link = |name: &str, step: &str| {
             let term = Term {
                 name: name.into(),
+                aliases: Vec::new(),
                 definition: String::new(),
-                lesson: source.slug.into(),
+                lesson: "the-paused-holder".into(),
                 step: Some(step.into()),
                 ambiguous: false,
             };
             entry(&term, &lessons).map(|entry| entry.url)
         };
         assert_eq!(
-            link("process pause", "pause").unwrap(),
-            "/lessons/the-paused-holder?rules=unguarded&step=pause"
+            link("lost update", "lose-deposit").unwrap(),
+            "/lessons/the-paused-holder?rules=unguarded&step=lose-deposit"
         );
-        assert!(link("saga", "pause").unwrap_err().ends_with("does not use this term"));
-        assert_eq!(link("lease", "no").unwrap_err(), "the-paused-holder has no step no");
+        assert!(link("process pause", "pause").unwrap_err().ends_with("name that goal"));
+        assert!(link("saga", "repair").unwrap_err().ends_with("does not use this term"));
+        assert_eq!(
+            link("lease", "no").unwrap_err(),
+            "a learner has no step no in the-paused-holder"
+        );
     }
 }

@@ -47,13 +47,13 @@ for (const path of pages.toSorted()) {
   checked(await index.addHTMLFile({ url: `/${path.replace(/\.html$/, "")}`, content }));
 }
 
-// One record per term, so that a definition ranks above the pages that mention it.
-for (const { id, name, definition } of JSON.parse(await readFile(join(dist, "glossary.json"), "utf8"))) {
-  const meta = { title: name, kind: "Glossary" };
-  // A search for "idempotency" also means "idempotency key".
-  const term = name.toLowerCase();
-  const filters = { kind: [meta.kind], term: [term, term.split(" ")[0]] };
-  checked(await index.addCustomRecord({ url: `/glossary#${id}`, content: definition, language: "en", meta, filters }));
+// Each glossary term and goal has its own record, which ranks above the pages that mention it.
+for (const { url, title, kind, text, terms } of JSON.parse(await readFile(join(dist, "search.json"), "utf8"))) {
+  const [meta, filters] = [
+    { title, kind },
+    { kind: [kind], term: terms },
+  ];
+  checked(await index.addCustomRecord({ url, content: text, language: "en", meta, filters }));
 }
 
 for (const { path, content } of checked(await index.getFiles()).files) {

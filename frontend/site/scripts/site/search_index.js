@@ -51,7 +51,7 @@ export async function search(query, limit) {
 
 /**
  * Pagefind ranks by frequency, so a page that often uses a term's words would outrank its definition.
- * This puts the term's own glossary entry first, and then the entries and pages that have it as a phrase.
+ * This puts the term's own glossary entry or goal first, and then the entries and pages that have it as a phrase.
  * @param {Pagefind} index
  * @param {string} term
  * @param {Result[]} results
