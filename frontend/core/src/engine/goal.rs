@@ -125,7 +125,13 @@ impl Board {
         let on_messages = self.held.iter().flat_map(|held| {
             [OutboxAction::Deliver, OutboxAction::Drop]
                 .map(|it| {
-                    Control::on_message(it.into(), held, names, Choice::Message(it, selector(held)))
+                    Control::on_message(
+                        it.into(),
+                        held,
+                        &self.held,
+                        names,
+                        Choice::Message(it, selector(held)),
+                    )
                 })
                 .map(|control| control.primary_if(false))
         });

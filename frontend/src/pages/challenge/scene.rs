@@ -105,7 +105,7 @@ fn moves(view: &View, log: &Playback) -> Vec<Control<Press>> {
                     // The model's label tells a retry's message from the original.
                     add(Control {
                         label: label.clone(),
-                        ..Control::on_message(act, message, log.names(), press())
+                        ..Control::on_message(act, message, &held, log.names(), press())
                     });
                 }
             }

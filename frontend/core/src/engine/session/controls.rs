@@ -29,7 +29,13 @@ pub fn on_messages(log: &Playback, names: &Names) -> Vec<Control<String>> {
     let held = held_messages(log.events());
     let controls = |message| {
         [OutboxAction::Deliver, OutboxAction::Drop, OutboxAction::Duplicate].map(|action| {
-            Control::on_message(action.into(), message, names, command(&held, action, message))
+            Control::on_message(
+                action.into(),
+                message,
+                &held,
+                names,
+                command(&held, action, message),
+            )
         })
     };
     held.iter().flat_map(controls).collect()
@@ -56,4 +62,22 @@ fn selector(held: &[HeldMessage], message: &HeldMessage) -> String {
     let selector =
         format!("{} {} to={}", message.from.name(), message.operation, message.to.name());
     if n_before == 0 { selector } else { format!("{selector} nth={}", n_before + 1) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::test_logs::play;
+
+    #[test]
+    fn copies_of_a_held_message_have_different_labels() {
+        let script = "clients A\naccount alice bob\ntransaction t\ndelivery manual\n\
+            A open alice balance=100\nA open bob balance=100\nstep s \"S\"\n\
+            start A run t alice-30 bob+30\nwait 100ms\n\
+            duplicate waiting t prepare to=bob\nduplicate waiting t prepare to=bob";
+        let log = play(script::parse(script).unwrap(), "");
+        let controls = on_messages(&log, log.names());
+        let labels: std::collections::BTreeSet<_> = controls.iter().map(|it| &it.label).collect();
+        assert_eq!((controls.len(), labels.len()), (12, 12), "{labels:?}");
+    }
 }

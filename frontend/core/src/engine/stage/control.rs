@@ -131,11 +131,25 @@ impl<P> Control<P> {
         Self::acting(act, place, format!("{act} {actor} {moment}"), press)
     }
 
-    pub fn on_message(act: Act, held: &HeldMessage, names: &Names, press: P) -> Self {
+    /// `held` is one of `all`. Copies of a message are numbered, so that no two labels are the same.
+    pub fn on_message(
+        act: Act,
+        held: &HeldMessage,
+        all: &[HeldMessage],
+        names: &Names,
+        press: P,
+    ) -> Self {
         let place = Place::Message { from: held.from.clone(), number: held.number };
         let [from, to] = [&held.from, &held.to].map(|node| names.short(node));
-        Self::acting(act, place, format!("{act}: {} from {from} to {to}", held.summary), press)
-            .primary_if(act == Act::Deliver)
+        let mut label = format!("{act}: {} from {from} to {to}", held.summary);
+        let is_earlier_copy = |it: &&HeldMessage| {
+            (&it.from, &it.to, &it.summary) == (&held.from, &held.to, &held.summary)
+                && it.number < held.number
+        };
+        if let n_earlier @ 1.. = all.iter().filter(is_earlier_copy).count() {
+            label += &format!(", copy {}", n_earlier + 1);
+        }
+        Self::acting(act, place, label, press).primary_if(act == Act::Deliver)
     }
 
     pub fn placed(self, place: Place) -> Self {
