@@ -189,6 +189,39 @@ test("on a phone, a step opens at its title, and a tap leaves the balances and t
     await waitUntilReadable(lesson.goal.getByText("You did it"));
   }));
 
+test("on a phone, Try again brings the gaps in the code back into view", () =>
+  browser.visit({ viewport: { width: 390, height: 664 }, hasTouch: true }, async (page) => {
+    const lesson = new LessonPage(page);
+    await lesson.openAt((await publishedLesson("half-a-step")).step("pass-fence"));
+    for (const move of [/^Stall.*before the check/, "Try again"]) {
+      await button(page, move).tap();
+      await lesson.settled();
+    }
+    for (const gap of ["before the check", "in the audit call", "after it returns"])
+      await waitUntilReadable(button(page, new RegExp(`^Stall.*${gap}`)));
+  }));
+
+test("a hint stays with its goal, and a win outlasts a reload", () =>
+  browser.visit({}, async (page) => {
+    const lesson = new LessonPage(page);
+    const published = await publishedLesson("one-name-one-writer");
+    await lesson.openAt(published.step("split-wallet"));
+    await play(lesson, ["Deposit .* through A", "Deposit .* through B", "Try again"]);
+    await lesson.goal.getByText("Hint: A deploy").waitFor();
+    await play(lesson, GOALS["split-wallet"].win);
+    await lesson.goal.getByText("You did it").waitFor();
+    await page.reload();
+    await lesson.goal.getByText("You did it").waitFor();
+
+    await play(lesson, ["Play again", "Deposit .* through A", "Deposit .* through B"]);
+    await lesson.showMe();
+    await lesson.goal.getByText("What happened").waitFor();
+    while ((await lesson.heading()) !== "Move the wallet yourself")
+      await ((await lesson.isAsked()) ? lesson.advance() : lesson.goOn());
+    await lesson.goal.getByText("Your goal").waitFor();
+    assert.doesNotMatch(await lesson.goal.innerText(), /Hint/);
+  }));
+
 test("an open goal offers no other fault, and a fault after it keeps the map", () =>
   browser.visit({}, async (page) => {
     const lesson = new LessonPage(page);

@@ -152,11 +152,11 @@ fn goal(
     session: Session,
     board: Memo<Option<Board>>,
 ) -> Memo<Option<(Report, Option<Control<Press>>)>> {
-    let is = move |standing| board.read().as_ref().is_some_and(|it| it.standing == standing);
-    // Each has a step's number, and stays set during a replay or another try.
-    let latest_hint = Memo::new(move |was: Option<&Option<(usize, String)>>| {
+    // Both stay set during a replay or another try. A hint has its goal's ID, because goals in
+    // different variants can have one step number.
+    let latest_hint = Memo::new(move |was: Option<&Option<(String, String)>>| {
         let hint = board.read().as_ref().and_then(|it| it.hint.clone());
-        hint.map(|hint| (session.step.get(), hint)).or_else(|| was?.clone())
+        session.goal(session.step.get()).map(|goal| goal.id).zip(hint).or_else(|| was?.clone())
     });
     let reached = Memo::new(move |was: Option<&Option<usize>>| {
         let step = session.step.get();
@@ -167,7 +167,8 @@ fn goal(
         let step = session.step.get();
         let goal = session.goal(step)?;
         if reached.get().is_some() {
-            let headline = if is(Standing::Won) { "✓ You did it" } else { "What happened" };
+            let headline =
+                if session.has_won(&goal.id) { "✓ You did it" } else { "What happened" };
             // Playing again would lock the steps that the learner has reached since.
             let again =
                 (session.n_reached() == step).then(|| Control::new("Play again", Press::PlayAgain));
@@ -176,10 +177,10 @@ fn goal(
                 again,
             ));
         }
-        let hint = latest_hint.get().filter(|(missed, _)| *missed == step);
+        let hint = latest_hint.get().filter(|(missed, _)| *missed == goal.id);
         let note = hint.map(|(_, hint)| format!("Hint: {hint}")).unwrap_or_default();
         let task = Report { eyebrow: "Your goal", headline: goal.task, note, ..Report::default() };
-        Some(match board.get().filter(|_| is(Standing::Missed)) {
+        Some(match board.get().filter(|it| it.standing == Standing::Missed) {
             Some(miss) => (
                 Report { tone: Tone::Warning, eyebrow: "Goal missed", text: miss.caption, ..task },
                 Some(Control::new("Try again", Press::TryAgain).primary_if(true)),

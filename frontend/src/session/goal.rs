@@ -99,6 +99,11 @@ impl Session {
         self.machine.read().awaits_goal(step)
     }
 
+    /// Whether the learner's own moves have reached the goal with this ID.
+    pub(crate) fn has_won(self, goal: &str) -> bool {
+        self.machine.read().record.run().won.iter().any(|won| won == goal)
+    }
+
     /// Whether a goal or an attack is open, whose moves are then the only faults.
     pub(crate) fn is_at_goal(self) -> bool {
         self.machine.read().is_in_game()

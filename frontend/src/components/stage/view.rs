@@ -14,6 +14,8 @@ const ROWS: &str = "#stage .stage-room:has(> .stage-end)";
 const ROWS_END: &str = "#stage .stage-end";
 const MARKED_ROW: &str = "#stage .event.marked";
 const REPORT: &str = "#report";
+const TITLE: &str = "#main h1";
+const GAPS: &str = "#main .code-card:has(.code-gap > *)";
 
 thread_local! {
     /// A run that plays when its page opens must not scroll that page.
@@ -24,6 +26,8 @@ thread_local! {
 pub(crate) enum Subject {
     /// The latest rows and the cards, with as many earlier rows as fit.
     Run,
+    /// The code in whose gaps a game's first move is made, below as much of its task as fits.
+    Gaps,
     /// A finished run, and as much of its explanation as fits.
     Story,
     /// A report that asks for a press, and as much of its run as fits.
@@ -35,6 +39,7 @@ pub(crate) fn show(subject: Subject) {
     HAS_PRESSED.set(true);
     let parts: &[_] = match subject {
         Subject::Run => &[ROWS, ROWS_END, MARKED_ROW],
+        Subject::Gaps => &[ROWS, ROWS_END, TITLE, GAPS],
         Subject::Story => &[REPORT, ROWS, ROWS_END],
         Subject::Report => &[ROWS, REPORT],
     };

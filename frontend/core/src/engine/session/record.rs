@@ -30,12 +30,14 @@ pub struct Run {
     /// The number of steps that the learner has started.
     pub n_reached: usize,
     pub answers: Answers,
+    /// The IDs of the goals that the learner has reached without being shown how.
+    pub won: Vec<String>,
     /// A live lab to continue in. It is set only while no page is changing that lab, so a reload or
     /// a second tab never continues from the middle of a step.
     pub lab: Option<String>,
 }
 
-static NOT_STARTED: Run = Run { n_reached: 0, answers: Answers::new(), lab: None };
+static NOT_STARTED: Run = Run { n_reached: 0, answers: Answers::new(), won: Vec::new(), lab: None };
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Record {

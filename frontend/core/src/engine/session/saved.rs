@@ -20,6 +20,8 @@ pub struct Place {
     /// Which step is open; 0 is the introduction.
     step: usize,
     answers: Answers,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    won: Vec<String>,
     /// A hash of the script that ran in the lab.
     digest: u32,
     /// The variant's step IDs, which locate `step` after the script changes.
@@ -43,11 +45,12 @@ pub fn digest(script: &str, plan: &Plan) -> u32 {
 /// `digest` identifies the lesson's script.
 pub fn to_place(record: &Record, plan: &Plan, digest: u32) -> Place {
     let place = |variant: &str| {
-        let Run { n_reached, answers, lab } = record.run_of(variant).clone();
+        let Run { n_reached, answers, won, lab } = record.run_of(variant).clone();
         Place {
             lab: lab.unwrap_or_default(),
             variant: variant.to_owned(),
             answers,
+            won,
             digest,
             step_ids: plan.step_ids(variant),
             n_reached,
@@ -70,6 +73,7 @@ pub fn to_record(place: &Place, plan: &Plan) -> Record {
         let run = Run {
             n_reached: saved.n_reached.min(plan.n_steps(variant)),
             answers: saved.answers.clone(),
+            won: saved.won.clone(),
             lab: Some(saved.lab.clone()).filter(|lab| !lab.is_empty()),
         };
         if run != Run::default() {
@@ -96,7 +100,7 @@ pub fn from_progress(number: usize, plan: &Plan, results: &Answers) -> Record {
     let run = |variant: &str, n_reached: usize| {
         let questions = (1..=n_reached).filter_map(|step| plan.prediction(variant, step));
         let answers = questions.filter_map(|it| Some((it.id.clone(), *results.get(&it.id)?)));
-        Run { n_reached, answers: answers.collect(), lab: None }
+        Run { n_reached, answers: answers.collect(), ..Run::default() }
     };
     // The open step's question or goal is still to do, unless its answer was imported.
     let is_answered = plan.prediction(variant, step).is_none_or(|it| results.contains_key(&it.id));

@@ -51,8 +51,13 @@ fn followed_report(
     let awaits_choice = Memo::new(move |_| {
         stage.controls_at(|it| *it == Place::Text).iter().any(|it| it.is_primary && it.is_enabled)
     });
+    let starts_in_gap = Memo::new(move |_| {
+        let is_offered = !stage.controls_at(|it| matches!(it, Place::Gap { .. })).is_empty();
+        is_offered && !session.can_undo_move() && is_shown.is_some_and(|it| !it.get())
+    });
     let subject = move || match (is_over.get(), awaits_choice.get()) {
         _ if !(has_moved.get() || is_over.get() && was_open) => None,
+        (false, _) if starts_in_gap.get() => Some(Subject::Gaps),
         (false, _) => Some(Subject::Run),
         (true, true) => Some(Subject::Report),
         // What a win teaches is long, and starts below the run that it explains.

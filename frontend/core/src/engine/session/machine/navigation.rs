@@ -200,8 +200,11 @@ impl Machine {
         self.clear(turn);
         self.cancel_requests(turn);
         self.stash.remove(&self.record.position.variant);
+        let mut kept = self.plan.step_ids(self.variant());
+        kept.truncate(n_reached);
         let run = self.record.run_mut();
         (run.n_reached, run.lab) = (run.n_reached.min(n_reached), None);
+        run.won.retain(|goal| kept.contains(goal));
     }
 
     pub(super) fn retry(&mut self, turn: &mut Turn) {

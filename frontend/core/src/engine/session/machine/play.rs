@@ -62,6 +62,8 @@ impl Machine {
             Some(Standing::Won) => {
                 self.play = Play::default();
                 self.record.run_mut().n_reached = self.step();
+                let goal = self.plan.goal(self.variant(), self.step()).map(|it| it.id.clone());
+                self.record.run_mut().won.extend(goal);
             }
             // Undo would seem to do nothing. The first move stays, because it has started the step.
             None if self.play.n_done > 0 => drop(self.play.moves.remove(self.play.n_done)),

@@ -19,6 +19,8 @@ pub struct StoredPlace {
     step: usize,
     #[serde(default)]
     pub answers: Answers,
+    #[serde(default)]
+    won: Vec<String>,
     /// Whether a step was running, which leaves the lab unusable.
     #[serde(default)]
     running: bool,
@@ -54,6 +56,7 @@ impl StoredPlace {
             variant: self.variant.clone(),
             step,
             answers: self.answers.clone(),
+            won: self.won.clone(),
             digest,
             step_ids: plan.step_ids(variant),
             n_reached,

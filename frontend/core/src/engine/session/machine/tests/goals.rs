@@ -37,6 +37,19 @@ fn a_win_continues_in_its_own_lab() {
 }
 
 #[test]
+fn a_win_is_remembered_after_a_reload_and_a_shown_goal_is_no_win() {
+    let mut world = at_goal();
+    send(&mut world, Input::Play(WINNING));
+    world.reload();
+    world.settle();
+    assert_eq!(world.machine().record.run().won, ["lose-deposit"]);
+
+    let mut world = at_goal();
+    send(&mut world, Input::Next);
+    assert!(!world.machine().awaits_goal(2) && world.machine().record.run().won.is_empty());
+}
+
+#[test]
 fn next_after_a_miss_plays_the_script_in_a_new_lab() {
     let mut world = at_goal();
     send(&mut world, Input::Play(MISSING));
