@@ -41,8 +41,9 @@ pub(super) enum Press {
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Replayed {
     pub(super) moves: Vec<String>,
-    /// Whether the fix stops the last of the moves.
-    pub(super) is_stopped: bool,
+    /// Set if the fix stops the last of the moves: that move's number in the original attack, which
+    /// lacks the moves that run the fix's own lines.
+    pub(super) stopped_move: Option<usize>,
 }
 
 impl Replayed {
@@ -50,7 +51,10 @@ impl Replayed {
         let attempt = Attempt::adapted(slug, fix, win).ok()?;
         let (mut moves, stopped_at) = (attempt.view().moves, attempt.stopped_at());
         moves.truncate(stopped_at.map_or(usize::MAX, |index| index + 1));
-        Some(Self { moves, is_stopped: stopped_at.is_some() })
+        let is_stopped = |n_moves: &usize| {
+            Attempt::adapted(slug, fix, &win[..*n_moves]).is_ok_and(|it| it.stopped_at().is_some())
+        };
+        Some(Self { moves, stopped_move: (1..=win.len()).find(is_stopped) })
     }
 }
 
@@ -350,4 +354,26 @@ fn first_win(slug: &str, attacks: [Vec<String>; 2]) -> Vec<String> {
     let wins =
         |moves: &Vec<String>| Attempt::new(slug, None, moves).is_ok_and(|won| won.view().is_won);
     attacks.into_iter().find(wins).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use model_checker::challenge::{SLUGS, fixes};
+
+    use super::*;
+
+    #[test]
+    fn a_fix_stops_an_attack_at_one_of_the_attacks_own_moves() {
+        let mut n_longer = 0;
+        for slug in SLUGS {
+            let win = Attempt::new(slug, None, &[]).unwrap().advice().win.unwrap();
+            for fix in fixes(slug).unwrap() {
+                let Replayed { moves, stopped_move } = Replayed::new(slug, fix, &win).unwrap();
+                let Some(number) = stopped_move else { continue };
+                assert_eq!(Some(&win[number - 1]), moves.last(), "{slug} {fix}");
+                n_longer += usize::from(moves.len() > number);
+            }
+        }
+        assert!(n_longer > 0, "some fix adds a line");
+    }
 }

@@ -165,14 +165,16 @@ fn verdict(game: Game, id: &str) -> (Report, Offers) {
 /// What a fix that holds does to the winning attack.
 fn stop(game: Game) -> Option<String> {
     let win = Some(game.win.get()).filter(|win| !win.is_empty())?;
-    let Replayed { moves, is_stopped } = game.replayed.get()?;
+    let Replayed { moves, stopped_move } = game.replayed.get()?;
     let is_own = game.role.is_none() && game.record.is_own(&win);
     let attack = if is_own { "Your attack" } else { "The attack" };
-    if !is_stopped {
+    let Some(number) = stopped_move else {
         return Some(format!("{attack} plays out as before."));
-    }
+    };
     let meaning = game.view.read().replay.steps.get(moves.len() - 1)?.description.clone();
-    Some(format!("{attack} is stopped at move {}: {meaning}", moves.len()))
+    let step =
+        if number == moves.len() { "" } else { &format!(" (step {} with the fix)", moves.len()) };
+    Some(format!("{attack} is stopped at move {number}{step}: {meaning}"))
 }
 
 fn retry(game: Game) -> Report {
