@@ -6,7 +6,7 @@ use protocol::ids::NodeId;
 use protocol::trace::field::record_field;
 use protocol::trace::{TraceEvent, TraceKind};
 
-use super::outcome::{Effect, Outcome};
+use super::outcome::{Effect, Outcome, is_write_result};
 use crate::analysis::cause::Cause;
 use crate::analysis::narration::{crash_phrase, explain_late_write, sentence_in_log};
 use crate::diagram::sequence::{self, Part, Row};
@@ -127,6 +127,14 @@ fn of_outcome(log: &Playback, names: &Names, outcome: &Outcome<'_>) -> String {
             let describe = if outcome.experiment_kind.has_retries() { of_retry } else { of_event };
             sentences
                 .extend(Some(*index).filter(is_untold).map(|index| describe(log, names, index)));
+            if let TraceKind::ReplyFailed { .. } = log.at(*index).kind {
+                let mut later = *index..outcome.verdict.events.end;
+                let retry = later.find(|it| is_write_result(&log.at(*it).kind)).filter(is_untold);
+                let client = log.at(*index).node.name();
+                sentences.extend(
+                    retry.map(|it| format!("{client} retries. {}", of_retry(log, names, it))),
+                );
+            }
         }
         Effect::Transfer { progress, .. } => {
             sentences

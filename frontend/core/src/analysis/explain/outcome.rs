@@ -153,7 +153,7 @@ ExperimentKind::Program => None,
     }
 }
 
-fn is_write_result(kind: &TraceKind) -> bool {
+pub(super) fn is_write_result(kind: &TraceKind) -> bool {
     use TraceKind::*;
     kind.is_update()
         || matches!(kind, WriteRefused { .. } | WriteRepeated { .. } | OperationRepeated { .. })

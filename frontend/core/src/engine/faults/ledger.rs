@@ -122,6 +122,30 @@ impl<'a> Ledger<'a> {
         from: Line,
         id: &str,
     ) -> Call {
+        // A retry can apply it a second time.
+        self.call_adding(program, client, self.change(client, amount, 2), from, id)
+    }
+
+    /// What `client` adds to the key. The clients' code checks no balance, so a debit becomes a deposit
+    /// unless the balance covers it `n_times`.
+    fn change(&self, client: &NodeId, amount: i64, n_times: i64) -> i64 {
+        if !is_money(self.key) {
+            return 1;
+        }
+        let amount = self.scripted_amount(client).unwrap_or(amount);
+        let read = self.pending_read(client).filter(|_| n_times == 1);
+        let balance = read.or(self.stored()).unwrap_or(OPENING_VALUE);
+        if amount < 0 && balance + n_times * amount < 0 { DEPOSIT } else { amount }
+    }
+
+    fn call_adding(
+        &self,
+        program: Program,
+        client: &NodeId,
+        change: i64,
+        from: Line,
+        id: &str,
+    ) -> Call {
         let operand = Value::parse(&format!("{}.{}", client.name(), self.key));
         // An expression cannot name a client or a key that contains a hyphen.
         let read_value = match operand.as_ref().map(|value| &value.terms[..]) {
@@ -129,8 +153,6 @@ impl<'a> Ledger<'a> {
             _ if from == Line::Write => self.pending_read(client),
             _ => self.stored().or(Some(OPENING_VALUE)),
         };
-        let change =
-            if is_money(self.key) { self.scripted_amount(client).unwrap_or(amount) } else { 1 };
         Call::new(program, self.target(read_value), client.name(), change, id).starting_at(from)
     }
 
@@ -218,7 +240,8 @@ impl<'a> Ledger<'a> {
 
     /// Continues the call that `client` began before the experiment, from `line` through its write.
     pub(super) fn finish(&self, experiment: &mut Experiment, client: &NodeId, line: Line) {
-        let call = self.call(self.program(), client, DEBIT, line, &experiment.next_key());
+        let change = self.change(client, DEBIT, 1);
+        let call = self.call_adding(self.program(), client, change, line, &experiment.next_key());
         let call = experiment.add_call(call);
         experiment.give_turn(client, Turn::Attempt(call));
     }

@@ -1,5 +1,6 @@
 use lessons::lesson::Lesson;
 use lessons::scenarios::TRANSFER;
+use protocol::trace::TraceKind;
 use script::driver::Driver as _;
 use script::sim_driver::block_on;
 use script::{Script, parse};
@@ -133,4 +134,48 @@ fn reading_while_a_participant_is_in_doubt_records_no_wait() {
         run.choose(recovery);
         assert_eq!(run.runner.script().steps[1].lines[0].command.to_string(), first_line);
     }
+}
+
+#[test]
+fn no_two_faults_overdraw_a_gift_card() {
+    let lesson =
+        COURSE.lessons.iter().find(|it| it.entry.slug == "before-the-first-write").unwrap();
+    let script = lesson.parse_script().unwrap();
+    for (variant, n_run) in
+        [("strict", 0), ("strict", 1), ("strict", 2), ("claimed", 2), ("claimed", 3)]
+    {
+        let open = script.steps_of(variant).nth(n_run.max(1) - 1).map(|step| step.id.as_str());
+        let after = |entries: &[&super::Experiment]| {
+            let mut run = Run::at(&script, variant, n_run, 1);
+            entries.iter().for_each(|entry| run.try_entry(entry).unwrap());
+            let is_overdraft =
+                |kind: &TraceKind| matches!(kind, TraceKind::WriteApplied { value: ..0, .. });
+            let titles: Vec<_> = entries.iter().map(|it| &it.title).collect();
+            assert!(
+                !run.log.events().any(|it| is_overdraft(&it.kind)),
+                "{variant} {n_run} {titles:?}"
+            );
+            run.entries(lesson, open)
+        };
+        for first in after(&[]) {
+            after(&[&first]).iter().for_each(|second| drop(after(&[&first, second])));
+        }
+    }
+}
+
+#[test]
+fn the_caption_of_a_crash_continues_with_the_retry() {
+    let lesson = COURSE.lessons.iter().find(|it| it.entry.slug == "lost-replies").unwrap();
+    let script = lesson.parse_script().unwrap();
+    let n_run = script.steps_of("repaired").position(|step| step.id == "no-lock").unwrap() + 1;
+    let screen = Run::at(&script, "repaired", n_run, 1).choose_at(lesson, Some("no-lock"), "Crash");
+    screen.says("gets no response").says("A retries. The account applies");
+}
+
+#[test]
+fn the_first_lessons_faults_name_its_counter() {
+    let lesson = COURSE.lessons.iter().find(|it| it.shows_anatomy).unwrap();
+    let script = lesson.parse_script().unwrap();
+    let run = Run::at(&script, "counter", 1, 1);
+    assert_eq!(run.entries(lesson, Some(&script.steps[0].id))[0].title, "Crash the counter");
 }
